@@ -71,8 +71,12 @@ function toMarks({ items, releases }: List, endMs: number) {
 }
 
 const percent = (share: number) => `${share * 100}%`;
+/** A dot at the end of the line stays within it. */
+const toDotLeft = (share: number) => `min(${percent(share)}, 100% - 0.5rem)`;
 
-export function RecoveryTimeline({ of: list }: { readonly of: List }) {
+/** @param props.chosenAt the time to restore to. It is marked, if it is on the line. */
+export function RecoveryTimeline(props: { readonly of: List; readonly chosenAt?: string }) {
+  const { of: list, chosenAt } = props;
   const { earliestRestoreAt: from, latestRestoreAt: to, isArchiving } = list;
   const { ref, width } = useElementSize();
   const stoppedAt = isArchiving ? null : (to ?? from);
@@ -80,6 +84,8 @@ export function RecoveryTimeline({ of: list }: { readonly of: List }) {
   const stoppedMs = Date.parse(stoppedAt ?? '');
   const gapEndMs = stoppedMs + (stoppedMs - Date.parse(from ?? '')) / 10;
   const { toShare, backups, runs } = toMarks(list, Math.max(getNowMs(), gapEndMs || 0));
+  const point = { text: 'Restore point', tone: 'chosen', share: toShare(chosenAt ?? '') };
+  const above = point.share >= 0 ? [point, ...runs] : runs;
   const failed = backups.filter(({ tone }) => tone === 'critical');
   const good = backups.filter(({ tone }) => tone === 'healthy').toReversed();
   const now = stoppedAt
@@ -91,7 +97,7 @@ export function RecoveryTimeline({ of: list }: { readonly of: List }) {
   return (
     <div>
       <div ref={ref} className="timeline" role="img" aria-label={label}>
-        {runs.length > 0 && <Labels of={runs} linePx={width} />}
+        {(runs.length > 0 || chosenAt !== undefined) && <Labels of={above} linePx={width} />}
         <div className="timeline-line" data-dense={width < backups.length * BACKUP_PX_MIN}>
           {from && to && (
             <div style={{ left: percent(toShare(from)), right: percent(1 - toShare(to)) }} />
@@ -101,10 +107,11 @@ export function RecoveryTimeline({ of: list }: { readonly of: List }) {
             <i key={title} data-tone={tone} title={title} style={{ left: percent(share) }} />
           ))}
           {backups.map(({ share, tone, title }) => (
-            <span key={title} data-tone={tone} title={title} style={{ left: percent(share) }}>
+            <span key={title} data-tone={tone} title={title} style={{ left: toDotLeft(share) }}>
               {tone === 'critical' ? '!' : tone === 'progress' && '↻'}
             </span>
           ))}
+          {point.share >= 0 && <b style={{ left: toDotLeft(point.share) }} />}
         </div>
         <Labels of={dates} linePx={width} />
       </div>

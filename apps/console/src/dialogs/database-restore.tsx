@@ -20,6 +20,7 @@ const PREFIX_LENGTH_MAX = 26;
 function LocalTime({ at }: { readonly at: string }) {
   const time = new Date(at);
   if (Number.isNaN(time.getTime())) return 'Such as 2026-12-27 09:30:00';
+  if (time.getTimezoneOffset() === 0) return <Ago at={time.toISOString()} />;
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   return (
     <>
@@ -50,6 +51,9 @@ export function RestoreDialog({ name, backup }: DialogProps<'restore-database'>)
   const creation = useCreation(draft || null, `Restore ${shortName(name)} into ${copy}`, labels);
   const { backup: named, ...options } = restore;
   const names = named ? [named, copy] : [copy];
+  const pointAt = named
+    ? backups.data?.items.find((it) => it.name === named)?.createdAt
+    : (restore.time ?? backups.data?.latestRestoreAt);
   return (
     <Confirm
       question={`restore ${shortName(name)} into a new database?`}
@@ -59,7 +63,9 @@ export function RestoreDialog({ name, backup }: DialogProps<'restore-database'>)
       }
       {...creation.confirm}
     >
-      <Loaded result={backups}>{(list) => <RecoveryTimeline of={list} />}</Loaded>
+      <Loaded result={backups}>
+        {(list) => <RecoveryTimeline of={list} chosenAt={pointAt ?? ''} />}
+      </Loaded>
       <NativeSelect
         label="Restore to"
         data={groups}
