@@ -24,16 +24,6 @@ const healths = [
 
 const columns: readonly Column<Database>[] = [
   {
-    title: 'Name',
-    widthRem: 12,
-    phone: 'name',
-    cell: (it) => (
-      <b>
-        <PageLink to={`/databases/${it.name}`}>{shortName(it.name)}</PageLink>
-      </b>
-    ),
-  },
-  {
     title: 'Status',
     widthRem: 7.5,
     phone: 'state',
@@ -54,17 +44,26 @@ export default function DatabasesPage() {
   const { api, me } = useSession();
   // A healthy database can have a failed operation, or lack backups. Only its diagnosis says so.
   const problems = useOverview().data?.problems;
-  const renderIssue = ({ name, healthStatus, healthMessage }: Database) => {
+  const renderName = ({ name, healthStatus, healthMessage }: Database) => {
     const found = problems?.find((each) => each.kind === 'database' && each.name === name);
-    if (found) return <span data-tone={found.severity}>{found.title}</span>;
-    return healthStatus === 'healthy' ? null : healthMessage;
+    return (
+      <>
+        <b>
+          <PageLink to={`/databases/${name}`}>{shortName(name)}</PageLink>
+        </b>
+        <Text c={found ? `var(--${found.severity}-text)` : 'dimmed'} fz={13}>
+          {found && <b aria-hidden>{found.severity === 'critical' ? '!' : '▲'} </b>}
+          {found?.title ?? (healthStatus !== 'healthy' && healthMessage)}
+        </Text>
+      </>
+    );
   };
   return (
     <ResourceList
       kind="database"
       healths={healths}
       read={(query, signal) => bodyOf(api.GET('/api/v1/databases', { params: { query }, signal }))}
-      columns={[...columns, { title: 'Issue', phone: 'line', cell: renderIssue }]}
+      columns={[{ title: 'Name', phone: 'name', cell: renderName }, ...columns]}
       getKey={(it) => it.id}
       createCommand="windlass db create orders --engine postgres"
       actions={

@@ -50,21 +50,27 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
   { title: 'Team', widthRem: 6, phone: 'hidden', cell: (it) => it.team },
   {
     title: 'Pods',
-    widthRem: 7,
+    widthRem: 9,
     // Old pods count as ready, which would hide a stuck rollout.
     cell: (it) => (
       <>
         <span className="digits">{`${it.readyReplicas}/${it.replicas} ready`}</span>{' '}
+        {it.health === 'Degraded' && (
+          <Text c="var(--critical-text)" fz={13} display={{ base: 'inline', md: 'block' }}>
+            {/* A long reason wraps between its words. */}
+            {it.healthReason.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '\u200B')}{' '}
+          </Text>
+        )}
         <Text c="dimmed" fz={13} display={{ base: 'inline', md: 'block' }}>
           {it.updatedReplicas < it.replicas && `${it.updatedReplicas} up to date`}
         </Text>
       </>
     ),
   },
-  { title: 'Image', widthRem: 13, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
+  { title: 'Image', widthRem: 12, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
   {
     title: 'Last change',
-    widthRem: 11,
+    widthRem: 10,
     phone: 'hidden',
     cell: (it) => <Author name={it.changedBy} at={it.changedAt} />,
   },
