@@ -21,7 +21,8 @@ const badges: Record<Node['state'] | Schemas['LockRegion']['state'], readonly [T
 };
 
 export function Nodes({ of: cluster, isOutdated }: Props) {
-  const { summary, regions } = cluster;
+  const { summary, regions, problems } = cluster;
+  const isInBanner = problems.some((it) => it.summary.includes(summary));
   // By name, so that an election moves no card.
   const nodes = cluster.nodes.toSorted((left, right) => left.name.localeCompare(right.name));
   const getBadge = (state: keyof typeof badges) => badges[isOutdated ? 'unknown' : state];
@@ -29,7 +30,7 @@ export function Nodes({ of: cluster, isOutdated }: Props) {
     <Stack gap="sm" component="section" aria-label="Nodes">
       <Group gap="0 0.75rem" align="baseline">
         <Title order={2}>Nodes</Title>
-        {!isOutdated && <Text c="dimmed">{summary}</Text>}
+        {!isOutdated && !isInBanner && <Text c="dimmed">{summary}</Text>}
       </Group>
       {regions.length > 0 && (
         <Group gap="sm">

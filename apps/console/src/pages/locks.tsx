@@ -1,4 +1,4 @@
-/** The nodes of the lock manager, then the locks with waiters, then all held locks. */
+/** The nodes of the lock manager, then the locks with waiters, then the other held locks. */
 import { Badge, Group, SegmentedControl, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
@@ -9,6 +9,7 @@ import { Empty, Loaded, Outdated, Page, Section } from '../components/page.tsx';
 import { Chip } from '../components/state.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
+import { getNowMs } from '../data/now.ts';
 import { mayReleaseLock, seesEverything } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
@@ -24,6 +25,9 @@ type ListProps = Pick<Schemas['LockCluster'], 'scope' | 'enforcesTenants'>;
 const WAITERS_SHOWN_MAX = 2;
 /** Elections always have waiters. They must not push the other locks off the screen. */
 const WAITED_FIRST_ROWS = 10;
+/** A longer hold stands out, if others are waiting. */
+const LONG_HOLD_MS = 3_600_000;
+const isLongAgo = (at: string | null) => getNowMs() - Date.parse(at ?? '') > LONG_HOLD_MS;
 
 export default function LocksPage() {
   const { me } = useSession();
@@ -149,6 +153,7 @@ function Locks({ scope, enforcesTenants }: ListProps) {
       ),
   };
   const table = { columns: [...columns, release], getKey: ({ key }: Lock) => key };
+  const listed = new Set(waited.data?.map(table.getKey));
   const matching = prefix && ` whose key starts with ${prefix}`;
   return (
     <>
@@ -160,12 +165,12 @@ function Locks({ scope, enforcesTenants }: ListProps) {
           empty={`No client is waiting for a lock${matching}.`}
         />
       </Section>
-      <Section title="All held locks">
+      <Section title="Other held locks">
         <PagedTable
           {...table}
-          label="All held locks"
-          list={held}
-          empty={`No client holds a lock${matching}.`}
+          label="Other held locks"
+          list={{ ...held, data: held.data?.filter(({ key }) => !listed.has(key)) }}
+          empty={`No client holds ${listed.size > 0 ? 'another' : 'a'} lock${matching}.`}
         />
       </Section>
     </>
@@ -179,13 +184,13 @@ const columns: readonly Column<Lock>[] = [
     title: 'Held for',
     widthRem: 9,
     // Of the oldest holder.
-    cell: ({ holders: [oldest] }) =>
+    cell: ({ holders: [oldest], waiterCount }) =>
       oldest?.heldFor && (
         <>
           <Text span hiddenFrom="md" c="dimmed">
             Held for{' '}
           </Text>
-          {oldest.heldFor}
+          {waiterCount > 0 && isLongAgo(oldest.since) ? <b>{oldest.heldFor}</b> : oldest.heldFor}
         </>
       ),
   },
@@ -213,6 +218,9 @@ function Queue({ of: { waiters, waiterCount } }: { readonly of: Lock }) {
   }));
   return (
     <Group gap="xs">
+      <Text span fw={600} mr="xs">
+        {formatNumber(waiterCount)} waiting
+      </Text>
       {chips.map(({ text, identity }) => (
         <Badge
           key={text}
@@ -229,11 +237,6 @@ function Queue({ of: { waiters, waiterCount } }: { readonly of: Lock }) {
           {text}
         </Badge>
       ))}
-      {waiterCount > chips.length && (
-        <Text span c="dimmed">
-          and {formatNumber(waiterCount - chips.length)} more
-        </Text>
-      )}
     </Group>
   );
 }
