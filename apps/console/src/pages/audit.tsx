@@ -5,7 +5,7 @@ import { type Column, PagedTable } from '../components/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
 import { Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
-import { Time } from '../components/text.tsx';
+import { PageLink, Time } from '../components/text.tsx';
 import { getNowMs } from '../data/now.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
@@ -20,9 +20,16 @@ const periods = {
   '168h': 'Last 7 days',
 };
 
+/** Null if it has no page. The target of a rejection can be any text. */
+function getTargetPath({ action, target, outcome }: Schemas['AuditEntry']): string | null {
+  if (outcome !== 'accepted' || !/^(?:deployment|request|run|database)\./.test(action)) return null;
+  const list = action.startsWith('database.') ? 'databases' : 'deployments';
+  return `/${list}/${encodeURIComponent(target)}`;
+}
+
 const columns: readonly Column<Schemas['AuditEntry']>[] = [
   {
-    title: 'Time',
+    title: `Time (${Intl.DateTimeFormat().resolvedOptions().timeZone})`,
     widthRem: 11,
     cell: (it) => (
       <Text span c="dimmed">
@@ -33,11 +40,13 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
   {
     title: 'Target',
     phone: 'name',
-    cell: ({ target, detail }) => (
+    cell: (it) => (
       <>
-        <Text fw={600}>{target}</Text>
+        <b>
+          <PageLink to={getTargetPath(it)}>{it.target}</PageLink>
+        </b>
         <Text c="dimmed" fz={13}>
-          {detail}
+          {it.detail}
         </Text>
       </>
     ),
@@ -50,7 +59,7 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
     widthRem: 10,
     phone: 'state',
     cell: ({ outcome }) => (
-      <StateBadge of={outcome} tone={outcome === 'accepted' ? 'healthy' : 'warning'} />
+      <StateBadge of={outcome} tone={outcome === 'accepted' ? 'quiet' : 'warning'} />
     ),
   },
   {
