@@ -10,7 +10,7 @@ import { StateBadge } from '../components/state.tsx';
 import { Ago } from '../components/text.tsx';
 import { useOnce, usePoll } from '../data/poll.ts';
 import { toCommand } from '../dialogs/database-view.ts';
-import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
+import { DialogButton, RowButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
 export type CardProps = { readonly of: Schemas['Database']; readonly canChange: boolean };
@@ -125,17 +125,17 @@ export function Backups(props: CardProps) {
     { title: 'Size', widthRem: 8, cell: (it) => it.size },
     {
       title: ACTIONS,
-      widthRem: 5,
+      widthRem: 6,
       cell: ({ name: backup, status }) =>
         props.canChange &&
         status === 'done' && (
           <div className="steps">
-            <DialogLink
+            <RowButton
               label={`Restore ${backup}`}
               dialog={{ kind: 'restore-database', name, backup }}
             >
               Restore
-            </DialogLink>
+            </RowButton>
           </div>
         ),
     },

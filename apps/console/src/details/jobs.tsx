@@ -10,7 +10,7 @@ import { Ago, PageLink } from '../components/text.tsx';
 import { capitalize, formatClock, getTone } from '../data/format.ts';
 import { useTicking } from '../data/now.ts';
 import { usePoll } from '../data/poll.ts';
-import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
+import { DialogButton, RowButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
 type Job = Schemas['Deployment']['jobs'][number];
@@ -73,9 +73,9 @@ export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canCh
   const runNow = ({ name: job }: Job) =>
     canChange && (
       <div className="steps">
-        <DialogLink label={`Run now: ${job}`} dialog={{ kind: 'run', name, job }}>
+        <RowButton label={`Run now: ${job}`} dialog={{ kind: 'run', name, job }}>
           Run now
-        </DialogLink>
+        </RowButton>
       </div>
     );
   const jobColumns: readonly Column<Job>[] = [
@@ -92,7 +92,7 @@ export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canCh
       cell: (it) => capitalize(describeSchedule(it.schedule).replace(/UTC$/, it.timeZone)),
     },
     { title: 'Next run', widthRem: 8, cell: (it) => <NextRun of={it} /> },
-    { title: ACTIONS, widthRem: 6, cell: runNow },
+    { title: ACTIONS, widthRem: 7, cell: runNow },
   ];
   const runColumns: readonly Column<Run>[] = [
     {

@@ -11,7 +11,7 @@ type OpenerProps = {
   readonly children: ReactNode;
 };
 
-export function DialogButton(props: OpenerProps & Pick<ButtonProps, 'size' | 'variant'>) {
+export function DialogButton(props: OpenerProps & Pick<ButtonProps, 'size' | 'variant' | 'my'>) {
   const { dialog, label, ...button } = props;
   const { open } = useDialogs();
   return <Button aria-label={label} onClick={() => open(dialog)} {...button} />;
@@ -25,4 +25,9 @@ export function DialogLink({ dialog, label, children }: OpenerProps) {
       {children}
     </Anchor>
   );
+}
+
+/** For a risky action in a row, which must not look like a link. */
+export function RowButton(props: OpenerProps) {
+  return <DialogButton size="xs" my={{ base: 4, md: -5 }} {...props} />;
 }

@@ -11,7 +11,7 @@ import { toRolloutLines } from '../data/pods.ts';
 import type { PagedList } from '../data/poll.ts';
 import { useParameter } from '../data/url-params.ts';
 import { Pods, usePods } from '../details/cluster.tsx';
-import { DialogLink } from '../dialogs/openers.tsx';
+import { DialogLink, RowButton } from '../dialogs/openers.tsx';
 
 type Deployment = Schemas['Deployment'];
 type Revision = Schemas['Revision'];
@@ -126,12 +126,12 @@ export function Revisions(props: {
         status === 'SUCCESS' &&
         requestId === live?.requestId &&
         revision !== live.revision && (
-          <DialogLink
+          <RowButton
             label={`Roll back to revision ${revision}`}
             dialog={{ kind: 'deployment', name, action: 'rollback', revision }}
           >
             Roll back
-          </DialogLink>
+          </RowButton>
         )}
       <DialogLink
         label={`Compare revision ${revision}`}
@@ -160,7 +160,7 @@ export function Revisions(props: {
       widthRem: 9.5,
       cell: (it) => <Author name={it.createdBy} at={it.createdAt} />,
     },
-    { title: ACTIONS, widthRem: 9, cell: actions },
+    { title: ACTIONS, widthRem: 10.25, cell: actions },
   ];
   return (
     <Section title="Revisions">

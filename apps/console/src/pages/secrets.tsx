@@ -10,7 +10,7 @@ import { describeError, hasStatus } from '../data/errors.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
 import { useParameter } from '../data/url-params.ts';
-import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
+import { DialogButton, DialogLink, RowButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
 type Secret = Schemas['Secret'];
@@ -61,7 +61,7 @@ const columns: readonly Column<Secret>[] = [
 
 const actions: Column<Secret> = {
   title: ACTIONS,
-  widthRem: 7,
+  widthRem: 8,
   phone: 'state',
   cell: ({ namespace, name: secret }) => (
     <Group justify="end" wrap="nowrap">
@@ -71,12 +71,12 @@ const actions: Column<Secret> = {
       >
         Edit
       </DialogLink>
-      <DialogLink
+      <RowButton
         label={`Delete ${secret}`}
         dialog={{ kind: 'secret', action: 'delete', namespace, secret }}
       >
         Delete
-      </DialogLink>
+      </RowButton>
     </Group>
   ),
 };
