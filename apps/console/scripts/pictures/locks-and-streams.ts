@@ -172,6 +172,7 @@ export const leaderless: Schemas['LockCluster'] = {
 
 const lag =
   'Shard 17 is 41 min behind, and its lag is growing. Unread records will be lost in 23 h.';
+const silence = 'unresponsive for 12 s (8 shards not reassigned yet)';
 
 export const streamDiagnosis: Schemas['Diagnosis'] = {
   kind: 'stream',
@@ -182,8 +183,8 @@ export const streamDiagnosis: Schemas['Diagnosis'] = {
   since: null,
   title: '2 shards are lagging',
   summary: lag,
-  causes: [],
-  stillWorks: '28 of 30 shards are up to date',
+  causes: [`Also: 1 worker is unhealthy. Worker kds-consumer-2 has been ${silence}`],
+  stillWorks: '18 of 30 shards are up to date',
   next: [{ action: 'streams', label: 'View workers and shards' }, runbook('stream-lag-grows')],
 };
 
@@ -222,12 +223,10 @@ const lagSeconds = Array.from({ length: 120 }, (_, step) =>
   step > 14 && step < 22 ? null : Math.max(2 + (step % 3), 30 * (step - 37)),
 );
 
-const silence = 'unresponsive for 12 s (8 shards not reassigned yet)';
-
-/** A little later than the overview: a worker has crashed. */
+/** A worker has just crashed. */
 export const streams: Schemas['Streams'] = {
   state: 'current',
-  summary: '30 shards on 2 workers, 2 behind, 2 unread',
+  summary: '30 shards on 2 workers, 2 behind, 10 unread',
   asOf: ago(0),
   startedAt: ago(600),
   applications: [
@@ -235,11 +234,7 @@ export const streams: Schemas['Streams'] = {
       name: 'kds-consumer',
       stream: 'clicks',
       summary: '30 shards, 2 workers, at most 10 per worker',
-      diagnosis: {
-        ...streamDiagnosis,
-        causes: [`Also: 1 worker is unhealthy. Worker kds-consumer-2 has been ${silence}`],
-        stillWorks: '18 of 30 shards are up to date',
-      },
+      diagnosis: streamDiagnosis,
       shardCount: 30,
       workerCount: 2,
       shardsPerWorkerMax: 10,

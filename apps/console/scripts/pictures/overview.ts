@@ -96,8 +96,8 @@ export const overview: Overview = {
     job(
       'streams',
       'of 30 shards caught up',
-      { healthy: 28, warning: 2 },
-      '2 behind',
+      { healthy: 18, warning: 2, critical: 10 },
+      '10 unread, 2 behind',
       'Highest lag 41 min',
     ),
     part('windlass', {}),
