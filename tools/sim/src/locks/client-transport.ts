@@ -71,6 +71,7 @@ export class ClientTransport implements Transport {
   call(address: string, path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const { connections, endpoint } = this.#deps;
     const decoded = decodeRequest(path, request);
+    if (decoded.kind === 'operation') this.log.abandoned(decoded.sessionId);
     return new Promise((resolve, reject) => {
       const settle = (response: CallResponse | null) => {
         this.#host.run(() => {

@@ -98,6 +98,11 @@ export class SessionLog {
     if (renewedMs !== undefined && renewedFrame >= this.#queryFrame) this.notifiedMs = renewedMs;
   }
 
+  /** The client closes a session that it has given up, which it does shortly before the deadline. */
+  abandoned(session: number): void {
+    this.#history.unknown(this.#history.begin(this.#client.name, '', { kind: 'close', session }));
+  }
+
   /** The outcome of operations in progress stays unknown. */
   end(): void {
     for (const { isCompleted, record } of this.#calls.values()) {
