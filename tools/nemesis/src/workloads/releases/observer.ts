@@ -68,12 +68,15 @@ async function listReleaseJobs(kube: KubeClient, prefix: string): Promise<readon
   const statuses = new Map(
     podList.items.map(({ metadata, status }) => [metadata.ownerReferences?.[0]?.uid, status]),
   );
-  return jobList.items.flatMap(({ metadata: { name = '', uid }, spec }) => {
+  return jobList.items.flatMap(({ metadata: { name = '', uid }, spec, status }) => {
     const image = spec?.template?.spec?.containers[0]?.image ?? '';
     if (!image.startsWith(prefix)) return [];
     const end = statuses.get(uid)?.containerStatuses?.[0]?.state?.terminated;
     if (end === undefined) return { name, image, run: null };
-    const [startMs, endMs] = [Date.parse(end.startedAt ?? ''), Date.parse(end.finishedAt ?? '')];
+    const startMs = Date.parse(end.startedAt ?? '');
+    // After an outage of the API server, KWOK may finish a pod again, and overwrite its end.
+    const ends = [end.finishedAt ?? '', ...(status?.completionTime ? [status.completionTime] : [])];
+    const endMs = Math.min(...ends.map(Date.parse));
     return { name, image, run: { startMs, endMs, exitCode: end.exitCode } };
   });
 }
