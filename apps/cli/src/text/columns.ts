@@ -130,6 +130,7 @@ export const backups: Table<Schemas['BackupList']['items'][number]> = {
     STATUS: (it) => it.status,
     SIZE: (it) => it.size,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
+    MESSAGE: (it) => it.reason,
   },
 };
 

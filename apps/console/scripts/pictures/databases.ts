@@ -69,7 +69,7 @@ export const ordersDiagnosis: Schemas['Diagnosis'] = {
   state: 'operation-failed',
   since: ago(122),
   title: 'The backup operation failed',
-  summary: `Operation backup failed 2 h 2 min ago: ${noSpace}`,
+  summary: noSpace,
   causes: [requested],
   suspect: {
     action: 'backup',
@@ -160,6 +160,7 @@ export function createBackups(count: number, hours: number, failed: readonly num
   const items = Array.from({ length: count }, (_, index) => ({
     name: `orders-x7k2p-${1_798_247_400 - index * hours * 3_600}`,
     status: failed.includes(index) ? ('failed' as const) : ('done' as const),
+    reason: failed.includes(index) ? 'no space left on device' : '',
     size: null,
     createdAt: ago(13 + index * hours * 60),
   }));

@@ -120,7 +120,18 @@ export function Backups(props: CardProps) {
   const items = useBackups(name).data?.items ?? [];
   const columns: readonly Column<(typeof items)[number]>[] = [
     { title: 'Result', widthRem: 8, phone: 'state', cell: (it) => <StateBadge of={it.status} /> },
-    { title: 'Name', phone: 'name', cell: (it) => <code>{it.name}</code> },
+    {
+      title: 'Name',
+      phone: 'name',
+      cell: (it) => (
+        <>
+          <code>{it.name}</code>
+          <Text c="var(--critical-text)" fz={13}>
+            {it.reason}
+          </Text>
+        </>
+      ),
+    },
     { title: 'Created', widthRem: 10, cell: (it) => <Ago at={it.createdAt} /> },
     { title: 'Size', widthRem: 8, cell: (it) => it.size },
     {

@@ -110,7 +110,7 @@ export function Environment(props: {
       ),
     },
     { title: 'Value', phone: 'line', cell: (it) => it.value },
-    { title: 'Source', widthRem: 22, cell: (it) => it.source },
+    { title: 'Source', widthRem: 22, cell: (it) => <span className="prose">{it.source}</span> },
   ];
   const edit = (
     <DialogButton dialog={{ kind: 'edit-deployment', name, action: 'env' }}>

@@ -7,8 +7,8 @@ const at = (clock: string) => `2026-12-27T${clock}Z`;
 const release = { deployment: 'web.shop', status: 'succeeded' } as const;
 const list: Schemas['BackupList'] = {
   items: [
-    { name: 'broken', status: 'failed', size: null, createdAt: at('04:00:00') },
-    { name: 'nightly', status: 'done', size: null, createdAt: at('03:00:00') },
+    { name: 'broken', status: 'failed', reason: '', size: null, createdAt: at('04:00:00') },
+    { name: 'nightly', status: 'done', reason: '', size: null, createdAt: at('03:00:00') },
   ],
   archive: 'orders',
   isArchiving: true,

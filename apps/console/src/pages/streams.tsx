@@ -1,7 +1,7 @@
 /** For each application: what is wrong, its shards by worker, its lag, and its last moves. */
 import { Group, SimpleGrid, Skeleton, Stack, Text, Title } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatCount, formatNumber } from '@windlass/base';
+import { formatNumber } from '@windlass/base';
 import { lazy, Suspense } from 'react';
 import { type Column, DataTable } from '../components/data-table.tsx';
 import { IssueBanner } from '../components/diagnosis.tsx';
@@ -108,13 +108,6 @@ const moveColumns: readonly Column<Application['moves'][number]>[] = [
   { title: 'When', widthRem: 6, phone: 'state', cell: (it) => <Ago at={it.at} /> },
 ];
 
-/** The API's summary only counts the workers that are up, but the page lists all. */
-function describeFleet({ summary, workerCount, workers: { length } }: Application): string {
-  if (workerCount >= length) return summary;
-  const up = `${formatNumber(workerCount)} of ${formatCount(length, 'worker')} up`;
-  return summary.replace(/\d[\d,]* workers?/, up);
-}
-
 function Status(props: {
   readonly of: Application;
   readonly isOutdated: boolean;
@@ -135,7 +128,7 @@ function Status(props: {
           <StateBadge of={state} tone={tone} />
         </Group>
         <Text c="dimmed">
-          Stream {it.stream} · {describeFleet(it)}
+          Stream {it.stream} · {it.summary}
         </Text>
       </div>
       <IssueBanner

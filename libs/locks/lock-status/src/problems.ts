@@ -81,7 +81,7 @@ function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
   if (view.state !== 'working') return [diagnoseOutage(view, history)];
   // For GLOBAL, only whole regions count. Each region's own API reports its nodes.
   const [type, members] = scope === 'GLOBAL' ? ['region', view.regions] : ['node', view.nodes];
-  const stillWorks = `${scope} locks are still available`;
+  const stillWorks = `${scope === 'GLOBAL' ? 'Global locks' : 'Locks'} are still available`;
   return members
     .filter(({ state }) => state === 'lost' || state === 'behind')
     .map((member) => {
@@ -108,7 +108,7 @@ function diagnoseOutage(
 ): Diagnosis {
   const { since, duration } = getStateAge(history, { name: scope, state });
   const globalPage = state === 'stopped' ? 'two-groups' : 'region-lost';
-  const stillWorks = scope === 'GLOBAL' ? 'REGIONAL locks are not affected' : null;
+  const stillWorks = scope === 'GLOBAL' ? 'Regional locks are not affected' : null;
   return toDiagnosis(
     { kind: 'locks', scope, name: `${scope} locks`, stillWorks },
     {

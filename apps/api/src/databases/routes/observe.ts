@@ -245,9 +245,10 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
       const scope = toScope(request.caller);
       const releases = since ? await deps.listReleases(scope, database, new Date(since)) : [];
       return reply.send({
-        items: backups.map(({ reference, status, size, createdAt }) => ({
+        items: backups.map(({ reference, status, reason, size, createdAt }) => ({
           name: reference.name,
           status,
+          reason,
           size,
           createdAt,
         })),

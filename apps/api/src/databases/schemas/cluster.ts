@@ -48,6 +48,7 @@ const backupListSchema = Type.Object(
       Type.Object({
         name: Type.String(),
         status: oneOf('Its result, or `running`.', ['running', 'done', 'failed']),
+        reason: Type.String({ description: "The operator's error message, or empty." }),
         size: nullableText('For example `2.2 KiB`.'),
         createdAt: timestamp('The time of the data in the backup.'),
       }),

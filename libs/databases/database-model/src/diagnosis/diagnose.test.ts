@@ -69,8 +69,8 @@ const scheduled = (lastBackupAt: Date | null, backupsReadAt = ago(0)) => ({
 it('reports the worst problem first, and lists the others as causes', () => {
   expect(diagnose([operation()], scheduled(ago(50 * 60)))).toEqual([
     'warning: The scale operation failed',
-    'Operation scale (replicas 3) failed 9 min ago: no space',
-    'Requested by alice 10 min ago',
+    'No space',
+    'Requested by alice 10 min ago: scale (replicas 3)',
     'Also: Scheduled backups are missing. The last successful backup was 2 d 2 h ago (scheduled daily at 01:00 UTC)',
     'The database is healthy',
     'View events; Retry scale; View backups; Back up now; /runbooks/operation-failed',

@@ -241,7 +241,7 @@ function checkStuckOperation({ database, operations, nowMs }: Context): Finding 
     state: 'operation-stuck',
     since,
     title: `The ${oldest.type} operation is stuck`,
-    summary: `Operation ${describeOperation(oldest)} ${delay}${reason}`,
+    summary: `It ${delay}${reason}`,
     causes: [suspect.text, ...(open.length > 1 ? [`${queued} queued behind it`] : [])],
     suspect,
     next: [...suggestEvents(database), runbook('operation-stuck')],
@@ -273,7 +273,7 @@ function listFailedOperations({ database, operations, nowMs }: Context): readonl
         state: 'operation-failed',
         since,
         title: `The ${type} operation failed`,
-        summary: `Operation ${describeOperation(operation)} failed ${formatSince(since, nowMs)} ago: ${reason}`,
+        summary: capitalize(reason),
         causes: [suspect.text],
         suspect,
         next: [
@@ -358,7 +358,7 @@ function checkDrift({ operations, nowMs }: Context): Finding | null {
 
 function describeRunning(operation: Operation, nowMs: number): string {
   const age = formatSince(operation.startedAt ?? operation.createdAt, nowMs);
-  return `Operation ${describeOperation(operation)} by ${operation.createdBy} has been running for ${age}`;
+  return `The operation ${describeOperation(operation)}, requested by ${operation.createdBy}, has been running for ${age}`;
 }
 
 function toSuspect(operation: Operation, nowMs: number): Suspect {
@@ -369,6 +369,6 @@ function toSuspect(operation: Operation, nowMs: number): Suspect {
     revision: null,
     userId,
     at: createdAt.toISOString(),
-    text: `Requested by ${userId} ${formatSince(createdAt, nowMs)} ago`,
+    text: `Requested by ${userId} ${formatSince(createdAt, nowMs)} ago: ${describeOperation(operation)}`,
   };
 }

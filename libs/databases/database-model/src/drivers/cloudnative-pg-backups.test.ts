@@ -143,4 +143,5 @@ it('reads a backup, with the archive that it was made for', () => {
   const phases = ['', 'started', 'failed', 'invalid backup definition'];
   const statuses = phases.map((phase) => read({ phase }).status);
   expect(statuses).toEqual(['running', 'running', 'failed', 'failed']);
+  expect(read({ phase: 'failed', error: 'no space' }).reason).toBe('no space');
 });

@@ -239,7 +239,7 @@ function readRequest({ status }: ClusterObject) {
 
 function readBackup(backup: ClusterObject): Backup {
   const { metadata, status } = backup;
-  const { phase } = readRequest(backup);
+  const { phase, message } = readRequest(backup);
   const resourceName = getTargetName(backup);
   const archive = readArchive(backup);
   const repository = archive?.name ?? resourceName;
@@ -247,6 +247,7 @@ function readBackup(backup: ClusterObject): Backup {
     reference: { namespace: metadata.namespace ?? '', repository, name: metadata.name ?? '' },
     resourceName,
     status: phase === 'successful' ? 'done' : phase === 'failed' ? 'failed' : 'running',
+    reason: message,
     size: null,
     createdAt: asString(field(status, 'startedAt')) || (metadata.creationTimestamp ?? ''),
     id: (usesPlugin(backup) && asString(field(status, 'backupId'))) || null,

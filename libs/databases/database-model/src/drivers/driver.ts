@@ -188,6 +188,8 @@ export type Backup = {
   /** Name of the database's resource. */
   readonly resourceName: string;
   readonly status: 'running' | 'done' | 'failed';
+  /** The operator's error message. Empty if there is none. */
+  readonly reason: string;
   /** Such as `2.2 KiB`; null until it is known. */
   readonly size: string | null;
   /** RFC 3339 */

@@ -170,6 +170,8 @@ function readObject({ spec, status }: ClusterObject): BackupObjectReading {
 
 function readBackup({ metadata, spec, status }: ClusterObject): Backup {
   const phase = asString(field(status, 'phase'));
+  const errors = Object.values(field(status, 'components') ?? {}).map((it) => field(it, 'error'));
+  const error = asString(errors.find(Boolean)) || getLastMessage(status);
   return {
     reference: {
       namespace: metadata.namespace ?? '',
@@ -178,6 +180,7 @@ function readBackup({ metadata, spec, status }: ClusterObject): Backup {
     },
     resourceName: asString(field(spec, 'appRef', 'name')),
     status: phase === 'Succeeded' ? 'done' : phase === 'Failed' ? 'failed' : 'running',
+    reason: phase === 'Failed' ? error : '',
     size: asString(field(status, 'size')) || null,
     createdAt: asString(field(status, 'snapshotTime')) || (metadata.creationTimestamp ?? ''),
     id: null,

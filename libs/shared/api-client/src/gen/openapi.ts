@@ -4770,6 +4770,8 @@ export interface components {
                  * @enum {string}
                  */
                 status: "running" | "done" | "failed";
+                /** @description The operator's error message, or empty. */
+                reason: string;
                 /** @description For example `2.2 KiB`. */
                 size: string | null;
                 /**

@@ -163,7 +163,10 @@ function createTimeFormat({ epochOffsetMs }: RegistrySnapshot): TimeFormat {
 }
 
 function describeFleet({ fleet, workers }: Application): string {
-  const alive = formatCount(workers.filter(isAlive).length, 'worker');
+  const up = workers.filter(isAlive).length;
+  const silent = workers.filter(({ state }) => state === 'silent').length;
+  const all = formatCount(up + silent, 'worker');
+  const alive = silent === 0 ? all : `${up} of ${all} up`;
   if (fleet === null) return `${alive}, shards unknown`;
   const max = fleet.leasesPerWorkerMax;
   const isOver = workers.some((worker) => isAlive(worker) && worker.shardCount > max);

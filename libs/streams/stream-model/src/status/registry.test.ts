@@ -152,6 +152,7 @@ describe('workers', () => {
     );
     api.send('a', { shards: [shard(0)], fleet: fleet({ owners: ['a'], unread: unread(1) }) });
     expect(api.first()).toMatchObject({
+      summary: '2 shards, 1 of 2 workers up, at most 1 per worker',
       diagnosis: { state: 'worker-silent' },
       workers: [{}, { shards: [] }],
       unread: [{ name: 'shard 1' }],
