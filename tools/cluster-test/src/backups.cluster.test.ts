@@ -6,6 +6,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
+import { findChromium, isMissing } from '@windlass/testkit';
+import { chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createBucket, createStore, setReachable } from './bucket.ts';
 import { createClientPod } from './client-pod.ts';
@@ -34,6 +36,7 @@ const readOnlyKey = { id: 'shop-reader', folder: 'shop-prod', isReadOnly: true }
 const small = ['--cpu=200m', '--memory=256Mi', '--storage=1Gi'];
 const orders = 'orders.shop-prod';
 const posts = 'posts.blog-prod';
+const lacksChromium = isMissing('chromium-headless-shell');
 const runbook = 'docs/runbooks/database-region-lost.md';
 
 let shop: Windlass;
@@ -153,6 +156,14 @@ describe('a database with three instances', { concurrent: true }, () => {
     );
   });
 
+  it.skipIf(lacksChromium)('restores to a point in time in the console', inOrder, async () => {
+    const row = required(earlyRows.at(-20), 'a row');
+    await restoreInConsole(orders, new Date(row.atMs).toISOString(), 'clicked');
+    const earlier = (await readNumbers(orders)).filter((n) => n < row.n);
+    expect(await readNumbers('clicked.shop-prod')).toEqual(earlier);
+    await shop.succeed('db', 'delete', 'clicked.shop-prod', '--delete-data', '--yes');
+  });
+
   it("restores the moment before the release, with the rollback's command", inOrder, async () => {
     const [, command = '', acceptedAt = ''] =
       /`windlass (db restore .*)`.* from (\S+),/.exec(rollbackWarning) ?? [];
@@ -260,6 +271,25 @@ async function startWriter(pod: string, first: number) {
   const url = atob(await kubectl('-n', 'shop-prod', ...secret));
   const client = await createClientPod(pod);
   return client.start<readonly Row[]>('numbered-rows', url, String(first));
+}
+
+/** Returns when the page reports that the restore is complete. */
+async function restoreInConsole(database: string, time: string, copy: string): Promise<void> {
+  const browser = await chromium.launch({ executablePath: required(findChromium(), 'Chromium') });
+  try {
+    const page = await browser.newPage({ extraHTTPHeaders: { 'x-user-id': 'shop-developer' } });
+    await page.goto(`${shop.url}/console/databases/${database}`);
+    await page.getByRole('button', { name: 'Restore to a point in time' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Restore to', { exact: true }).selectOption('Another time');
+    await dialog.getByLabel('Time (UTC)').fill(time);
+    await dialog.getByLabel('New name').fill(copy);
+    await dialog.getByText('would accept').waitFor();
+    await dialog.getByRole('button', { name: 'Restore', exact: true }).click();
+    await page.getByText('Completed.').waitFor({ timeout: slowly.timeout });
+  } finally {
+    await browser.close();
+  }
 }
 
 function readServerTime(): Promise<string> {
