@@ -128,12 +128,24 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
         { restart: Type.Optional(Type.Boolean({ description: 'False: restarts nothing.' })) },
         { additionalProperties: false },
       ),
+      headers: Type.Object({
+        'If-None-Match': Type.Optional(
+          oneOf('Only creates. If the secret exists, the response is 412.', ['*']),
+        ),
+      }),
       body: patchBody,
-      response: { 200: jsonResponse('The secret.', 'ChangedSecret'), ...problems },
+      response: {
+        200: jsonResponse('The secret.', 'ChangedSecret'),
+        ...problemResponses('not-found', 'conflict', 'version-mismatch'),
+      },
     },
     preValidation: async ({ body }) => checkKeys(body),
-    handler: ({ caller, params: key, body, query }) =>
-      patchSecret(deps, caller, key, body.values, query.restart ?? true),
+    handler: ({ caller, params: key, body, query, headers }) =>
+      patchSecret(deps, caller, key, {
+        values: body.values,
+        restart: query.restart ?? true,
+        onlyNew: headers['if-none-match'] !== undefined,
+      }),
   });
   server.route({
     method: 'DELETE',

@@ -40,6 +40,7 @@ export type SecretDeps = Pick<
 > & { readonly secretUsers: SecretUserStore };
 
 type Key = { readonly namespace: string; readonly name: string };
+type Patch = { readonly values: Values; readonly restart: boolean; readonly onlyNew: boolean };
 
 /** Like all names in Windlass. A cursor has room for it. */
 export const secretNameLengthMax = 63;
@@ -72,17 +73,11 @@ export async function listSecrets(
 }
 
 /** Merges the values, then restarts the deployments whose pods are older than the last change. */
-export async function patchSecret(
-  deps: SecretDeps,
-  caller: Caller,
-  key: Key,
-  values: Values,
-  restart: boolean,
-) {
+export async function patchSecret(deps: SecretDeps, caller: Caller, key: Key, patch: Patch) {
   const { secretUsers, openRevisionsMax } = deps;
-  const { secret, changedKeys } = await writeSecret(deps, caller, key, values);
+  const { secret, changedKeys } = await writeSecret(deps, caller, key, patch);
   const shown = presentSecret(secret);
-  if (!restart) return { ...shown, changedKeys, deployments: [] };
+  if (!patch.restart) return { ...shown, changedKeys, deployments: [] };
   // The annotation is dated before the write. A restart in between may have read the old values.
   const since = changedKeys.length > 0 ? await secretUsers.readTime() : new Date(shown.changedAt);
   const deployments = await secretUsers.restart({
@@ -101,11 +96,14 @@ export async function patchSecret(
   return { ...shown, changedKeys, deployments: [...deployments] };
 }
 
-async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, values: Values) {
+async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, { values, onlyNew }: Patch) {
   const kube = connect(deps, caller, key.namespace);
   let audited: string | null = null;
   for (let attempt = 1; ; attempt += 1) {
     const live = await readOwnSecret(deps, kube, key);
+    if (onlyNew && live !== null) {
+      throw new WindlassError('version-mismatch', `The secret ${key.name} already exists.`);
+    }
     const changes = planSecret(live, values);
     const changedKeys = [...changes.keys()].sort();
     if (live === null && changes.size === 0) throw notFound(key);

@@ -14,7 +14,9 @@ export function describeError(error: Error): string {
   if (!(error instanceof ApiProblem)) return error.message;
   // The text is then a proxy's error page.
   if (error.code === UNEXPECTED_ANSWER) return `The API is unreachable (HTTP ${error.status}).`;
-  const fields = error.errors.map(({ field, message }) => `${field} ${message}.`);
+  const fields = error.errors.map(
+    ({ field, message }) => `${field.replace(/^path\./, '')} ${message}.`,
+  );
   return [error.detail.replace(/\w$/, '$&.'), ...fields].join(' ');
 }
 

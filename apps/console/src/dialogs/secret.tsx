@@ -5,9 +5,10 @@
 import { TextInput } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNames, secretKeyForm, secretKeyPattern, shortName } from '@windlass/base';
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Facts, Failure, Loaded, Note } from '../components/page.tsx';
+import { hasStatus } from '../data/errors.ts';
 import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
@@ -68,14 +69,24 @@ function SetDialog({ namespace, secret: given }: DialogProps<'secret'>) {
   const removed = keys.filter((key) => !rows.some((row) => row.name === key));
   const isValid = name !== '' && !isTaken && !filled.some((row) => findRowError(row, rows));
   const isReady = isValid && secrets.data !== undefined && set.length + removed.length > 0;
+  // A second save, which repeats the restarts, finds the secret of the first.
+  const isNew = useRef(given === null);
   const save = async () => {
     const values = Object.fromEntries([
       ...removed.map((key) => [key, null]),
       ...set.map((row) => [row.name, row.value]),
     ]);
-    return toAccepted(
-      await bodyOf(api.PATCH(url, { params: { path: { namespace, name } }, body: { values } })),
+    const header = isNew.current ? ({ 'If-None-Match': '*' } as const) : {};
+    const params = { path: { namespace, name }, header };
+    const saved = await bodyOf(api.PATCH(url, { params, body: { values } })).catch(
+      (cause: unknown) => {
+        throw hasStatus(cause, 412)
+          ? new Error(`${cause.detail} Edit it instead.`, { cause })
+          : cause;
+      },
     );
+    isNew.current = false;
+    return toAccepted(saved);
   };
   const toCommand = (verb: string, words: readonly string[]) => [
     'secret',

@@ -5057,7 +5057,7 @@ export interface components {
              * @description What to do with the resource. Clients should ignore unknown actions.
              * @enum {string}
              */
-            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "run-job" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
+            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "run-job" | "resume" | "recreate" | "retry" | "backups" | "backup" | "schedule-backups" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
             /** @description A label for a link or button, such as `Roll back to revision 40`. */
             label: string;
             /** @description For `compare` and `rollback`. A rollback without it only restores the pods. */
@@ -5407,7 +5407,7 @@ export interface components {
                     /** @description Such as `revision 41: image 1.9.2 -> 1.9.3`. */
                     summary: string;
                     /**
-                     * @description suspected: it was applied, and is the `suspect` of a problem.
+                     * @description pending: includes the rollout. suspected: it was applied, and is the `suspect` of a problem.
                      * @enum {string}
                      */
                     state: "pending" | "applied" | "suspected" | "failed" | "cancelled";
@@ -11851,7 +11851,10 @@ export interface operations {
                 /** @description False: restarts nothing. */
                 restart?: boolean;
             };
-            header?: never;
+            header?: {
+                /** @description Only creates. If the secret exists, the response is 412. */
+                "If-None-Match"?: "*";
+            };
             path: {
                 /** @description Kubernetes namespace. */
                 namespace: string;
@@ -11922,6 +11925,15 @@ export interface operations {
             408: components["responses"]["request-timeout"];
             /** @description conflict: The request conflicts with the current state. */
             409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description version-mismatch: The resource has changed. */
+            412: {
                 headers: {
                     [name: string]: unknown;
                 };
