@@ -1,6 +1,7 @@
 /** The confirmation dialog for all changes: a question, the consequences, and two buttons. */
-import { Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
+import { Alert, Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
 import { useMediaQuery } from '@mantine/hooks';
+import { IconAlertTriangle } from '@tabler/icons-react';
 import { useMutation } from '@tanstack/react-query';
 import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
@@ -81,7 +82,7 @@ export function Confirm(props: {
   const [requestId] = useState(newUuid);
   // `isPending` only changes with the next render, which a double click can beat.
   const isSent = useRef(false);
-  const { mutate, isPending, error } = useMutation({
+  const { mutate, reset, isPending, error } = useMutation({
     mutationFn: (send: NonNullable<typeof change>) => send(requestId),
     // The change may hold the values of a secret.
     gcTime: 0,
@@ -101,9 +102,16 @@ export function Confirm(props: {
   const close = () => {
     if (!isSent.current) cancel();
   };
+  // Escape also closes a list of suggestions, so it is easily pressed once too often.
+  const [input, setInput] = useState<'none' | 'typed' | 'warned'>('none');
+  const dismiss = () => (input === 'typed' ? setInput('warned') : close());
+  const onInput = () => {
+    if (nameToType === undefined) setInput('typed');
+    if (error) reset();
+  };
   return (
-    <Frame title={capitalize(question)} onClose={close}>
-      <form onSubmit={submit}>
+    <Frame title={capitalize(question)} onClose={dismiss}>
+      <form onSubmit={submit} onInput={onInput} onPaste={onInput}>
         <Stack gap={12}>
           {children}
           {nameToType && (
@@ -126,6 +134,7 @@ export function Confirm(props: {
         </Stack>
         <div className="dialog-footer">
           {error && <Failure>{failureText(error)}</Failure>}
+          {input === 'warned' && <Failure>To discard your input, close the dialog again.</Failure>}
           <Group justify="end" gap="sm">
             {isPending && <Quiet>Sending…</Quiet>}
             <Button onClick={close} {...off(isPending)}>
@@ -155,6 +164,19 @@ function failureText(error: Error): string {
       ? ' The change may have been applied. It is safe to try again.'
       : '';
   return describeError(error) + retryHint;
+}
+
+export function Warning(props: { readonly title: string; readonly children: ReactNode }) {
+  return (
+    <Alert
+      title={props.title}
+      icon={<IconAlertTriangle />}
+      c="var(--warning-text)"
+      bg="var(--warning-tint)"
+    >
+      <Stack gap="sm">{props.children}</Stack>
+    </Alert>
+  );
 }
 
 export type FieldChange = {

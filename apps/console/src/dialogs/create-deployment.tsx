@@ -12,7 +12,7 @@ import { YamlEditor } from './yaml-editor.tsx';
 
 /** Each input, and the fields of the API whose errors it shows. */
 const fields = {
-  name: /^(?:id|identifier)$/,
+  name: /^(?:name|identifier)$/,
   image: /^image$/,
   port: /^(?:ports|service)\b/,
   replicas: /^replicas$/,
@@ -25,7 +25,7 @@ const blank = { name: '', image: '', port: '', replicas: '', host: '' };
 type Form = typeof blank;
 
 /** Other text is sent as it is, so that the API says what is wrong with it. */
-const toNumber = (text: string) => (/^\d+$/.test(text) ? Number(text) : text);
+const toNumber = (text: string) => (/^-?\d+$/.test(text) ? Number(text) : text);
 
 function toDocument(form: Form, namespace: string, rows: readonly Row[]): YamlDocument {
   const port = toNumber(form.port);

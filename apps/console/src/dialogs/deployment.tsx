@@ -1,9 +1,8 @@
-import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, Stack, Text, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { IconAlertTriangle } from '@tabler/icons-react';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { assert, formatIdentifier, toNameArguments } from '@windlass/base';
-import { type ReactNode, useState } from 'react';
+import { useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Failure, Loaded, Note } from '../components/page.tsx';
 import { Ago } from '../components/text.tsx';
@@ -11,7 +10,7 @@ import { formatValue } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
 import { findRevision } from '../data/revisions.ts';
 import { useSession } from '../session/session.ts';
-import { Changes, Confirm, Frame } from './confirm.tsx';
+import { Changes, Confirm, Frame, Warning } from './confirm.tsx';
 import { type DialogProps, useDialogs } from './dialog.ts';
 import { readBodyAndEtag, useSeen } from './seen.ts';
 import { PreviewBox } from './spec-change.tsx';
@@ -31,6 +30,7 @@ const verbs = {
 
 /** For these actions, the dry run's diff doesn't explain the effect. */
 const notes: { readonly [Action in Change['action']]?: string } = {
+  rollback: 'The number of replicas stays the same.',
   restart: 'All pods will be replaced.',
   pause: 'The pods keep running. Changes are not rolled out until you resume.',
   resume: 'Changes made during the pause will be rolled out.',
@@ -115,6 +115,9 @@ export function DeploymentDialog(change: Change) {
               {body.changedBy && ` by ${body.changedBy}, `}
               <Ago at={body.changedAt} />.
             </div>
+            {action === 'scale' && isComplete && desired.replicas === 0 && (
+              <Warning title="All pods will be stopped">The app will no longer respond.</Warning>
+            )}
             {body.paused && (action === 'rollback' || action === 'restart') && (
               <Warning title="The rollout is paused">
                 No pods are replaced until you resume.
@@ -177,19 +180,6 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
         </Warning>
       )}
     </>
-  );
-}
-
-function Warning({ title, children }: { readonly title: string; readonly children: ReactNode }) {
-  return (
-    <Alert
-      title={title}
-      icon={<IconAlertTriangle />}
-      c="var(--warning-text)"
-      bg="var(--warning-tint)"
-    >
-      <Stack gap="sm">{children}</Stack>
-    </Alert>
   );
 }
 

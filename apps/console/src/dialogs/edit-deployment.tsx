@@ -1,5 +1,5 @@
 /** Changes the image, the variables or the YAML of a deployment, or deletes it. */
-import { TextInput } from '@mantine/core';
+import { Button, Group, TextInput } from '@mantine/core';
 import { bodyOf, deploymentDocument, type Schemas } from '@windlass/api-client';
 import { shortName, toNameArguments } from '@windlass/base';
 import { useState } from 'react';
@@ -7,7 +7,7 @@ import { stringify } from 'yaml';
 import { Loaded, Note } from '../components/page.tsx';
 import { nullIfMissing } from '../data/errors.ts';
 import { useSession } from '../session/session.ts';
-import { Confirm } from './confirm.tsx';
+import { Confirm, Warning } from './confirm.tsx';
 import type { DialogProps } from './dialog.ts';
 import { useSeen } from './seen.ts';
 import { Preview, readRequest, useSpecChange } from './spec-change.tsx';
@@ -28,6 +28,30 @@ export default function EditDeploymentDialog({ name, action }: DialogProps<'edit
 function useRequest(name: string) {
   const { api } = useSession();
   return useSeen(['request', name], (signal) => readRequest(api, name, signal));
+}
+
+/**
+ * Edits that replace a whole list or spec. After a concurrent change, saving them would undo it,
+ * so `conflict` makes the user choose first.
+ * @param revision the newest that was read
+ */
+function useDraft<Value>(revision: number | undefined) {
+  const [draft, setDraft] = useState<{ value: Value; base: number | undefined } | null>(null);
+  const conflict = draft !== null && revision !== undefined && draft.base !== revision && (
+    <Warning title={`Revision ${revision} was saved while you were editing`}>
+      Your version doesn't include it. The preview shows what yours would change back.
+      <Group gap="sm">
+        <Button size="xs" onClick={() => setDraft(null)}>
+          Start again from revision {revision}
+        </Button>
+        <Button size="xs" onClick={() => setDraft({ ...draft, base: revision })}>
+          Keep my version
+        </Button>
+      </Group>
+    </Warning>
+  );
+  const edit = (value: Value) => setDraft({ value, base: draft?.base ?? revision });
+  return [draft?.value ?? null, edit, conflict] as const;
 }
 
 function toFileCommand(name: string) {
@@ -84,7 +108,7 @@ function ImageDialog({ name }: Props) {
 
 function EnvDialog({ name }: Props) {
   const seen = useRequest(name);
-  const [rows, setRows] = useState<readonly Row[] | null>(null);
+  const [rows, setRows, conflict] = useDraft<readonly Row[]>(seen.data?.body.revision);
   const [firstRow] = useState(() => createRow());
   const { body: request, etag = '' } = seen.data ?? {};
   const env = rows?.filter(isFilled).map(toVariable);
@@ -97,7 +121,7 @@ function EnvDialog({ name }: Props) {
       question={`edit the variables of ${shortName(name)}`}
       verb="Save and deploy"
       {...toFileCommand(name)}
-      change={preview.change}
+      change={conflict ? null : preview.change}
       onOutdated={seen.readAgain}
     >
       <Loaded once result={seen}>
@@ -112,6 +136,7 @@ function EnvDialog({ name }: Props) {
             <Note>
               Values stay in the history, where others can read them. Keep passwords in a secret.
             </Note>
+            {conflict}
             <Preview of={preview} hint="Add, change or remove a variable." marked={/^env\[/} />
           </>
         )}
@@ -132,9 +157,9 @@ function YamlDialog({ name }: Props) {
     const live = await nullIfMissing(bodyOf(call));
     const document = deploymentDocument({ ...request, spec: live?.spec ?? request.spec });
     const text = stringify(document, { compat: 'yaml-1.1', lineWidth: 0 });
-    return { etag, text, warnings: live?.warnings ?? [] };
+    return { etag, revision: request.revision, text, warnings: live?.warnings ?? [] };
   });
-  const [typed, setTyped] = useState<string | null>(null);
+  const [typed, setTyped, conflict] = useDraft<string>(seen.data?.revision);
   const parsed = typed === null ? null : parseDocument('deployment', typed);
   const document =
     parsed?.ok && [name, shortName(name)].includes(parsed.value.name) ? parsed.value : null;
@@ -150,7 +175,7 @@ function YamlDialog({ name }: Props) {
       question={`edit ${shortName(name)} as YAML`}
       verb="Apply"
       {...toFileCommand(name)}
-      change={preview.change}
+      change={conflict ? null : preview.change}
       onOutdated={seen.readAgain}
     >
       <Loaded once result={seen}>
@@ -166,6 +191,7 @@ function YamlDialog({ name }: Props) {
               onChange={setTyped}
               error={parsed?.ok === false ? parsed.error : renamed}
             />
+            {conflict}
             <Preview
               of={preview}
               hint={

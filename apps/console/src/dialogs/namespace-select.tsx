@@ -7,15 +7,16 @@ import { useSession } from '../session/session.ts';
 /** Shared namespaces can be a pattern, such as `preview-*`. */
 const isPattern = (name: string) => name.includes('*');
 
-/** The namespace of a new resource. It starts with the best match for the header's filter. */
+/** The namespace of a new resource. It starts with the best match for the header's filter, or the user's only team. */
 export function useNamespace(): [string, (namespace: string) => void] {
-  const { namespaces, defaultNamespace } = useSession().me;
+  const { namespaces, teams, defaultNamespace } = useSession().me;
   const [scope] = useScope();
   const find = (test: (each: Schemas['Me']['namespaces'][number]) => boolean) =>
     namespaces.find((each) => !isPattern(each.name) && test(each))?.name;
   return useState(
     find(({ name }) => name === scope.namespace) ??
       find(({ team }) => team === scope.team) ??
+      find(({ team }) => teams.length === 1 && team === teams[0]) ??
       find(({ name }) => name === defaultNamespace) ??
       find(() => true) ??
       defaultNamespace,

@@ -27,6 +27,8 @@ type SpecChange = {
 
 type Problem = { readonly field: string | null; readonly message: string };
 
+const renameId = (it: Problem) => (it.field === 'path.id' ? { ...it, field: 'name' } : it);
+
 /** Unlike the deployment, its request also exists if it was never applied. */
 export async function readRequest(api: ApiClient, identifier: string, signal: AbortSignal) {
   const query = { identifier, limit: 1 };
@@ -72,7 +74,7 @@ export function useSpecChange(change: SpecChange | null, accepted: Omit<Accepted
   });
   const problems: readonly Problem[] = hasStatus(error, 412)
     ? [{ field: 'identifier', message: 'is taken by an existing deployment' }]
-    : (data?.problems ?? (error instanceof ApiProblem ? error.errors : []));
+    : (data?.problems ?? (error instanceof ApiProblem ? error.errors.map(renameId) : []));
   const apply = async (ready: SpecChange, requestId: string): Promise<Accepted> => {
     const result = await send(api, ready, { requestId }).catch((cause: unknown) => {
       // For a creation, there is no newer version to review.

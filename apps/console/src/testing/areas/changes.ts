@@ -89,6 +89,21 @@ export const changes: Area = {
       );
       expect(history.items).toHaveLength(2);
     });
+    it('keeps edits after Escape, and asks before they undo a concurrent change', async () => {
+      const page = await open('deployments/shared?tab=environment');
+      const dialog = page.getByRole('dialog');
+      await button(page, 'Edit variables').click();
+      await field(page, 'Name of variable 1').fill('MINE');
+      await page.keyboard.press('Escape');
+      await sees(dialog, /would accept.*close the dialog again/s);
+      const env = [{ name: 'THEIRS', value: '1' }];
+      await stack.client.putDeployment('shared', { image: 'shop/shared:2', env });
+      await button(dialog, 'Save and deploy').click();
+      await sees(dialog, /was saved while you were editing.*env\.THEIRS.*would accept/s);
+      expect(await button(dialog, 'Save and deploy').isDisabled()).toBe(true);
+      await dialog.getByRole('button', { name: 'Start again' }).click();
+      expect(await field(page, 'Name of variable 1').inputValue()).toBe('THEIRS');
+    });
   },
 };
 
@@ -125,6 +140,8 @@ function creation(): void {
     await begin();
     await sees(dialog, /taken by an existing deployment/);
     expect(await button(dialog, 'Create').isDisabled()).toBe(true);
+    await field(page, 'Name').fill('Made_1');
+    await sees(dialog, /lowercase.*Correct the marked fields/s);
   });
 }
 
@@ -152,6 +169,7 @@ function edits(): void {
     await field(page, 'Command').fill(`echo 'a b'`);
     await submit(page, /starts a new pod/, 'Run');
     await page.waitForURL(/tab=logs&run=/);
+    await sees(page.getByRole('group', { name: 'Result' }), /Pending|Running|Succeeded/);
     const run = new URL(page.url()).searchParams.get('run');
     expect(await stack.kubectl(`get job ${run} -o jsonpath={..containers[0]}`)).toContain(
       '"echo","a b"',
@@ -180,8 +198,15 @@ function secrets(): void {
     const read = () =>
       stack.kubectl(`get secret shop -n ${getTeam()} --ignore-not-found -o jsonpath={.data}`);
     await button(page, 'New secret').click();
-    await field(page, 'Name').fill('shop');
+    await field(page, 'Name').fill('raced');
     await paste(field(page, 'Name of key 1'), 'A=hunter2\nB=hunter3\nC="kept\nwhole"');
+    await stack.client.PATCH('/api/v1/secrets/{namespace}/{name}', {
+      params: { path: { namespace: getTeam(), name: 'raced' } },
+      body: { values: { A: 'theirs' } },
+    });
+    await button(page.getByRole('dialog'), 'Save').click();
+    await sees(page.getByRole('dialog'), /The secret raced already exists/);
+    await field(page, 'Name').fill('shop');
     await submit(page, /^(?!.*hunter).*A, B, C.*--from-env-file/s, 'Save');
 
     const id = `user.${getTeam()}`;
