@@ -1,6 +1,6 @@
 /** The scheduled jobs of a deployment, and all its runs. */
 import './jobs.css';
-import { Stack, Text } from '@mantine/core';
+import { Group, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { describeSchedule, formatAge } from '@windlass/base';
 import { ACTIONS, type Column, DataTable } from '../components/data-table.tsx';
@@ -24,6 +24,17 @@ function useRuns(id: string) {
   const { api } = useSession();
   return usePoll(['deployment', id, 'runs'], (signal) =>
     bodyOf(api.GET('/api/v1/deployments/{id}/runs', { params: { path: { id } }, signal })),
+  );
+}
+
+/** A log doesn't say how its command has ended, or why it couldn't start. */
+export function RunResult({ name, run }: { readonly name: string; readonly run: string }) {
+  const found = useRuns(name).data?.items.find((each) => each.name === run);
+  return (
+    <Group gap="sm" role="group" aria-label="Result">
+      {found && <StateBadge of={found.state} />}
+      {found?.message && capitalize(found.message)}
+    </Group>
   );
 }
 

@@ -10,6 +10,7 @@ import { LogFollower, TAIL_LINES_MAX } from '../logs/follow.ts';
 import { Viewer } from '../logs/viewer.tsx';
 import { useSession } from '../session/session.ts';
 import type { Subject } from './details.tsx';
+import { RunResult } from './jobs.tsx';
 
 const TAIL_LINES_DEFAULT = 1_000;
 /** A busy pod writes more lines than the page could render one by one. */
@@ -60,6 +61,7 @@ export function Logs({ kind, name }: Subject) {
           <span>
             Run <Chip>{run}</Chip>
           </span>
+          <RunResult name={name} run={run} />
           <Button onClick={() => setRun('')}>Show the deployment's log</Button>
         </>
       ) : (

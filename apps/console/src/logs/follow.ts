@@ -23,7 +23,14 @@ const WORK_MAX_MS = 20;
 const gapNote = 'Lines may be missing here: the container has restarted, or its log was rotated.';
 
 type Pods = readonly Schemas['Pod'][];
-export type LogState = 'connecting' | 'live' | 'reconnecting' | 'paused' | 'ended' | 'failed';
+export type LogState =
+  | 'connecting'
+  | 'waiting'
+  | 'live'
+  | 'reconnecting'
+  | 'paused'
+  | 'ended'
+  | 'failed';
 
 export class LogFollower {
   readonly buffer = new LogBuffer();
@@ -88,12 +95,16 @@ export class LogFollower {
         if (signal.aborted) return;
         const error = caught instanceof Error ? caught : new Error(String(caught));
         // The pod of a run isn't in the list, so only a retry notices that it has started.
-        const isPermanent = isRejection(error) || (hasStatus(error, 409) && !this.#query.run);
-        this.#report(isPermanent ? 'failed' : 'reconnecting', describeError(error));
+        if (hasStatus(error, 409) && this.#query.run && error.detail.includes("hasn't started"))
+          this.#report('waiting');
+        else {
+          const isPermanent = isRejection(error) || hasStatus(error, 409);
+          this.#report(isPermanent ? 'failed' : 'reconnecting', describeError(error));
+        }
         if (error instanceof ApiUnreachable || hasStatus(error, 502, 504))
           delayMs = Math.min(delayMs, RETRY_MAX_MS.unreachable);
       }
-      if (this.state !== 'reconnecting') return;
+      if (this.state !== 'reconnecting' && this.state !== 'waiting') return;
       delayMs =
         this.buffer.lines.at(-1) === lastLine ? Math.min(delayMs, RETRY_MAX_MS.audited) : 1_000;
       await pause(delayMs, signal);

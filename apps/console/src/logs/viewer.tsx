@@ -24,6 +24,7 @@ const TYPING_PAUSE_MS = 150;
 
 const states = {
   connecting: ['progress', 'Connecting', ''],
+  waiting: ['progress', 'Waiting', 'It will appear when the pod has started.'],
   live: ['healthy', 'Live', 'New lines appear here as they are written.'],
   reconnecting: ['warning', 'Reconnecting', 'The log will continue where it stopped.'],
   paused: ['quiet', 'Paused', 'Select Follow to continue.'],
@@ -44,7 +45,7 @@ export function Viewer(props: {
   const { current, field } = useSearch(buffer, columns);
   const { ref, top } = useTop();
   const [tone, label, next] = states[state];
-  const isActive = ['connecting', 'live', 'reconnecting'].includes(state);
+  const isActive = ['connecting', 'waiting', 'live', 'reconnecting'].includes(state);
   const isEmpty = buffer.lines.length === 0;
   return (
     <Card ref={ref} className="log-viewer" p={0} style={{ '--top': `${top}px` }}>
