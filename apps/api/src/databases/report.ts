@@ -26,6 +26,26 @@ const changeStates = {
   superseded: 'cancelled',
 } as const;
 
+/** Like the changes of deployments, which are in the same list. */
+const pastTenses = {
+  create: 'created',
+  delete: 'deleted',
+  scale: 'scaled',
+  resize: 'resized',
+  grow: 'expanded',
+  update: 'updated',
+  restart: 'restarted',
+  reconfigure: 'reconfigured',
+  'rotate-credentials': 'credentials rotated',
+  backup: 'backed up',
+  'schedule-backups': 'backup schedule changed',
+  halt: 'halted',
+  resume: 'resumed',
+  recreate: 'recreated',
+  adopt: 'adopted',
+  unadopt: 'unadopted',
+};
+
 export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
   return {
     report: (scope) => report(store, scope, nowMs()),
@@ -44,6 +64,7 @@ export function createDatabaseReports(store: DatabaseStore, nowMs: () => number)
         summary: `${describeOperation(each)}: ${each.status}`,
         state: changeStates[each.status],
         ...summarizeOperation(each),
+        ...(each.origin !== 'drift' && { action: pastTenses[each.type] }),
       })),
   };
 }

@@ -51,7 +51,8 @@ export function createDeploymentReports(deps: Deps): JobReports {
           at: each.createdAt.toISOString(),
           userId: each.createdBy,
           summary: `revision ${each.revision}: ${change}${states[each.status]}`,
-          state: changeStates[each.status],
+          state:
+            each.isRollingOut && each.status === 'SUCCESS' ? 'pending' : changeStates[each.status],
           ...summarizeRevision(...revision),
         };
       }),

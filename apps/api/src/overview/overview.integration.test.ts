@@ -250,3 +250,13 @@ it('reports the changes that no worker claims, but not those that wait for a ret
       UPDATE database_operations SET next_look_at = now() + interval '1 h'`),
   ).toBeUndefined();
 });
+
+it('shows a change as pending until its rollout has finished', async () => {
+  const request = await deploy('rolling', 'shop/rolling:1');
+  const stateWith = async (health: 'Progressing' | 'Healthy') => {
+    await showDeployment(api, request, { health });
+    return (await fetchOverview('owner')).changes.items[0]?.state;
+  };
+  expect(await stateWith('Progressing')).toBe('pending');
+  expect(await stateWith('Healthy')).toBe('applied');
+});

@@ -35,6 +35,7 @@ const stepSchema = schemaFor<NextStep>()(
         'retry',
         'backups',
         'backup',
+        'schedule-backups',
         'dead-letters',
         'replay',
         'drop',
@@ -150,13 +151,10 @@ const changeSchema = Type.Object({
   at: timestamp('When the change was accepted.'),
   userId: Type.String({ description: 'Who requested it. `windlass` for an automatic repair.' }),
   summary: Type.String({ description: 'Such as `revision 41: image 1.9.2 -> 1.9.3`.' }),
-  state: oneOf('suspected: it was applied, and is the `suspect` of a problem.', [
-    'pending',
-    'applied',
-    'suspected',
-    'failed',
-    'cancelled',
-  ]),
+  state: oneOf(
+    'pending: includes the rollout. suspected: it was applied, and is the `suspect` of a problem.',
+    ['pending', 'applied', 'suspected', 'failed', 'cancelled'],
+  ),
   ...changeSummary,
 });
 

@@ -84,6 +84,8 @@ function toCommandWords(
     case 'backup':
     case 'recreate':
       return ['db', step.action, { name }];
+    case 'schedule-backups':
+      return ['db', step.action, { name }, '--backup-schedule', '0 3 * * *'];
     case 'dead-letters':
       return ['get', 'dead-letters'];
     case 'replay':

@@ -67,6 +67,7 @@ export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Targ
     case 'resume':
       return open({ kind: kind === 'database' ? kind : 'deployment', name, action });
     case 'backup':
+    case 'schedule-backups':
     case 'recreate':
       return open({ kind: 'database', name, action });
     case 'retry':

@@ -3,7 +3,7 @@ import './overview.css';
 import { Card, Skeleton, Stack, Text, Title } from '@mantine/core';
 import { IconCircleCheck, IconHelpCircle } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
-import { formatCount, formatNumber } from '@windlass/base';
+import { formatCount, formatNumber, shortName, splitIdentifier } from '@windlass/base';
 import { ChangeSummary } from '../components/change-summary.tsx';
 import { Command } from '../components/copy.tsx';
 import { Problems, Sentence } from '../components/diagnosis.tsx';
@@ -125,6 +125,7 @@ function Issues({ summary, problems, problemCount, parts, changes }: Overview) {
     Object.keys(scope).length === 0 &&
     changes.items.length === 0 &&
     parts.every(({ counts }) => !counts['total']);
+  const place = scope.namespace ?? scope.team;
   const Icon = isKnown ? IconCircleCheck : IconHelpCircle;
   return (
     <>
@@ -144,7 +145,10 @@ function Issues({ summary, problems, problemCount, parts, changes }: Overview) {
         <Section>
           <Stack align="center" ta="center" gap="xs" py={48}>
             <Icon size={48} stroke={1.5} data-tone={isKnown ? 'healthy' : 'quiet'} />
-            <Title order={2}>{summary}</Title>
+            <Title order={2}>
+              {summary}
+              {isKnown && place && ` in ${place}`}
+            </Title>
             <Text c="dimmed">When something fails, its cause and next step appear here.</Text>
           </Stack>
         </Section>
@@ -199,16 +203,18 @@ function Changes({ items, state, note }: Overview['changes']) {
       <ul className="changes" {...listProps}>
         {rows.map(({ key, item }) => {
           const { tone, symbol, word } = changeStates[item.state];
+          const { namespace } = splitIdentifier(item.name);
           return (
             <li key={key}>
               <span aria-hidden data-tone={tone} data-symbol={symbol} />
               <div>
                 <b>
-                  <PageLink to={getPagePath(item)}>{item.name}</PageLink>
+                  <PageLink to={getPagePath(item)}>{shortName(item.name)}</PageLink>
                 </b>{' '}
                 <ChangeSummary of={item} />
                 <Text c="dimmed" fz={13}>
                   {word && <span data-tone={tone}>{word} · </span>}
+                  {namespace && `${namespace} · `}
                   {item.userId} · <Ago at={item.at} />
                 </Text>
               </div>

@@ -14,7 +14,7 @@ export type NextStep = {
   readonly action:
     | (typeof readActions)[number]
     | ('rollback' | 'restart' | 'resume' | 'recreate' | 'retry' | 'backup' | 'delete' | 'run-job')
-    | ('dead-letters' | 'replay' | 'drop' | 'lock' | 'locks' | 'streams');
+    | ('schedule-backups' | 'dead-letters' | 'replay' | 'drop' | 'lock' | 'locks' | 'streams');
   readonly label: string;
   readonly revision?: number;
   readonly previous?: boolean;

@@ -132,7 +132,8 @@ function countProblems(
 function markSuspected(change: Change, problems: readonly Diagnosis[]): Change {
   const isBlamed = ({ kind, name, suspect }: Diagnosis) =>
     kind === change.kind && name === change.name && suspect?.at === change.at;
-  const isSuspected = change.state === 'applied' && problems.some(isBlamed);
+  const isRollingOut = change.kind === 'deployment' && change.state === 'pending';
+  const isSuspected = (change.state === 'applied' || isRollingOut) && problems.some(isBlamed);
   return isSuspected ? { ...change, state: 'suspected' } : change;
 }
 

@@ -43,6 +43,8 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
   };
 }
 
+const scheduleBackups = { action: 'schedule-backups', label: 'Turn on backups' } as const;
+
 export function checkSchedule({ database, operations }: DatabaseFacts): Finding | null {
   const { name, spec, operator, backupStore } = database;
   const needsStore = operator === Operator.CloudNativePg;
@@ -68,6 +70,6 @@ export function checkSchedule({ database, operations }: DatabaseFacts): Finding 
         ]
       : [],
     advice: `To turn backups on, run \`${command} '0 3 * * *'\`.${restart} If it needs none, run \`${command} none\`.`,
-    next: [runbook('backups-missing')],
+    next: [...(isScheduled ? [] : [scheduleBackups]), runbook('backups-missing')],
   };
 }

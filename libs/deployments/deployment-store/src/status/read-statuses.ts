@@ -81,13 +81,16 @@ export async function listRecentRevisions(
   limit: number,
 ) {
   const values = [...filterValues(scope), ageMs, limit];
-  return (await prisma.$queryRawUnsafe<ListedRevisionRow[]>(recentStatement, ...values)).map(
-    toListedRevision,
-  );
+  type Row = ListedRevisionRow & { readonly rolling_out: boolean };
+  const rows = await prisma.$queryRawUnsafe<Row[]>(recentStatement, ...values);
+  return rows.map((row) => ({ ...toListedRevision(row), isRollingOut: row.rolling_out }));
 }
 
 const recentStatement = `
-SELECT ${listedRevisionColumns}
+SELECT ${listedRevisionColumns},
+       EXISTS (SELECT FROM deployments d
+                WHERE d.identifier = r.identifier AND d.revision = r.revision
+                  AND d.health = 'Progressing' AND NOT d.tombstone) AS rolling_out
   FROM (SELECT r.* FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
          WHERE r.created_at > now() - $5 * interval '1 millisecond' AND ${inFilter('q')}
          ORDER BY r.created_at DESC

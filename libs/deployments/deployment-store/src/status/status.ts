@@ -19,7 +19,7 @@ export type StatusStore = {
     scope: FilteredScope,
     ageMs: number,
     limit: number,
-  ) => Promise<readonly ListedRevision[]>;
+  ) => Promise<readonly (ListedRevision & { readonly isRollingOut: boolean })[]>;
   readonly countDeadLetters: (scope: FilteredScope) => Promise<DeadLetterCounts>;
   /** Revisions of all users that are due, but that no worker has claimed. One per deployment. */
   readonly readStalledRevisions: () => Promise<{ count: number; oldestMs: number }>;
