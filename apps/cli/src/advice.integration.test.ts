@@ -312,7 +312,7 @@ describe.concurrent('advice about deployments', () => {
   it('names CLI options instead of API fields', async () => {
     await deploy('logged');
     for (const [line, expected] of [
-      ['logs logged --tail 99999', '--tail must be at most'],
+      ['logs logged --tail 100001', '--tail must be at most'],
       ['logs logged --pod a --all-pods', '--all-pods cannot be combined with a pod name'],
       ['scale logged 99999', '<replicas> must be at most'],
       ['restart Not_Valid', '<name> must'],
