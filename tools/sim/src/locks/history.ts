@@ -13,6 +13,7 @@ export class History {
   readonly #now: () => number;
   readonly #records: LockRecord[] = [];
   readonly #deadlines = new Map<number, number>();
+  readonly #abandonedAt = new Map<number, number>();
 
   constructor(now: () => number) {
     this.#now = now;
@@ -39,8 +40,16 @@ export class History {
     this.#deadlines.set(session, at);
   }
 
+  /** The session may end from now on. A record of an unknown close would double the search. */
+  abandon(session: number): void {
+    if (!this.#abandonedAt.has(session)) this.#abandonedAt.set(session, this.#now());
+  }
+
   all(): LockHistory {
-    const deadlines = [...this.#deadlines].map(([session, at]) => ({ session, at }));
+    const deadlines = [...this.#deadlines].map(([session, at]) => ({
+      session,
+      at: Math.min(at, this.#abandonedAt.get(session) ?? at),
+    }));
     return { records: this.#records, deadlines };
   }
 }

@@ -100,7 +100,7 @@ export class SessionLog {
 
   /** The client closes a session that it has given up, which it does shortly before the deadline. */
   abandoned(session: number): void {
-    this.#history.unknown(this.#history.begin(this.#client.name, '', { kind: 'close', session }));
+    this.#history.abandon(session);
   }
 
   /** The outcome of operations in progress stays unknown. */
