@@ -87,7 +87,7 @@ export type UnaryLockCalls = ReturnType<typeof createUnaryLockCalls>;
 
 export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
   const { ages, calls, checks, getClientAddress, history, quota } = deps;
-  const orphanedGrants = new OrphanedGrants(calls);
+  const orphanedGrants = new OrphanedGrants(calls, () => calls.runner().replica);
 
   function useSession(
     request: { readonly sessionId: bigint },

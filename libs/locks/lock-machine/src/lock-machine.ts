@@ -14,7 +14,7 @@ import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
 import { SnapshotWriter } from './snapshot.ts';
 import { State } from './state.ts';
-import { findWaiter } from './stored-results.ts';
+import { findStoredResult, findWaiter } from './stored-results.ts';
 import { limitRetention } from './tenants.ts';
 import type {
   ApplyOutput,
@@ -129,6 +129,15 @@ export class LockMachine {
   isWaiting(sessionId: number, sequence: number): boolean {
     const session = this.#state.sessions.get(sessionId);
     return session !== undefined && findWaiter(session, sequence) !== null;
+  }
+
+  /** True if the operation has a final result, or had one that was discarded. */
+  isCompleted(sessionId: number, sequence: number): boolean {
+    const session = this.#state.sessions.get(sessionId);
+    if (session === undefined) return false;
+    const isApplied =
+      sequence <= session.acknowledged || findStoredResult(session, sequence) !== null;
+    return isApplied && findWaiter(session, sequence) === null;
   }
 
   /** Sequences of the session's acquires that are in queues. */
