@@ -93,6 +93,18 @@ it("doesn't forward a call that its client has cancelled", async () => {
   forwarding.close();
 });
 
+it("doesn't forward a call that was cancelled while the connection was opened", async () => {
+  const leader = await startLeader(notLeader);
+  const forwarding = forwardingTo(`127.0.0.1:${leader.port}`);
+  const form = forwarding.unary(RaftService.method.form, notLeader);
+  const client = new AbortController();
+  const response = form(create(FormRequestSchema), createContext(client.signal));
+  setImmediate(() => client.abort());
+  await expect(response).rejects.toMatchObject({ message: 'the client cancelled the call' });
+  forwarding.close();
+  await leader.close(0);
+});
+
 it('returns a LockError with UNAVAILABLE if the leader shuts down before it responds', async () => {
   const { promise: received, resolve: onRequest } = Promise.withResolvers<void>();
   const leader = await startLeader(() => {

@@ -86,6 +86,7 @@ export function createForwarding(options: ForwardingOptions) {
         try {
           const response = await connections.use(target, async (client) => {
             await waitForConnection(client, target);
+            if (context.signal.aborted) throw cancelledError();
             return forward(client, getMethodPath(method), bytes, metadata, context, calls);
           });
           return fromBinary<Method['output']>(method.output, response);
@@ -125,6 +126,10 @@ function toLostLeaderFailure(error: GrpcError): LockFailure {
   return new LockFailure(LockCode.Unavailable, message);
 }
 
+function cancelledError(): LockFailure {
+  return new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
+}
+
 function buildMetadata(
   { access, getClientAddress, guard }: ForwardingOptions,
   context: UnaryContext,
@@ -133,9 +138,7 @@ function buildMetadata(
 ): Metadata {
   const client = getClientAddress(context.metadata, context.peer());
   // Otherwise, an acquire would wait at the leader after its client has disconnected.
-  if (client === null || context.signal.aborted) {
-    throw new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
-  }
+  if (client === null || context.signal.aborted) throw cancelledError();
   const metadata = callMetadata({ [forwardedKey]: '1', [clientKey]: client, ...headers }, null);
   for (const value of context.metadata.get('traceparent')) metadata.add('traceparent', value);
   if (callers === 'anyone') return metadata;
