@@ -38,7 +38,8 @@ export function diffManifests(before: unknown, after: unknown): readonly Manifes
 }
 
 function compare(path: string, before: unknown, after: unknown): ManifestDifference[] {
-  if (ignoredPaths.has(path)) return [];
+  // An object that was read from a list lacks its type.
+  if (ignoredPaths.has(path) || path === 'apiVersion' || path === 'kind') return [];
   const byName = haveNames(before) && haveNames(after);
   const [old, next] = [listMembers(before, byName), listMembers(after, byName)];
   if (old === null || next === null || Array.isArray(before) !== Array.isArray(after)) {
