@@ -8,6 +8,7 @@ import { isQualifiedName } from './metadata.ts';
 const plainNames: ReadonlySet<string> = new Set(['cpu', 'memory', 'ephemeral-storage']);
 const nanosPerUnit = 10n ** 9n;
 const nanosPerMilli = 10n ** 6n;
+const nanosPerMebibyte = 2n ** 20n * nanosPerUnit;
 
 export function resourceProblems(spec: Pick<ContainerFields, 'resources'>): readonly SpecProblem[] {
   const requests = spec.resources?.requests ?? {};
@@ -15,6 +16,7 @@ export function resourceProblems(spec: Pick<ContainerFields, 'resources'>): read
   return [
     ...quantityProblems(requests, 'resources.requests'),
     ...quantityProblems(limits, 'resources.limits'),
+    ...['memory', 'ephemeral-storage'].flatMap((name) => tinyLimitProblems(name, limits[name])),
     ...Object.entries(requests).flatMap(([name, request]) =>
       pairProblems(name, request, limits[name]),
     ),
@@ -46,6 +48,14 @@ function quantityProblems(quantities: Quantities, parent: string): readonly Spec
     }
     return problems;
   });
+}
+
+/** Kubernetes accepts `512m`, which is half a byte, and `512`. No pod can run with such a limit. */
+function tinyLimitProblems(name: string, limit = '0'): readonly SpecProblem[] {
+  const nanos = parseQuantityNanos(limit) ?? 0n;
+  if (nanos === 0n || nanos >= nanosPerMebibyte) return [];
+  const message = 'must be at least 1Mi. Use a unit such as Mi or Gi';
+  return [{ field: memberPath('resources.limits', name), message, limit: '1Mi' }];
 }
 
 /** Compares a request with its limit. `quantityProblems` already reports invalid quantities. */
