@@ -30,6 +30,15 @@ it.each<[string, Partial<DeploymentSpec>, string]>([
     { replicas: 2, restartedAt: '2026-01-01T00:00:00Z' },
     'rolled back: replicas 1 -> 2',
   ],
+  [
+    'UPDATE',
+    {
+      jobs: [{ name: 'sweep', schedule: '@daily', command: ['rm'] }],
+      minReadySeconds: 5,
+      release: { command: ['migrate'] },
+    },
+    'release.command set to ["migrate"], minReadySeconds set to 5, jobs.sweep.command set to ["rm"] and 1 more',
+  ],
   ['REPLAY', {}, 'no spec changes'],
   ['RESTART', {}, 'restarted'],
   ['ADOPT', { replicas: 3 }, 'adopted the live state: replicas 1 -> 3'],

@@ -7,7 +7,7 @@ import type { ChangeSummary } from '@windlass/diagnosis';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sortFiles } from './files.ts';
 import { sameIfEmpty } from './same-spec.ts';
-import type { DeploymentSpec } from './types.ts';
+import type { DeploymentSpec, ScheduledJob } from './types.ts';
 
 export type SpecDifference = {
   /** Such as `image`, `env.DB_URL` or `resources.limits.memory`. */
@@ -22,18 +22,28 @@ const fieldsListedMax = 3;
 /** Longer values would hide the rest of a summary. */
 const valueLengthMax = 40;
 
-/** The image comes first, then the other fields by name. @param before null for a new deployment */
+/**
+ * Sorted by how likely a field is to break a rollout, then by name.
+ *
+ * @param before null for a new deployment
+ */
 export function diffSpecs(
   before: DeploymentSpec | null,
   after: DeploymentSpec,
 ): readonly SpecDifference[] {
   const old = new Map(before === null ? [] : flatten(before));
   const next = new Map(flatten(after));
-  const others = [...old.keys(), ...next.keys()].sort();
-  return [...new Set(['image', ...others])]
+  return [...new Set([...old.keys(), ...next.keys()])]
+    .sort((left, right) => rankField(left) - rankField(right) || (left < right ? -1 : 1))
     .map((field) => ({ field, before: old.get(field) ?? null, after: next.get(field) ?? null }))
     .filter((each) => each.before !== each.after)
     .map((each) => (each.field.startsWith('files.') ? shortenFile(each) : each));
+}
+
+function rankField(field: string): number {
+  if (field === 'image') return 0;
+  if (field === 'release.command') return 1;
+  return field.startsWith('jobs.') ? 3 : 2;
 }
 
 /** Only the first line that differs, such as `line 3: "port = 80"`, or the size of an added or removed file. */
@@ -119,7 +129,7 @@ function shortenImages(before: string, after: string): readonly string[] {
 
 type Field = readonly [name: string, value: string];
 
-/** Flattens a spec to paths and values. Environment variables are keyed by name, not by index. */
+/** Flattens a spec to paths and values. Variables and jobs are keyed by name, not by index. */
 function flatten(value: unknown, path = ''): readonly Field[] {
   const name = path.slice(path.lastIndexOf('.') + 1);
   if (name === 'env' && Array.isArray(value)) {
@@ -128,6 +138,8 @@ function flatten(value: unknown, path = ''): readonly Field[] {
       formatSource(variable),
     ]);
   }
+  if (path === 'jobs' && Array.isArray(value))
+    return value.flatMap(({ name: job, ...rest }: ScheduledJob) => flatten(rest, `jobs.${job}`));
   if (path === 'files' && Array.isArray(value))
     return sortFiles(value).map((file) => [`files.${file.path}`, file.content]);
   if (typeof value === 'string') return [[path, value]];
