@@ -72,7 +72,9 @@ async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise
   // The ConfigMap's name proves its contents, even if it is missing.
   const { files } = request.spec;
   const proven = files && hasFiles(live.spec?.template, files, names) && { files };
-  const { spec, warnings } = chooseExport(request.spec, { ...running, ...proven });
+  // Otherwise, the warnings would read as if someone had used kubectl.
+  const storedName = isApplied ? undefined : `revision ${request.revision}, which wasn't applied`;
+  const { spec, warnings } = chooseExport(request.spec, { ...running, ...proven }, storedName);
   return { spec, warnings: [...warnings, ...listOmissions(live, spec, names)] };
 }
 

@@ -12,6 +12,7 @@ import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index
 export function chooseExport(
   stored: DeploymentSpec,
   live: DeploymentSpec,
+  storedName = 'the stored spec',
 ): { readonly spec: DeploymentSpec; readonly warnings: readonly SpecProblem[] } {
   // The cluster doesn't show who has created an account.
   const creates =
@@ -26,7 +27,7 @@ export function chooseExport(
     const base = { image: '', replicas: 0 };
     return !isSameSpec({ ...base, ...pick(before) }, { ...base, ...pick(after) });
   });
-  const message = 'differs from the stored spec. The export has what is in the cluster';
+  const message = `differs from ${storedName}. The export has what is in the cluster`;
   const warnings = changed.toSorted().map((field) => ({ field, message }));
   return { spec: changed.length === 0 ? stored : spec, warnings };
 }
