@@ -43,7 +43,9 @@ function takeExtendedColour(codes: number[]): number {
   const index = codes.shift() ?? 0;
   if (index < 16) return index % 8;
   if (index > 231) return 0;
-  return findNearest([36, 6, 1].map((step) => (Math.floor((index - 16) / step) % 6) * 51));
+  // The colour cube of xterm.
+  const levels = [36, 6, 1].map((step) => Math.floor((index - 16) / step) % 6);
+  return findNearest(levels.map((level) => level && 55 + level * 40));
 }
 
 function findNearest(channels: readonly number[]): number {
