@@ -63,10 +63,17 @@ beforeAll(async () => {
   });
   // East leads the GLOBAL locks, so that the calls of west come from another region.
   const { close: disconnect, operators } = nodeClients(getAddress('west'));
-  const metadata = { authorization: `Bearer ${adminToken}`, 'windlass-group': 'regions' };
+  const admin = { authorization: `Bearer ${adminToken}` };
+  const metadata = { ...admin, 'windlass-group': 'regions' };
   await eventually(async () => {
-    const { machineVersion } = await operators.status({}, { deadlineMs, metadata });
-    assert(machineVersion >= tenantsVersion, 'sessions can have an owner');
+    const east = nodeClients((await regions.clusters.east.leader()).address);
+    const statuses = await Promise.all([
+      operators.status({}, { deadlineMs, metadata }),
+      east.operators.status({}, { deadlineMs, metadata: admin }).finally(east.close),
+    ]);
+    // A new cluster switches to this version once its leader has asked all members.
+    for (const { machineVersion } of statuses)
+      assert(machineVersion >= tenantsVersion, 'sessions can have an owner');
     if ((await regions.leading()) === regions.clusters.east) return;
     await operators.transferLeadership({}, { deadlineMs, metadata });
     throw new Error('west was the leader');
