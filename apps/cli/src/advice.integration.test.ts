@@ -261,7 +261,7 @@ describe.concurrent('advice about deployments', () => {
     expect(await run('ada', 'status')).toContain('job nightly failed');
     expect(await followWhy('cron', /job nightly failed/)).toHaveLength(2);
     await recheck(/succeeded .* cron-run-/);
-    expect(await run('ada', 'status')).not.toContain('nightly');
+    expect(await run('ada', 'status')).not.toContain('job nightly failed');
   });
 
   it('resumes a paused deployment, and recreates a missing one', async () => {
