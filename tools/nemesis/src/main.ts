@@ -32,7 +32,8 @@ const databasesShare = 0.25;
 
 const exitCodes = { ok: 0, violations: 1, usage: 2, interrupted: 130 } as const;
 
-process.exitCode = await main();
+// Attempts to reconnect to a frozen NATS server leave sockets open, which would keep this running.
+process.exit(await main());
 
 async function main(): Promise<number> {
   let options: Options | 'help';
