@@ -271,9 +271,11 @@ it("lists other deployments' releases on the same database, but only within the 
   await accept(db.store, 'sharing');
   await accept(db.store, 'hidden', { actor });
   await accept(db.store, 'unrelated');
+  // They may have been accepted in the same millisecond, which leaves their order open.
   await db.rows(`
     UPDATE revisions SET release = jsonb_build_object('databases',
-             ARRAY[CASE identifier WHEN 'unrelated' THEN 'other' ELSE 'orders' END])
+             ARRAY[CASE identifier WHEN 'unrelated' THEN 'other' ELSE 'orders' END]),
+           created_at = created_at + interval '1 s' * CASE identifier WHEN 'hidden' THEN 2 ELSE 1 END
      WHERE identifier IN ('sharing', 'hidden', 'unrelated')`);
   const list = async (userId: string | null) =>
     (await db.store.listReleases({ userId }, request)).map(({ identifier }) => identifier);
