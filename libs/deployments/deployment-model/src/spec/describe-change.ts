@@ -2,7 +2,7 @@
  * Describes what a revision changes, using the spec's field names. `diffManifests` does this for
  * Kubernetes objects.
  */
-import { canonicalJson, formatCount, isObject } from '@windlass/base';
+import { canonicalJson, compareText, formatCount, isObject } from '@windlass/base';
 import type { ChangeSummary } from '@windlass/diagnosis';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sortFiles } from './files.ts';
@@ -34,7 +34,7 @@ export function diffSpecs(
   const old = new Map(before === null ? [] : flatten(before));
   const next = new Map(flatten(after));
   return [...new Set([...old.keys(), ...next.keys()])]
-    .sort((left, right) => rankField(left) - rankField(right) || (left < right ? -1 : 1))
+    .sort((left, right) => rankField(left) - rankField(right) || compareText(left, right))
     .map((field) => ({ field, before: old.get(field) ?? null, after: next.get(field) ?? null }))
     .filter((each) => each.before !== each.after)
     .map((each) => (each.field.startsWith('files.') ? shortenFile(each) : each));
