@@ -9,7 +9,6 @@ import {
   close,
   LockCode,
   type Operation,
-  OperationKind,
   type OperationResult,
   release,
 } from '@windlass/lock-wire';
@@ -61,7 +60,6 @@ import {
   toSafeInteger,
   unwrapResult,
 } from './lock-messages.ts';
-import { OrphanedGrants } from './orphaned-grants.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { SessionQuota } from './session-quota.ts';
 import type { TokenAges } from './token-ages.ts';
@@ -87,7 +85,6 @@ export type UnaryLockCalls = ReturnType<typeof createUnaryLockCalls>;
 
 export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
   const { ages, calls, checks, getClientAddress, history, quota } = deps;
-  const orphanedGrants = new OrphanedGrants(calls, () => calls.runner().replica);
 
   function useSession(
     request: { readonly sessionId: bigint },
@@ -104,8 +101,7 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
   async function operate(session: UsedSession, operation: Operation, context: CallContext) {
     requireValid(operation);
     const request = { kind: 'operation', ...session, operation } as const;
-    const isAcquire = operation.kind === OperationKind.Acquire;
-    return unwrapResult(await (isAcquire ? orphanedGrants : calls).submit(request, context));
+    return unwrapResult(await calls.submit(request, context));
   }
 
   function requireValid(operation: Operation): void {

@@ -87,12 +87,13 @@ export class Leader {
   }
 
   cancelled(sessionId: number, sequence: number, nowMs: number): void {
-    this.#waits.callCancelled(sessionId, sequence, nowMs);
+    this.#operations.callCancelled(sessionId, sequence, nowMs);
   }
 
   checkTimeouts(nowMs: number): void {
     this.#sessions.checkTimeouts(nowMs);
     this.#waits.checkTimeouts(nowMs);
+    this.#operations.releaseOrphans(nowMs);
   }
 
   checkMembers(nowMs: number): void {
@@ -163,6 +164,7 @@ export class Leader {
         return;
       case 'ended':
         this.#sessions.closed(outcome.sessionId, outcome.expired);
+        this.#operations.sessionEnded(outcome.sessionId);
         return;
       case 'expiry-stale':
         this.#sessions.expiryIgnored(outcome.sessionId, nowMs);

@@ -15,6 +15,7 @@ import {
 import { type Batch, operationLoad } from './batch.ts';
 import type { LeaderDeps } from './leader-deps.ts';
 import { explainLimit } from './limit-messages.ts';
+import { OrphanedGrants } from './orphaned-grants.ts';
 import { getAutoAcknowledged, isWorthLogging } from './result-retention.ts';
 import type { Stream } from './routes.ts';
 import { countCloseUnits, type Sessions } from './sessions.ts';
@@ -31,6 +32,7 @@ export class Operations {
   readonly #sessions: Sessions;
   readonly #waits: Waits;
   readonly #tenants: Tenants;
+  readonly #orphans: OrphanedGrants;
   /** Load of the operations that aren't applied yet; see operationLoad(). */
   #inflight = 0;
   #anonymousCount = 0;
@@ -40,11 +42,13 @@ export class Operations {
     this.#sessions = sessions;
     this.#waits = waits;
     this.#tenants = tenants;
+    this.#orphans = new OrphanedGrants(deps.machine);
   }
 
   frame(stream: Stream, frame: SessionRequestFrame, nowMs: number): void {
     const { acknowledgedSequence, operations } = frame;
     const { owner, sessionId } = stream;
+    this.#orphans.forgetSession(sessionId);
     if (operations.length === 0) this.#acknowledge(sessionId, acknowledgedSequence);
     for (const operation of operations) {
       if (this.#isFull(owner)) {
@@ -72,8 +76,30 @@ export class Operations {
       const message = 'another call has the same sequence; retry if you still need the result';
       outbox.reject(previous, LockCode.Unavailable, message);
     }
+    const { key, kind, sequence } = operation;
+    // Without a sequence, there can't be a retry, and a cancelled call leaves the queue immediately.
+    if (kind === OperationKind.Acquire && sequence !== 0) {
+      this.#orphans.called({ sessionId, sequence, key });
+    }
     this.#add(sessionId, numbered, getAutoAcknowledged(machine, sessionId), nowMs);
     this.#tenants.addLoad(owner, operation);
+  }
+
+  callCancelled(sessionId: number, sequence: number, nowMs: number): void {
+    this.#waits.callCancelled(sessionId, sequence, nowMs);
+    this.#orphans.cancelled(sessionId, sequence, nowMs);
+  }
+
+  /** A retry that arrives later is behind the release in the log, and gets NOT_HELD. */
+  releaseOrphans(nowMs: number): void {
+    for (const { sequence: acquireSequence, sessionId } of this.#orphans.takeDue(nowMs)) {
+      this.#sessions.renew(sessionId);
+      this.#add(sessionId, cancel({ sequence: this.#nextAnonymous(), acquireSequence }), 0, nowMs);
+    }
+  }
+
+  sessionEnded(sessionId: number): void {
+    this.#orphans.forgetSession(sessionId);
   }
 
   /** Acknowledges old results on behalf of a client that uses unary calls. */
@@ -135,14 +161,19 @@ export class Operations {
 
   #deliver(sessionId: number, result: OperationResult): void {
     const { outbox, routes } = this.#deps;
-    const call = routes.findCall(sessionId, result.sequence);
+    const { sequence } = result;
+    const call = routes.findCall(sessionId, sequence);
     if (call !== null) {
       if (result.code === LockCode.Queued) return;
       routes.removeCall(call);
+      this.#orphans.forget(sessionId, sequence);
       outbox.respond(call, { kind: 'result', result });
-    } else if (result.sequence < anonymousSequenceMin) {
+    } else if (sequence < anonymousSequenceMin) {
       // Anonymous operations never come from a stream.
-      routes.findSessionStream(sessionId)?.sendResult(result);
+      const stream = routes.findSessionStream(sessionId);
+      if (stream === null) return;
+      this.#orphans.forget(sessionId, sequence);
+      stream.sendResult(result);
     }
   }
 
