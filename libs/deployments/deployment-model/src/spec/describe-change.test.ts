@@ -59,6 +59,7 @@ it('describes any field, and never shows the value of a variable of a sidecar', 
     image: 'a',
     replicas: 1,
     containers: [{ name: 'proxy', image: 'b', env: [{ name: 'TOKEN', value }] }],
+    initContainers: [{ name: 'seed', image: 'c', env: [{ name: 'TOKEN', value }] }],
   });
   const from = (fieldPath: string) => [{ name: 'IP', valueFrom: { fieldRef: { fieldPath } } }];
   const before = { ...withProxy('old'), env: from('status.podIP') };
@@ -68,7 +69,7 @@ it('describes any field, and never shows the value of a variable of a sidecar', 
     lifecycle: { preStop: { sleep: { seconds: 5 } } },
   };
   expect(describeRevision('UPDATE', before, after)).toBe(
-    'containers.0.env TOKEN changed, env IP changed, lifecycle.preStop.sleep.seconds set to 5',
+    'containers.proxy.env TOKEN changed, env IP changed, initContainers.0.env TOKEN changed and 1 more',
   );
 });
 

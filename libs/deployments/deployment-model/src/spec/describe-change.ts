@@ -7,7 +7,7 @@ import type { ChangeSummary } from '@windlass/diagnosis';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sortFiles } from './files.ts';
 import { sameIfEmpty } from './same-spec.ts';
-import type { DeploymentSpec, ScheduledJob } from './types.ts';
+import type { DeploymentSpec } from './types.ts';
 
 export type SpecDifference = {
   /** Such as `image`, `env.DB_URL` or `resources.limits.memory`. */
@@ -101,7 +101,9 @@ const operationSummaries: Readonly<Record<string, string>> = {
 type FieldSummary = ChangeSummary['fields'][number];
 
 function summarizeField({ field, before, after }: SpecDifference): FieldSummary {
-  const name = field.replace(/(?<=^|\d\.)env\./, 'env ').replace(/^files\./, 'file ');
+  const name = field
+    .replace(/(?<=^|^(?:initC|c)ontainers\.[^.]+\.)env\./, 'env ')
+    .replace(/^files\./, 'file ');
   const type = after === null ? 'removed' : before === null ? 'added' : 'changed';
   if (field === 'image' && before !== null && after !== null) {
     const [old = before, next = after] = shortenImages(before, after);
@@ -129,7 +131,10 @@ function shortenImages(before: string, after: string): readonly string[] {
 
 type Field = readonly [name: string, value: string];
 
-/** Flattens a spec to paths and values. Variables and jobs are keyed by name, not by index. */
+/**
+ * Flattens a spec to paths and values. Variables, jobs and sidecars are keyed by name. Init
+ * containers keep their index, because they run in order.
+ */
 function flatten(value: unknown, path = ''): readonly Field[] {
   const name = path.slice(path.lastIndexOf('.') + 1);
   if (name === 'env' && Array.isArray(value)) {
@@ -138,8 +143,8 @@ function flatten(value: unknown, path = ''): readonly Field[] {
       formatSource(variable),
     ]);
   }
-  if (path === 'jobs' && Array.isArray(value))
-    return value.flatMap(({ name: job, ...rest }: ScheduledJob) => flatten(rest, `jobs.${job}`));
+  if ((path === 'jobs' || path === 'containers') && Array.isArray(value))
+    return value.flatMap(({ name: key, ...rest }) => flatten(rest, `${path}.${key}`));
   if (path === 'files' && Array.isArray(value))
     return sortFiles(value).map((file) => [`files.${file.path}`, file.content]);
   if (typeof value === 'string') return [[path, value]];
