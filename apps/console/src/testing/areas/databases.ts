@@ -70,6 +70,12 @@ export const databases: Area = {
       expect(spec).toMatchObject({ storage: '2Gi', memory: '2Gi' });
     });
 
+    it('shows the log of a database', async () => {
+      const page = await open('databases/ledger?tab=logs');
+      const log = page.getByRole('region', { name: 'Log' });
+      await expect.poll(() => log.innerText(), pollOptions).toMatch(/KWOK/);
+    });
+
     it('restores a backup into a new database', async () => {
       const page = await open('databases/ledger');
       await sees(page, /-0\s+Primary/);
