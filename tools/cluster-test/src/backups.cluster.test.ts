@@ -9,7 +9,7 @@ import { required } from '@windlass/base';
 import { findChromium, isMissing } from '@windlass/testkit';
 import { chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createBucket, createStore, setReachable } from './bucket.ts';
+import { createBucket, createStore, deleteFiles, setReachable } from './bucket.ts';
 import { createClientPod } from './client-pod.ts';
 import type { Row } from './clients/numbered-rows.ts';
 import { installPlugin } from './cloudnative-pg.ts';
@@ -202,7 +202,18 @@ describe('the database of another team', { concurrent: true }, () => {
     await blog.succeed('db', 'delete', 'stolen.blog-prod', '--delete-data', '--yes');
   });
 
-  it('passes the drill', inOrder, async () => {
+  it('fails the drill if its backup has lost its data, and has a warning', inOrder, async () => {
+    await deleteFiles(blogKey, 'data.tar');
+    expect(await blog.run('db', 'verify', posts)).toMatchObject({ exitCode: 1 });
+    const { stdout } = await blog.run('status');
+    console.log(stdout);
+    expect(stdout).toContain('Its backups could not be restored');
+  });
+
+  it('passes the drill after a new backup', inOrder, async () => {
+    await blog.succeed('db', 'backup', posts);
+    await query(posts, 'CREATE TABLE later AS SELECT 1');
+    await query(posts, 'SELECT pg_switch_wal()');
     expect(await blog.run('db', 'verify', posts)).toMatchObject({
       exitCode: 0,
       stderr: expect.stringContaining('Its last transaction is from'),
@@ -210,6 +221,7 @@ describe('the database of another team', { concurrent: true }, () => {
     expect(await request(blog, `databases/${posts}`)).toMatchObject({
       lastRestoredAt: expect.any(String),
     });
+    expect((await blog.run('status')).stdout).toContain('No issues found');
     expect(await listObjects('posts-verify.blog-prod', 'clusters.postgresql.cnpg.io')).toEqual([]);
   });
 });

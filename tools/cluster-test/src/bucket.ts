@@ -25,8 +25,9 @@ export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
       ...`serve s3 /data --addr=:${firstPort + index} --auth-key=${id},${id}-secret --etag-hash=`.split(
         ' ',
       ),
-      // Another server writes the files that a read-only one serves.
-      ...(isReadOnly ? ['--read-only', '--dir-cache-time=1s'] : []),
+      // Other processes change its files too.
+      '--dir-cache-time=1s',
+      ...(isReadOnly ? ['--read-only'] : []),
     ],
     ports: [{ name: id, containerPort: firstPort + index }],
     resources: { requests: { cpu: '100m' } },
@@ -59,6 +60,12 @@ export async function createStore(document: string, target: string, { id }: Buck
     YOUR_SECRET_KEY: `${id}-secret`,
   };
   await runDocumented(document, 'kind: ObjectStore', { replace });
+}
+
+/** Deletes the files with this name from the key's folder, and from all folders in it. */
+export async function deleteFiles({ id, folder }: BucketKey, name: string): Promise<void> {
+  const rclone = ['rclone', 'delete', `/data/backups/${folder}`, `--include=${name}`];
+  await kubectl('-n', namespace, 'exec', 'bucket', `--container=${id}`, '--', ...rclone);
 }
 
 /** Connections are refused. Without any response, each upload would take three minutes to fail. */

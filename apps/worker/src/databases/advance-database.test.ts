@@ -50,6 +50,8 @@ function databaseWith(change: Partial<DatabaseRecord>): DatabaseRecord {
     backupStoreMissing: false,
     archivingFailsSince: null,
     lastRestoredAt: null,
+    restoreFailedAt: null,
+    restoreFailure: '',
     backupsReadAt: null,
     backupScheduleSince: null,
     unreadSince: null,

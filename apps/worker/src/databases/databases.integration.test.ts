@@ -1,4 +1,5 @@
 /** Databases on a real API server, with a stand-in for KubeDB. */
+import { required } from '@windlass/base';
 import { defaultSpec, getDriver, kubeStashKinds } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { findObject, persistentVolumeClaims, secrets } from '@windlass/kube';
@@ -231,7 +232,7 @@ describe('a backup', { timeout: 120_000 }, () => {
       expect(done).toHaveLength(2);
       return done;
     });
-    const restoredFrom = found[0]?.reference ?? null;
+    const restoredFrom = { ...required(found[0], 'a backup').reference, databaseId: source.id };
     // Deleting the resource also deletes the schedule. Recreating it restores both.
     const key = { namespace: fixture.namespace, name: source.resourceName };
     await fixture.kube.delete(driver.resource, key);
@@ -253,18 +254,22 @@ describe('a backup', { timeout: 120_000 }, () => {
         spec: { paused: halted },
       });
     }
-    const copy = await databases.healthy('ledger-copy', { restoredFrom });
+    const readSource = () => fixture.databases.getDatabase(databases.scope, 'ledger');
+    const restore = (name: string, fields: object) =>
+      databases.healthy(name, { restoredFrom: { ...restoredFrom, ...fields } });
+    const time = '2026-12-27T09:30:00Z';
+    await expect(restore('too-late', { name: 'none', time })).rejects.toThrow('no snapshot');
+    expect(await readSource()).toMatchObject({ restoreFailedAt: null });
+    await expect(restore('hollow', { name: 'none' })).rejects.toThrow(/failed .*no snapshot/);
+    await restore('earlier', { time });
+    expect(await readSource()).toMatchObject({
+      restoreFailedAt: expect.any(Date),
+      restoreFailure: expect.stringContaining('no snapshot'),
+    });
+    const copy = await restore('ledger-copy', {});
+    expect(await readSource()).toMatchObject({ restoreFailedAt: null });
     expect(await fetchResource(copy)).toMatchObject({
       spec: { init: { waitForInitialRestore: true } },
-    });
-  });
-
-  it("that doesn't exist causes the restore to fail", async () => {
-    const restoredFrom = { namespace: fixture.namespace, repository: 'none', name: 'none' };
-    const database = await databases.create('hollow', { restoredFrom });
-    expect(await databases.finished(await databases.lastOperation(database))).toMatchObject({
-      status: 'failed',
-      reason: expect.stringContaining('no snapshot'),
     });
   });
 });

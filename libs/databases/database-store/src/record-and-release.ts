@@ -16,14 +16,8 @@ export function recordAndRelease(
     const spec = update.spec ?? database.spec;
     const { health, healthReason: reason, healthMessage: message } = database;
     const reading = update.reading ?? { health, reason, message, resourceVersion: null };
-    const sourceId = operation?.type === 'create' ? spec.restoredFrom?.databaseId : undefined;
-    if (
-      sourceId !== undefined &&
-      update.operation?.kind === 'settled' &&
-      update.operation.status === 'done'
-    ) {
-      await client.$executeRawUnsafe(restoredStatement, sourceId);
-    }
+    const restore = findRestoreOutcome(lease, update);
+    if (restore !== null) await client.$executeRawUnsafe(restore.statement, ...restore.values);
     const held = await client.$queryRawUnsafe<unknown[]>(
       readingStatement,
       database.id,
@@ -52,6 +46,21 @@ export function recordAndRelease(
   });
 }
 
+/** What a restore that has just ended shows about the backups of its source. Null: nothing. */
+function findRestoreOutcome({ database, operation }: DatabaseLease, update: DatabaseUpdate) {
+  const { databaseId, time } = (update.spec ?? database.spec).restoredFrom ?? {};
+  const progress = update.operation;
+  if (operation?.type !== 'create' || progress?.kind !== 'settled' || !databaseId) return null;
+  // A restore to a time reads only a part of the archive, and can fail although all is well.
+  const isComplete = time === undefined;
+  if (progress.status === 'done')
+    return { statement: restoredStatement, values: [databaseId, isComplete] };
+  const hasStarted = operation.step === 'pending' || operation.step === 'progressing';
+  return progress.status === 'failed' && isComplete && hasStarted
+    ? { statement: notRestoredStatement, values: [databaseId, truncateMessage(progress.reason)] }
+    : null;
+}
+
 function progressValues(id: string, progress: OperationProgress): readonly unknown[] {
   const { kind } = progress;
   const values = { step: 'ended', status: null, recheckMs: 0, hasFailed: false, ...progress };
@@ -66,7 +75,13 @@ function progressValues(id: string, progress: OperationProgress): readonly unkno
   ];
 }
 
-const restoredStatement = 'UPDATE databases SET last_restored_at = now() WHERE id = $1';
+const restoredStatement = `
+UPDATE databases
+   SET last_restored_at = now(), restore_failed_at = CASE WHEN NOT $2 THEN restore_failed_at END
+ WHERE id = $1`;
+
+const notRestoredStatement =
+  'UPDATE databases SET restore_failed_at = now(), restore_failure = $2 WHERE id = $1';
 
 const readingStatement = `
 WITH before AS MATERIALIZED (

@@ -50,6 +50,7 @@ export const databaseColumns = `
   d.backups_read_at AS "backupsReadAt", d.backup_schedule_since AS "backupScheduleSince",
   d.backup_store AS "backupStore", d.backup_store_missing AS "backupStoreMissing",
   d.archiving_fails_since AS "archivingFailsSince", d.last_restored_at AS "lastRestoredAt",
+  d.restore_failed_at AS "restoreFailedAt", d.restore_failure AS "restoreFailure",
   d.created_at AS "createdAt", d.updated_at AS "updatedAt"`;
 
 export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
@@ -78,6 +79,8 @@ export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
     backupStoreMissing: row.backupStoreMissing,
     archivingFailsSince: row.archivingFailsSince,
     lastRestoredAt: row.lastRestoredAt,
+    restoreFailedAt: row.restoreFailedAt,
+    restoreFailure: row.restoreFailure,
     unreadSince: row.unreadSince,
     version: row.version,
     createdAt: row.createdAt,

@@ -5,7 +5,7 @@ import { problems } from './problems.ts';
 import { type Queryable, queryOne } from './query.ts';
 
 /** The last folder in prisma/migrations. A test compares them. */
-export const newestMigration = '20261227020000_backups';
+export const newestMigration = '20261228080000_failed_restores';
 
 /** Without one of these privileges, changes can't be accepted or applied. */
 const appended = ['activity', 'audit_log', 'idempotency_keys'];

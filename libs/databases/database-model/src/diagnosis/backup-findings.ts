@@ -1,4 +1,4 @@
-/** Findings about a database that has no backups, or can't reach their store. */
+/** Findings about a database that has no backups, or can't write or restore them. */
 import { toNameArguments } from '@windlass/base';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
 import { Operator } from '../spec/index.ts';
@@ -40,6 +40,23 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
       ? ['Its last changes are only on its volume. To upload them, resume the database.']
       : ['The changes pile up on its volume, which will fill up', `For the error, run \`${logs}\``],
     next: [runbook('archiving-fails')],
+  };
+}
+
+/** The copy of `db verify` is deleted, so its failed operation is no warning. */
+export function checkRestore(database: Database): Finding | null {
+  const { name, status, spec, restoreFailedAt: since, restoreFailure } = database;
+  const needsNone = spec.backupSchedule === null && spec.backupsDeclined;
+  if (status !== 'present' || since === null || needsNone) return null;
+  const target = toNameArguments(name);
+  return {
+    severity: 'warning',
+    state: 'restore-failed',
+    since,
+    title: 'Its backups could not be restored',
+    summary: restoreFailure,
+    advice: `Run \`windlass db backup ${target}\`, and then \`windlass db verify ${target}\``,
+    next: [{ action: 'backups', label: 'View backups' }, runbook('backups-missing')],
   };
 }
 

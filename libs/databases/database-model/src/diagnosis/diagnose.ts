@@ -30,7 +30,12 @@ import {
 } from '@windlass/diagnosis';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
-import { checkArchiving, checkBackupStore, checkSchedule } from './backup-findings.ts';
+import {
+  checkArchiving,
+  checkBackupStore,
+  checkRestore,
+  checkSchedule,
+} from './backup-findings.ts';
 import type { Database, DatabaseFacts, Operation } from './types.ts';
 
 type Context = DatabaseFacts & { readonly nowMs: number };
@@ -52,6 +57,7 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
       : [
           checkBackupStore(database),
           checkArchiving(database, nowMs),
+          checkRestore(database),
           ...listFailedOperations(context),
           checkBackups(context),
           checkDrift(context),
@@ -80,6 +86,7 @@ const countedStates = [
   ['operation-stuck', 'operationStuck', 'with a stuck operation'],
   ['backup-store-missing', 'backupStoreMissing', 'without its backup store'],
   ['archiving-fails', 'archivingFails', 'with failing uploads'],
+  ['restore-failed', 'restoreFailed', 'with a failed restore'],
   ['operation-failed', 'operationFailed', 'with a failed operation'],
   ['backups-missing', 'backupsMissing', 'without a recent backup'],
   ['repairs-held-back', 'repairsHeldBack', 'with repeated drift'],

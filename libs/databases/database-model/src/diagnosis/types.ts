@@ -43,6 +43,10 @@ export type Database = {
   readonly archivingFailsSince: Date | null;
   /** When a restore of this database into another one last finished. */
   readonly lastRestoredAt: Date | null;
+  /** When its last restore without a `time` failed. Null if that succeeded, or there was none. */
+  readonly restoreFailedAt: Date | null;
+  /** Why. Only valid with `restoreFailedAt`. */
+  readonly restoreFailure: string;
   /**
    * When the cluster was last read, if that is too long ago to trust the health. Otherwise null.
    */
