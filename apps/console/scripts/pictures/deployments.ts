@@ -233,6 +233,10 @@ export const rollback: Schemas['DryRun'] = {
 
 export const riskyRollback: Schemas['DryRun'] = {
   ...rollback,
+  changes: rollback.changes.map((it) => ({
+    ...it,
+    after: it.after?.replace('1.9.2', '1.9.1') ?? null,
+  })),
   rollbackTarget: { revision: 38, warning: 'Revision 38 crashed soon after its rollout.' },
   dataWarning: {
     message:

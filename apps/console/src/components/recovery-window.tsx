@@ -117,6 +117,7 @@ export function RecoveryTimeline(props: { readonly of: List; readonly chosenAt?:
       </div>
       <Text c="dimmed" fz={13} mt="sm">
         {describeWindow(list)}
+        {runs.some(({ tone }) => tone === 'critical') && ' A dashed line is a failed release.'}
         {stoppedAt && <b data-tone="critical"> Later changes are not being archived.</b>}
       </Text>
     </div>

@@ -165,7 +165,7 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
         <Warning title={rollbackTarget.warning}>Its pods may fail again.</Warning>
       )}
       {dataWarning && (
-        <Warning title="A release command has run since">
+        <Warning title="Changes to the data are not rolled back">
           <Text>{dataWarning.message}</Text>
           {[...dataWarning.releases, ...(dataWarning.restores ?? [])].map(({ message }) => {
             const [before, command, after] = message.split(/`windlass ([^`]+)`(?:\. )?/);

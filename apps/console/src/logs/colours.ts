@@ -9,11 +9,14 @@ const hues = ['', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', ''];
 const sequence = new RegExp(String.raw`\x1b\[([\d;]*)m`);
 const plain = { hue: '', background: '', weight: '' };
 const noStyles: readonly Style[] = [];
+/** Most programs write no colours to a pipe. This finds the level in text, logfmt and JSON. */
+const errorLevel = /^(?:panic:|.{0,60}?\b(?:FATAL|PANIC|ERROR|level"?[=:] ?"?(?:fatal|error))\b)/;
+const errorStyles: readonly Style[] = [{ start: 0, className: 'red' }];
 
 /** The text has no escape sequences, and no control characters except tabs. */
 export function parseColours(line: string): { text: string; styles: readonly Style[] } {
   let [text = '', ...parts] = keepOnlyColours(line).split(sequence);
-  if (parts.length === 0) return { text, styles: noStyles };
+  if (parts.length === 0) return { text, styles: errorLevel.test(text) ? errorStyles : noStyles };
   const styles: Style[] = [];
   let pen = plain;
   for (let index = 0; index < parts.length; index += 2) {

@@ -27,6 +27,17 @@ describe('colours', () => {
     expect([text, styles[0]]).toEqual(['ab', { start: 1, className }]);
   });
 
+  it.each([
+    ['2026-12-28 08:00:00 UTC [7] FATAL:  the database system is starting up', 'red'],
+    ['panic: nil map', 'red'],
+    ['{"level":"error","msg":"lost"}', 'red'],
+    ['ts=1 level=fatal', 'red'],
+    ['INFO 0 errors, ON_ERROR_STOP is set', undefined],
+    ['\x1b[32mERROR in its own colour', 'green'],
+  ])('shows %j as %s', (line, className) => {
+    expect(parseColours(line).styles[0]?.className).toBe(className);
+  });
+
   it('removes all other sequences and controls', () => {
     const line = '\x1b[2J\x1b]8;;https://evil\x07<b>\x1b[8m\u202e\0\tx\x1b';
     expect(parseColours(line)).toEqual({ text: '<b>\tx', styles: [] });

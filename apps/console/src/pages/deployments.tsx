@@ -39,7 +39,7 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
         <Group gap="0 0.5rem" fw={600}>
           <PageLink to={`/deployments/${it.identifier}`}>{shortName(it.identifier)}</PageLink>
           {it.failedRevision && (
-            <StateBadge of="failed">Revision {it.failedRevision} failed</StateBadge>
+            <StateBadge of="warning">Revision {it.failedRevision} failed</StateBadge>
           )}
         </Group>,
         it.health !== 'Healthy' && it.healthMessage,

@@ -4,6 +4,7 @@ import { Card, Skeleton, Stack, Text, Title } from '@mantine/core';
 import { IconCircleCheck, IconHelpCircle } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
 import { formatCount, formatNumber, shortName, splitIdentifier } from '@windlass/base';
+import { Fragment } from 'react';
 import { ChangeSummary } from '../components/change-summary.tsx';
 import { Command } from '../components/copy.tsx';
 import { Problems, Sentence } from '../components/diagnosis.tsx';
@@ -29,7 +30,8 @@ export function OverviewPage() {
   const state = data && (
     <>
       {data.problemCount > 0 && <IssueCounts {...data} />}
-      {own && <ControlPlane {...own} hasIssues={data.problemCount > 0} />}
+      {/* Old data must not call an unreachable API healthy. */}
+      {own && error === null && <ControlPlane {...own} hasIssues={data.problemCount > 0} />}
     </>
   );
   return (
@@ -109,8 +111,14 @@ function JobTile({ name, tile, summary, advice }: Part) {
       {/* At least two lines, so that new data rarely moves what is below. */}
       <Text fz={13} lh="1.125rem" mih="2.25rem">
         <b>{tile?.alert}</b>
-        {tile?.alert && tile.detail && ' · '}
-        {tile?.detail}
+        {tile?.detail?.split(' · ').map((fact, index) => (
+          <Fragment key={fact}>
+            {(index > 0 || tile.alert) && ' · '}
+            <Text span inherit display="inline-block">
+              {fact}
+            </Text>
+          </Fragment>
+        ))}
         {advice && <Sentence text={advice} />}
       </Text>
     </Card>
