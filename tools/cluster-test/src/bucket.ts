@@ -33,13 +33,19 @@ export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
     resources: { requests: { cpu: '100m' } },
     volumeMounts: [{ name: 'data', subPath: folder, mountPath: `/data/backups/${folder}` }],
   }));
+  const shell = {
+    name: 'shell',
+    image: images.busybox,
+    command: ['sh', '-c', 'trap exit TERM; sleep 86400 & wait'],
+    volumeMounts: [{ name: 'data', mountPath: '/data' }],
+  };
   const labels = { app: 'bucket' };
   await apply(
     {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: { namespace, name: 'bucket', labels },
-      spec: { containers, volumes: [{ name: 'data', emptyDir: {} }] },
+      spec: { containers: [...containers, shell], volumes: [{ name: 'data', emptyDir: {} }] },
     },
     ...keys.map(({ id }) => ({
       apiVersion: 'v1',
@@ -63,9 +69,9 @@ export async function createStore(document: string, target: string, { id }: Buck
 }
 
 /** Deletes the files with this name from the key's folder, and from all folders in it. */
-export async function deleteFiles({ id, folder }: BucketKey, name: string): Promise<void> {
-  const rclone = ['rclone', 'delete', `/data/backups/${folder}`, `--include=${name}`];
-  await kubectl('-n', namespace, 'exec', 'bucket', `--container=${id}`, '--', ...rclone);
+export async function deleteFiles({ folder }: BucketKey, name: string): Promise<void> {
+  const find = ['find', `/data/${folder}`, '-name', name, '-exec', 'rm', '{}', ';'];
+  await kubectl('-n', namespace, 'exec', 'bucket', '--container=shell', '--', ...find);
 }
 
 /** Connections are refused. Without any response, each upload would take three minutes to fail. */

@@ -100,6 +100,8 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
     throw reason instanceof Failure ? new Failure(reason.code, reason.message) : reason;
   }
   if (deleted.status === 'rejected') throw deleted.reason;
+  if (list.archive)
+    out.note('If its last transaction is older than you expect, a WAL file is missing or damaged.');
   const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
 }

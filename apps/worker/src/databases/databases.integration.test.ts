@@ -255,13 +255,16 @@ describe('a backup', { timeout: 120_000 }, () => {
       });
     }
     const readSource = () => fixture.databases.getDatabase(databases.scope, 'ledger');
-    const restore = (name: string, fields: object) =>
-      databases.healthy(name, { restoredFrom: { ...restoredFrom, ...fields } });
+    const restore = (name: string, fields: object, spec = {}) =>
+      databases.healthy(name, { ...spec, restoredFrom: { ...restoredFrom, ...fields } });
     const time = '2026-12-27T09:30:00Z';
-    await expect(restore('too-late', { name: 'none', time })).rejects.toThrow('no snapshot');
+    await Promise.all([
+      expect(restore('too-late', { name: 'none', time })).rejects.toThrow('no snapshot'),
+      expect(restore('small', { name: 'none' }, { memory: '512Mi' })).rejects.toThrow('snapshot'),
+    ]);
     expect(await readSource()).toMatchObject({ restoreFailedAt: null });
     await expect(restore('hollow', { name: 'none' })).rejects.toThrow(/failed .*no snapshot/);
-    await restore('earlier', { time });
+    await Promise.all([restore('earlier', { time }), restore('older', { backupId: 'old' })]);
     expect(await readSource()).toMatchObject({
       restoreFailedAt: expect.any(Date),
       restoreFailure: expect.stringContaining('no snapshot'),
@@ -271,6 +274,10 @@ describe('a backup', { timeout: 120_000 }, () => {
     expect(await fetchResource(copy)).toMatchObject({
       spec: { init: { waitForInitialRestore: true } },
     });
+    await expect(restore('lost', { name: 'none' })).rejects.toThrow('no snapshot');
+    const decline = await databases.start('ledger', 'schedule-backups', { backupSchedule: null });
+    await databases.finished(decline);
+    expect(await readSource()).toMatchObject({ restoreFailedAt: null });
   });
 });
 

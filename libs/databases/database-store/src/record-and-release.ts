@@ -48,17 +48,19 @@ export function recordAndRelease(
 
 /** What a restore that has just ended shows about the backups of its source. Null: nothing. */
 function findRestoreOutcome({ database, operation }: DatabaseLease, update: DatabaseUpdate) {
-  const { databaseId, time } = (update.spec ?? database.spec).restoredFrom ?? {};
+  const { config, memory, restoredFrom, storage } = update.spec ?? database.spec;
+  const { backupId, databaseId, time } = restoredFrom ?? {};
   const progress = update.operation;
   if (operation?.type !== 'create' || progress?.kind !== 'settled' || !databaseId) return null;
-  // A restore to a time reads only a part of the archive, and can fail although all is well.
-  const isComplete = time === undefined;
+  // An earlier state proves nothing about the latest, and a time can fail although all is well.
+  const isLatest = time === undefined && backupId === undefined;
   if (progress.status === 'done')
-    return { statement: restoredStatement, values: [databaseId, isComplete] };
+    return { statement: restoredStatement, values: [databaseId, isLatest] };
   const hasStarted = operation.step === 'pending' || operation.step === 'progressing';
-  return progress.status === 'failed' && isComplete && hasStarted
-    ? { statement: notRestoredStatement, values: [databaseId, truncateMessage(progress.reason)] }
-    : null;
+  if (progress.status !== 'failed' || !isLatest || !hasStarted) return null;
+  const settings = toSanitizedJson({ config, memory, storage });
+  const values = [databaseId, truncateMessage(progress.reason), settings];
+  return { statement: notRestoredStatement, values };
 }
 
 function progressValues(id: string, progress: OperationProgress): readonly unknown[] {
@@ -80,8 +82,10 @@ UPDATE databases
    SET last_restored_at = now(), restore_failed_at = CASE WHEN NOT $2 THEN restore_failed_at END
  WHERE id = $1`;
 
-const notRestoredStatement =
-  'UPDATE databases SET restore_failed_at = now(), restore_failure = $2 WHERE id = $1';
+/** A copy with other settings than its source may have failed because of them. */
+const notRestoredStatement = `
+UPDATE databases SET restore_failed_at = now(), restore_failure = $2
+ WHERE id = $1 AND spec @> $3::jsonb`;
 
 const readingStatement = `
 WITH before AS MATERIALIZED (
@@ -93,6 +97,8 @@ WITH before AS MATERIALIZED (
          read_at = CASE WHEN $9 IS NULL THEN b.read_at ELSE now() END,
          backup_store = CASE WHEN $9 IS NULL THEN b.backup_store ELSE $10 END,
          archiving_fails_since = CASE WHEN $9 IS NULL THEN b.archiving_fails_since ELSE $11 END,
+         restore_failed_at = CASE WHEN NOT $4::jsonb @> '{"backupsDeclined": true}'
+                                  THEN b.restore_failed_at END,
          leased_until = NULL,
          resource_name = CASE WHEN $12 THEN d.id::text ELSE d.resource_name END,
          version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,

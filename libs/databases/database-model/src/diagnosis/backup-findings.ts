@@ -44,19 +44,19 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
 }
 
 /** The copy of `db verify` is deleted, so its failed operation is no warning. */
-export function checkRestore(database: Database): Finding | null {
+export function checkRestore(database: Database, nowMs: number): Finding | null {
   const { name, status, spec, restoreFailedAt: since, restoreFailure } = database;
   const needsNone = spec.backupSchedule === null && spec.backupsDeclined;
   if (status !== 'present' || since === null || needsNone) return null;
-  const target = toNameArguments(name);
   return {
     severity: 'warning',
     state: 'restore-failed',
     since,
     title: 'Its backups could not be restored',
     summary: restoreFailure,
-    advice: `Run \`windlass db backup ${target}\`, and then \`windlass db verify ${target}\``,
-    next: [{ action: 'backups', label: 'View backups' }, runbook('backups-missing')],
+    causes: [`That was ${formatSince(since, nowMs)} ago`],
+    advice: `Take a new backup. The warning ends when \`windlass db verify ${toNameArguments(name)}\` succeeds.`,
+    next: [{ action: 'backup', label: 'Back up now' }, runbook('backups-missing')],
   };
 }
 

@@ -194,6 +194,16 @@ it.each([
     'warning: Its backups could not be restored',
   ],
   ['the same after backups were declined', diagnose([], { restoreFailedAt: ago(1) }), healthy],
+  [
+    'a failed backup',
+    diagnose([operation({ type: 'backup' })], scheduled(ago(11))),
+    'warning: The backup operation failed',
+  ],
+  [
+    'the same before a good one',
+    diagnose([operation({ type: 'backup' })], scheduled(ago(2))),
+    healthy,
+  ],
   ['a lost replica', diagnose([], { health: 'degraded' }), 'warning: Degraded for 5 min'],
   ['a rolling restart', diagnose([running], { health: 'degraded' }), 'none: Degraded for 5 min'],
   ['an outage', diagnose([running], { health: 'unhealthy' }), 'critical: Unhealthy for 5 min'],

@@ -57,7 +57,7 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
       : [
           checkBackupStore(database),
           checkArchiving(database, nowMs),
-          checkRestore(database),
+          checkRestore(database, nowMs),
           ...listFailedOperations(context),
           checkBackups(context),
           checkDrift(context),
@@ -69,7 +69,7 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
   const stillWorks = main.severity === 'none' ? null : describeAvailability(database);
   const subject = { kind: 'database', name, namespace, userId, stillWorks } as const;
   const diagnosis = toDiagnosis(subject, main, others);
-  if (lastRestoredAt === null) return diagnosis;
+  if (lastRestoredAt === null || database.restoreFailedAt !== null) return diagnosis;
   return addCause(
     diagnosis,
     `Its last restore succeeded ${formatSince(lastRestoredAt, nowMs)} ago`,
@@ -292,7 +292,11 @@ function listFailedOperations({ database, operations, nowMs }: Context): readonl
     });
 }
 
-function hasFailed({ status, type, isSettled, change }: Operation, database: Database): boolean {
+function hasFailed(operation: Operation, database: Database): boolean {
+  const { status, type, isSettled, change, createdAt } = operation;
+  // A scheduled backup has succeeded since.
+  if (type === 'backup' && database.lastBackupAt !== null && database.lastBackupAt > createdAt)
+    return false;
   if (database.status === 'deleted' && type !== 'delete') return false;
   if (status !== 'deadline') return status === 'failed';
   // It may have succeeded after its deadline. Then its change is in the spec.

@@ -43,7 +43,7 @@ export type Database = {
   readonly archivingFailsSince: Date | null;
   /** When a restore of this database into another one last finished. */
   readonly lastRestoredAt: Date | null;
-  /** When its last restore without a `time` failed. Null if that succeeded, or there was none. */
+  /** When a restore of its latest data last failed. Null if one has succeeded since. */
   readonly restoreFailedAt: Date | null;
   /** Why. Only valid with `restoreFailedAt`. */
   readonly restoreFailure: string;

@@ -234,7 +234,9 @@ const requestPhases: Readonly<Record<string, RequestPhase>> = {
 
 function readRequest({ status }: ClusterObject) {
   const phase = requestPhases[asString(field(status, 'phase'))] ?? RequestPhase.Progressing;
-  return { phase, message: asString(field(status, 'error')) };
+  const error = asString(field(status, 'error'));
+  const hint = `. For the cause, see the log of the primary's container ${sidecarName}.`;
+  return { phase, message: /exit status \d+$/.test(error) ? error + hint : error };
 }
 
 function readBackup(backup: ClusterObject): Backup {

@@ -104,7 +104,7 @@ export function explainFailedRecovery(
     findLast((entry) => field(entry, 'stderr')) ??
     findLast((entry) => field(entry, 'level') === 'error' && field(entry, 'error')) ??
     'its pods failed twice';
-  const advice = `Check that the store ${store} can be read, and that its archive ${archive} has a completed backup of this major version.`;
+  const advice = `Check that the store ${store} can be read, and that its archive ${archive} has an intact backup of this major version.`;
   const aboutTime = ` The time ${time} must be after that backup, and before the last archived transaction. If nothing has changed since then, omit the time.`;
   return `The restore failed: ${cause.replace(/\.$/, '')}. ${advice}${time === undefined ? '' : aboutTime}`;
 }
