@@ -4,7 +4,6 @@ import { Card, Skeleton, Stack, Text, Title } from '@mantine/core';
 import { IconCircleCheck, IconHelpCircle } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
 import { formatCount, formatNumber, shortName, splitIdentifier } from '@windlass/base';
-import { Fragment } from 'react';
 import { ChangeSummary } from '../components/change-summary.tsx';
 import { Command } from '../components/copy.tsx';
 import { Problems, Sentence } from '../components/diagnosis.tsx';
@@ -111,14 +110,8 @@ function JobTile({ name, tile, summary, advice }: Part) {
       {/* At least two lines, so that new data rarely moves what is below. */}
       <Text fz={13} lh="1.125rem" mih="2.25rem">
         <b>{tile?.alert}</b>
-        {tile?.detail?.split(' · ').map((fact, index) => (
-          <Fragment key={fact}>
-            {(index > 0 || tile.alert) && ' · '}
-            <Text span inherit display="inline-block">
-              {fact}
-            </Text>
-          </Fragment>
-        ))}
+        {tile?.alert && tile.detail && <br />}
+        {tile?.detail}
         {advice && <Sentence text={advice} />}
       </Text>
     </Card>
