@@ -341,7 +341,7 @@ describe.concurrent('advice about databases', () => {
     await follow('ada', failure);
   });
 
-  it('recreates a missing database, and makes a missed backup', async () => {
+  it('recreates a missing database, makes a missed backup, and verifies it', async () => {
     const resource = await createDatabase('lost');
     await kubectl(`delete postgres ${resource}`);
     await why('ada', 'lost', /Missing/);
@@ -353,6 +353,9 @@ describe.concurrent('advice about databases', () => {
     await sql(`UPDATE databases SET backups_read_at = now(), backup_schedule_since = now() - interval '5 days'
                 WHERE name = 'lost.${shop}'`);
     await followWhy('lost', /backups are missing/);
+    await sql(`UPDATE databases SET restore_failed_at = now() WHERE name = 'lost.${shop}'`);
+    await followWhy('lost', /could not be restored/, /verify/);
+    expect(await run('ada', 'why lost')).not.toContain('could not be restored');
   });
 
   it('adopts a database without a record, and gives it up when its resource is gone', async () => {
