@@ -101,7 +101,9 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
   }
   if (deleted.status === 'rejected') throw deleted.reason;
   if (list.archive)
-    out.note('If its last transaction is older than you expect, a WAL file is missing or damaged.');
+    out.note(
+      'The last 6 minutes may not be archived yet. If older transactions were not restored, a WAL file may be missing or damaged.',
+    );
   const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
 }

@@ -3,8 +3,8 @@
  * retry. If the lock is granted during that time and no retry arrives, the session holds a lock
  * that its client doesn't know about.
  *
- * Releasing a lock that the client does know about would give it two holders. So an acquire only
- * counts if it had no result when its first call reached this leader, and has sent none since.
+ * Releasing a lock that the client does know about would give it two holders. So a grant is only
+ * released if this leader saw the acquire before it had a result, and has sent the result to no one.
  */
 import type { LockMachine } from '@windlass/lock-machine';
 import { Deadlines } from './deadlines.ts';

@@ -43,9 +43,9 @@ export type Database = {
   readonly archivingFailsSince: Date | null;
   /** When a restore of this database into another one last finished. */
   readonly lastRestoredAt: Date | null;
-  /** When a restore of its latest data last failed. Null if one has succeeded since. */
+  /** When a restore of its latest data last failed. Null: never, or one has succeeded since. */
   readonly restoreFailedAt: Date | null;
-  /** Why. Only valid with `restoreFailedAt`. */
+  /** The reason for that failure. Only valid with `restoreFailedAt`. */
   readonly restoreFailure: string;
   /**
    * When the cluster was last read, if that is too long ago to trust the health. Otherwise null.

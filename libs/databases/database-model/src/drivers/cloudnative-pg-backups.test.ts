@@ -144,4 +144,6 @@ it('reads a backup, with the archive that it was made for', () => {
   const statuses = phases.map((phase) => read({ phase }).status);
   expect(statuses).toEqual(['running', 'running', 'failed', 'failed']);
   expect(read({ phase: 'failed', error: 'no space' }).reason).toBe('no space');
+  const error = 'rpc error: code = Unknown desc = exit status 1';
+  expect(read({ phase: 'failed', error }).reason).toMatch(/status 1\. .*plugin-barman-cloud/);
 });

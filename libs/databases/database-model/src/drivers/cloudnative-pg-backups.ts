@@ -235,7 +235,7 @@ const requestPhases: Readonly<Record<string, RequestPhase>> = {
 function readRequest({ status }: ClusterObject) {
   const phase = requestPhases[asString(field(status, 'phase'))] ?? RequestPhase.Progressing;
   const error = asString(field(status, 'error'));
-  const hint = `. For the cause, see the log of the primary's container ${sidecarName}.`;
+  const hint = `. For the cause, see the log of the container ${sidecarName} in the primary pod.`;
   return { phase, message: /exit status \d+$/.test(error) ? error + hint : error };
 }
 
