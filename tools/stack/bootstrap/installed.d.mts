@@ -1,7 +1,2 @@
-export function whyInstall(
-  lockText: string,
-  installedText: string | null,
-  tools: boolean,
-): string | null;
-export function hasTools(installedText: string | null): boolean;
-export function listRequiredFolders(lockText: string, tools: boolean): string[];
+export function whyInstall(lockText: string, installedText: string | null): string | null;
+export function listRequiredFolders(lockText: string): string[];

@@ -6,10 +6,9 @@
  *
  * @param {string} lockText package-lock.json
  * @param {string | null} installedText node_modules/.package-lock.json; null if it doesn't exist
- * @param {boolean} tools whether the packages for tests and checks are needed too
  * @returns {string | null} why an install is needed; null if none is
  */
-export function whyInstall(lockText, installedText, tools) {
+export function whyInstall(lockText, installedText) {
   if (installedText === null) return 'nothing is installed';
   const locked = parsePackages(lockText);
   const installed = parsePackages(installedText);
@@ -18,7 +17,7 @@ export function whyInstall(lockText, installedText, tools) {
     if (!path.includes('node_modules/')) continue;
     const found = installed[path];
     if (found === undefined) {
-      if (isOptional(entry) || (entry.dev && !tools)) continue;
+      if (isOptional(entry)) continue;
       return `${name(path)} is missing`;
     }
     // Our own packages are links to folders of the checkout.
@@ -34,27 +33,15 @@ export function whyInstall(lockText, installedText, tools) {
 }
 
 /**
- * Whether the tools are installed. If so, they are updated with the other packages, not removed.
- *
- * @param {string | null} installedText
- */
-export function hasTools(installedText) {
-  return (
-    installedText !== null && Object.values(parsePackages(installedText)).some(({ dev }) => dev)
-  );
-}
-
-/**
  * The folders of all packages, except those that may not support this machine.
  *
  * @param {string} lockText
- * @param {boolean} tools
  * @returns {string[]}
  */
-export function listRequiredFolders(lockText, tools) {
+export function listRequiredFolders(lockText) {
   return Object.entries(parsePackages(lockText))
     .filter(([path, entry]) => path.includes('node_modules/') && !entry.link)
-    .filter(([, entry]) => !isOptional(entry) && (tools || !entry.dev))
+    .filter(([, entry]) => !isOptional(entry))
     .map(([path]) => path);
 }
 

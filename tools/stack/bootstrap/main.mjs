@@ -8,7 +8,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, homedir, setPriority, tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
-import { hasTools, listRequiredFolders, whyInstall } from './installed.mjs';
+import { listRequiredFolders, whyInstall } from './installed.mjs';
 
 // Imported by path, because npm hasn't installed the packages yet.
 const fromInfra = (file) => import(String(new URL(`../../infra/${file}`, import.meta.url)));
@@ -19,21 +19,8 @@ const { micromambaArguments } = await fromInfra('micromamba.mjs');
 const PROGRESS_INTERVAL_MS = 10_000;
 const REPAINT_INTERVAL_MS = 500;
 
-/** Commands that run the platform. They need the `dependencies` of the package.json files. */
-const NEEDS_PACKAGES = new Set([
-  'run',
-  'setup',
-  'restart',
-  'run-api',
-  'run-worker',
-  'run-watcher',
-  'run-reconciler',
-  'run-app',
-  'run-lockmgr',
-  'run-lease-consumer',
-]);
-/** The command before tests and benchmarks, which also need the `devDependencies`. */
-const NEEDS_TOOLS = 'prepare';
+/** The other commands only inspect or stop what these have started. */
+const NEEDS_PACKAGES = /^(?:prepare|setup|restart|run|run-.*|deployed-.*)$/;
 const NATS = 'github.com/nats-io/nats-server/v2';
 const ETCD_AND_KWOK = ['go.etcd.io/etcd/server/v3', 'sigs.k8s.io/kwok/cmd/kwok'];
 /** After this time, tools/infra takes over from Go and micromamba, and shows its progress. */
@@ -65,14 +52,12 @@ try {
 
 async function prepare() {
   if (command === 'run' || command === 'setup') checkGo();
-  const needsPackages = NEEDS_PACKAGES.has(command) || command.startsWith('deployed-');
-  if (needsPackages || command === NEEDS_TOOLS) {
-    const tools = command === NEEDS_TOOLS || hasTools(readInstalledLock());
-    const why = findLockMismatch(tools);
+  if (NEEDS_PACKAGES.test(command)) {
+    const why = findLockMismatch();
     const isFirstStart = why !== null && ['run', 'setup'].includes(command) && !wasBuiltOnce();
     const caches = isFirstStart ? warmCaches() : null;
     try {
-      if (why !== null) await install(why, tools);
+      if (why !== null) await install(why);
       await generate();
       await caches?.waitForFirst();
     } finally {
@@ -80,15 +65,15 @@ async function prepare() {
     }
   } else if (!existsSync(PINNED_NODE)) {
     // Nothing can be running, unless the packages were removed after a start.
-    if (lockedStacks().length > 0) await install('the pinned Node.js is missing', false);
+    if (lockedStacks().length > 0) await install('the pinned Node.js is missing');
     else exitNotInstalled();
   }
 }
 
 /** Why the installed packages don't match the lock file; null if they do. */
-function findLockMismatch(tools) {
+function findLockMismatch() {
   if (!existsSync(PINNED_NODE)) return 'the pinned Node.js is missing';
-  return whyInstall(readLock(), readInstalledLock(), tools);
+  return whyInstall(readLock(), readInstalledLock());
 }
 
 function readLock() {
@@ -133,7 +118,7 @@ function isOnPath(program) {
   return spawnSync(program, ['--version'], { stdio: 'ignore' }).error === undefined;
 }
 
-async function install(why, tools) {
+async function install(why) {
   if (command === 'restart' && existsSync(PINNED_NODE)) await stopSupervisor();
   const running = existsSync(PINNED_NODE) ? await runningStacks() : [];
   if (running.length > 0) {
@@ -143,7 +128,7 @@ async function install(why, tools) {
     );
   }
   const startedMs = Date.now();
-  const folders = listRequiredFolders(readLock(), tools);
+  const folders = listRequiredFolders(readLock());
   const progress = showProgress(() => {
     const done = folders.filter((path) => existsSync(join(path, 'package.json'))).length;
     return `Installing npm packages: ${done} of ${folders.length}`;
@@ -152,7 +137,8 @@ async function install(why, tools) {
     // Unlike `npm ci`, this keeps installed packages. The result is checked below. The pinned Node
     // is linked by a script, so these must run even if the user's npm ignores them.
     const options = ['--no-save', '--prefer-offline', '--loglevel=error', '--ignore-scripts=false'];
-    await execute('npm', ['install', ...options, ...(tools ? [] : ['--omit=dev'])]);
+    // Also with NODE_ENV=production: `make test` can't add its packages while a stack is running.
+    await execute('npm', ['install', ...options, '--include=dev']);
   } finally {
     progress.end();
   }
@@ -163,7 +149,7 @@ async function install(why, tools) {
         "doesn't omit optional dependencies. Then run the command again.",
     );
   }
-  const mismatch = findLockMismatch(tools);
+  const mismatch = findLockMismatch();
   if (mismatch !== null) {
     throw new Failure(`package.json and package-lock.json don't match: ${mismatch}`);
   }
