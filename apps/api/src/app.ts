@@ -86,6 +86,8 @@ export type ApiDeps = {
   readonly connectBus: () => Promise<Bus>;
   /** Null without access to a cluster. Dry runs, pods, events and logs then return 503. */
   readonly kube: KubeClient | null;
+  /** True if this process also runs the workers, and reports their health. Default: false. */
+  readonly hasWorkers?: boolean;
 };
 
 export type RunningApi = Listening & {
@@ -126,6 +128,8 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   });
   scope.onStop('messaging', messaging.stop);
   health.optional('nats', messaging.check);
+  health.liveness('api', () => undefined);
+  if (!deps.hasWorkers) health.remote('workers', messaging.pingWorkers);
   const housekeeping = startHousekeeping(deps);
   scope.onStop('housekeeping', housekeeping.stop);
   const events = createEventStreams({

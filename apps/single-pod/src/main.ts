@@ -28,11 +28,11 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   const { postgres, stores, health, kube } = await connectApi(context);
   const shared = { ...stores, settings, metrics };
 
-  health.liveness('api', () => undefined);
   const log = context.log.child({ part: 'api' });
   const connectBus = createBusConnector(context);
-  const api = await startApi({ ...shared, scope, log, health, connectBus, kube });
-  if (kube === null) return;
+  const hasWorkers = kube !== null;
+  const api = await startApi({ ...shared, scope, log, health, connectBus, kube, hasWorkers });
+  if (!hasWorkers) return;
 
   const startPart = (
     name: string,

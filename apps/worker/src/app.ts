@@ -27,6 +27,7 @@ import {
   encodeMessage,
   publishOrThrow,
   type ReceivedMessage,
+  respondToPings,
   StreamKind,
   streamName,
   subjects,
@@ -148,6 +149,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
     const stopDeadlineMs = settings.shutdownGraceMs * stopShare;
     await Promise.all(consumptions.map((consumption) => consumption.stop(stopDeadlineMs)));
   });
+  scope.onStop('pings', respondToPings(bus, subjects.workerPing(prefix)).stop);
 
   const runEvery = (
     name: string,

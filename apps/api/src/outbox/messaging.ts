@@ -11,6 +11,7 @@ import {
   createActivityPublisher,
   ensureStreams,
   listRecordStreams,
+  ping,
   type Replication,
   readReplication,
   subjects,
@@ -31,6 +32,8 @@ type Messaging = {
   readonly onCommitted: (identifier: string) => void;
   /** Readiness check: rejects with the reason if NATS is unavailable. */
   readonly check: () => Promise<void>;
+  /** Rejects unless a worker responds. */
+  readonly pingWorkers: () => Promise<void>;
   /** For the overview: like `check`, but also reads the state of each stream. */
   readonly inspect: () => Promise<Replication>;
   /** Resolves once NATS is reachable and the streams exist. */
@@ -72,6 +75,7 @@ export function startMessaging(options: {
       activity?.wake(identifier);
     },
     check: async () => connected().check(),
+    pingWorkers: async () => ping(connected(), subjects.workerPing(subjectPrefix)),
     inspect: async () => {
       await connected().check();
       const records = await listRecordStreams(connected(), subjectPrefix);

@@ -21,6 +21,8 @@ export type HealthReport = {
 export type Health = {
   /** Adds a check for a component of this process. Names must be unique. */
   readonly liveness: (name: string, check: HealthCheck) => void;
+  /** Adds a check for another process. Liveness shows its state, but doesn't fail. */
+  readonly remote: (name: string, check: HealthCheck) => void;
   /** Adds a check for a dependency. Names must be unique. */
   readonly readiness: (name: string, check: HealthCheck) => void;
   /**
@@ -67,6 +69,7 @@ function buildHealth(
   };
   return {
     liveness: (name, check) => void add(liveness, name, check, false),
+    remote: (name, check) => void add(liveness, name, check, true),
     readiness: (name, check) => void add(readiness, name, check, false),
     optional: (name, check) => void add(readiness, name, check, true),
     starting: () => add(readiness, startName, stillStarting, false),

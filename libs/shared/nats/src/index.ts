@@ -23,6 +23,7 @@ export {
   subjects,
 } from './names.ts';
 export { type BucketOptions, payloadBytesMax, putObject } from './objects.ts';
+export { ping, respondToPings } from './ping.ts';
 export {
   type AtomicFailure,
   type AtomicMessage,

@@ -81,6 +81,8 @@ export const subjects = {
   /** Reports the status of a lease consumer to the API. Core NATS, not stored. */
   workerStatus: (prefix: string, application: string) =>
     `${checkPrefix(prefix)}.streams.status.${awsToken(application)}`,
+  /** Each running worker responds. Core NATS, not stored. */
+  workerPing: (prefix: string) => `${checkPrefix(prefix)}.workers.ping`,
   /** Wakes the readers of the activity feed. Core NATS, not stored. */
   activity: (prefix: string) => `${checkPrefix(prefix)}.activity`,
 } as const;

@@ -47,7 +47,7 @@ export function subscribeCore(
   bus: Bus,
   options: {
     readonly subject: string;
-    readonly onMessage: (message: CoreMessage) => void;
+    readonly onMessage: (message: CoreMessage, replySubject: string | null) => void;
     readonly onGap?: () => void;
   },
 ): { readonly stop: () => void } {
@@ -63,7 +63,8 @@ export function subscribeCore(
         try {
           if (error !== null) throw error;
           const { type, traceparent } = readHeaders(() => message.headers).fields;
-          options.onMessage({ subject: message.subject, type, payload: message.data, traceparent });
+          const received = { subject: message.subject, type, payload: message.data, traceparent };
+          options.onMessage(received, message.reply || null);
         } catch (thrown) {
           log.error('nats_core_message_failed', { subject, error: thrown });
         }
