@@ -1,8 +1,4 @@
-/**
- * Installs what the operator's own manifests would install (resource definitions and webhooks), and
- * a storage class.
- */
-
+/** Installs what the operator's own manifests would install: resource definitions and webhooks. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pause } from '@windlass/base';
@@ -15,14 +11,6 @@ const definitions: Resource = {
   version: 'v1',
   plural: 'customresourcedefinitions',
   kind: 'CustomResourceDefinition',
-  namespaced: false,
-};
-
-const storageClasses: Resource = {
-  group: 'storage.k8s.io',
-  version: 'v1',
-  plural: 'storageclasses',
-  kind: 'StorageClass',
   namespaced: false,
 };
 
@@ -63,20 +51,6 @@ export async function installDefinitions(
     const kind = { ...names, group, version: 'v1', namespaced: scope === 'Namespaced' };
     while (!signal.aborted && !(await kube.serves(kind))) await pause(servedPollMs, signal);
   }
-}
-
-/** The default storage class. Volumes can only grow if their class allows it. */
-const storageClass: KubeInput = {
-  metadata: {
-    name: 'cloudnative-pg-stand-in',
-    annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' },
-  },
-  provisioner: 'stand-in.windlass.dev/nothing',
-  allowVolumeExpansion: true,
-};
-
-export async function installStorageClass(kube: KubeClient): Promise<void> {
-  await kube.apply(storageClasses, storageClass, owned);
 }
 
 type WebhookConfiguration = KubeInput & {

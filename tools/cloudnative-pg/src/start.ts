@@ -3,7 +3,7 @@
  *
  * The operator (operator.ts) creates pods, jobs, claims and secrets as usual. This tool simulates
  * the rest of a real cluster: the instance manager in each pod (instances.ts, instance.ts), the
- * volumes (volumes.ts), and the plugin for backups (plugin.ts, backups.ts).
+ * volumes (as tools/kubedb-stand-in does), and the plugin for backups (plugin.ts, backups.ts).
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,19 +11,13 @@ import type { KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { downloadSources, infraDir, locateServers, type ProcessExit } from '@windlass/testkit';
 import { ensureParts } from '@windlass/tool-infra';
-import { createServers } from '@windlass/tool-kubedb-stand-in';
+import { createServers, installStorageClass, provideVolumes } from '@windlass/tool-kubedb-stand-in';
 import { createStore } from './backups.ts';
 import { createDatabases } from './databases.ts';
-import {
-  installDefinitions,
-  installStorageClass,
-  installWebhooks,
-  readDefinitions,
-} from './definitions.ts';
+import { installDefinitions, installWebhooks, readDefinitions } from './definitions.ts';
 import { runInstances } from './instances.ts';
 import { startOperator } from './operator.ts';
 import { startPlugin } from './plugin.ts';
-import { provideVolumes } from './volumes.ts';
 
 export type CloudNativePgOptions = {
   readonly kube: KubeClient;

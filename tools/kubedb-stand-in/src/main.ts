@@ -14,6 +14,7 @@ import { bootApp, createHealth } from '@windlass/lifecycle';
 import { installDefinitions } from './definitions.ts';
 import { startStandIn } from './operator.ts';
 import { createServers } from './servers.ts';
+import { installStorageClass, provideVolumes } from './volumes.ts';
 
 const definition = defineSettings(
   'kubedb-stand-in',
@@ -27,6 +28,11 @@ const definition = defineSettings(
       env: 'OPERATOR_DATA',
       default: '.windlass/databases',
       description: 'Folder for the data of databases with a real server.',
+    }),
+    hasVolumes: setting.boolean({
+      env: 'STAND_IN_VOLUMES',
+      default: false,
+      description: 'Also simulate the volumes of the whole cluster.',
     }),
     stepMs: setting.durationMs({
       env: 'STAND_IN_STEP_MS',
@@ -47,6 +53,11 @@ await bootApp('kubedb-stand-in', settings, async (context) => {
   const servers = createServers(settings.dataFolder);
   scope.onStop('servers', servers.close);
   await installDefinitions(kube, scope.signal);
+  if (settings.hasVolumes) {
+    await installStorageClass(kube);
+    const volumes = provideVolumes({ kube, log, signal: scope.signal });
+    scope.onStop('volumes', () => volumes);
+  }
   const { stepMs } = settings;
   const operator = startStandIn({ kube, log, servers, stepMs, signal: scope.signal });
   scope.onStop('operator', () => operator.stopped);

@@ -1,6 +1,6 @@
 /**
- * Binds the volume claims of CloudNativePG to volumes that exist only as objects, and resizes them.
- * Without a bound claim, the scheduler ignores the pods.
+ * A default storage class for a cluster with simulated pods. Binds its claims to volumes that exist
+ * only as objects, and resizes them. Without a bound claim, the scheduler ignores a pod.
  */
 import {
   persistentVolumeClaims as claims,
@@ -10,8 +10,26 @@ import {
   type Resource,
 } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import { createWorkQueue } from '@windlass/tool-kubedb-stand-in';
-import { clusterLabel, fieldManager, logEvents } from './cluster.ts';
+import { createWorkQueue } from './work-queue.ts';
+
+const fieldManager = 'simulated-volumes';
+
+const storageClasses: Resource = {
+  group: 'storage.k8s.io',
+  version: 'v1',
+  plural: 'storageclasses',
+  kind: 'StorageClass',
+  namespaced: false,
+};
+
+const storageClass = {
+  metadata: {
+    name: 'simulated',
+    annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' },
+  },
+  provisioner: 'stand-in.windlass.dev/nothing',
+  allowVolumeExpansion: true,
+};
 
 const volumes: Resource = {
   group: '',
@@ -21,25 +39,28 @@ const volumes: Resource = {
   namespaced: false,
 };
 
-export type VolumesOptions = {
+type VolumesOptions = {
   readonly kube: KubeClient;
   readonly log: Log;
   readonly signal: AbortSignal;
 };
+
+export async function installStorageClass(kube: KubeClient): Promise<void> {
+  await kube.apply(storageClasses, storageClass, { fieldManager });
+}
 
 /** @returns a promise that resolves when the signal has aborted and all work has finished */
 export async function provideVolumes({ kube, log, signal }: VolumesOptions): Promise<void> {
   const queue = createWorkQueue({
     work: (namespace, name) => reconcile(kube, namespace, name),
     log,
-    events: logEvents,
+    events: { retry: 'volume_retry', failed: 'volume_failed' },
     signal,
   });
   await listAndWatch({
     client: kube,
     resource: claims,
     namespace: null,
-    labelSelector: clusterLabel,
     signal,
     onEvent: ({ namespace, name }) => queue.wake(namespace, name),
   }).stopped;
@@ -48,9 +69,10 @@ export async function provideVolumes({ kube, log, signal }: VolumesOptions): Pro
 
 async function reconcile(kube: KubeClient, namespace: string, name: string): Promise<void> {
   const claim = await findObject(kube, claims, { namespace, name });
-  const volume = `${namespace}-${name}`;
+  const volume = `${namespace}.${name}`;
   if (claim === null) return removeVolume(kube, volume);
   const { accessModes, storageClassName, volumeName, resources } = claim.spec ?? {};
+  if (storageClassName !== storageClass.metadata.name) return;
   const storage = resources?.requests?.storage;
   if (claim.status?.phase === 'Bound' && claim.status.capacity?.storage === storage) return;
   const capacity = { storage };
@@ -66,14 +88,12 @@ async function reconcile(kube: KubeClient, namespace: string, name: string): Pro
   };
   await kube.apply(volumes, description, { fieldManager });
   if (volumeName === undefined) {
+    // The scheduler checks this annotation, not the phase.
+    const annotations = { ...claim.metadata.annotations, 'pv.kubernetes.io/bind-completed': 'yes' };
     const operations = [
+      { op: 'test', path: '/metadata/resourceVersion', value: claim.metadata.resourceVersion },
       { op: 'add', path: '/spec/volumeName', value: volume },
-      // The scheduler checks this annotation, not the phase.
-      {
-        op: 'add',
-        path: '/metadata/annotations/pv.kubernetes.io~1bind-completed',
-        value: 'yes',
-      },
+      { op: 'add', path: '/metadata/annotations', value: annotations },
     ] as const;
     await kube.jsonPatch(claims, { namespace, name }, operations, { fieldManager });
   }
