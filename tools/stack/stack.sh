@@ -4,6 +4,7 @@
 # may be too old for that, so this script must work before anything is installed.
 set -eu
 cd "$(dirname "$0")/../.."
+export WINDLASS_STARTED_MS="$(date +%s)000"
 
 pinned=node_modules/.bin/node
 if [ -x "$pinned" ]; then

@@ -35,6 +35,7 @@ beforeEach(() => {
   bin = join(checkout, 'bin');
   mkdirSync(bin);
   symlinkSync('/usr/bin/dirname', join(bin, 'dirname'));
+  symlinkSync('/bin/date', join(bin, 'date'));
 });
 afterEach(() => rmSync(checkout, { recursive: true, force: true }));
 
@@ -59,6 +60,8 @@ async function make(command: string): Promise<{ exitCode: number; output: string
 function installedWith(lock: string): void {
   mkdirSync(join(checkout, 'node_modules/.bin'), { recursive: true });
   symlinkSync(process.execPath, join(checkout, 'node_modules/.bin/node'));
+  const packages = { 'node_modules/old': { version: '1.0.0' } };
+  writeFileSync(join(checkout, 'node_modules/.package-lock.json'), JSON.stringify({ packages }));
   mkdirSync(join(checkout, '.windlass/default'), { recursive: true });
   writeFileSync(join(checkout, '.windlass/default/supervisor.lock'), lock);
   program('go', 'exit 0');
@@ -140,6 +143,15 @@ describe('the first make run', { timeout }, () => {
     expect(read('compile')).not.toContain('./kubernetes');
     // This npm installs nothing, as on a platform without the optional package.
     expect(output).toContain("npm didn't install Node.js 24 for");
+  });
+
+  it('installs everything anew after an interruption, one command at a time', async () => {
+    installedWith('');
+    rmSync(join(checkout, 'node_modules/.package-lock.json'));
+    program('npm', 'echo "$*" >> calls; /bin/sleep 0.5; echo end >> calls');
+    await Promise.all([make('run'), make('prepare')]);
+    const calls = readFileSync(join(checkout, 'calls'), 'utf8');
+    expect(calls).toMatch(/^(?:ci .*--include=dev.*\nend\n){2}$/);
   });
 });
 

@@ -38,9 +38,7 @@ describe('whyInstall', () => {
       ...installed,
       'node_modules/a/node_modules/@b/c': { version: '1.9.0', integrity: 'z' },
     };
-    expect(whyInstall(expected, lock(older))).toBe(
-      '@b/c is 1.9.0, but the lock file has 2.0.0',
-    );
+    expect(whyInstall(expected, lock(older))).toBe('@b/c is 1.9.0, but the lock file has 2.0.0');
     const other = { ...installed, 'node_modules/a': { version: '1.0.0', integrity: 'other' } };
     expect(whyInstall(expected, lock(other))).toMatch(/^a is 1\.0\.0/);
   });

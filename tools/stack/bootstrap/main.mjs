@@ -5,7 +5,9 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { constants, homedir, setPriority, tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { listRequiredFolders, whyInstall } from './installed.mjs';
@@ -28,10 +30,9 @@ const WARM_UP_DEADLINE_MS = 180_000;
 /** Go 1.21 and later download the version that go.mod requires. */
 const GO_MINOR_MIN = 21;
 const PINNED_NODE = 'node_modules/.bin/node';
-/** The generated database client, and the files that it is generated from. */
-const GENERATED = 'libs/shared/postgres/src/generated';
-const GENERATED_FROM = ['libs/shared/postgres/prisma/schema.prisma', 'package-lock.json'];
-const GENERATED_STAMP = `${GENERATED}/.made-from.sha256`;
+/** Generates the database client if it is out of date, and writes the stamp last. */
+const GENERATE = 'libs/shared/postgres/scripts/generate.ts';
+const GENERATED_STAMP = 'libs/shared/postgres/src/generated/stamp';
 
 /** The same as for `make stop`. */
 const STOP_DEADLINE_MS = 90_000;
@@ -52,21 +53,44 @@ try {
 
 async function prepare() {
   if (command === 'run' || command === 'setup') checkGo();
-  if (NEEDS_PACKAGES.test(command)) {
-    const why = findLockMismatch();
-    const isFirstStart = why !== null && ['run', 'setup'].includes(command) && !wasBuiltOnce();
-    const caches = isFirstStart ? warmCaches() : null;
-    try {
-      if (why !== null) await install(why);
-      await generate();
-      await caches?.waitForFirst();
-    } finally {
-      await caches?.stop();
-    }
-  } else if (!existsSync(PINNED_NODE)) {
+  if (!NEEDS_PACKAGES.test(command)) {
+    if (isInstalled() && existsSync(GENERATED_STAMP)) return;
     // Nothing can be running, unless the packages were removed after a start.
-    if (lockedStacks().length > 0) await install('the pinned Node.js is missing');
-    else exitNotInstalled();
+    if (lockedStacks().length === 0) exitNotInstalled();
+  }
+  await lockCheckout();
+  const why = findLockMismatch();
+  const isFirstStart = why !== null && ['run', 'setup'].includes(command) && !wasBuiltOnce();
+  const caches = isFirstStart ? warmCaches() : null;
+  try {
+    if (why !== null) await install(why);
+    await execute(PINNED_NODE, [GENERATE]);
+    await caches?.waitForFirst();
+  } finally {
+    await caches?.stop();
+  }
+}
+
+/** False after an interrupted installation too: these two files are written last. */
+function isInstalled() {
+  return existsSync(PINNED_NODE) && readInstalledLock() !== null;
+}
+
+/**
+ * Keeps two commands from installing at once. The lock is a socket that listens until this process
+ * exits, so that it can't outlive a crash.
+ */
+async function lockCheckout() {
+  const id = createHash('sha256').update(`${process.getuid()} ${process.cwd()}`).digest('hex');
+  const path = `/tmp/windlass-${id.slice(0, 16)}.sock`;
+  for (;;) {
+    const server = createServer((socket) => socket.unref()).listen(path);
+    const [error] = await once(server.unref(), 'listening').catch((cause) => [cause]);
+    if (error?.code !== 'EADDRINUSE') return;
+    const holder = connect(path, () => console.log('Waiting for another command to install'));
+    await once(holder, 'close').catch(({ code }) => {
+      if (code === 'ECONNREFUSED') rmSync(path, { force: true });
+    });
   }
 }
 
@@ -94,9 +118,9 @@ function exitNotInstalled() {
  * may have configured other servers, only the build can tell whether Go is needed.
  */
 function checkGo() {
-  const others = ['WINDLASS_INFRA', 'NATS_URL', 'KUBECONFIG'];
-  const dotEnv = readOrNull('.env') ?? '';
-  if (others.some((name) => process.env[name] || dotEnv.includes(name)) || wasBuiltOnce()) return;
+  const named = `${process.env.MAKEFLAGS}\n${readOrNull('.env')}`.replaceAll(/#.*/g, '');
+  if (/WINDLASS_INFRA|NATS_URL|KUBECONFIG/.test(named)) return;
+  if (process.env.WINDLASS_INFRA || wasBuiltOnce()) return;
   const problem = whyNoGo();
   if (problem === null) return;
   const version = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
@@ -120,7 +144,7 @@ function isOnPath(program) {
 
 async function install(why) {
   if (command === 'restart' && existsSync(PINNED_NODE)) await stopSupervisor();
-  const running = existsSync(PINNED_NODE) ? await runningStacks() : [];
+  const running = isInstalled() ? await runningStacks() : [];
   if (running.length > 0) {
     const commands = running.map((name) => `make restart CLUSTER=local STACK=${name}`).join(', ');
     throw new Failure(
@@ -134,11 +158,12 @@ async function install(why) {
     return `Installing npm packages: ${done} of ${folders.length}`;
   });
   try {
-    // Unlike `npm ci`, this keeps installed packages. The result is checked below. The pinned Node
-    // is linked by a script, so these must run even if the user's npm ignores them.
+    // `npm install` keeps installed packages, but also those that an interruption left incomplete.
+    const action = isInstalled() ? 'install' : 'ci';
+    // The pinned Node is linked by a script, so these must run even if the user's npm ignores them.
     const options = ['--no-save', '--prefer-offline', '--loglevel=error', '--ignore-scripts=false'];
     // Also with NODE_ENV=production: `make test` can't add its packages while a stack is running.
-    await execute('npm', ['install', ...options, '--include=dev']);
+    await execute('npm', [action, ...options, '--include=dev', '--include=optional']);
   } finally {
     progress.end();
   }
@@ -146,7 +171,7 @@ async function install(why) {
     throw new Failure(
       `npm didn't install Node.js 24 for ${process.platform}-${process.arch}. It is an optional ` +
         'dependency for Linux and macOS on x64 and arm64. Check that npm can download it, and ' +
-        "doesn't omit optional dependencies. Then run the command again.",
+        'run the command again.',
     );
   }
   const mismatch = findLockMismatch();
@@ -269,16 +294,6 @@ function wasBuiltOnce() {
   const cache = cacheHome && isAbsolute(cacheHome) ? cacheHome : join(homedir(), '.cache');
   const built = join(cache, 'windlass');
   return existsSync(built) && readdirSync(built).some((name) => name.startsWith('infra-'));
-}
-
-async function generate() {
-  const hash = createHash('sha256');
-  for (const path of GENERATED_FROM)
-    hash.update(`${path}\0`).update(readFileSync(path)).update('\0');
-  const stamp = hash.digest('hex');
-  if (readOrNull(GENERATED_STAMP)?.trim() === stamp) return;
-  await execute('npm', ['run', 'generate']);
-  writeFileSync(GENERATED_STAMP, `${stamp}\n`);
 }
 
 /** Runs a program. Its output is only shown if it fails. */
