@@ -54,8 +54,8 @@ async function main(): Promise<number> {
   const unready = processes.unready();
   const state = runningState(folder);
   if (state === null || unready !== null) {
-    print(`The stack ${options.stack} isn't ready: ${unready ?? 'it has no state'}.`);
-    print(`Start it first: STACK=${options.stack} make run`);
+    const remedy = `Start it with \`make run STACK=${options.stack}\`.`;
+    print(`The stack ${options.stack} isn't ready: ${unready ?? 'it has no state'}. ${remedy}`);
     return exitCodes.usage;
   }
   return runOnStack(options, folder, {

@@ -16,18 +16,22 @@ import { getCommandApp, runApp } from './commands/run-app.ts';
 import { status } from './commands/status.ts';
 import { clean, stop } from './commands/stop.ts';
 import { runLeaseConsumer, runStreamsScript, streamsScript } from './commands/streams.ts';
-import { printError } from './print.ts';
+import { listExportedServers } from './exported-servers.ts';
+import { printError, warn } from './print.ts';
 import { type StackSettings, settingsFor, stackSettings } from './settings.ts';
 import { repositoryDir, type StackFolder, stackFolder } from './state/folder.ts';
 
 /** Exit code for an invalid command line. */
 const exitUsage = 2;
 
+const [command = '', ...argv] = process.argv.slice(2);
+const exported = { ...process.env };
+const servers = deployedScript(command) === null ? listExportedServers(exported) : [];
+for (const name of servers) delete process.env[name];
 // Variables in the environment override those in the file.
 const environmentFile = join(repositoryDir, '.env');
 if (existsSync(environmentFile)) process.loadEnvFile(environmentFile);
 
-const [command = '', ...argv] = process.argv.slice(2);
 // A reader that closes early, such as head, is not an error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit(0);
@@ -36,7 +40,9 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 try {
   const settings = loadSettings(stackSettings, { argv, env: process.env });
   const folder = stackFolder(settings.stack);
-  const exitCode = await perform(command, folder, settingsFor(folder, settings));
+  const adapted = settingsFor(folder, settings);
+  if (/^(?:run|setup|restart)/.test(command)) checkStart(adapted);
+  const exitCode = await perform(command, folder, adapted);
   // A pipe such as `make logs | grep` may not have read everything yet, and the rest would be lost.
   await new Promise((resolve) => process.stdout.write('', resolve));
   process.exit(exitCode);
@@ -44,6 +50,17 @@ try {
   if (!(error instanceof CommandFailure)) throw error;
   printError(error.message);
   process.exit(1);
+}
+
+function checkStart({ singlePod, watchers, workers }: StackSettings): void {
+  if (singlePod && (workers > 1 || watchers > 1)) {
+    throw new CommandFailure("WORKERS and WATCHERS can't be combined with SINGLE_POD or REPLICAS.");
+  }
+  const ignored = servers.filter((name) => process.env[name] !== exported[name]).join(', ');
+  if (ignored === '') return;
+  warn(
+    `Ignoring the exported ${ignored}. Name your own servers on make's command line or in .env.`,
+  );
 }
 
 async function perform(

@@ -18,7 +18,7 @@ import {
   withoutSecrets,
 } from './planning.ts';
 import { choosePorts } from './ports/choose.ts';
-import { preferredPorts, stackSettings } from './settings.ts';
+import { preferredPorts, settingsFor, stackSettings } from './settings.ts';
 import { repositoryDir, stackFolder } from './state/folder.ts';
 import { appComponentNames, getComponentApp, portNames } from './state/plan.ts';
 
@@ -34,7 +34,7 @@ describe('listPortRequests', () => {
   const parts = portNames.filter((name) => name !== 'app');
 
   it('prefers the usual ports if nothing is set', () => {
-    expect(listPortRequests(settings({ LOCKMGRS: '1', SPLIT: '1' }))).toEqual(
+    expect(listPortRequests(settings({ LOCKMGRS: '1' }))).toEqual(
       parts.map((name) => ({
         name,
         preferred: preferredPorts[name],
@@ -46,7 +46,7 @@ describe('listPortRequests', () => {
 
   it('requires only the port of the API for the single pod', () => {
     const requests = listPortRequests(
-      settings({ LOCKMGRS: '1', API_PORT: '9000', WORKER_PORT: '9001' }),
+      settings({ SINGLE_POD: '1', API_PORT: '9000', WORKER_PORT: '9001' }),
     );
     expect(requests[0]).toEqual({
       name: 'app',
@@ -54,17 +54,14 @@ describe('listPortRequests', () => {
       explicit: true,
       variable: 'API_PORT',
     });
-    expect(requests.some(({ name }) => name === 'api')).toBe(false);
-    // Used while a part runs in a terminal.
-    const worker = requests.find(({ name }) => name === 'worker');
-    expect(worker).toMatchObject({ preferred: 9001, explicit: false });
+    expect(requests.filter(({ name }) => /^(?:api|worker)$/.test(name))).toEqual([]);
   });
 
   it('requires a port that is set, and names its variable', () => {
     const env = Object.fromEntries(
       parts.map((name, index) => [toVariableName(name), `${9000 + index}`]),
     );
-    expect(listPortRequests(settings({ ...env, LOCKMGRS: '1', SPLIT: '1' }))).toEqual(
+    expect(listPortRequests(settings({ ...env, LOCKMGRS: '1' }))).toEqual(
       parts.map((name, index) => ({
         name,
         preferred: 9000 + index,
@@ -78,7 +75,7 @@ describe('listPortRequests', () => {
 describe('several workers and watchers', () => {
   it('each get a port near that of the first copy', () => {
     const requests = listPortRequests(
-      settings({ SPLIT: '1', WORKERS: '3', WATCHERS: '2', WORKER_PORT: '9000', LOCKMGRS: '1' }),
+      settings({ WORKERS: '3', WATCHERS: '2', WORKER_PORT: '9000', LOCKMGRS: '1' }),
     );
     const copies = requests.filter(({ name }) => /-[0-9]$/.test(name));
     expect(copies).toMatchObject([
@@ -89,7 +86,7 @@ describe('several workers and watchers', () => {
   });
 
   it('are separate components of the plan', async () => {
-    const plan = await makePlan(settings({ SPLIT: '1', WORKERS: '3', WATCHERS: '2' }), {}, null);
+    const plan = await makePlan(settings({ WORKERS: '3', WATCHERS: '2' }), {}, null);
     if (!plan.ok) throw new Error(JSON.stringify(plan.error));
     const names = appComponentNames(plan.value);
     const lockmgrs = ['lockmgr', 'lockmgr-2', 'lockmgr-3'];
@@ -105,8 +102,9 @@ describe('several workers and watchers', () => {
     expect(new Set(names.map((name) => plan.value.ports[name])).size).toBe(names.length);
   });
 
-  it('share one process by default, which can have two copies', async () => {
-    const plan = await makePlan(settings({ REPLICAS: '2', LOCKMGRS: '1' }), {}, null);
+  it('share one process with REPLICAS', async () => {
+    const given = settings({ REPLICAS: '2', LOCKMGRS: '1' });
+    const plan = await makePlan(settingsFor(stackFolder('b'), given), {}, null);
     if (!plan.ok) throw new Error(JSON.stringify(plan.error));
     expect(appComponentNames(plan.value)).toEqual(['app', 'app-2', 'lockmgr']);
     expect(plan.value.ports.api).toBe(plan.value.ports.app);
@@ -211,7 +209,7 @@ describe('the lock managers', () => {
     const ports = { ...cluster, api: 1, worker: 2, watcher: 3 };
     const servers = { postgres: 5, nats: 6, kubernetes: 7, kinesis: 8, dynamodb: 9, streams: 10 };
     const others = { app: 0, reconciler: 11, operator: 12 };
-    const plan = { split: true, ports: { ...ports, ...others, 'lockmgr-http': 4, ...servers } };
+    const plan = { ports: { ...ports, ...others, 'lockmgr-http': 4, ...servers } };
     const peers = 'lockmgr=127.0.0.1:9190,lockmgr-2=127.0.0.1:9200,lockmgr-3=127.0.0.1:9210';
     for (const [name, port] of Object.entries(cluster)) {
       expect(memberEnvironment(folder, plan, name)).toMatchObject({

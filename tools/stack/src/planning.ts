@@ -16,7 +16,6 @@ import {
   getComponentApp,
   httpPortName,
   type PortName,
-  partNames,
   portNames,
   regionPortName,
   type ServerChoice,
@@ -55,11 +54,14 @@ export function listPortRequests(
     streams: settings.streamsPort,
   };
   const aws = awsChoice(settings).kind;
-  const { split } = settings;
-  /** Ports that this start doesn't need. Without SPLIT, the API has the port of the single pod. */
+  const { singlePod } = settings;
+  /** Ports that this start doesn't need. The single pod has the port of the API. */
   const absent: Partial<Record<PortName, boolean>> = {
-    app: split,
-    api: !split,
+    app: !singlePod,
+    api: singlePod,
+    worker: singlePod,
+    watcher: singlePod,
+    reconciler: singlePod,
     operator: settings.kubeconfig !== null,
     postgres: settings.databaseUrl !== null,
     nats: settings.natsUrl !== null,
@@ -73,7 +75,7 @@ export function listPortRequests(
   const request = (name: PortName): PortRequest => ({
     name,
     preferred: set[name] ?? preferredPorts[name],
-    explicit: set[name] !== null && !isSpare(name, split),
+    explicit: set[name] !== null,
     variable: `${(name === 'app' ? 'api' : name).replaceAll('-', '_').toUpperCase()}_PORT`,
   });
   const names = portNames.filter((name) => absent[name] !== true);
@@ -81,9 +83,9 @@ export function listPortRequests(
   const lockManagersTotal = lockManagers.reduce((sum, count) => sum + count, 0);
   const requests = [
     ...names.map(request),
-    ...listCopyPortRequests(request('app'), 'app', split ? 1 : settings.replicas),
-    ...listCopyPortRequests(request('worker'), 'worker', split ? settings.workers : 1),
-    ...listCopyPortRequests(request('watcher'), 'watcher', split ? settings.watchers : 1),
+    ...listCopyPortRequests(request('app'), 'app', singlePod ? settings.replicas : 1),
+    ...listCopyPortRequests(request('worker'), 'worker', singlePod ? 1 : settings.workers),
+    ...listCopyPortRequests(request('watcher'), 'watcher', singlePod ? 1 : settings.watchers),
     ...listCopyPortRequests(request('lockmgr'), 'lockmgr', lockManagersTotal),
     ...listCopyPortRequests(request('lockmgr-http'), 'lockmgr', lockManagersTotal, httpPortName),
     ...listRegionPortRequests(request('lockmgr'), lockManagers),
@@ -92,11 +94,6 @@ export function listPortRequests(
     const port = lockCluster?.[each.name];
     return port === undefined ? each : { ...each, preferred: port, explicit: true, isFixed: true };
   });
-}
-
-/** A port for a part of the single pod, which only needs it while a part runs in a terminal. */
-function isSpare(name: string, split: boolean): boolean {
-  return !split && partNames.some((part) => part === name);
 }
 
 /** The number of lock managers in each region. */
@@ -182,11 +179,8 @@ export async function makePlan(
   const requests = listPortRequests(settings, lockCluster);
   const chosen = await choosePorts(requests, remembered, isPortFree, anyFreePort, avoided);
   if (!chosen.ok) return fail(chosen.error);
-  const { moved, ports } = toPlanPorts(chosen.value);
   return ok({
-    split: settings.split,
-    ports,
-    moved: moved.filter(({ name }) => !isSpare(name, settings.split)),
+    ...toPlanPorts(chosen.value),
     postgres: choice(settings.databaseUrl && withoutSecrets(settings.databaseUrl)),
     nats: choice(settings.natsUrl && withoutSecrets(settings.natsUrl)),
     kubernetes: choice(clusterName),

@@ -89,14 +89,14 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
     description:
       'How long `make run` waits for the servers and apps to start, excluding compilation.',
   }),
-  replicas: copies('REPLICAS', 'processes that run the platform'),
-  split: setting.boolean({
-    env: 'SPLIT',
+  singlePod: setting.boolean({
+    env: 'SINGLE_POD',
     default: false,
-    description: 'Run API, worker, watcher and reconciler as separate processes.',
+    description: 'Run API, worker, watcher and reconciler in one process.',
   }),
-  workers: copies('WORKERS', 'workers. More than one implies `SPLIT=1`'),
-  watchers: copies('WATCHERS', 'watchers. More than one implies `SPLIT=1`'),
+  replicas: copies('REPLICAS', 'single pods. More than one implies `SINGLE_POD=1`'),
+  workers: copies('WORKERS', 'workers, without the single pod'),
+  watchers: copies('WATCHERS', 'watchers, without the single pod'),
   lockmgrs: setting.oneOf({
     env: 'LOCKMGRS',
     values: ['1', '3', '5'],
@@ -184,15 +184,15 @@ export type StackSettings = InferSettings<typeof stackSettings>;
 
 /**
  * Adapts the settings to this stack. If KUBECONFIG is the file of the stack's own cluster, the user
- * has no other cluster. Several workers or watchers need separate processes.
+ * has no other cluster.
  */
 export function settingsFor(folder: StackFolder, settings: StackSettings): StackSettings {
-  const { kubeconfig, split, watchers, workers } = settings;
+  const { kubeconfig, replicas, singlePod } = settings;
   const isOwn = kubeconfig !== null && resolve(kubeconfig) === folder.kubeconfig;
   return {
     ...settings,
     kubeconfig: isOwn ? null : kubeconfig,
-    split: split || workers > 1 || watchers > 1,
+    singlePod: singlePod || replicas > 1,
   };
 }
 

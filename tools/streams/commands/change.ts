@@ -1,4 +1,5 @@
 /** Changes the number of shards or workers, and prints the metadata before and after. */
+import { formatCount } from '@windlass/base';
 import { maxLeasesPerWorker } from '@windlass/stream-model';
 import {
   type Fleet,
@@ -25,7 +26,7 @@ export async function change(
   const expected = maxLeasesPerWorker(shards, workers);
   await showMetadata(fleet, 'before:');
   print(
-    `${shardsBefore} shards and ${workersBefore} workers → ${shards} and ${workers}: expected ` +
+    `${formatCount(shardsBefore, 'shard')} and ${formatCount(workersBefore, 'worker')} → ${shards} and ${workers}: expected ` +
       `max_leases_per_worker = min(80, ceil(${shards} / ${workers})) = ${expected}`,
   );
   const startedMs = performance.now();

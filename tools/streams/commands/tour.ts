@@ -3,7 +3,7 @@
  * shards and workers, and each record is stored in JetStream once. At the end, there are 30 shards
  * and 3 workers again, as in a new stack.
  */
-import { newUuid } from '@windlass/base';
+import { formatCount, newUuid } from '@windlass/base';
 import { connectNats, recordStreamName, toNatsOptions } from '@windlass/nats';
 import { maxLeasesPerWorker } from '@windlass/stream-model';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
@@ -102,8 +102,8 @@ async function step(
   const agreedMs = await untilAgreed(fleet, shards, workers);
   show(
     seconds(performance.now() - startedMs),
-    `${shards} shards, ${workers} workers: at most ${maxLeasesPerWorker(shards, workers)} leases ` +
-      `per worker, ${seconds(agreedMs)} after the change`,
+    `${shards} shards, ${formatCount(workers, 'worker')}: ` +
+      `at most ${maxLeasesPerWorker(shards, workers)} leases per worker, ${seconds(agreedMs)} after the change`,
   );
 }
 

@@ -4,6 +4,7 @@ import { formatTable } from '@windlass/base';
 import { acceptsAnyUser, localAdmin } from '../components/environment.ts';
 import { exampleTeams } from '../components/example-teams.ts';
 import { lockManagerAddresses } from '../components/lock-managers.ts';
+import { withoutSecrets } from '../planning.ts';
 import { loopbackHost } from '../ports/probe.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { appComponentNames, httpPortName, type StackPlan } from '../state/plan.ts';
@@ -41,6 +42,10 @@ function userRows(plan: StackPlan): string[][] {
   ];
 }
 
+function describeDatabase({ stateFile }: StackFolder, url: string | null): string | null {
+  return url && `${withoutSecrets(url)} (credentials: ${relative(repositoryDir, stateFile)})`;
+}
+
 export function addressLines(folder: StackFolder, state: StackState): string[] {
   const { plan, connections } = state;
   const api = getApiUrl(state);
@@ -52,7 +57,7 @@ export function addressLines(folder: StackFolder, state: StackState): string[] {
     ['API', `${api}/api/v1`],
     ['Swagger UI', `${api}/swagger/index.html`],
     ...userRows(plan),
-    ['PostgreSQL', named(plan.postgres, connections.databaseUrl)],
+    ['PostgreSQL', named(plan.postgres, describeDatabase(folder, connections.databaseUrl))],
     ['NATS', named(plan.nats, connections.natsUrl)],
     ['locks (gRPC)', named(plan.lockmgr, lockManagerAddresses(plan).join(','))],
     ['kubeconfig', named(plan.kubernetes, connections.kubeconfig)],

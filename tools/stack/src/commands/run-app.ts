@@ -16,7 +16,6 @@ import {
   getComponentApp,
   httpPortName,
   needsCluster,
-  partNames,
 } from '../state/plan.ts';
 import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { ComponentState, type StackState } from '../state/state-file.ts';
@@ -39,21 +38,20 @@ export async function runApp(
   if (app === 'lockmgr' && !hasLockManagers(folder))
     return runStandaloneLockManager(folder, settings);
   const running = runningState(folder)?.components;
-  if (app === 'app' && running?.some(({ name }) => name === app) === false) {
-    const see = makeCommand(folder.stack, 'status');
-    throw new CommandFailure(`The apps are running as separate processes. See ${see}.`);
+  const singlePod = app === 'app';
+  if (running?.some(({ name }) => name === app) === false) {
+    const mode = singlePod ? 'separate apps' : 'the single pod';
+    const stop = makeCommand(folder.stack, 'stop');
+    throw new CommandFailure(`The stack is running ${mode}. Run ${stop} first.`);
   }
   makeStackFolder(folder);
-  const isPart = partNames.some((part) => part === app);
-  // The single pod in a terminal runs all parts.
-  const holder = readHold(folder.holds, app) ?? (isPart ? readHold(folder.holds, 'app') : null);
+  const holder = readHold(folder.holds, app);
   if (holder !== null) {
     throw new CommandFailure(`${app} is already running in a terminal (pid ${holder.pid}).`);
   }
   writeHold(folder.holds, app, ownIdentity());
   try {
-    const split = app !== 'app';
-    await bringUp(folder, { ...settings, split }, 'infrastructure');
+    await bringUp(folder, { ...settings, singlePod }, 'infrastructure');
     wakeSupervisor(folder);
     const isNeeded = (name: string) =>
       getComponentApp(name) === null && (needsCluster(app) || !needsCluster(name));
@@ -84,12 +82,9 @@ async function untilHandedOver(folder: StackFolder, app: AppName): Promise<void>
 /** The same environment as that of the supervised copy. */
 function foregroundEnvironment(folder: StackFolder, state: StackState, app: AppName) {
   const { connections, plan } = state;
-  // Otherwise, the single pod becomes separate processes now, and one process again at the end.
-  const othersStay = plan.split || !partNames.some((part) => part === app);
-  const others = othersStay
-    ? 'The other apps keep running.'
-    : 'The other apps restart now and after Ctrl-C, so the API may be unavailable for a few seconds.';
-  print(`Running ${app} on 127.0.0.1:${plan.ports[app]}. Press Ctrl-C to stop it. ${others}`);
+  print(
+    `Running ${app} on 127.0.0.1:${plan.ports[app]}. Press Ctrl-C to stop it. The other apps keep running.`,
+  );
   const port = plan.ports[httpPortName(app)] ?? null;
   return { connections, port, overrides: componentEnvironment(folder, plan, app) };
 }

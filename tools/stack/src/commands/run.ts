@@ -60,7 +60,6 @@ const exitInterrupted = 130;
 
 /** Resolves with the exit code. */
 export async function run(folder: StackFolder, settings: StackSettings): Promise<number> {
-  const startedMs = performance.now();
   const isNew = await bringUp(folder, settings, 'everything');
   process.once('SIGINT', () => {
     const see = ['status', 'stop'].map((command) => makeCommand(folder.stack, command));
@@ -68,21 +67,18 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
     process.exit(exitInterrupted);
   });
   const [state] = await Promise.all([waitForStart(folder, settings), buildConsole()]);
-  const readyAfter = formatDuration(performance.now() - startedMs);
+  // stack.sh notes the time before it installs anything.
+  const startedMs = Number(process.env['WINDLASS_STARTED_MS'] ?? performance.timeOrigin);
+  const readyAfter = formatDuration(Date.now() - startedMs);
   if (isNew) printSuccess(`Windlass is ready (${readyAfter})`);
   else print('Windlass is ready.');
   if (settings.tour && isNew) {
-    printAddresses(folder, state);
-    print('\nYou can use Windlass now from a second terminal. Here is a tour of its features.');
+    print('Here is a tour of its features. The addresses follow at the end.');
     await runTour(folder, state, settings);
   }
-  printAddresses(folder, state);
-  return 0;
-}
-
-function printAddresses(folder: StackFolder, state: StackState): void {
   print();
   for (const line of addressLines(folder, state)) print(line);
+  return 0;
 }
 
 /**
@@ -185,14 +181,15 @@ function warnAboutChangedSettings(folder: StackFolder, settings: StackSettings):
     warn(`The stack is using its own cluster. Run ${restart} to switch to the one in KUBECONFIG.`);
   }
   const running = appComponentNames(plan).map(getComponentApp);
-  if (settings.split !== plan.split) {
-    const form = settings.split ? 'one process' : 'separate processes';
+  const isSinglePod = running.includes('app');
+  if (settings.singlePod !== isSinglePod) {
+    const form = isSinglePod ? 'one process' : 'separate processes';
     warn(`The stack is running as ${form}. Run ${restart} with these settings to change that.`);
   }
   const requestedCounts = {
-    app: plan.split ? null : settings.replicas,
-    worker: plan.split ? settings.workers : null,
-    watcher: plan.split ? settings.watchers : null,
+    app: isSinglePod ? settings.replicas : null,
+    worker: isSinglePod ? null : settings.workers,
+    watcher: isSinglePod ? null : settings.watchers,
     lockmgr:
       settings.lockmgrs === null
         ? null

@@ -20,7 +20,6 @@ function createPlan(apiPort: number): StackPlan {
   };
   const own = { kind: 'own' } as const;
   return {
-    split: true,
     ports: { ...ports, ...unused },
     moved: [],
     postgres: own,

@@ -8,7 +8,6 @@ import {
   getComponentApp,
   httpPortName,
   type OperatorName,
-  partNames,
   type StackPlan,
 } from '../state/plan.ts';
 import type { Component } from '../supervisor/component.ts';
@@ -45,10 +44,7 @@ export type AppContext = {
 };
 
 export function appComponents(context: AppContext): Component[] {
-  const { plan } = context;
-  // The parts only run while one of them is in a terminal: see supervisor/find-hold.ts.
-  const parts = plan.split ? [] : partNames;
-  const apps = [...appComponentNames(plan), ...parts].flatMap((name) => {
+  const apps = appComponentNames(context.plan).flatMap((name) => {
     const app = getComponentApp(name);
     return app === null ? [] : [appComponent(name, app, context)];
   });
@@ -81,7 +77,7 @@ function operator(context: AppContext): Component[] {
   const port = plan.ports.operator;
   if (port === 0) return [];
   const name = plan.operator;
-  const overrides = { OPERATOR_DATA: join(folder.data, name) };
+  const overrides = { OPERATOR_DATA: join(folder.data, name), STAND_IN_VOLUMES: 'true' };
   return [
     {
       ...nodeComponent(name, operatorMainFiles[name], port, context, overrides),

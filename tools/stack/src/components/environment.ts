@@ -24,7 +24,7 @@ export type EnvironmentInput = {
 export const appGraceMs = 8_000;
 
 /** Settings for the user's own servers. They must not reach the stack's servers. */
-const userDatabaseSettings = /^DATABASE_(?:URL.*|TLS_.*)$/;
+const userDatabaseSettings = /^(?:DATABASE_(?:URL.*|TLS_.*)|PG[A-Z_]+)$/;
 const userNatsSettings = /^NATS_(?:URL|TLS_.*|CREDENTIALS_FILE|TOKEN.*)$/;
 /** A credential that no app needs. */
 const tourSettings = /^TOUR_TOKEN/;

@@ -12,12 +12,12 @@ import {
 import type { StackState } from '../state/state-file.ts';
 
 /** The lock managers in the plan. */
-export function lockManagerNames(plan: Pick<StackPlan, 'ports' | 'split'>): string[] {
+export function lockManagerNames(plan: Pick<StackPlan, 'ports'>): string[] {
   return appComponentNames(plan).filter((name) => getComponentApp(name) === 'lockmgr');
 }
 
 /** The lock managers by region. Other regions connect to the first one of each region. */
-function groupByRegion(plan: Pick<StackPlan, 'ports' | 'split'>): string[][] {
+function groupByRegion(plan: Pick<StackPlan, 'ports'>): string[][] {
   const regions: string[][] = [];
   for (const name of lockManagerNames(plan)) {
     const last = regions.at(-1);
@@ -28,7 +28,7 @@ function groupByRegion(plan: Pick<StackPlan, 'ports' | 'split'>): string[][] {
 }
 
 /** The client addresses of the plan's own lock managers: those of the first region. */
-export function lockManagerAddresses(plan: Pick<StackPlan, 'ports' | 'split'>): string[] {
+export function lockManagerAddresses(plan: Pick<StackPlan, 'ports'>): string[] {
   const [first = []] = groupByRegion(plan);
   return first.map((name) => `${loopbackHost}:${plan.ports[name]}`);
 }
@@ -50,7 +50,7 @@ export function lockClientEnvironment(plan: StackPlan): Record<string, string> {
 }
 
 /** The ports that the plan's lock managers use to reach each other. */
-export function toLockCluster(plan: Pick<StackPlan, 'ports' | 'split'>): LockCluster {
+export function toLockCluster(plan: Pick<StackPlan, 'ports'>): LockCluster {
   const names = lockManagerNames(plan).flatMap((name) => [name, regionPortName(name)]);
   const known = names.flatMap((name) => {
     const port = plan.ports[name];
@@ -62,7 +62,7 @@ export function toLockCluster(plan: Pick<StackPlan, 'ports' | 'split'>): LockClu
 /** The environment of one node of the plan's cluster. */
 export function memberEnvironment(
   folder: StackFolder,
-  plan: Pick<StackPlan, 'ports' | 'split'>,
+  plan: Pick<StackPlan, 'ports'>,
   name: string,
 ): Record<string, string> {
   const regions = groupByRegion(plan);

@@ -19,7 +19,7 @@ export const portNames = [
 ] as const;
 export type PortName = (typeof portNames)[number];
 
-/** The parts of the single pod (`app`). With SPLIT, each part is a separate app. */
+/** The parts of the single pod (`app`). By default, each part is a separate app. */
 export const partNames = ['api', 'worker', 'watcher', 'reconciler'] as const;
 export type PartName = (typeof partNames)[number];
 
@@ -40,8 +40,6 @@ export type ServerChoice =
   | { readonly kind: 'external'; readonly shown: string };
 
 export type StackPlan = {
-  /** True if the parts are separate processes, instead of one process with all of them. */
-  readonly split: boolean;
   /**
    * Ports by component. 0 means that the stack doesn't listen, for example because the user has
    * this server. `api` is also the port of the single pod, which serves the API. Further copies of
@@ -88,11 +86,11 @@ export function getComponentApp(name: string): AppName | null {
 }
 
 /** The components of the plan that are apps, including copies. */
-export function appComponentNames({ ports, split }: Pick<StackPlan, 'ports' | 'split'>): string[] {
+export function appComponentNames({ ports }: Pick<StackPlan, 'ports'>): string[] {
   const planned = Object.entries(ports).flatMap(([name, port]) =>
     port > 0 && getComponentApp(name) !== null ? [name] : [],
   );
-  const apps = appNames.filter((app) => app === 'lockmgr' || split === (app !== 'app'));
+  const apps = appNames.filter((app) => app !== 'api' || ports.app === 0);
   return apps.flatMap((app) => planned.filter((name) => getComponentApp(name) === app).sort());
 }
 

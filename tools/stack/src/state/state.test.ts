@@ -36,7 +36,6 @@ const state: StackState = {
   supervisor: own,
   startedAtMs: 1,
   plan: {
-    split: true,
     ports: {
       app: 0,
       api: 1,

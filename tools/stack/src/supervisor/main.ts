@@ -17,7 +17,7 @@ import { planVariable } from '../state/plan.ts';
 import { type ComponentStatus, stateVersion, writeState } from '../state/state-file.ts';
 import { errorMessage } from '../system-errors.ts';
 import type { Component } from './component.ts';
-import { findHold, usedApps } from './find-hold.ts';
+import { findHold } from './find-hold.ts';
 import { writeInto } from './folder-writes.ts';
 import { noteMark, trimLogs } from './log-files.ts';
 import { restartPolicy } from './restart-policy.ts';
@@ -74,7 +74,7 @@ const supervision = supervise({
   notListeningMsMax,
   clock: systemClock,
   random: systemRandom,
-  findHold: (name) => findHold(name, plan, folder, statuses),
+  findHold: (name) => findHold(name, folder),
   onChange: (next) => {
     statuses = next;
     writeStatuses();
@@ -127,7 +127,6 @@ function exit(why: string, exitCode: number): never {
 
 /** If the disk is full, the statuses are written later, because all commands depend on them. */
 function writeStatuses(): void {
-  const isUsed = usedApps(plan, folder.holds);
   areWritten = write(() =>
     writeState(folder.stateFile, {
       version: stateVersion,
@@ -135,7 +134,7 @@ function writeStatuses(): void {
       startedAtMs,
       plan,
       connections: servers.connections(),
-      components: statuses.filter(({ name, process }) => process !== null || isUsed(name)),
+      components: statuses,
     }),
   );
 }
