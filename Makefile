@@ -10,7 +10,7 @@ node := @sh tools/stack/stack.sh prepare && node_modules/.bin/node --disable-sig
 export NODE_COMPILE_CACHE ?= $(CURDIR)/node_modules/.cache/node
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader test verify docs clean nemesis bench release \
+.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader test test-slow verify docs clean nemesis bench release \
 	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster coverage
 
 # `##@` starts a group, `##` describes a command.
@@ -18,7 +18,7 @@ help:
 	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-18s  %s\n", $$1, $$2 }' Makefile
 
 ##@ Start and stop
-run: ## Start Windlass on this machine (REPLICAS=2: two processes)
+run: ## Start Windlass on this machine (SINGLE_POD=1: four of the apps in one process)
 	$(do) run
 stop: ## Stop everything on this machine
 	$(do) stop
@@ -49,8 +49,10 @@ docs: ## List the documentation
 	@sh tools/stack/stack.sh docs
 
 ##@ Develop (see CONTRIBUTING.md)
-test: ## Run all checks and tests, as CI does
+test: ## Run the checks and the tests of every system (a few minutes)
 	$(node) tools/check/src/test.ts
+test-slow: ## Run all other tests: long outages, the browser, other languages (half an hour)
+	$(node) tools/check/src/test.ts slow
 test-cluster: ## Test a release on real pods (CONTEXT=kind-kind REGISTRY=localhost:5001; ONLY=locks: one suite)
 	$(node) tools/cluster-test/src/main.ts
 coverage: ## Run the tests, and write a coverage report to coverage/ (ARGS=libs/locks/raft: only this folder)

@@ -16,7 +16,7 @@ concurrency:
 
 jobs:
   test:
-    name: make test
+    name: make test test-slow
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -50,6 +50,9 @@ jobs:
           key: test-${{ hashFiles('package-lock.json', '**/environment.yml', 'tools/infra/**') }}
           restore-keys: test-
       - run: .ci/run
+      - name: Print the full logs
+        if: failure()
+        run: cat .windlass/test*.log
 
   cluster:
     name: make test-cluster

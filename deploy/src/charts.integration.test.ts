@@ -1,5 +1,5 @@
 /**
- * Renders the charts with both versions of Helm: the defaults, single changes, and values that the
+ * Renders the charts: the defaults, single changes, and values that the
  * schema rejects.
  */
 import { globSync, readFileSync } from 'node:fs';
@@ -11,13 +11,12 @@ import {
   appCharts,
   type ChartName,
   chartNames,
-  helmNames,
-  lint,
   parseManifests,
   render,
   repositoryDir,
   tryRender,
 } from './testing/charts.ts';
+import { testHelmVersion } from './testing/helm-version.ts';
 import { getContainer, getEnvironment, getPodSpec, only } from './testing/manifest.ts';
 
 const filesDir = '/etc/windlass';
@@ -28,93 +27,9 @@ it.each(chartNames)('%s keeps names that look like numbers as strings', async (c
   expect(JSON.stringify(objects).match(/"[^"]*":2024\b/g)).toBeNull();
 });
 
-describe.each(helmNames)('with %s', (helm) => {
-  it.each(chartNames)('%s passes lint', async (chart) => {
-    const { exitCode, stdout, stderr } = await lint(chart, helm);
-    expect({ exitCode, said: stdout + stderr }).toMatchObject({ exitCode: 0 });
-  });
-
-  it.each(appCharts)(
-    '%s renders its defaults and the example values of a region',
-    async (chart) => {
-      const kinds = (await render(chart, { helm })).map(({ kind }) => kind).sort();
-      expect(kinds.filter((kind) => !kind.includes('Role'))).toEqual([
-        'Deployment',
-        'Pod',
-        'PodDisruptionBudget',
-        'Service',
-        'ServiceAccount',
-      ]);
-      const regional = await render(chart, { helm, region: true });
-      expect(regional.map(({ kind }) => kind)).toContain('NetworkPolicy');
-      for (const { metadata } of regional) {
-        expect(metadata.labels).toMatchObject({ 'windlass.dev/region': 'eu-west-1' });
-      }
-    },
-  );
-
-  it('turns settings into environment variables, and secrets and files into files', async () => {
-    const deployment = only(
-      await render('api', {
-        helm,
-        setJson: ['settings.RATE_LIMIT_MAX=10000000'],
-        set: [
-          'settings.QUOTA_REPLICAS_MAX=2000000',
-          'settings.IMAGE_VERSION_REQUIRED=true',
-          'settings.IMAGE_ALLOW_LIST={ghcr.io/acme/**,nginx}',
-          'secrets.NATS_TOKEN.secret=nats,secrets.NATS_TOKEN.key=token',
-          'files.NATS_TLS_CA_FILE.configMap=ca,files.NATS_TLS_CA_FILE.key=ca.crt',
-        ],
-      }),
-      'Deployment',
-    );
-    expect(getEnvironment(getContainer(deployment))).toEqual({
-      HTTP_HOST: '0.0.0.0',
-      HTTP_PORT: '8000',
-      SHUTDOWN_GRACE_MS: '20s',
-      // From the downward API.
-      POD_NAMESPACE: '',
-      TRUSTED_PROXIES: '10.0.0.0/8',
-      ALLOWED_HOSTS: 'localhost',
-      NATS_URL: 'nats://nats:4222',
-      RATE_LIMIT_MAX: '10000000',
-      QUOTA_REPLICAS_MAX: '2000000',
-      IMAGE_VERSION_REQUIRED: 'true',
-      IMAGE_ALLOW_LIST: 'ghcr.io/acme/**,nginx',
-      DATABASE_URL_FILE: `${filesDir}/DATABASE_URL`,
-      NATS_TOKEN_FILE: `${filesDir}/NATS_TOKEN`,
-      NATS_TLS_CA_FILE: `${filesDir}/NATS_TLS_CA_FILE`,
-    });
-    expect(getPodSpec(deployment).volumes).toEqual([
-      {
-        name: 'files',
-        projected: {
-          defaultMode: 0o440,
-          sources: [
-            source('secret', 'windlass-database', 'url', 'DATABASE_URL'),
-            source('secret', 'nats', 'token', 'NATS_TOKEN'),
-            source('configMap', 'ca', 'ca.crt', 'NATS_TLS_CA_FILE'),
-          ],
-        },
-      },
-    ]);
-  });
-
-  it('names the values that it rejects', async () => {
-    const { exitCode, stderr } = await tryRender('worker', {
-      helm,
-      set: ['settings.NONSENSE=1', 'settings.WORKER_ATTEMPTS_MAX=101', 'replica=3'],
-    });
-    expect(exitCode).not.toBe(0);
-    for (const name of ['NONSENSE', '/settings/WORKER_ATTEMPTS_MAX', 'replica']) {
-      expect(stderr).toContain(name);
-    }
-  });
+describe('with Helm 4', () => {
+  testHelmVersion('helm');
 });
-
-function source(kind: 'secret' | 'configMap', name: string, key: string, path: string) {
-  return { [kind]: { name, items: [{ key, path }] } };
-}
 
 describe('the schema', () => {
   const rejections: readonly (readonly [ChartName, string, string])[] = [
@@ -288,7 +203,10 @@ it('the commands in the documentation match the charts', async () => {
 
 it('the README installs the lock manager in two regions', async () => {
   const example = shellExamples('README.md').find((each) => each.includes('helm install')) ?? '';
-  const script = example.replaceAll('helm install', 'helm template').replaceAll(' $cluster', '');
+  const script = example
+    .replaceAll('helm install', 'helm template')
+    .replace(/^kubectl.*/m, '')
+    .replaceAll(' $cluster', '');
   const manifests = parseManifests(await runExample(script, { cwd: repositoryDir }));
   const sets = manifests.filter(({ kind }) => kind === 'StatefulSet');
   expect(sets.map(({ metadata }) => metadata.namespace)).toEqual([

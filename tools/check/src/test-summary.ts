@@ -1,8 +1,9 @@
-/** Summarises a run of all tasks, from Nx's record of the run and Vitest's reports. */
+/** What `make test` prints, from Nx's record of the run and Vitest's reports. */
+import { formatDuration } from '@windlass/base';
 
-/** The fields of a task in Nx's record that are needed here. */
-export type TaskRecord = {
-  /** Such as `raft:test`. */
+/** A task in Nx's record, with its results. */
+export type Task = {
+  /** Such as `check:lint`. */
   readonly taskId: string;
   /** Its exit code. */
   readonly status: number;
@@ -10,64 +11,66 @@ export type TaskRecord = {
   readonly startTime: string;
   readonly endTime: string;
   readonly cacheStatus: 'cache-miss' | 'local-cache-hit' | 'remote-cache-hit';
+  readonly output: string;
+  /** Null if the task isn't a run of Vitest. */
+  readonly report: TestReport | null;
 };
 
 /** The fields of Vitest's JSON report that are needed here. */
-export type TestReport = {
-  readonly numTotalTests: number;
-  readonly numPassedTests: number;
-  readonly numFailedTests: number;
+type TestReport = Readonly<Record<`num${'Total' | 'Passed' | 'Failed'}Tests`, number>> & {
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly status: string;
+    /** An error outside of the file's tests, or empty. */
+    readonly message: string;
+    readonly assertionResults: readonly { fullName: string; failureMessages: string[] }[];
+  }[];
 };
 
-export type TestRun = {
-  readonly tasks: readonly TaskRecord[];
-  /** By task ID. */
-  readonly reports: ReadonlyMap<string, TestReport>;
-  /** True if Nx reports success. */
-  readonly isSuccess: boolean;
-};
+/** For each failure. The log has the rest. */
+const errorLinesMax = 30;
 
-const slowestMax = 10;
-
-/** The last line is `N passed, N failed, N skipped`. Programs parse it. */
-export function summarize({ tasks, reports, isSuccess }: TestRun): {
-  readonly lines: readonly string[];
-  readonly exitCode: 0 | 1;
-} {
-  const total = (count: keyof TestReport) =>
-    [...reports.values()].reduce((sum, report) => sum + report[count], 0);
-  const [all, passed, failedTests] = [
-    total('numTotalTests'),
-    total('numPassedTests'),
-    total('numFailedTests'),
-  ];
-  // Failures without a failed test: a check, or a test runner that broke.
-  const otherFailures = tasks.filter(
-    ({ taskId, status }) => status !== 0 && !reports.get(taskId)?.numFailedTests,
-  );
-  const known = failedTests + otherFailures.length;
-  // It is also a failure if no tests ran, or if the run was interrupted.
-  const failed = known === 0 && (passed === 0 || !isSuccess) ? 1 : known;
-  return {
-    lines: [
-      ...slowest(tasks),
-      `${passed} passed, ${failed} failed, ${all - passed - failedTests} skipped`,
-    ],
-    exitCode: failed === 0 ? 0 : 1,
-  };
+/** One line if the task has passed. Otherwise also each error, and the command that repeats it. */
+export function describeTask(task: Task, root: string): string {
+  const { taskId, status, report } = task;
+  const tookMs = Date.parse(task.endTime) - Date.parse(task.startTime);
+  const took = task.cacheStatus === 'cache-miss' ? formatDuration(tookMs) : 'cached';
+  const tests = report === null ? '' : `  ${report.numTotalTests} tests`;
+  const title = `${taskId.padEnd(26)}${took.padStart(12)}${tests}`;
+  if (status === 0) return `✓ ${title}`;
+  const server = /:(debian|pgbouncer)$/.exec(taskId)?.[1];
+  const vitest = `${server === undefined ? '' : `WINDLASS_TEST_POSTGRES=${server} `}npx vitest run`;
+  const files = report?.testResults.filter((file) => file.status === 'failed') ?? [];
+  const details = files.flatMap(({ name, message, assertionResults }) => [
+    ...shorten(message),
+    ...assertionResults.flatMap(({ fullName, failureMessages }) =>
+      failureMessages.flatMap((error) => [`FAIL ${fullName}`, ...shorten(error)]),
+    ),
+    `Repeat it with: ${vitest} ${name}`,
+  ]);
+  if (files.length === 0) {
+    const end = task.output.trimEnd().split('\n').slice(-errorLinesMax);
+    details.push(...end, `Repeat it with: npx nx run ${taskId}`);
+  }
+  return [`✗ ${title}`, ...details].join('\n    ').replaceAll(`${root}/`, '');
 }
 
-function slowest(tasks: readonly TaskRecord[]): readonly string[] {
-  const ran = tasks
-    .filter(({ cacheStatus }) => cacheStatus === 'cache-miss')
-    .map(({ taskId, startTime, endTime }) => ({
-      taskId,
-      seconds: (Date.parse(endTime) - Date.parse(startTime)) / 1_000,
-    }))
-    .toSorted((left, right) => right.seconds - left.seconds);
-  if (ran.length === 0) return [];
-  const lines = ran
-    .slice(0, slowestMax)
-    .map(({ taskId, seconds }) => `${seconds.toFixed(1).padStart(8)} s  ${taskId}`);
-  return ['', `${ran.length} of ${tasks.length} tasks ran; the slowest:`, ...lines, ''];
+function shorten(error: string): readonly string[] {
+  const isNoise = /^$|^ +at .*(?:node_modules|node:|<anonymous>\))/;
+  const lines = error.split('\n').filter((line) => !isNoise.test(line));
+  return lines.slice(0, errorLinesMax);
+}
+
+/** The last line, `N passed, N failed, N skipped`. Programs parse it. */
+export function summarize(tasks: readonly Task[], isSuccess: boolean) {
+  const count = (kind: 'Total' | 'Passed' | 'Failed') =>
+    tasks.reduce((sum, { report }) => sum + (report?.[`num${kind}Tests`] ?? 0), 0);
+  const passed = count('Passed');
+  const skipped = count('Total') - passed - count('Failed');
+  // Failures without a failed test: a check, or a test runner that broke.
+  const others = tasks.filter(({ status, report }) => status !== 0 && !report?.numFailedTests);
+  // It is also a failure if no tests ran, or if the run was interrupted.
+  const failed = Math.max(count('Failed') + others.length, passed === 0 || !isSuccess ? 1 : 0);
+  const line = `${passed} passed, ${failed} failed, ${skipped} skipped`;
+  return { line, exitCode: failed === 0 ? 0 : 1 };
 }

@@ -1,90 +1,111 @@
 /**
- * Runs everything that CI runs: `make test`, `.ci/run`, `npm test`. The tasks are in the Nx target
- * `ci` of the root's package.json. This script also checks the lock file before the run,
- * and counts the tests after it.
+ * `make test`, and with the argument `slow`, `make test-slow`. Runs Nx targets of the root's
+ * package.json one after the other. Their output goes to a log, and only the results are printed.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { formatDuration } from '@windlass/base';
 import { formatFinding } from './finding.ts';
 import { checkLockFile } from './install.ts';
-import { summarize, type TaskRecord, type TestReport } from './test-summary.ts';
+import { describeTask, summarize, type Task } from './test-summary.ts';
 import { toolEnvironment } from './tool-path.ts';
 
-/**
- * Only stops a run that hangs. CI times out after 90 minutes, including the installation. The
- * summary must be printed before that, because it names the task that hangs.
- */
-const deadlineMs = 80 * 60_000;
+const level =
+  process.argv[2] === 'slow'
+    ? {
+        targets: ['bundles', 'simulation-long', 'slow-all', 'debian', 'pgbouncer'],
+        logFile: '.windlass/test-slow.log',
+        progressIntervalMs: 120_000,
+      }
+    : {
+        targets: ['checks', 'test-all', 'simulation', 'integration-all'],
+        logFile: '.windlass/test.log',
+        progressIntervalMs: 30_000,
+      };
+
+/** Only stops a run that hangs, early enough to name the task before CI's limit of 90 minutes. */
+const deadlineMs = 70 * 60_000;
+const recordFile = '.nx/cache/run.json';
 
 const root = resolve(import.meta.dirname, '../../..');
-const reportsDir = join(root, '.windlass/test');
-const recordFile = join(root, '.nx/cache/run.json');
+process.chdir(root);
+mkdirSync('.windlass', { recursive: true });
+const log = openSync(level.logFile, 'w');
+const stopping = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stopping.abort());
+setTimeout(() => stopping.abort(), deadlineMs).unref();
 
-const nxSettings = {
-  // Print lines in a terminal too, so that earlier output stays visible.
-  NX_TUI: 'false',
-  NX_TASKS_RUNNER_DYNAMIC_OUTPUT: 'false',
-  // .env is for the local stack.
-  NX_LOAD_DOT_ENV_FILES: 'false',
-  // Otherwise, Nx makes its tasks use colours even if the output goes to a file.
-  ...(process.stdout.isTTY ? {} : { FORCE_COLOR: '0' }),
-};
-
-const problems = [...updateProblems(process.env), ...checkLockFile(root).map(formatFinding)];
+const problems = checkLockFile(root).map(formatFinding);
+// Tests that update their own expected output prove nothing.
+if (isSet('CI') && isSet('UPDATE')) problems.push('UPDATE must not be set in CI');
 for (const problem of problems) console.error(problem);
-const { lines, exitCode } = summarize(
-  problems.length === 0 ? await runTasks() : { tasks: [], reports: new Map(), isSuccess: false },
-);
-console.log(lines.join('\n'));
+
+console.log(`The full log is in ${level.logFile}`);
+const tasks = new Map<string, Task>();
+let isSuccess = true;
+for (const target of problems.length === 0 ? level.targets : []) {
+  if (!stopping.signal.aborted && !(await runTarget(target))) isSuccess = false;
+}
+for (const reason of new Set(read(level.logFile).match(/^Skipped\. .*/gm))) console.log(reason);
+const { line, exitCode } = summarize([...tasks.values()], isSuccess && !stopping.signal.aborted);
+console.log(`Finished after ${formatDuration(performance.now())}\n${line}`);
 process.exitCode = exitCode;
 
-/** Tests that update their own expected output prove nothing. */
-function updateProblems({ CI, UPDATE }: NodeJS.ProcessEnv): readonly string[] {
-  return isSet(CI) && isSet(UPDATE) ? ['UPDATE must not be set in CI'] : [];
-}
-
-function isSet(value = ''): boolean {
-  return !/^(?:|0|false)$/.test(value);
-}
-
-async function runTasks() {
-  // Afterwards, all files there belong to this run: tasks wrote them, or Nx restored them from its
-  // cache.
-  rmSync(reportsDir, { recursive: true, force: true });
-  rmSync(recordFile, { force: true });
-  const nx = spawn('nx', ['run', 'windlass:ci', '--nxBail=false', '--parallel=100%'], {
-    cwd: root,
-    env: { ...process.env, ...toolEnvironment(root), ...nxSettings },
-    stdio: ['ignore', 'inherit', 'inherit'],
+/** Prints the result of each task that the target needed. Resolves with true if all passed. */
+async function runTarget(target: string): Promise<boolean> {
+  for (const old of [recordFile, getReportFile(`windlass:${target}`)]) rmSync(old, { force: true });
+  const [startedMs, logOffset] = [performance.now(), read(level.logFile).length];
+  const progress = setInterval(() => {
+    const files = read(level.logFile)
+      .slice(logOffset)
+      .match(/\.test\.ts \(\d+ test/g);
+    const done = files === null ? '' : `, ${files.length} files done`;
+    console.log(`  ${target}: running for ${formatDuration(performance.now() - startedMs)}${done}`);
+  }, level.progressIntervalMs);
+  // .env is for the local stack.
+  const settings = { NX_LOAD_DOT_ENV_FILES: 'false', FORCE_COLOR: '0', NO_COLOR: '1' };
+  const nx = spawn('nx', ['run', `windlass:${target}`, '--nxBail=false', '--parallel=100%'], {
+    env: { ...process.env, ...toolEnvironment(root), ...settings },
+    stdio: ['ignore', log, log],
   });
   // Nx stops its tasks, and they stop their child processes.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-    process.on(signal, () => nx.kill(signal));
-  }
-  const deadline = setTimeout(() => nx.kill('SIGTERM'), deadlineMs);
+  stopping.signal.addEventListener('abort', () => nx.kill());
   const [code] = await once(nx, 'exit');
-  clearTimeout(deadline);
-  return { tasks: readRecord(), reports: readReports(), isSuccess: code === 0 };
+  clearInterval(progress);
+  const finished = readTasks();
+  for (const task of finished.filter((each) => !tasks.has(each.taskId) || each.status !== 0)) {
+    tasks.set(task.taskId, task);
+    console.log(describeTask(task, root));
+  }
+  if (code !== 0 && finished.every(({ status }) => status === 0)) {
+    console.log(`✗ windlass:${target} didn't finish. See the end of the log.`);
+  }
+  return code === 0;
 }
 
-function readRecord(): readonly TaskRecord[] {
+function readTasks(): readonly Task[] {
   // If Nx fails before the first task, there is no record.
-  if (!existsSync(recordFile)) return [];
-  const record: { readonly tasks: readonly TaskRecord[] } = JSON.parse(
-    readFileSync(recordFile, 'utf8'),
+  const record: { readonly tasks?: readonly (Task & { readonly hash: string })[] } = JSON.parse(
+    read(recordFile) || '{}',
   );
-  return record.tasks;
+  return (record.tasks ?? []).map((task) => ({
+    ...task,
+    output: read(`.nx/cache/terminalOutputs/${task.hash}`),
+    report: JSON.parse(read(getReportFile(task.taskId)) || 'null'),
+  }));
 }
 
-/** By task ID. vitest.config.ts names the report of raft:test `raft.test.json`. */
-function readReports(): ReadonlyMap<string, TestReport> {
-  const files = existsSync(reportsDir) ? readdirSync(reportsDir) : [];
-  return new Map(
-    files.map((file) => {
-      const report: TestReport = JSON.parse(readFileSync(join(reportsDir, file), 'utf8'));
-      return [basename(file, '.json').replace('.', ':'), report];
-    }),
-  );
+/** vitest.config.ts writes it, or Nx restores it from its cache. */
+function getReportFile(taskId: string): string {
+  return `.nx/reports/${taskId.replace(':', '.')}.json`;
+}
+
+function read(file: string): string {
+  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
+function isSet(name: string): boolean {
+  return !/^(?:|0|false)$/.test(process.env[name] ?? '');
 }

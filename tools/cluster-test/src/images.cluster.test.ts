@@ -1,6 +1,6 @@
 /**
  * Builds the images of the migrations and of the single pod from this checkout, starts both
- * outside of Kubernetes, and calls the API. `make test` only runs the steps of the Dockerfiles.
+ * outside of Kubernetes, and calls the API. `make test-slow` only runs the steps of the Dockerfiles.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

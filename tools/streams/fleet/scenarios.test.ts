@@ -70,7 +70,9 @@ it('the README has all scenarios, each with its command', () => {
   const lines = scenarios.map(({ shards, workers, expected }) => {
     const change = workers === 3 ? `test-shards N=${shards}` : `test-workers N=${workers}`;
     const command = expected === scenarios[0].expected ? 'metadata' : change;
-    return `make ${command} # ${shards} shards, ${workers} workers: ${expected}\n`;
+    const held = shards / workers;
+    const note = held > expected ? `, but each takes ${held}, so that no shard stays unread` : '';
+    return `make ${command} # ${shards} shards, ${workers} workers: ${expected}${note}\n`;
   });
   expect(example?.replaceAll(/ +/g, ' ')).toBe(lines.join(''));
 });

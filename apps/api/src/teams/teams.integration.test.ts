@@ -1,4 +1,4 @@
-/** What a caller's teams allow. ../access.integration.test.ts checks who sees what. */
+/** What a caller's teams allow. ../access.slow.test.ts checks who sees what. */
 import { eventually } from '@windlass/testkit';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';

@@ -4,8 +4,9 @@
  * privileges to mount, it also uses a user namespace. When the process that holds the namespace
  * exits, nothing is left. It exits together with this process.
  */
-import { execFile, spawn } from 'node:child_process';
+import { execFile, spawn, spawnSync } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
@@ -36,6 +37,12 @@ const methods: readonly MountMethod[] = [
     enter: ['--user', '--mount', '--preserve-credentials'],
   },
 ];
+
+/** False on macOS, and in a container with default settings. */
+export function canMount(): boolean {
+  const command = ['--', 'mount', '-t', 'tmpfs', 'none', tmpdir()];
+  return methods.some(({ unshare }) => spawnSync('unshare', [...unshare, ...command]).status === 0);
+}
 
 /** Rejects if no file system can be mounted, with the error of each attempt. */
 export async function openSmallDisk(folder: string, sizeMib: number): Promise<SmallDisk> {

@@ -26,20 +26,21 @@ function connect(address: string) {
   return client;
 }
 
+/** A test that waits for this deadline times out. */
+const neverMs = 3_600_000;
+
 describe('closing', () => {
   it('lets calls finish, accepts no new ones, and resolves after the last one', async () => {
     const demo = await start();
     const client = connect(demo.address);
     const inFlight = client.calls.validate({ key: 'slow' }, { deadlineMs });
     await eventually(() => expect(demo.seen.traces).toHaveLength(1));
-    const startedMs = performance.now();
-    const closed = demo.server.close(5_000);
+    const closed = demo.server.close(neverMs);
     const late = connect(demo.address).calls.validate({ key: 'a' }, { deadlineMs });
     expect(await catchGrpcError(late)).toMatchObject({ code: codes.UNAVAILABLE });
     demo.finishSlow();
     expect(await inFlight).toMatchObject({ valid: true });
     await closed;
-    expect(performance.now() - startedMs).toBeLessThan(4_500);
   });
 
   it('cancels the remaining calls at the deadline', async () => {
@@ -48,9 +49,7 @@ describe('closing', () => {
       connect(demo.address).calls.validate({ key: 'endless' }, { deadlineMs }),
     );
     await eventually(() => expect(demo.seen.traces).toHaveLength(1));
-    const startedMs = performance.now();
     await demo.server.close(200);
-    expect(performance.now() - startedMs).toBeLessThan(5_000);
     expect([codes.CANCELLED, codes.UNAVAILABLE]).toContain((await inFlight).code);
     await eventually(() => expect(demo.seen.cancelled).toContain('endless with 1'));
   });
@@ -58,9 +57,7 @@ describe('closing', () => {
   it('does not wait for connections without calls', async () => {
     const demo = await start();
     await connect(demo.address).calls.validate({ key: 'a' }, { deadlineMs });
-    const startedMs = performance.now();
-    await demo.server.close(3_000);
-    expect(performance.now() - startedMs).toBeLessThan(2_500);
+    await expect(demo.server.close(neverMs)).resolves.toBeUndefined();
   });
 });
 

@@ -246,12 +246,10 @@ describe('limits', () => {
   });
 
   it('end a call at its deadline, on both sides', async () => {
-    const startedMs = performance.now();
     const error = await catchGrpcError(
       client.calls.validate({ key: 'endless' }, { deadlineMs: 100 }),
     );
     expect(error).toMatchObject({ code: codes.DEADLINE_EXCEEDED });
-    expect(performance.now() - startedMs).toBeLessThan(5_000);
     await eventually(() =>
       expect(demo.seen.cancelled.some((name) => name.startsWith('endless'))).toBe(true),
     );

@@ -112,9 +112,8 @@ describe('closeHttpServer', () => {
       });
     idle.resume();
     await sendRaw(demo.port, 'GET /info HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
-    const startedMs = performance.now();
-    await closeHttpServer(demo.server, 30_000);
-    expect(performance.now() - startedMs).toBeLessThan(20_000);
+    // If it waited for this deadline, the test would time out.
+    await closeHttpServer(demo.server, 3_600_000);
     await expect.poll(() => isClosed, settling).toBe(true);
   });
 });

@@ -38,6 +38,7 @@ const finders = {
   'postgresql-15': findDebianPostgres,
   pgbouncer: findPgBouncer,
   'redis-server': findRedis,
+  'util-linux': () => findProgram('prlimit'),
 };
 
 /**
@@ -50,6 +51,16 @@ export function isMissing(...packages: readonly (keyof typeof finders)[]): boole
   if (missing === '') return false;
   const reason = `Some tests need programs that aren't installed: apt-get install ${missing}`;
   if ((process.env['WINDLASS_TEST_NO_SKIP'] ?? '') !== '') throw new Error(reason);
-  process.stderr.write(`Skipped. ${reason}\n`);
-  return true;
+  return isSkipped(true, reason);
+}
+
+/** For `describe.skipIf`, if a test needs something that can't be installed. Prints the reason. */
+export function isSkipped(condition: boolean, reason: string): boolean {
+  if (condition) process.stderr.write(`Skipped. ${reason}\n`);
+  return condition;
+}
+
+/** For `describe.skipIf`. True on macOS. */
+export function lacksProc(): boolean {
+  return isSkipped(!existsSync('/proc/self/status'), 'Some tests need /proc.');
 }

@@ -108,7 +108,7 @@ describe('tidy', () => {
     expect(findings({ 'libs/base/src/a.integration.test.ts': '' })).toEqual([
       'libs/base/package.json: has tests, but no script `integration`',
     ]);
-    expect(findings({ 'libs/base/src/a.long.test.ts': '' })).toEqual([
+    expect(findings({ 'libs/base/src/a.test.ts': '' })).toEqual([
       'libs/base/package.json: has tests, but no script `test`',
     ]);
   });

@@ -28,8 +28,8 @@ export function readmeFindings(project: Project, tree: SourceTree): readonly Fin
 
 /** Nx runs each kind of test with a script of the project. */
 const testFilesByScript = {
-  test: /(?<!\.integration|\.cluster)\.test\.ts$/,
-  integration: /\.integration\.test\.ts$/,
+  test: /(?<!\.integration|\.slow|\.cluster)\.test\.ts$/,
+  integration: /\.(?:integration|slow)\.test\.ts$/,
 };
 
 /** Without its script, Nx would silently skip the tests of a project. */

@@ -1,6 +1,6 @@
 /**
  * Preselects the deployments that may have a problem. It has no thresholds: `selectUnhealthy` of
- * the model decides. candidates.integration.test.ts in the API checks that it misses none.
+ * the model decides. candidates.slow.test.ts in the API checks that it misses none.
  */
 import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
 import type { FilteredScope, Postgres } from '@windlass/postgres';

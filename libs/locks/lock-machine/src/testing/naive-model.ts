@@ -1,6 +1,6 @@
 /**
  * A second lock machine, simple enough to verify by reading: it filters arrays, and has no links
- * and no counters. model.long.test.ts compares it with the real machine.
+ * and no counters. model.test.ts compares it with the real machine.
  */
 import {
   anonymousSequenceMin,

@@ -1,5 +1,5 @@
 /**
- * A process that appends until it is killed, for kill.integration.test.ts. It writes the index of
+ * A process that appends until it is killed, for kill.slow.test.ts. It writes the index of
  * each confirmed batch to stdout. It does this synchronously, so that no line is lost.
  */
 import { writeSync } from 'node:fs';

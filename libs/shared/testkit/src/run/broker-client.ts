@@ -39,7 +39,7 @@ async function fetchResource(resource: BrokerResource): Promise<string> {
   if (url === undefined) {
     throw new Error(
       'only integration tests have servers: the name of the file must end in ' +
-        '.integration.test.ts',
+        '.integration.test.ts or .slow.test.ts',
     );
   }
   // Needs no timeout: the server's start and the test have their own.

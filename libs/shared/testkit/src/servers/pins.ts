@@ -97,7 +97,7 @@ export const infraParts = Object.keys(programs).filter(
   (name): name is InfraPart => name in programs,
 );
 
-/** `make test` doesn't need these parts, and they never come from the PATH. */
+/** Neither level of tests needs these parts, and they never come from the PATH. */
 export const optionalParts: readonly InfraPart[] = ['cnpg', 'barman'];
 
 export function listPrograms(part: InfraPart): readonly ProgramName[] {

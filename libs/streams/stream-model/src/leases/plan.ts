@@ -14,7 +14,7 @@
  *   expire.
  *
  * When a worker starts, stops or is about to be removed, each lease moves at most once, even if some workers
- * notice it later than others (convergence.long.test.ts). As few leases as possible move: unread
+ * notice it later than others (convergence.test.ts). As few leases as possible move: unread
  * leases, those of workers that must give up all their leases, and those above a worker's share.
  */
 import { compareText } from '@windlass/base';

@@ -12,6 +12,7 @@ import {
   eventually,
   freePorts,
   type LockmgrCluster,
+  lacksProc,
   plainEnv,
   startLockmgr,
   startSecureLockmgr,
@@ -117,7 +118,7 @@ describe.concurrent('the command is killed without a SIGTERM', () => {
   });
 });
 
-describe.concurrent('like flock', () => {
+describe.skipIf(lacksProc()).concurrent('like flock', () => {
   const run = `${windlass} lock run`;
 
   it('passes on inherited file descriptors, but none of its own pipes', async () => {

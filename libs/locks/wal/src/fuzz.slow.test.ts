@@ -1,6 +1,6 @@
 /**
  * Like damage.test.ts, with thousands of changed bits. To test more seeds:
- * `WAL_FUZZ_SEEDS=2000 vitest run --project integration libs/locks/wal/src/fuzz`
+ * `WAL_FUZZ_SEEDS=2000 vitest run libs/locks/wal/src/fuzz`
  */
 import { seededRandom } from '@windlass/base';
 import { expect, it } from 'vitest';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { required } from '@windlass/base';
 import { createLockClient, type Lock } from '@windlass/lock-client';
-import { eventually, type LockmgrNode } from '@windlass/testkit';
+import { eventually, isMissing, type LockmgrNode } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
@@ -49,7 +49,7 @@ describe('a damaged disk', () => {
   });
 });
 
-describe('a full disk', () => {
+describe.skipIf(isMissing('util-linux'))('a full disk', () => {
   it('stops the leader with an error, and loses no acknowledged data', async () => {
     const { client, held } = await clientWithLocks(1);
     const leader = await cluster().leader();

@@ -7,13 +7,13 @@ import { createLockClient, type Lock, type LockClient } from '@windlass/lock-cli
 import { nodeClients } from '@windlass/lock-client/testing';
 import { LockMachine } from '@windlass/lock-machine';
 import { acquire } from '@windlass/lock-wire';
-import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/testkit';
+import { eventually, freePorts, isSkipped, startLockmgr, temporaryFolder } from '@windlass/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { randomId } from './base/ids.ts';
 import { streamSnapshot } from './bootstrap/initial-state.ts';
 import { restoreBackup } from './commands/restore.ts';
 import { backupHeader } from './services/backup.ts';
-import { openSmallDisk } from './testing/small-disk.ts';
+import { canMount, openSmallDisk } from './testing/small-disk.ts';
 import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: testTimeoutMs });
@@ -27,6 +27,8 @@ afterEach(async () => {
 const fullMib = 68;
 const roomyMib = 400;
 
+const cannotMount = isSkipped(!canMount(), 'The tests of a full disk need the right to mount.');
+
 const fillModule = fileURLToPath(new URL('testing/fill-log.ts', import.meta.url));
 const noSpace = "the log can't be written: ENOSPC";
 
@@ -36,7 +38,7 @@ const usersCount = 200;
 /** Enough for more than 32 MiB of log, after which a node writes a snapshot. */
 const locksMax = 16_000;
 
-describe('a disk that fills up while a snapshot is written', () => {
+describe.skipIf(cannotMount)('a disk that fills up while a snapshot is written', () => {
   it('stops only this node, which catches up when there is space again', async () => {
     const folder = temporaryFolder();
     cleanups.push(() => folder.remove());
@@ -91,7 +93,7 @@ describe('a disk that fills up while a snapshot is written', () => {
   });
 });
 
-describe('a disk without enough space for a snapshot from the leader', () => {
+describe.skipIf(cannotMount)('a disk without enough space for a snapshot from the leader', () => {
   it('stops the node', async () => {
     const folder = temporaryFolder();
     cleanups.push(() => folder.remove());
@@ -142,7 +144,7 @@ describe('a disk without enough space for a snapshot from the leader', () => {
   }
 });
 
-describe('the log on a disk that fills up', () => {
+describe.skipIf(cannotMount)('the log on a disk that fills up', () => {
   it('keeps acknowledged data, opens without free space, and continues with more space', async () => {
     const disk = await smallDisk();
     const filled = await disk.run(fillModule, ['append']);

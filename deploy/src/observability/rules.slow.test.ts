@@ -11,7 +11,7 @@ import { graphs } from './graphs.ts';
 const promtool = join(repositoryDir, 'tools/bin/promtool');
 const rulesFile = join(repositoryDir, 'deploy/observability/rules.yaml');
 const interval = `${scrapeSeconds}s`;
-/** `make test` compiles promtool beforehand. Otherwise, the first call takes minutes to do so. */
+/** `make test-slow` compiles promtool beforehand. Otherwise, the first call takes minutes to do so. */
 const compileDeadlineMs = 900_000;
 /** All incidents take 18 s of CPU time, and promtool shares the cores with other tests. */
 const runDeadlineMs = 400_000;

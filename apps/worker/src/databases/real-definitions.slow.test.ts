@@ -1,11 +1,10 @@
 /**
  * Checks everything that the drivers can generate against KubeDB's real definitions, in a
- * separate cluster. The definitions aren't in this repository. Set `KUBEDB_CRDS` to their folder;
- * the default is `../shared/kubedb-crds`.
+ * separate cluster. The definitions aren't in this repository. Set `KUBEDB_CRDS` to their folder:
+ * see testkit's README.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { required } from '@windlass/base';
 import {
   type DatabaseIdentity,
@@ -21,13 +20,12 @@ import {
 } from '@windlass/database-model';
 import { connectKube, type KubeClient, type KubeInput, type Resource } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
-import { eventually, startKubernetes, temporaryFolder } from '@windlass/testkit';
+import { eventually, isSkipped, startKubernetes, temporaryFolder } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 
-const repository = fileURLToPath(new URL('../../../..', import.meta.url));
-const folder = process.env['KUBEDB_CRDS'] ?? resolve(repository, '../shared/kubedb-crds');
-const isAvailable = existsSync(folder);
+const folder = process.env['KUBEDB_CRDS'] ?? '';
+const reason = 'Some tests need KUBEDB_CRDS: see libs/shared/testkit/README.md';
 
 const definitions: Resource = {
   group: 'apiextensions.k8s.io',
@@ -73,7 +71,7 @@ const named = kubeDbDrivers.map(
 const restoredFrom = { namespace: 'default', repository: 'ledger-x7k2p', name: 'nightly' };
 const backedUp: DatabaseSpec = { ...usual, backupSchedule: '0 3 * * *', restoredFrom };
 
-describe.runIf(isAvailable)(
+describe.skipIf(isSkipped(folder === '', reason))(
   "KubeDB's real definitions, in KUBEDB_CRDS,",
   { timeout: 180_000 },
   () => {

@@ -1,6 +1,6 @@
 /**
  * Outages and full servers: no record is lost, and the fleet recovers on its own. The tests for
- * bounded memory during an outage are in @windlass/kinesis-consumer (modes.long.test.ts).
+ * bounded memory during an outage are in @windlass/kinesis-consumer (modes.slow.test.ts).
  */
 
 import { pause } from '@windlass/base';

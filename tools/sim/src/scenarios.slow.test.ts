@@ -5,10 +5,10 @@ import { runSeed, type SeedOutcome } from './run-seed.ts';
 import type { Bugs, Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
 
-/** As in `make test`. With shorter runs, a bug needs more seeds and more CPU time. */
+/** As in `make test-slow`. With shorter runs, a bug needs more seeds and more CPU time. */
 const ticks = 10_000;
 
-/** `make test` runs hundreds of seeds in a separate step. */
+/** `make test-slow` runs hundreds of seeds in a separate step. */
 const seedsCount = 2;
 
 /**

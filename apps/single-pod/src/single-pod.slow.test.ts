@@ -159,7 +159,9 @@ describe('two single pods', { timeout: 240_000 }, () => {
     };
     const examples = documents
       .flatMap(shellExamples)
-      .filter((each) => /curl|kubectl|windlass /.test(each) && !each.includes('examples/shop'));
+      .filter(
+        (each) => /curl|kubectl|windlass /.test(each) && !/examples\/shop|helm install/.test(each),
+      );
     const deletions = examples.filter((example) => /-X DELETE|windlass (db )?delete/.test(example));
     const steps = examples.filter((example) => !deletions.includes(example));
     // Users repeat the guide, with or without deleting what they have created.

@@ -14,7 +14,7 @@ const testDeadlineMs = 400_000;
 
 /**
  * Without the lock manager: its pods need volumes, which this cluster doesn't have. See
- * lockmgr.integration.test.ts.
+ * lockmgr.slow.test.ts.
  */
 const released = [...appCharts, 'migrations'] as const;
 

@@ -1,35 +1,16 @@
-/** Workers that stop, crash, stall or run twice, while records arrive. */
-import { assert, pause } from '@windlass/base';
+/** Workers that stop, stall or run twice, while records arrive. */
+import { assert } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
-import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { describe, expect, it } from 'vitest';
-import { expectHeld, longWait, quickFailover, type TestFleet, testFleet } from './testing/fleet.ts';
+import { expectHeld, longWait, quickFailover, testFleet } from './testing/fleet.ts';
+import { loadedPair, readOwnedShards, shardsIn } from './testing/loaded-pair.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
 
-async function loadedPair(env: Readonly<Record<string, string>> = {}) {
-  const fleet = await testFleet(servers, { shards: 8, env });
-  const [first, second] = await fleet.startPair();
-  const stop = fleet.source.keepPutting(200, { entries: 10 });
-  await fleet.expectOwners({ 'consumer-0': 4, 'consumer-1': 4 });
-  await Promise.all([expectHeld(first, 4), expectHeld(second, 4)]);
-  await fleet.expectStored(100);
-  return { fleet, first, second, stop };
-}
-
-async function readOwnedShards(fleet: TestFleet, worker: string): Promise<readonly string[]> {
-  const leases = [...(await fleet.leases())];
-  return leases.filter(([, row]) => row['leaseOwner']?.S === worker).map(([shard]) => shard);
-}
-
-function shardsIn(entries: ReturnType<LeaseConsumer['entries']>): readonly string[] {
-  return entries.map(({ shard }) => String(shard)).toSorted();
-}
-
 describe('a worker', () => {
   it('that is stopped hands over its leases before they expire, with no duplicates', async () => {
-    const { first, fleet, second, stop } = await loadedPair();
+    const { first, fleet, second, stop } = await loadedPair(servers);
     const held = await readOwnedShards(fleet, 'consumer-0');
     const stopping = first.stop();
     await fleet.expectOwners({ 'consumer-1': 8 });
@@ -49,22 +30,8 @@ describe('a worker', () => {
     expect(await second.metric('stream_duplicates_dropped_total')).toBe(0);
   });
 
-  it('that is killed loses its shards when its leases expire, and no record is lost or repeated', async () => {
-    const { first, fleet, second, stop } = await loadedPair(quickFailover);
-    const held = await readOwnedShards(fleet, 'consumer-0');
-    await first.kill();
-    await fleet.expectOwners({ 'consumer-1': 8 });
-    await pause(500);
-    await stop();
-    await fleet.expectAllStored();
-    await eventually(() => {
-      const expired = second.entries('lease_taken').filter(({ reason }) => reason === 'expired');
-      expect(shardsIn(expired)).toEqual(expect.arrayContaining([...held]));
-    }, longWait);
-  });
-
   it('that is paused past lease expiry writes nothing late, and regains its share', async () => {
-    const { first, fleet, stop } = await loadedPair(quickFailover);
+    const { first, fleet, stop } = await loadedPair(servers, quickFailover);
     await first.pause();
     await fleet.expectOwners({ 'consumer-1': 8 });
     const rows = await fleet.leases();

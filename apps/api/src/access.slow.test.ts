@@ -356,7 +356,7 @@ const withoutRows = [
   'GET /api/v1/locks/cluster',
   'POST /api/v1/locks/force-release',
   'GET /api/v1/streams',
-  // These need a cluster: see teams/sharing.integration.test.ts.
+  // These need a cluster: see teams/sharing.slow.test.ts.
   'GET /api/v1/secrets/{namespace}',
   'PATCH /api/v1/secrets/{namespace}/{name}',
   'DELETE /api/v1/secrets/{namespace}/{name}',

@@ -1,7 +1,7 @@
 /**
  * Sends malformed and extreme messages to each method of a real node, from a seed. To run more
  * seeds within a time limit:
- * `LOCKMGR_FUZZ_SEEDS=200 LOCKMGR_FUZZ_SECONDS=600 vitest run --project integration apps/lockmgr-node/src/fuzz`
+ * `LOCKMGR_FUZZ_SEEDS=200 LOCKMGR_FUZZ_SECONDS=600 vitest run apps/lockmgr-node/src/fuzz`
  */
 import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
@@ -15,7 +15,7 @@ import { createLockClient } from '@windlass/lock-client';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
 import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
-import { eventually } from '@windlass/testkit';
+import { eventually, lacksProc } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { callWith } from './testing/fuzz-calls.ts';
 import { FuzzKind, generateFuzzBytes, type KnownValues, noise } from './testing/fuzz-messages.ts';
@@ -67,7 +67,7 @@ const expectedCodes: ReadonlySet<status> = new Set([
   status.UNAVAILABLE,
 ]);
 
-describe('a node that gets malformed and extreme messages', () => {
+describe.skipIf(lacksProc())('a node that gets malformed and extreme messages', () => {
   it('returns an expected status for each message, stays up, and keeps its locks', {
     timeout,
   }, async () => {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom, systemClock } from '@windlass/base';
-import { eventually, isAlive, type ProcessIdentity } from '@windlass/testkit';
+import { eventually, isAlive, lacksProc, type ProcessIdentity } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { spawnInstance } from '../components/spawned.ts';
 import { findLeftovers, stopLeftovers } from '../processes/clean-up.ts';
@@ -142,7 +142,7 @@ describe('supervised processes', { timeout: 150_000 }, () => {
 });
 
 /** The marker is read from /proc. */
-describe.runIf(process.platform === 'linux')('an orphaned process', () => {
+describe.skipIf(lacksProc())('an orphaned process', () => {
   it('is found by its marker, and stopped', async () => {
     const lost = await program('lost', stayingScript).launch(new AbortController().signal);
     // Until the kernel has finished loading the program, its environment reads as empty.

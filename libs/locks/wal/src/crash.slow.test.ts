@@ -1,4 +1,4 @@
-/** Like crash.long.test.ts, with longer workloads and more power failures. */
+/** Like crash.test.ts, with longer workloads and more power failures. */
 import { seededRandom } from '@windlass/base';
 import { expect, it } from 'vitest';
 import { crashEverywhere } from './testing/crash-everywhere.ts';

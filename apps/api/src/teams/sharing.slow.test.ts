@@ -1,4 +1,4 @@
-/** What the members of a team can do together. ../access.integration.test.ts covers non-members. */
+/** What the members of a team can do together. ../access.slow.test.ts covers non-members. */
 
 import { hash } from 'node:crypto';
 import { shortName } from '@windlass/base';

@@ -1,0 +1,85 @@
+/** Follows the README as a new user does, on a stack of its own. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { required } from '@windlass/base';
+import { eventually, isSkipped, shellExamples, succeed } from '@windlass/testkit';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { repositoryDir, stackFolder } from './state/folder.ts';
+import { runningState } from './state/stack.ts';
+
+const timeout = 600_000;
+const stack = 'test-readme';
+const regionsStack = 'test-regions';
+const env = {
+  ...process.env,
+  PATH: `${join(repositoryDir, 'tools/bin')}:${process.env['PATH']}`,
+  STACK: stack,
+  CLUSTER: 'local',
+  // The user's contexts may point to production.
+  XDG_CONFIG_HOME: join(stackFolder(stack).path, 'config'),
+  // Another project's servers, which the stack must ignore.
+  KUBECONFIG: '/nonexistent/production',
+  DATABASE_URL: 'postgres://127.0.0.1:1/other',
+  NATS_URL: 'nats://127.0.0.1:1',
+};
+const options = { cwd: repositoryDir, env, deadlineMs: timeout };
+const shell = (script: string) => succeed('sh', ['-ec', script], options);
+const getState = () => required(runningState(stackFolder(stack)), 'the state of the stack');
+
+async function clean(): Promise<void> {
+  await shell(`make clean; make clean STACK=${regionsStack}`);
+}
+
+// It could name the user's own servers, or ports that are in use.
+const hasSettings = isSkipped(
+  existsSync(join(repositoryDir, '.env')),
+  "The README's test needs a checkout without .env.",
+);
+
+describe.skipIf(hasSettings)('the README', () => {
+  let started: string;
+  beforeAll(async () => {
+    await clean();
+    started = await shell('make run TOUR=0');
+  }, timeout);
+  afterAll(clean, timeout);
+
+  it('make run starts separate apps on its own servers, and prints the addresses once', () => {
+    expect(started).toContain('Ignoring the exported DATABASE_URL, KUBECONFIG, NATS_URL.');
+    for (const app of ['api', 'worker', 'watcher', 'reconciler']) {
+      expect(started).toContain(`✓ ${app} `);
+    }
+    expect(started.match(/^Swagger UI/gm)).toHaveLength(1);
+    expect(started).not.toContain(new URL(getState().connections.databaseUrl ?? '').password);
+  });
+
+  it('/health shows whether a worker responds, and stays healthy without one', async () => {
+    const { components, plan } = getState();
+    const expectWorkers = (workers: string) =>
+      eventually(async () => {
+        const health = await (await fetch(`http://127.0.0.1:${plan.ports.api}/health`)).json();
+        expect(health).toEqual({ status: 'healthy', components: { api: 'running', workers } });
+      });
+    const { pid } = required(components.find(({ name }) => name === 'worker')?.process, 'a worker');
+    process.kill(pid, 'SIGSTOP');
+    await expectWorkers('failed').finally(() => process.kill(pid, 'SIGCONT'));
+    await expectWorkers('running');
+  });
+
+  it('"The first five minutes" works as written', { timeout }, async () => {
+    const { ports } = getState().plan;
+    let output = '';
+    for (const example of shellExamples('README.md')) {
+      // Only the addresses and the names of the stacks differ.
+      const script = example
+        .replaceAll('curl localhost:8000', `curl --fail-with-body localhost:${ports.api}`)
+        .replaceAll(':9090', `:${ports.lockmgr}`)
+        .replaceAll('.windlass/default', `.windlass/${stack}`)
+        .replaceAll('STACK=regions', `STACK=${regionsStack}`);
+      output += await shell(script);
+    }
+    expect(output).toMatch(/lockmgr-us-east +lockmgr +3\/3/);
+    expect(output).toMatch(/lockmgr-us-west +lockmgr +3\/3/);
+    expect(output).toContain('Acquired the lock across all regions');
+  });
+});
