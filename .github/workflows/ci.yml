@@ -29,10 +29,8 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - name: Create the branch main, which buf breaking compares with
-        run: |
-          git config --system --add safe.directory '*'
-          git show-ref --quiet refs/heads/main || git branch main origin/main
+      - name: Let Git read the last release's tag, which buf breaking compares with
+        run: git config --system --add safe.directory '*'
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
           go-version: "1.26"

@@ -25,13 +25,13 @@ function bufFindings(root: string, verb: string, args: readonly string[]): reado
   return [{ path: protoFolder, line: null, message }];
 }
 
-/** Compares with the last commit on main. Without one, nothing can break. */
+/** Compares with the last release. Before the first one, nothing can break. */
 function breakingFindings(root: string): readonly Finding[] {
-  const main = run(root, root, 'git', ['cat-file', '-e', `main:${protoFolder}/buf.yaml`]);
-  if (main.exitCode !== 0) return [];
+  const tag = run(root, root, 'git', ['describe', '--tags', '--abbrev=0', '--match=v[0-9]*']);
+  if (tag.exitCode !== 0) return [];
   return bufFindings(root, 'breaking', [
     '--against',
-    `${join(root, '.git')}#branch=main,subdir=${protoFolder}`,
+    `${join(root, '.git')}#tag=${tag.output.trim()},subdir=${protoFolder}`,
   ]);
 }
 
