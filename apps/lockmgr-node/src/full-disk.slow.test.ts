@@ -106,7 +106,7 @@ describe.skipIf(cannotMount)('a disk without enough space for a snapshot from th
       nodeName: 'lockmgr-0',
       address: `127.0.0.1:${port}`,
       regionId: 'us-east',
-      nowMs: Date.now(),
+      tokenFloor: 2 ** 48,
       newId: randomId,
     });
     expect(restored).toMatchObject({ ok: true });

@@ -5,7 +5,6 @@ import { credentials, status } from '@grpc/grpc-js';
 import { required } from '@windlass/base';
 import { grpcClient } from '@windlass/grpc';
 import { nodeClients } from '@windlass/lock-client/testing';
-import { tenantsVersion } from '@windlass/lock-machine';
 import { encodeCommands } from '@windlass/lock-wire';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
 import { EntryKind } from '@windlass/raft';
@@ -27,8 +26,6 @@ import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
 vi.setConfig({ testTimeout: testTimeoutMs });
 
 const deadlineMs = 5_000;
-/** Without client authentication, a cluster stays at a version that older nodes support. */
-const running = tenantsVersion - 1;
 const folder = temporaryFolder();
 let cluster: LockmgrCluster;
 
@@ -92,7 +89,7 @@ describe('a node that is too old for the cluster', () => {
         code: status.FAILED_PRECONDITION,
         message: expect.stringMatching(
           new RegExp(
-            `lockmgr-old doesn't report which .* but this cluster runs version ${running}\\.`,
+            `lockmgr-old doesn't report which .* but this cluster runs version ${newest}\\.`,
           ),
         ),
       });
@@ -109,7 +106,7 @@ describe('a node that is too old for the cluster', () => {
     const rejected = nodes.join({ clusterId, member }, { deadlineMs });
     await expect(rejected).rejects.toMatchObject({
       code: status.FAILED_PRECONDITION,
-      message: expect.stringContaining(`this cluster runs version ${running}`),
+      message: expect.stringContaining(`this cluster runs version ${newest}`),
     });
     close();
     expect(await memberCount()).toBe(1);

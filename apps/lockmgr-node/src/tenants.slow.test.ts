@@ -1,6 +1,6 @@
 /** One tenant attacks another: at the leader, at a follower, and from another region. */
 import { status } from '@grpc/grpc-js';
-import { assert, required } from '@windlass/base';
+import { required } from '@windlass/base';
 import {
   asIs,
   callMetadata,
@@ -10,7 +10,6 @@ import {
 } from '@windlass/grpc';
 import { createLockClient } from '@windlass/lock-client';
 import { nodeClients } from '@windlass/lock-client/testing';
-import { tenantsVersion } from '@windlass/lock-machine';
 import {
   acquire,
   close,
@@ -66,14 +65,6 @@ beforeAll(async () => {
   const admin = { authorization: `Bearer ${adminToken}` };
   const metadata = { ...admin, 'windlass-group': 'regions' };
   await eventually(async () => {
-    const east = nodeClients((await regions.clusters.east.leader()).address);
-    const statuses = await Promise.all([
-      operators.status({}, { deadlineMs, metadata }),
-      east.operators.status({}, { deadlineMs, metadata: admin }).finally(east.close),
-    ]);
-    // A new cluster switches to this version once its leader has asked all members.
-    for (const { machineVersion } of statuses)
-      assert(machineVersion >= tenantsVersion, 'sessions can have an owner');
     if ((await regions.leading()) === regions.clusters.east) return;
     await operators.transferLeadership({}, { deadlineMs, metadata });
     throw new Error('west was the leader');
@@ -244,6 +235,23 @@ describe.each(Object.entries(places))('%s', (_, findPlace) => {
     const { call, calls } = await connect(place, 'blog', { 'windlass-identity': 'operator' });
     const list = calls.list({ scope: place.scope }, call);
     await expect(list).rejects.toMatchObject({ code: status.PERMISSION_DENIED });
+  });
+
+  it('a waiting call ends when its token expires, and its retry gets the lock', async () => {
+    const place = await findPlace();
+    const { call, calls, open } = await connect(place, 'shop');
+    const [leader, next] = [await open(), await open()];
+    const election = { sequence: 1n, election: 'shop/next', waitMs: 60_000, scope: place.scope };
+    await calls.campaign({ ...election, sessionId: leader }, call);
+    const token = await issuer.issue('shop', { exp: Math.ceil(Date.now() / 1_000) + 3 });
+    const expiring = { deadlineMs, metadata: { authorization: `Bearer ${token}` } };
+    await expect(calls.campaign({ ...election, sessionId: next }, expiring)).rejects.toMatchObject({
+      code: status.UNAVAILABLE,
+      message: expect.stringContaining('the token has expired'),
+    });
+    const retry = calls.campaign({ ...election, sessionId: next }, call);
+    await calls.closeSession({ sessionId: leader, scope: place.scope }, call);
+    expect((await retry).term).toBeGreaterThan(0n);
   });
 
   it('a tenant only gets a tenth of the holds, waiters and sessions', async () => {

@@ -25,8 +25,10 @@ describe('the command line', () => {
   });
 
   it('parses restore and reset-regions', () => {
-    const restore = { kind: 'restore', file: 'b', scope: LockScope.Regional };
+    const restore = { kind: 'restore', file: 'b', scope: LockScope.Regional, tokenFloor: null };
     expect(parseCommandLine(['restore', '--file=b'])).toEqual(restore);
+    const withFloor = parseCommandLine(['restore', '--file=b', '--token-floor=7']);
+    expect(withFloor).toEqual({ ...restore, tokenFloor: 7 });
     expect(parseCommandLine(['reset-regions'])).toEqual({ kind: 'reset-regions' });
   });
 
@@ -36,6 +38,8 @@ describe('the command line', () => {
     [['backup', '--file', 'b', '--address', 'a'], 'must be host:port'],
     [['restore'], 'lockmgr-node restore: --file is missing'],
     [['restore', '--file', 'b', '--address', 'a:1'], "'--address'"],
+    [['restore', '--file=b', '--token-floor=1e3'], '--token-floor must be a whole number'],
+    [['restore', '--file=b', `--token-floor=${2 ** 53}`], 'below 9000000000000000'],
     [['restore', 'b'], "'b'"],
     [['restore', '--file', 'b', '--scope', 'all'], '--scope must be regional or global'],
     [['reset-regions', '--force'], "'--force'"],

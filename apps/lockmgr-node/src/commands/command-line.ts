@@ -6,7 +6,7 @@ import { LockScope } from '@windlass/lock-wire';
 /** Lines of `--help`. */
 export const commandUsage: readonly string[] = [
   'lockmgr-node backup --file <path or -> --address <host:port> [--scope global] [--token-file <path>]',
-  'lockmgr-node restore --file <backup or -> [--scope global]',
+  'lockmgr-node restore --file <backup or -> [--scope global] [--token-floor <number>]',
   'lockmgr-node reset-regions',
 ];
 
@@ -21,10 +21,18 @@ export type CommandLine =
       /** If null, the token from the settings is used, if there is one. */
       readonly tokenFile: string | null;
     }
-  | { readonly kind: 'restore'; readonly file: string; readonly scope: LockScope }
+  | {
+      readonly kind: 'restore';
+      readonly file: string;
+      readonly scope: LockScope;
+      /** Null: it follows from the clock. */
+      readonly tokenFloor: number | null;
+    }
   | { readonly kind: 'reset-regions' }
   | { readonly kind: 'help' }
   | { readonly kind: 'wrong'; readonly message: string };
+
+export type RestoreCommand = Extract<CommandLine, { readonly kind: 'restore' }>;
 
 const parsers: Readonly<Record<string, (args: string[]) => CommandLine>> = {
   backup: parseBackup,
@@ -55,9 +63,15 @@ function parseBackup(args: string[]): CommandLine {
 }
 
 function parseRestore(args: string[]): CommandLine {
-  const { file, scope } = parseArgs({ args, options: { file: text, scope: text } }).values;
+  const options = { file: text, scope: text, 'token-floor': text };
+  const { file, scope, 'token-floor': floor } = parseArgs({ args, options }).values;
   if (file === undefined || file === '') return usageError('restore', '--file is missing');
-  return { kind: 'restore', file, scope: parseScope(scope) };
+  // Tokens must stay below 2^53.
+  if (floor !== undefined && !(/^\d+$/.test(floor) && Number(floor) < 9e15)) {
+    return usageError('restore', '--token-floor must be a whole number below 9000000000000000');
+  }
+  const tokenFloor = floor === undefined ? null : Number(floor);
+  return { kind: 'restore', file, scope: parseScope(scope), tokenFloor };
 }
 
 function parseResetRegions(args: string[]): CommandLine {

@@ -13,7 +13,8 @@ import {
   type LockmgrSettings,
   parsePeerTokens,
 } from '../base/settings.ts';
-import { type CommandLine, commandUsage } from './command-line.ts';
+import { computeTokenFloor } from '../bootstrap/initial-state.ts';
+import { type CommandLine, commandUsage, type RestoreCommand } from './command-line.ts';
 import { fetchBackup } from './fetch-backup.ts';
 import { replaceRegions } from './replace-regions.ts';
 import { restoreBackup } from './restore.ts';
@@ -36,8 +37,8 @@ export async function runCommand(
       return backup(command, readSettings());
     case 'restore':
       return command.scope === LockScope.Global
-        ? replace(command.file, readSettings())
-        : restore(command.file, readSettings());
+        ? replace(command, readSettings())
+        : restore(command, readSettings());
     case 'reset-regions':
       return replace(null, readSettings());
     default:
@@ -74,7 +75,10 @@ const permanentStatuses: readonly number[] = [
   status.UNIMPLEMENTED,
 ];
 
-async function restore(file: string, settings: LockmgrSettings): Promise<number> {
+async function restore(
+  { file, tokenFloor }: RestoreCommand,
+  settings: LockmgrSettings,
+): Promise<number> {
   const { dataFolder, maxTimeoutMs, nodeName, regionId } = settings;
   const address = getAdvertisedAddress(settings);
   const restored = await restoreBackup({
@@ -83,7 +87,7 @@ async function restore(file: string, settings: LockmgrSettings): Promise<number>
     nodeName,
     address,
     regionId,
-    nowMs: systemClock.nowMs(),
+    tokenFloor: tokenFloor ?? computeTokenFloor(systemClock.nowMs()),
     newId: randomId,
   });
   if (!restored.ok) {
@@ -105,10 +109,10 @@ Then start ${nodeName}, start the other nodes with empty data folders, and add e
   return 0;
 }
 
-/** @param file a backup of GLOBAL locks, or null to start empty */
-async function replace(file: string | null, settings: LockmgrSettings): Promise<number> {
+/** @param from a backup of GLOBAL locks, or null to start empty */
+async function replace(from: RestoreCommand | null, settings: LockmgrSettings): Promise<number> {
   try {
-    const replaced = await replaceRegions(settings, file, print);
+    const replaced = await replaceRegions(settings, from, print);
     if (!replaced.ok) {
       print(`recovery failed, nothing was changed: ${replaced.error}`);
       return ExitCode.Rejected;

@@ -13,10 +13,12 @@ import {
   getOperatorConnection,
   type LockmgrSettings,
 } from '../base/settings.ts';
+import { computeTokenFloor } from '../bootstrap/initial-state.ts';
 import { groupKey, regionsGroup } from '../peers/routes.ts';
 import { prepareNext } from '../regions/next-folder.ts';
 import { memberName } from '../regions/region-routes.ts';
 import { toGlobalGroupSettings } from '../regions/regions.ts';
+import type { RestoreCommand } from './command-line.ts';
 import { type Restored, restoreBackup } from './restore.ts';
 
 const pollIntervalMs = 10_000;
@@ -25,25 +27,25 @@ const statusDeadlineMs = 5_000;
 
 type Replaced = Result<Restored | null, string>;
 
-/** @param file a backup, or null to start empty */
+/** @param from a backup, or null to start empty */
 export async function replaceRegions(
   settings: LockmgrSettings,
-  file: string | null,
+  from: RestoreCommand | null,
   print: (text: string) => void,
 ): Promise<Replaced> {
   const problem = await waitForLockExpiry(settings, print);
   if (problem !== null) return fail(problem);
   return prepareNext(settings.dataFolder, async (folder): Promise<Replaced> => {
-    if (file === null) return ok(null);
+    if (from === null) return ok(null);
     const { nodeName, regionId } = settings;
     const name = memberName(regionId, nodeName);
     return restoreBackup({
-      file,
+      file: from.file,
       dataFolder: folder,
       nodeName: name,
       address: name,
       regionId,
-      nowMs: systemClock.nowMs(),
+      tokenFloor: from.tokenFloor ?? computeTokenFloor(systemClock.nowMs()),
       newId: randomId,
     });
   });

@@ -12,7 +12,7 @@ import { openReplica, toReplicaSettings } from '../replica/open-replica.ts';
 import { backupHeader } from '../services/backup.ts';
 import { type RestoreDeps, restoreBackup } from './restore.ts';
 
-const nowMs = Date.UTC(2026, 6, 1);
+const tokenFloor = computeTokenFloor(Date.UTC(2026, 6, 1));
 const session = 7;
 
 let folder: TemporaryFolder;
@@ -55,7 +55,7 @@ function createDeps(file: string, ids: readonly number[] = [100, 200]): RestoreD
     nodeName: 'lockmgr-0',
     address: 'lockmgr-0:9090',
     regionId: 'us-east',
-    nowMs,
+    tokenFloor,
     newId: () => left.shift() ?? 0,
   };
 }
@@ -100,14 +100,16 @@ it('resets the TTL of every session', async () => {
   ]);
 });
 
-it.each([
-  ['to the time-based floor if that is higher', 50, computeTokenFloor(nowMs)],
-  ['above those of the backup if they are higher', 2 ** 52, 2 ** 52 + 1],
-])('raises the tokens %s', async (_, token, floor) => {
-  const restored = await restoreBackup(createDeps(await writeBackup(oldMachine(token))));
-  expect(restored).toMatchObject({ value: { tokenBefore: token + 1, tokenAfter: floor } });
-  const { replica } = await started();
-  expect(replica.machine.counts().lastToken).toBe(floor);
+it('raises the tokens to the floor', async () => {
+  const restored = await restoreBackup(createDeps(await writeBackup(oldMachine(50))));
+  expect(restored).toMatchObject({ value: { tokenBefore: 51, tokenAfter: tokenFloor } });
+  expect((await started()).replica.machine.counts().lastToken).toBe(tokenFloor);
+});
+
+it('fails if the clock is behind the backup, because tokens would be issued again', async () => {
+  const rejected = await restoreBackup(createDeps(await writeBackup(oldMachine(tokenFloor - 1))));
+  expect(rejected).toEqual({ ok: false, error: expect.stringContaining('--token-floor') });
+  expect(await readdir(folder.path)).toEqual(['backup']);
 });
 
 it('continues with a higher log index, so that watches report a gap', async () => {

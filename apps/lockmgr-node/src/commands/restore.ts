@@ -13,11 +13,7 @@ import type { LockMachine } from '@windlass/lock-machine';
 import type { SnapshotDescription } from '@windlass/raft';
 import { type Identity, openWal, systemFiles } from '@windlass/wal';
 import { fsyncPath, removeUnfinished, unlessMissing } from '../base/files.ts';
-import {
-  computeFirstIndex,
-  computeTokenFloor,
-  streamSnapshot,
-} from '../bootstrap/initial-state.ts';
+import { computeFirstIndex, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { readBackup } from './read-backup.ts';
 
 /** This entry doesn't count as data. ext4 creates it in every volume. */
@@ -37,7 +33,8 @@ export type RestoreDeps = {
   /** The address at which peers will reach this node. */
   readonly address: string;
   readonly regionId: string;
-  readonly nowMs: number;
+  /** New tokens start after this one. */
+  readonly tokenFloor: number;
   /** A random number in [1, 2^53). */
   readonly newId: () => number;
 };
@@ -73,6 +70,12 @@ export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored,
     return fail(`${file}: ${getErrorMessage(error)}`);
   }
   const tokenBefore = machine.counts().lastToken;
+  if (deps.tokenFloor <= tokenBefore) {
+    return fail(
+      `new tokens would start after ${deps.tokenFloor}, but the backup already has token ${tokenBefore}. ` +
+        'Correct the clock, or set --token-floor above every token that the old cluster has issued.',
+    );
+  }
   const nodeId = newId();
   const description = prepareState(machine, deps, nodeId);
   const clusterId = newId();
@@ -118,11 +121,10 @@ async function writeLog(
 /** Prepares the state of the backup for the new cluster. */
 function prepareState(
   machine: LockMachine,
-  { address, nodeName, nowMs }: RestoreDeps,
+  { address, nodeName, tokenFloor }: RestoreDeps,
   nodeId: number,
 ): SnapshotDescription {
   // Clients that watched the old cluster are notified of a gap, because their index is lower.
-  const tokenFloor = computeTokenFloor(nowMs);
   const index = Math.max(machine.appliedIndex + 1, computeFirstIndex(tokenFloor));
   const renewals = [...machine.sessions()]
     .map(({ sessionId }) => ({ kind: 'session-heard', sessionId }) as const)

@@ -74,7 +74,7 @@ export class LockCalls {
       };
       const forget = this.onInterrupt(fail);
       context.onCancelled(() => {
-        if (!isSettled) fail(new LockFailure(LockCode.Cancelled, 'the client cancelled the call'));
+        if (!isSettled) fail(cancelledError());
       });
     });
   }
@@ -175,6 +175,11 @@ export function toLockFailure(response: CallResponse): LockFailure {
   if (response.kind === 'retry-later')
     return new LockFailure(LockCode.Unavailable, response.message);
   return new LockFailure(LockCode.Unavailable, `unexpected response: ${response.kind}`);
+}
+
+/** Not CANCELLED, which would promise that the operation holds nothing. */
+export function cancelledError(): LockFailure {
+  return new LockFailure(LockCode.Unavailable, 'the client cancelled the call');
 }
 
 function shutdownError(): LockFailure {

@@ -31,7 +31,7 @@ export type Caller = {
   readonly owner?: SessionOwner;
   /** For forwarding its calls. */
   readonly headers: CallHeaders;
-  /** Its streams end at this time. */
+  /** Its streams and waiting calls end at this time. */
   readonly expiresAtMs?: number;
   /** As in Rights. In audit mode, a denial is only reported, and the result is null. */
   readonly findDenial: (access: Access, key: string | null) => string | null;

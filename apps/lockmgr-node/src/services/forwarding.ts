@@ -18,7 +18,7 @@ import {
 } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
-import type { LockCalls } from '../group/lock-calls.ts';
+import { cancelledError, type LockCalls } from '../group/lock-calls.ts';
 import {
   isNotConnected,
   type LeaderConnections,
@@ -122,12 +122,8 @@ function isConnectionLost(error: unknown, { signal }: UnaryContext): error is Gr
 }
 
 function toLostLeaderFailure(error: GrpcError): LockFailure {
-  const message = `the connection to the leader was lost before it responded (${error.message}); retry with the same sequence`;
+  const message = `the connection to the leader was lost before it responded (${error.message}); retry the call unchanged`;
   return new LockFailure(LockCode.Unavailable, message);
-}
-
-function cancelledError(): LockFailure {
-  return new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
 }
 
 function buildMetadata(

@@ -6,7 +6,7 @@
  */
 import type { DescMethodUnary, MessageShape } from '@bufbuild/protobuf';
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
-import { startTimer } from '@windlass/base';
+import { raceDeadline, startTimer } from '@windlass/base';
 import {
   getPeerIdentity,
   type ServedService,
@@ -60,7 +60,7 @@ type LockServiceDeps = ForwardedSessionDeps & {
 type AnyStream = ServerWritableStream<unknown, never> | ServerDuplexStream<unknown, never>;
 
 /** A longer delay would overflow a timer. The client then resumes with the same token. */
-const streamMsMax = 24 * 3_600_000;
+const callMsMax = 24 * 3_600_000;
 
 export function lockService(deps: LockServiceDeps): ServedService {
   const { access, calls, catchUp, checks, getClientAddress, history, locks, quota } = deps;
@@ -160,6 +160,7 @@ function createGuards({ calls, forwarding, identify }: LockServiceDeps) {
       callers?: Callers,
     ): UnaryHandler<Method> => {
       const serveOrForward = forwarding.unary(method, handle, callers);
+      const mayWait = method.name === 'Acquire' || method.name === 'Campaign';
       return async (request, context) => {
         const caller = await identify(context);
         const key = getKey(request);
@@ -168,7 +169,12 @@ function createGuards({ calls, forwarding, identify }: LockServiceDeps) {
             ? findOperationDenial(caller, getRunner, Number(request.sessionId), key)
             : caller.findDenial(access, key),
         );
-        return serveOrForward(request, context, caller);
+        const response = serveOrForward(request, context, caller);
+        if (!mayWait || caller.expiresAtMs === undefined) return response;
+        // The end of the call also cancels it at the leader.
+        return raceDeadline(response, getRemainingMs(caller.expiresAtMs), () => {
+          throw expiredError();
+        });
       };
     };
   return { read: guard('read'), use: guard('use') };
@@ -194,10 +200,16 @@ async function admitStream(
   };
   stream.once('cancelled', calls.onInterrupt(end));
   if (caller.expiresAtMs !== undefined) {
-    const message = 'the token has expired: resume with a new one';
-    const expire = () => end(new LockFailure(LockCode.Unavailable, message));
-    const leftMs = Math.min(caller.expiresAtMs - Date.now(), streamMsMax);
-    stream.once('cancelled', startTimer(leftMs, expire));
+    const expire = () => end(expiredError());
+    stream.once('cancelled', startTimer(getRemainingMs(caller.expiresAtMs), expire));
   }
   return isOpen ? caller : null;
+}
+
+function getRemainingMs(expiresAtMs: number): number {
+  return Math.min(expiresAtMs - Date.now(), callMsMax);
+}
+
+function expiredError(): LockFailure {
+  return new LockFailure(LockCode.Unavailable, 'the token has expired: resume with a new one');
 }

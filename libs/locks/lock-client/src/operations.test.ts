@@ -157,11 +157,7 @@ describe('a retry', () => {
     const acquiring = watched(client.acquire('a'));
     await world.turn();
     const before = world.stream.frames.length;
-    world.stream.respond({
-      sequence: 3,
-      code: LockCode.ResourceExhausted,
-      message: 'inflightOperationsMax: too many operations are in progress; retry later',
-    });
+    world.stream.respond({ sequence: 3, code: LockCode.Unavailable });
     await world.turn();
     expect(world.stream.frames.length).toBe(before);
     await world.pass(30);

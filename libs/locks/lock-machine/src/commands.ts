@@ -4,8 +4,9 @@ import { type Command, LockCode } from '@windlass/lock-wire';
 import { applyOperation } from './operations.ts';
 import type { Output } from './output.ts';
 import type { Session } from './records.ts';
-import { endSession, endWaits, forceRelease } from './session-end.ts';
+import { endSession, endWait, forceRelease } from './session-end.ts';
 import type { State } from './state.ts';
+import { findWaiter } from './stored-results.ts';
 import { lacksSessionShare } from './tenants.ts';
 import type { CommandOutcome } from './types.ts';
 
@@ -38,9 +39,13 @@ export function applyCommand(state: State, term: number, command: Command, outpu
     case 'session-heard':
       outcomes.push(setHeard(state, command.sessionId));
       break;
-    case 'end-wait':
-      endWait(state, command, output);
+    case 'end-wait': {
+      const session = state.sessions.get(command.sessionId);
+      const waiter = session === undefined ? null : findWaiter(session, command.sequence);
+      if (waiter !== null) endWait(state, waiter, command.code, output);
+      outcomes.push(done);
       break;
+    }
     case 'force-release': {
       const { key, actor, reason } = command;
       const released = forceRelease(state, key, command.token, output);
@@ -69,8 +74,7 @@ function openSession(
   command: CommandOfKind<'open-session'>,
   output: Output,
 ): CommandOutcome {
-  const { sessionId, ttlMs, clientName } = command;
-  const owner = state.features.hasTenants ? (command.owner ?? null) : null;
+  const { sessionId, ttlMs, clientName, owner = null } = command;
   if (state.sessions.get(sessionId) !== undefined) {
     const message = 'the session ID is already in use; retry';
     return { kind: 'not-opened', sessionId, code: LockCode.Unavailable, message };
@@ -89,7 +93,7 @@ function openSession(
 /** A session never passes from one tenant to another. It keeps all it has, even above the share. */
 function setOwner(state: State, { owner, sessionId }: CommandOfKind<'set-owner'>): void {
   const session = state.sessions.get(sessionId);
-  if (session === undefined || !state.features.hasTenants) return;
+  if (session === undefined) return;
   if (owner !== undefined && session.owner !== null && session.owner.tenant !== owner.tenant)
     return;
   state.setOwner(session, owner ?? null);
@@ -124,12 +128,6 @@ function setHeard(state: State, sessionId: number): CommandOutcome {
   if (session === undefined) return done;
   state.touchSession(session, 0);
   return { kind: 'heard', sessionId };
-}
-
-function endWait(state: State, command: CommandOfKind<'end-wait'>, output: Output): void {
-  const session = state.sessions.get(command.sessionId);
-  output.outcomes.push(done);
-  if (session !== undefined) endWaits(state, session, command.sequence, command.code, output);
 }
 
 /**

@@ -43,8 +43,7 @@ export function acquire(
   const units = countUnits(key, metadata);
   const hasRoom = state.hasRoomFor(units);
   if (found === undefined) {
-    const isFullOfLocks = !state.features.countsMemory && state.locks.size >= state.limits.locksMax;
-    if (!hasRoom || isFullOfLocks) return exhaustedResult(sequence, 'locksMax');
+    if (!hasRoom) return exhaustedResult(sequence, 'locksMax');
     if (isFull(state, session)) return exhaustedResult(sequence, 'holdsPerSessionMax');
     if (lacksUnitShare(state, session, units, output)) {
       return exhaustedResult(sequence, 'tenantLocksMax');
@@ -52,8 +51,7 @@ export function acquire(
     return grant(state, state.createLock(key, mode), session, request, output);
   }
   const own = findHold(found, session);
-  const waitsForLimit = state.features.waitsForLimit && request.waitMs > 0;
-  const admission = admit(found, own, request, waitsForLimit);
+  const admission = admit(found, own, request, request.waitMs > 0);
   if (own !== null && admission === 'reenter') return reenter(state, own, sequence);
   if (admission === 'mode-conflict') return plainResult(sequence, LockCode.ModeConflict);
   if (admission === 'limit-mismatch') return plainResult(sequence, LockCode.LimitMismatch);
@@ -76,7 +74,7 @@ export function grantToWaiters(state: State, lock: Lock, output: Output): void {
   for (let head = findFirstWaiter(lock); head !== null; head = findFirstWaiter(lock)) {
     const { session, sequence } = head;
     const own = findHold(lock, session);
-    const admission = admit(lock, own, head, state.features.waitsForLimit);
+    const admission = admit(lock, own, head, true);
     if (admission === 'wait') return;
     state.removeWaiter(head);
     let result: OperationResult;
@@ -86,7 +84,7 @@ export function grantToWaiters(state: State, lock: Lock, output: Output): void {
       result = plainResult(sequence, LockCode.LimitMismatch);
     } else result = plainResult(sequence, LockCode.ModeConflict);
     state.storeResult(session, result);
-    output.addResult(session.id, result);
+    output.endWait(session.id, result);
   }
   if (lock.newestHold === null) state.dropLock(lock);
 }

@@ -4,13 +4,12 @@ export { SnapshotInspection, type SnapshotSummary } from './inspection.ts';
 export { defaultLimits } from './limits.ts';
 export { LockMachine } from './lock-machine.ts';
 export type { LockScan } from './scan.ts';
-export { exhaustedResult } from './stored-results.ts';
+export { plainResult } from './stored-results.ts';
 export { computeShare } from './tenants.ts';
 export * from './types.ts';
 export {
   type Features,
   firstVersion,
-  tenantsVersion,
   UnknownVersionError,
   type VersionTable,
   versionTable,

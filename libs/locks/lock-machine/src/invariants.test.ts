@@ -242,7 +242,7 @@ describe('an ended wait leaves no waiter behind', () => {
 });
 
 describe('limits of the machine', () => {
-  it('limits the memory of locks, not only their number, once the log enables it', () => {
+  it('limits the memory of locks, not only their number', () => {
     const driver = new MachineDriver();
     driver.apply(openSession(1), openSession(2), {
       kind: 'set-limits',
@@ -252,9 +252,6 @@ describe('limits of the machine', () => {
     const take = (sequence: number, name: string) =>
       driver.operate(1, acquire({ sequence, key: name, metadata }));
     expect(take(1, 'a').code).toBe(LockCode.Ok);
-    expect(take(2, 'b').code).toBe(LockCode.Ok);
-    driver.give(1, 'b', 2);
-    driver.apply({ kind: 'set-version', version: 2 });
     const rejection = { code: LockCode.ResourceExhausted, message: 'locksMax' };
     expect(take(4, 'b')).toMatchObject(rejection);
     // 17 of 20 units are used. So there is room for 3 short holds or waits.

@@ -190,10 +190,7 @@ describe('a scan', () => {
 });
 
 describe('versions', () => {
-  const newer: VersionTable = new Map([
-    ...versionTable,
-    [5, { tokenStep: 2, countsMemory: true, waitsForLimit: true, hasTenants: true }],
-  ]);
+  const newer: VersionTable = new Map([...versionTable, [5, { tokenStep: 2 }]]);
 
   it('behave the same until the log enables the new one', () => {
     const old = new MachineDriver(new LockMachine());
@@ -206,7 +203,7 @@ describe('versions', () => {
     fresh.apply({ kind: 'set-version', version: 5 });
     expect(fresh.take(1, 'c').token).toBe(4);
     expect(() => old.apply({ kind: 'set-version', version: 5 })).toThrow(
-      'runs version 5 of the lock machine, but this binary only supports versions up to 4. Install',
+      'runs version 5 of the lock machine, but this binary only supports versions up to 1. Install',
     );
   });
 

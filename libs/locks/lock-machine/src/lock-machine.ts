@@ -14,7 +14,7 @@ import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
 import { SnapshotWriter } from './snapshot.ts';
 import { State } from './state.ts';
-import { findStoredResult, findWaiter } from './stored-results.ts';
+import { findWaiter } from './stored-results.ts';
 import { limitRetention } from './tenants.ts';
 import type {
   ApplyOutput,
@@ -79,10 +79,9 @@ export class LockMachine {
     return session === undefined ? null : toSessionView(session);
   }
 
-  /** Null if the session has none. Undefined if it doesn't exist, or this version has no tenants. */
+  /** Null if the session has none. Undefined if it doesn't exist. */
   findOwner(sessionId: number): SessionOwner | null | undefined {
-    const { features, sessions } = this.#state;
-    return features.hasTenants ? sessions.get(sessionId)?.owner : undefined;
+    return this.#state.sessions.get(sessionId)?.owner;
   }
 
   /** In no defined order. Don't apply entries while you read them. */
@@ -129,15 +128,6 @@ export class LockMachine {
   isWaiting(sessionId: number, sequence: number): boolean {
     const session = this.#state.sessions.get(sessionId);
     return session !== undefined && findWaiter(session, sequence) !== null;
-  }
-
-  /** True if the operation has a final result, or had one that was discarded. */
-  isCompleted(sessionId: number, sequence: number): boolean {
-    const session = this.#state.sessions.get(sessionId);
-    if (session === undefined) return false;
-    const isApplied =
-      sequence <= session.acknowledged || findStoredResult(session, sequence) !== null;
-    return isApplied && findWaiter(session, sequence) === null;
   }
 
   /** Sequences of the session's acquires that are in queues. */

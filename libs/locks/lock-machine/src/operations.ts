@@ -194,7 +194,9 @@ function performCancel(
   const waiter = acquireSequence > 0 ? findWaiter(session, acquireSequence) : null;
   if (waiter !== null) {
     state.removeWaiter(waiter);
-    stored(state, session, plainResult(acquireSequence, LockCode.Cancelled), output);
+    const cancelled = plainResult(acquireSequence, LockCode.Cancelled);
+    state.storeResult(session, cancelled);
+    output.endWait(session.id, cancelled);
     stored(state, session, plainResult(sequence, LockCode.Ok), output);
     grantToWaiters(state, waiter.lock, output);
     return;

@@ -16,8 +16,13 @@ export class Output implements ApplyOutput {
   readonly events: LockEvent[] = [];
   readonly outcomes: CommandOutcome[] = [];
 
+  /** Call this exactly once for each operation: the leader matches them by their order. */
   addResult(sessionId: number, result: OperationResult): void {
-    this.results.push({ sessionId, result });
+    this.results.push({ sessionId, result, endsWait: false });
+  }
+
+  endWait(sessionId: number, result: OperationResult): void {
+    this.results.push({ sessionId, result, endsWait: true });
   }
 
   addEvent(kind: LockEventKind, hold: Hold, metadata: Uint8Array): void {

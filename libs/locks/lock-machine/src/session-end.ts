@@ -5,7 +5,7 @@ import { listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts'
 import { noMetadata, type Output } from './output.ts';
 import { ensureDetails, type Hold, type Lock, type Session, type Waiter } from './records.ts';
 import type { State } from './state.ts';
-import { findWaiter, plainResult } from './stored-results.ts';
+import { plainResult } from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
 /** Ends a session: releases its locks, and removes it from all queues. */
@@ -25,28 +25,18 @@ export function endSession(state: State, session: Session, expired: boolean, out
   }
   state.dropSession(session);
   output.outcomes.push({ kind: 'ended', sessionId: session.id, expired });
-  advanceAll(state, locks, output);
+  // A lock can be in the list several times. If it has been deleted, there are no waiters left.
+  for (const lock of locks) grantToWaiters(state, lock, output);
 }
 
-/** Ends one wait of a session, or all of them if the sequence is 0. */
-export function endWaits(
-  state: State,
-  session: Session,
-  sequence: number,
-  code: LockCode,
-  output: Output,
-): void {
-  const waiters =
-    sequence === 0 ? listSessionWaiters(session) : listMatchingWaiter(session, sequence);
-  for (const waiter of waiters) {
-    const message = code === LockCode.WaitTimeout ? timeoutReason(state, waiter) : '';
-    const result = plainResult(waiter.sequence, code, message);
-    state.removeWaiter(waiter);
-    state.storeResult(session, result);
-    output.addResult(session.id, result);
-  }
-  const locks = waiters.map((waiter) => waiter.lock);
-  advanceAll(state, locks, output);
+/** Removes a waiter from its queue. Its acquire gets `code` as its result. */
+export function endWait(state: State, waiter: Waiter, code: LockCode, output: Output): void {
+  const message = code === LockCode.WaitTimeout ? timeoutReason(waiter) : '';
+  const result = plainResult(waiter.sequence, code, message);
+  state.removeWaiter(waiter);
+  state.storeResult(waiter.session, result);
+  output.endWait(waiter.session.id, result);
+  grantToWaiters(state, waiter.lock, output);
 }
 
 /** Releases one hold of a lock, or all of them if the token is 0. Returns how many. */
@@ -68,22 +58,12 @@ function revokeHold(state: State, hold: Hold, output: Output): void {
 }
 
 /** If a semaphore request was blocked by a different limit, names that limit. Otherwise ''. */
-function timeoutReason(state: State, { limit, lock }: Waiter): string {
+function timeoutReason({ limit, lock }: Waiter): string {
   const { head, limit: held } = ensureDetails(lock);
   // If the holders use the same limit, the first request in the queue can be the reason.
   const other = held === limit && head !== null ? head.limit : held;
   // The limit is 0 in other modes.
   const isReason = limit > 0 && other > 0 && other !== limit;
-  if (!state.features.waitsForLimit || !isReason) return '';
+  if (!isReason) return '';
   return `not granted in time: others use the semaphore with limit ${other}, not ${limit}`;
-}
-
-function listMatchingWaiter(session: Session, sequence: number): readonly Waiter[] {
-  const waiter = findWaiter(session, sequence);
-  return waiter === null ? [] : [waiter];
-}
-
-/** A lock can be in the list several times. If it has been deleted, there are no waiters left. */
-function advanceAll(state: State, locks: readonly Lock[], output: Output): void {
-  for (const lock of locks) grantToWaiters(state, lock, output);
 }

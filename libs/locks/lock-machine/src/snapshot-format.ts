@@ -17,7 +17,7 @@ import {
 } from '@windlass/lock-wire';
 import { getLastExclusiveToken, type Hold, Session, type Waiter } from './records.ts';
 
-const formatVersion = 1;
+const formatVersion = 2;
 
 export const RecordKind = {
   Header: 1,
@@ -65,7 +65,11 @@ export function readHeader(reader: ByteReader): Header {
     reader.reject("the snapshot isn't a snapshot of the lock manager");
   }
   const format = reader.integer();
-  if (format !== formatVersion) reader.reject(`the snapshot has the unknown format ${format}`);
+  if (format !== formatVersion) {
+    reader.reject(
+      `the snapshot has format ${format}, but this version only reads ${formatVersion}`,
+    );
+  }
   return {
     index: reader.integer(),
     lastToken: reader.integer(),
@@ -90,7 +94,6 @@ export function writeSession(writer: ByteWriter, session: Session): void {
   writer.varint(session.lastIndex);
   writer.varint(session.lastSequence);
   writer.varint(session.acknowledged);
-  // Older binaries can't read an owner, but they don't support the versions that have one.
   if (session.owner !== null) {
     writer.string(session.owner.tenant);
     writer.string(session.owner.identity);

@@ -69,9 +69,9 @@ export class State {
     this.features = this.#getFeatures(firstVersion);
   }
 
-  /** True if `locksMax` has room for these units (countUnits). Always true without countsMemory. */
+  /** True if `locksMax` has room for these units (countUnits). */
   hasRoomFor(units: number): boolean {
-    return !this.features.countsMemory || this.units + units <= this.limits.locksMax;
+    return this.units + units <= this.limits.locksMax;
   }
 
   setVersion(version: number): void {

@@ -2,7 +2,6 @@ import { acquire, LockCode, type SessionOwner, setMetadata } from '@windlass/loc
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { defaultLimits } from './limits.ts';
 import { MachineDriver, restoreFrom, snapshotPieces, toCommand } from './testing/machine-driver.ts';
-import { tenantsVersion } from './versions.ts';
 
 const shop = { tenant: 'shop', identity: 'shop/web', sharePercent: 10, isEnforced: true };
 const blog = { ...shop, tenant: 'blog', identity: 'blog/web' };
@@ -13,7 +12,7 @@ let driver: MachineDriver;
 
 beforeEach(() => {
   driver = new MachineDriver();
-  driver.apply({ kind: 'set-version', version: tenantsVersion }, { kind: 'set-limits', limits });
+  driver.apply({ kind: 'set-limits', limits });
 });
 afterEach(() => {
   const violations = driver.machine.checkInvariants();
@@ -124,12 +123,4 @@ it('restores owners and their usage as they were when the snapshot began', () =>
   driver.machine = restoreFrom(snapshotPieces(driver.machine, 1, change));
   expect(driver.machine.findOwner(1)).toEqual(shop);
   expect(takeAll(1, 'd')).toEqual(['tenantLocksMax']);
-});
-
-it('ignores owners in earlier versions, as older nodes do', () => {
-  const older = new MachineDriver();
-  driver = new MachineDriver();
-  older.apply({ kind: 'open-session', sessionId: 1, ttlMs: 1, clientName: '' });
-  open(1, shop);
-  expect(snapshotPieces(driver.machine, 1e6)).toEqual(snapshotPieces(older.machine, 1e6));
 });

@@ -21,8 +21,12 @@ export type MachineBugs = {
 /** Position of a batch of commands in the log. */
 export type EntryPosition = { readonly index: number; readonly term: number };
 
-/** A result for a session: of a command in this batch, or of an acquire that was waiting. */
-export type SessionResult = { readonly sessionId: number; readonly result: OperationResult };
+export type SessionResult = {
+  readonly sessionId: number;
+  readonly result: OperationResult;
+  /** True: a queued acquire was granted or removed. False: the result of an operation of the batch. */
+  readonly endsWait: boolean;
+};
 
 /** A hold that an operator has force-released. */
 export type LostHold = {

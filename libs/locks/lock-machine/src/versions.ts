@@ -9,12 +9,6 @@
 export type Features = {
   /** Increase of the token counter with each grant. */
   readonly tokenStep: number;
-  /** Whether `locksMax` limits memory (countUnits) instead of the number of locks. */
-  readonly countsMemory: boolean;
-  /** True: an acquire can wait until a semaphore's other limit is out of use. False: it fails. */
-  readonly waitsForLimit: boolean;
-  /** Whether sessions can have an owner. See tenants.ts. */
-  readonly hasTenants: boolean;
 };
 
 /** By version. The first version is 1. */
@@ -22,15 +16,7 @@ export type VersionTable = ReadonlyMap<number, Features>;
 
 export const firstVersion = 1;
 
-/** Only clusters with client authentication switch to this version. Others can still downgrade. */
-export const tenantsVersion = 4;
-
-export const versionTable: VersionTable = new Map([
-  [firstVersion, { tokenStep: 1, countsMemory: false, waitsForLimit: false, hasTenants: false }],
-  [2, { tokenStep: 1, countsMemory: true, waitsForLimit: false, hasTenants: false }],
-  [3, { tokenStep: 1, countsMemory: true, waitsForLimit: true, hasTenants: false }],
-  [tenantsVersion, { tokenStep: 1, countsMemory: true, waitsForLimit: true, hasTenants: true }],
-]);
+export const versionTable: VersionTable = new Map([[firstVersion, { tokenStep: 1 }]]);
 
 /** The log or a snapshot needs a version of the lock machine that this binary doesn't support. */
 export class UnknownVersionError extends Error {

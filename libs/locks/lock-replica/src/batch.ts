@@ -1,5 +1,6 @@
 /** The commands that become one log entry, and the clients that wait for them. */
 import type { Command, Operation } from '@windlass/lock-wire';
+import type { Stream } from './routes.ts';
 import type { CallId, Query, StreamId } from './types.ts';
 
 /** A wait with a time limit. It starts when the acquire arrives. */
@@ -7,6 +8,14 @@ export type BoundedWait = {
   readonly sessionId: number;
   readonly sequence: number;
   /** In the time of AwakeClock. Infinity: until the session ends. */
+  readonly deadlineMs: number;
+};
+
+/** Who gets the result of an operation. */
+export type Sender = {
+  /** Null for the leader's own operations. */
+  readonly from: CallId | Stream | null;
+  /** As in BoundedWait, in case the operation is queued. */
   readonly deadlineMs: number;
 };
 
@@ -27,6 +36,7 @@ export type PendingRead =
   | { readonly kind: 'query'; readonly call: CallId; readonly request: Query };
 
 export type OperationCommand = Extract<Command, { readonly kind: 'operation' }>;
+export type ControlCommand = Exclude<Command, OperationCommand>;
 
 /** An entry must fit into a message (4 MiB) together with other entries. */
 const entryBytesMax = 512 * 1024;
@@ -48,8 +58,7 @@ export class Batch {
   readonly #openWaiters = new Map<number, OpenWaiter>();
   /** These two lists are in the order of their commands, like the results and outcomes. */
   readonly #forceReleases: CallId[] = [];
-  readonly #waits: BoundedWait[] = [];
-  #nextWait = 0;
+  readonly #senders: Sender[] = [];
   #load = 0;
   /** Estimated size of the log entry. */
   #bytes = 0;
@@ -58,6 +67,11 @@ export class Batch {
 
   get commands(): readonly Command[] {
     return this.#commands;
+  }
+
+  /** One for each operation. */
+  get senders(): readonly Sender[] {
+    return this.#senders;
   }
 
   get reads(): readonly PendingRead[] {
@@ -73,14 +87,15 @@ export class Batch {
     return this.#bytes >= entryBytesMax || this.#units >= entryUnitsMax;
   }
 
-  add(command: Command): void {
+  add(command: ControlCommand): void {
     this.#commands.push(command);
     this.#bytes += otherCommandBytes;
     this.#units += 1;
   }
 
-  addOperation(command: OperationCommand, units: number): void {
+  addOperation(command: OperationCommand, sender: Sender, units: number): void {
     this.#commands.push(command);
+    this.#senders.push(sender);
     this.#bytes += estimateBytes(command.operation);
     this.#load += operationLoad(command.operation);
     this.#units += units;
@@ -88,21 +103,6 @@ export class Batch {
 
   addRead(read: PendingRead): void {
     this.#reads.push(read);
-  }
-
-  addWait(wait: BoundedWait): void {
-    this.#waits.push(wait);
-  }
-
-  /** A queued acquire has no wait here if it was retried with a wait time of 0. */
-  takeWait(sessionId: number, sequence: number): BoundedWait | undefined {
-    for (let index = this.#nextWait; index < this.#waits.length; index += 1) {
-      const wait = this.#waits[index];
-      if (wait?.sessionId !== sessionId || wait.sequence !== sequence) continue;
-      this.#nextWait = index + 1;
-      return wait;
-    }
-    return undefined;
   }
 
   addOpenWaiter(sessionId: number, waiter: OpenWaiter): void {
@@ -121,7 +121,7 @@ export class Batch {
     return this.#forceReleases.shift();
   }
 
-  /** The calls that wait for this batch. Routes tracks the calls of operations. */
+  /** The calls that wait for this batch. operations.ts tracks the calls of operations. */
   listCalls(): readonly CallId[] {
     const waiters = [...this.#reads, ...this.#openWaiters.values()];
     return [...listWaiterCalls(waiters), ...this.#forceReleases];

@@ -1,7 +1,9 @@
 import { acquire, type Command, LockMode } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
+import type { ControlCommand } from './batch.ts';
 import { Batcher } from './batcher.ts';
 
+const sender = { from: null, deadlineMs: 0 };
 const pace = { unitsMax: 100, unitsPerMs: 10 };
 
 function operation(sequence: number) {
@@ -14,7 +16,7 @@ function operation(sequence: number) {
   } as const;
 }
 
-function expiry(sessionId: number): Command {
+function expiry(sessionId: number): ControlCommand {
   return { kind: 'expire-session', sessionId, lastIndex: 1, term: 1 };
 }
 
@@ -36,7 +38,7 @@ describe('batched commands', () => {
   it('become one entry, or several if one would take too long to apply', () => {
     const batcher = new Batcher(pace);
     for (let sequence = 1; sequence <= 2_001; sequence += 1) {
-      batcher.addOperation(operation(sequence), 1);
+      batcher.addOperation(operation(sequence), sender, 1);
     }
     expect(propose(batcher, 0).map(({ summary }) => summary)).toEqual([1_000, 1_000, 1]);
     expect(propose(batcher, 0)).toEqual([]);
@@ -54,7 +56,7 @@ describe('batched commands', () => {
 
   it('start a new entry after an operation that frees many locks', () => {
     const batcher = new Batcher(pace);
-    for (const units of [1, 10_000, 1]) batcher.addOperation(operation(1), units);
+    for (const units of [1, 10_000, 1]) batcher.addOperation(operation(1), sender, units);
     expect(propose(batcher, 0).map(({ summary }) => summary)).toEqual([2, 1]);
   });
 
@@ -64,7 +66,7 @@ describe('batched commands', () => {
     batcher.addExpiry(expiry(2), 50);
     batcher.addExpiry(expiry(3), 10_000);
     batcher.addExpiry(expiry(4), 1);
-    batcher.addOperation(operation(1), 1);
+    batcher.addOperation(operation(1), sender, 1);
     const [first, second, none] = propose(batcher, 0);
     expect([first?.summary, second?.summary, none]).toEqual([1, [1, 2], undefined]);
     if (second === undefined) throw new Error('sessions end');
@@ -82,7 +84,7 @@ describe('batched commands', () => {
     expect(propose(batcher, 1_000)).toEqual([]);
     batcher.applied(first.batch);
     expect(propose(batcher, 49)).toEqual([]);
-    batcher.addOperation(operation(1), 1);
+    batcher.addOperation(operation(1), sender, 1);
     expect(propose(batcher, 49).map(({ summary }) => summary)).toEqual([1]);
     expect(propose(batcher, 50).map(({ summary }) => summary)).toEqual([[2]]);
   });
@@ -90,7 +92,7 @@ describe('batched commands', () => {
   it('wait up to 3 ms to reach the size of the previous entry', () => {
     const batcher = new Batcher(pace);
     const add = (count: number) => {
-      for (let each = 0; each < count; each += 1) batcher.addOperation(operation(1), 1);
+      for (let each = 0; each < count; each += 1) batcher.addOperation(operation(1), sender, 1);
     };
     expect(batcher.delayMs(0)).toBeNull();
     add(8);
@@ -105,9 +107,9 @@ describe('batched commands', () => {
 
   it('do not wait if the previous entry was small', () => {
     const batcher = new Batcher(pace);
-    for (let each = 0; each < 3; each += 1) batcher.addOperation(operation(1), 1);
+    for (let each = 0; each < 3; each += 1) batcher.addOperation(operation(1), sender, 1);
     propose(batcher, 0);
-    batcher.addOperation(operation(1), 1);
+    batcher.addOperation(operation(1), sender, 1);
     expect(batcher.delayMs(0)).toBeNull();
   });
 });

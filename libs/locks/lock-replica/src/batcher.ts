@@ -1,6 +1,11 @@
 /** Groups the commands that a leader hasn't proposed yet into log entries. */
-import type { Command } from '@windlass/lock-wire';
-import { Batch, type OperationCommand, type PendingRead } from './batch.ts';
+import {
+  Batch,
+  type ControlCommand,
+  type OperationCommand,
+  type PendingRead,
+  type Sender,
+} from './batch.ts';
 import type { ExpiryPace } from './types.ts';
 
 /**
@@ -24,7 +29,7 @@ export class Batcher {
    * limited: one batch of them is in flight at a time, followed by a pause for other clients.
    * Explicit closes can't be queued here, because their client may not retry after a failover.
    */
-  #expiries: { readonly command: Command; readonly units: number }[] = [];
+  #expiries: { readonly command: ControlCommand; readonly units: number }[] = [];
   #expiryBatch: Batch | null = null;
   #nextExpiriesMs = Number.NEGATIVE_INFINITY;
 
@@ -33,26 +38,23 @@ export class Batcher {
   }
 
   /** Takes reads, and the clients that wait for the command that was just added. */
-  get current(): Pick<
-    Batch,
-    'addForceRelease' | 'addOpenWaiter' | 'addRead' | 'addWait' | 'tenantLoads'
-  > {
+  get current(): Pick<Batch, 'addForceRelease' | 'addOpenWaiter' | 'addRead' | 'tenantLoads'> {
     return this.#current;
   }
 
   /** Adds a command that doesn't count towards `inflightOperationsMax`. */
-  add(command: Command): void {
+  add(command: ControlCommand): void {
     if (this.#current.isFull) this.#close();
     this.#current.add(command);
   }
 
   /** @param units 1, plus the holds and waits that the operation removes */
-  addOperation(command: OperationCommand, units: number): void {
+  addOperation(command: OperationCommand, sender: Sender, units: number): void {
     if (this.#current.isFull) this.#close();
-    this.#current.addOperation(command, units);
+    this.#current.addOperation(command, sender, units);
   }
 
-  addExpiry(command: Command, units: number): void {
+  addExpiry(command: ControlCommand, units: number): void {
     this.#expiries.push({ command, units });
   }
 

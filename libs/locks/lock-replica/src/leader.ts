@@ -86,14 +86,13 @@ export class Leader {
     this.#waits.streamClosed(sessionId, nowMs);
   }
 
-  cancelled(sessionId: number, sequence: number, nowMs: number): void {
-    this.#operations.callCancelled(sessionId, sequence, nowMs);
+  cancelCall(call: CallId, nowMs: number): void {
+    this.#operations.cancelCall(call, nowMs);
   }
 
   checkTimeouts(nowMs: number): void {
     this.#sessions.checkTimeouts(nowMs);
     this.#waits.checkTimeouts(nowMs);
-    this.#operations.releaseOrphans(nowMs);
   }
 
   checkMembers(nowMs: number): void {
@@ -144,7 +143,7 @@ export class Leader {
   stepDown(leaderAddress: string): void {
     for (const call of this.#proposals.listCalls()) this.#abandon(call, leaderAddress);
     for (const call of this.#membership.stepDown()) this.#abandon(call, leaderAddress);
-    for (const call of this.#deps.routes.takeCalls()) this.#abandon(call, leaderAddress);
+    for (const call of this.#operations.takeCalls()) this.#abandon(call, leaderAddress);
   }
 
   #abandon(call: CallId, leaderAddress: string): void {
@@ -164,7 +163,6 @@ export class Leader {
         return;
       case 'ended':
         this.#sessions.closed(outcome.sessionId, outcome.expired);
-        this.#operations.sessionEnded(outcome.sessionId);
         return;
       case 'expiry-stale':
         this.#sessions.expiryIgnored(outcome.sessionId, nowMs);

@@ -263,7 +263,7 @@ describe('a leader', () => {
     );
     leader.replica.frame(client.stream, requestFrame(2, operations));
     cluster.settle();
-    const rejected = { code: LockCode.ResourceExhausted, sequence: acceptedMax + 1 };
+    const rejected = { code: LockCode.Unavailable, sequence: acceptedMax + 1 };
     expect(results(leader, client.stream)).toMatchObject([rejected]);
     for (const node of cluster.nodes.values()) node.holdsWrites = false;
     cluster.pass(100);
@@ -286,18 +286,6 @@ describe('a leader', () => {
     expect(leader.ends).toMatchObject([{ stream: client.stream, code: LockCode.NotLeader }]);
     expect(lost.response()).toMatchObject({ kind: 'rejected', code: LockCode.Unavailable });
     expect(cluster.leader()).not.toBe(leader);
-  });
-
-  it('rejects operations above its limit', () => {
-    const cluster = new TestCluster(three);
-    const leader = cluster.leader();
-    const client = cluster.open(leader);
-    const operations = Array.from({ length: 101 }, (_, at) => lock(at + 1, 0, `key-${at}`));
-    leader.replica.frame(client.stream, requestFrame(2, operations));
-    cluster.settle();
-    const codes = results(leader, client.stream).map(({ code }) => code);
-    expect(codes.filter((code) => code === LockCode.Ok)).toHaveLength(100);
-    expect(codes.filter((code) => code === LockCode.ResourceExhausted)).toHaveLength(1);
   });
 
   it('serves other clients while it expires many sessions of a crashed client', () => {
@@ -447,8 +435,10 @@ describe('a new version of the lock machine', () => {
   const listVersions = ({ nodes }: TestCluster) =>
     [...nodes.values()].map(({ replica }) => replica.machine.counts().version);
 
+  const versions = new Map([1, 2].map((version) => [version, { tokenStep: version }]));
+
   it('is enabled when all members support it', () => {
-    const cluster = new TestCluster(three);
+    const cluster = new TestCluster(three, 1_000, versions);
     const leader = cluster.leader();
     const [first, last] = three.filter((id) => id !== leader.replica.raft.status().id);
     leader.replica.setPeerVersion(first ?? 0, 2);
@@ -470,7 +460,7 @@ describe('a new version of the lock machine', () => {
     replica.raft.status().configuration.members.some(({ id }) => id === newcomer.id);
 
   it("rejects new members that don't support it, or don't report it", () => {
-    const cluster = new TestCluster(three);
+    const cluster = new TestCluster(three, 1_000, versions);
     const leader = cluster.leader();
     for (const id of three) leader.replica.setPeerVersion(id, 2);
     cluster.pass(1_000);
@@ -482,7 +472,7 @@ describe('a new version of the lock machine', () => {
   });
 
   it('is required of new members as soon as it is proposed', () => {
-    const cluster = new TestCluster(three);
+    const cluster = new TestCluster(three, 1_000, versions);
     const leader = cluster.leader();
     cluster.pass(500);
     // The switch can't be committed. But it is in the log, which a new member would receive.

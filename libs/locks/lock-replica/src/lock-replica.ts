@@ -210,9 +210,7 @@ export class LockReplica {
   /** The client is gone, so its call needs no response. */
   cancelCall(call: CallId): void {
     this.#queued.delete(call);
-    const waiting = this.#routes.removeCall(call);
-    if (waiting === null || this.#leader === null) return;
-    this.#leader.cancelled(waiting.sessionId, waiting.sequence, this.#time.awakeMs);
+    this.#leader?.cancelCall(call, this.#time.awakeMs);
   }
 
   /** Reports that the current write is durable. */

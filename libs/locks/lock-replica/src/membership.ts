@@ -1,5 +1,4 @@
 /** Carries out a leader's membership changes, leadership transfers and version upgrades. */
-import { tenantsVersion } from '@windlass/lock-machine';
 import type { Configuration, ConfigurationChange } from '@windlass/raft';
 import type { LeaderDeps } from './leader-deps.ts';
 import {
@@ -55,11 +54,10 @@ export class Membership {
     const updates = reports.listAddressChanges(status.configuration);
     const changes = updates.length > 0 ? updates : planMembership(status);
     if (changes.length > 0) raft.proposeConfiguration(changes);
-    const supported =
+    const version =
       bugs.switchEarly === true
         ? settings.machineVersionMax
         : reports.getCommonVersion(status.configuration.members);
-    const version = settings.hasClientAuth ? supported : Math.min(supported, tenantsVersion - 1);
     if (version <= this.#machineVersion) return;
     this.#machineVersion = version;
     batcher.add({ kind: 'set-version', version });

@@ -1,5 +1,14 @@
-/** Admits the lock operations of clients to the log, and delivers their results. */
-import { type ApplyOutput, type CommandOutcome, exhaustedResult } from '@windlass/lock-machine';
+/**
+ * Admits the lock operations of clients to the log, and delivers their results. A result finds its
+ * sender by its position in the batch. A sequence isn't enough, because clients can reuse one.
+ */
+import { required } from '@windlass/base';
+import {
+  type ApplyOutput,
+  type CommandOutcome,
+  plainResult,
+  type SessionResult,
+} from '@windlass/lock-machine';
 import {
   anonymousSequenceMin,
   cancel,
@@ -7,15 +16,13 @@ import {
   LockCode,
   type Operation,
   OperationKind,
-  type OperationResult,
   type SessionOwner,
   type SessionRequestFrame,
   waitForever,
 } from '@windlass/lock-wire';
-import { type Batch, operationLoad } from './batch.ts';
+import { type Batch, operationLoad, type Sender } from './batch.ts';
 import type { LeaderDeps } from './leader-deps.ts';
 import { explainLimit } from './limit-messages.ts';
-import { OrphanedGrants } from './orphaned-grants.ts';
 import { getAutoAcknowledged, isWorthLogging } from './result-retention.ts';
 import type { Stream } from './routes.ts';
 import { countCloseUnits, type Sessions } from './sessions.ts';
@@ -32,7 +39,8 @@ export class Operations {
   readonly #sessions: Sessions;
   readonly #waits: Waits;
   readonly #tenants: Tenants;
-  readonly #orphans: OrphanedGrants;
+  /** Calls whose operation isn't applied yet, unless they were cancelled. */
+  readonly #pendingCalls = new Set<CallId>();
   /** Load of the operations that aren't applied yet; see operationLoad(). */
   #inflight = 0;
   #anonymousCount = 0;
@@ -42,64 +50,46 @@ export class Operations {
     this.#sessions = sessions;
     this.#waits = waits;
     this.#tenants = tenants;
-    this.#orphans = new OrphanedGrants(deps.machine);
   }
 
   frame(stream: Stream, frame: SessionRequestFrame, nowMs: number): void {
     const { acknowledgedSequence, operations } = frame;
     const { owner, sessionId } = stream;
-    this.#orphans.forgetSession(sessionId);
     if (operations.length === 0) this.#acknowledge(sessionId, acknowledgedSequence);
     for (const operation of operations) {
-      if (this.#isFull(owner)) {
-        stream.sendResult(exhaustedResult(operation.sequence, overloadMessage));
+      if (this.#isFull(owner, operation)) {
+        stream.sendResult(plainResult(operation.sequence, LockCode.Unavailable, overloadMessage));
         continue;
       }
-      this.#add(sessionId, operation, acknowledgedSequence, nowMs);
+      this.#add(stream, sessionId, operation, acknowledgedSequence, nowMs);
       this.#tenants.addLoad(owner, operation);
     }
   }
 
   call(call: CallId, request: RequestOfKind<'operation'>, nowMs: number): void {
-    const { machine, outbox, routes } = this.#deps;
+    const { machine, outbox } = this.#deps;
     const { operation, owner, sessionId } = request;
-    if (this.#isFull(owner)) {
-      outbox.reject(call, LockCode.ResourceExhausted, overloadMessage);
+    if (this.#isFull(owner, operation)) {
+      outbox.reject(call, LockCode.Unavailable, overloadMessage);
       return;
     }
     this.#sessions.renew(sessionId);
     const numbered =
       operation.sequence === 0 ? { ...operation, sequence: this.#nextAnonymous() } : operation;
-    const previous = routes.addCall(call, sessionId, numbered.sequence);
-    // Either of the two calls may be the one with a live client: a delayed call can arrive last.
-    if (previous !== null) {
-      const message = 'another call has the same sequence; retry if you still need the result';
-      outbox.reject(previous, LockCode.Unavailable, message);
-    }
-    const { key, kind, sequence } = operation;
-    // Without a sequence, there can't be a retry, and a cancelled call leaves the queue immediately.
-    if (kind === OperationKind.Acquire && sequence !== 0) {
-      this.#orphans.called({ sessionId, sequence, key });
-    }
-    this.#add(sessionId, numbered, getAutoAcknowledged(machine, sessionId), nowMs);
+    this.#pendingCalls.add(call);
+    this.#add(call, sessionId, numbered, getAutoAcknowledged(machine, sessionId), nowMs);
     this.#tenants.addLoad(owner, operation);
   }
 
-  callCancelled(sessionId: number, sequence: number, nowMs: number): void {
-    this.#waits.callCancelled(sessionId, sequence, nowMs);
-    this.#orphans.cancelled(sessionId, sequence, nowMs);
+  cancelCall(call: CallId, nowMs: number): void {
+    this.#pendingCalls.delete(call);
+    const queued = this.#deps.routes.removeCall(call);
+    if (queued !== null) this.#waits.abandoned(queued.sessionId, queued.sequence, nowMs);
   }
 
-  /** A retry that arrives later is behind the release in the log, and gets NOT_HELD. */
-  releaseOrphans(nowMs: number): void {
-    for (const { sequence: acquireSequence, sessionId } of this.#orphans.takeDue(nowMs)) {
-      this.#sessions.renew(sessionId);
-      this.#add(sessionId, cancel({ sequence: this.#nextAnonymous(), acquireSequence }), 0, nowMs);
-    }
-  }
-
-  sessionEnded(sessionId: number): void {
-    this.#orphans.forgetSession(sessionId);
+  /** The calls that have no response when the leader steps down. */
+  takeCalls(): readonly CallId[] {
+    return [...this.#pendingCalls, ...this.#deps.routes.takeCalls()];
   }
 
   /** Acknowledges old results on behalf of a client that uses unary calls. */
@@ -108,7 +98,7 @@ export class Operations {
   }
 
   closeSession(sessionId: number, nowMs: number): void {
-    this.#add(sessionId, close({ sequence: 0 }), 0, nowMs);
+    this.#add(null, sessionId, close({ sequence: 0 }), 0, nowMs);
   }
 
   forceRelease(call: CallId, { key, token, actor, reason }: RequestOfKind<'force-release'>): void {
@@ -139,54 +129,91 @@ export class Operations {
   /** Delivers the results of an applied entry, and starts the timeouts of queued acquires. */
   applied(batch: Batch | null, { results }: ApplyOutput, nowMs: number): void {
     this.#inflight -= batch?.load ?? 0;
-    for (const { sessionId, result } of results) {
-      const { code, message, sequence } = result;
-      const wait = code === LockCode.Queued ? batch?.takeWait(sessionId, sequence) : undefined;
-      if (wait !== undefined) this.#waits.queued(wait, nowMs);
-      const isLimit = code === LockCode.ResourceExhausted;
-      this.#deliver(sessionId, isLimit ? { ...result, message: explainLimit(message) } : result);
+    let position = 0;
+    for (const each of results) {
+      if (each.endsWait) {
+        this.#endWait(each);
+        continue;
+      }
+      const sender = required(batch?.senders[position], 'the sender of an operation');
+      position += 1;
+      this.#deliver(
+        sender,
+        this.#deps.bugs.routeBySequence ? findFirst(results, each) : each,
+        nowMs,
+      );
     }
   }
 
-  #add(sessionId: number, operation: Operation, acknowledgedSequence: number, nowMs: number): void {
+  #add(
+    from: Sender['from'],
+    sessionId: number,
+    operation: Operation,
+    acknowledgedSequence: number,
+    nowMs: number,
+  ): void {
     const { batcher, machine } = this.#deps;
-    const { kind, sequence, waitMs } = operation;
+    const { kind, waitMs } = operation;
     this.#inflight += operationLoad(operation);
     const units = kind === OperationKind.Close ? countCloseUnits(machine.session(sessionId)) : 1;
-    batcher.addOperation({ kind: 'operation', sessionId, operation, acknowledgedSequence }, units);
-    if (kind !== OperationKind.Acquire || waitMs === 0) return;
-    const deadlineMs = waitMs === waitForever ? Number.POSITIVE_INFINITY : nowMs + waitMs;
-    batcher.current.addWait({ sessionId, sequence, deadlineMs });
+    // With 0, only the repeat of a waiting acquire is queued, and a repeat must not end the wait.
+    const deadlineMs =
+      waitMs === 0 || waitMs === waitForever ? Number.POSITIVE_INFINITY : nowMs + waitMs;
+    batcher.addOperation(
+      { kind: 'operation', sessionId, operation, acknowledgedSequence },
+      { from, deadlineMs },
+      units,
+    );
   }
 
-  #deliver(sessionId: number, result: OperationResult): void {
-    const { outbox, routes } = this.#deps;
-    const { sequence } = result;
-    const call = routes.findCall(sessionId, sequence);
-    if (call !== null) {
-      if (result.code === LockCode.Queued) return;
-      routes.removeCall(call);
-      this.#orphans.forget(sessionId, sequence);
-      outbox.respond(call, { kind: 'result', result });
-    } else if (sequence < anonymousSequenceMin) {
-      // Anonymous operations never come from a stream.
-      const stream = routes.findSessionStream(sessionId);
-      if (stream === null) return;
-      this.#orphans.forget(sessionId, sequence);
-      stream.sendResult(result);
+  #deliver(
+    { deadlineMs, from }: Sender,
+    { result, sessionId }: SessionResult,
+    nowMs: number,
+  ): void {
+    const { code, message, sequence } = result;
+    const isQueued = code === LockCode.Queued;
+    const isLimit = code === LockCode.ResourceExhausted;
+    const explained = isLimit ? { ...result, message: explainLimit(message) } : result;
+    if (typeof from !== 'number') {
+      from?.sendResult(explained);
+      if (isQueued) from?.waits.add(sequence);
+    } else if (this.#pendingCalls.delete(from)) {
+      if (isQueued) this.#addWaitingCall(from, sessionId, sequence);
+      else this.#deps.outbox.respond(from, { kind: 'result', result: explained });
     }
+    if (isQueued) this.#waits.queued({ sessionId, sequence, deadlineMs }, nowMs);
+  }
+
+  #addWaitingCall(call: CallId, sessionId: number, sequence: number): void {
+    const previous = this.#deps.routes.addCall(call, sessionId, sequence);
+    // Either of the two calls may be the one with a live client: a delayed call can arrive last.
+    const message = 'another call has the same sequence; retry if you still need the result';
+    if (previous !== null) this.#deps.outbox.reject(previous, LockCode.Unavailable, message);
+  }
+
+  #endWait({ result, sessionId }: SessionResult): void {
+    const { outbox, routes } = this.#deps;
+    const stream = routes.findSessionStream(sessionId);
+    if (stream?.waits.delete(result.sequence)) stream.sendResult(result);
+    const call = routes.findCall(sessionId, result.sequence);
+    if (call === null) return;
+    routes.removeCall(call);
+    outbox.respond(call, { kind: 'result', result });
   }
 
   /** Only operations carry acknowledgements in the log. A session that only renews gets a no-op. */
   #acknowledge(sessionId: number, acknowledgedSequence: number): void {
     if (!isWorthLogging(this.#deps.machine, sessionId, acknowledgedSequence)) return;
     const operation = cancel({ sequence: this.#nextAnonymous(), acquireSequence: 0 });
-    this.#deps.batcher.add({ kind: 'operation', sessionId, operation, acknowledgedSequence });
+    this.#add(null, sessionId, operation, acknowledgedSequence, 0);
   }
 
-  #isFull(owner: SessionOwner | undefined): boolean {
-    const { inflightOperationsMax } = this.#deps.settings;
-    return this.#inflight >= inflightOperationsMax || this.#tenants.isOverloaded(owner);
+  /** Operations that free a lock have twice the room, so that acquires can't crowd them out. */
+  #isFull(owner: SessionOwner | undefined, { kind }: Operation): boolean {
+    const frees = kind !== OperationKind.Acquire && kind !== OperationKind.SetMetadata;
+    const loadMax = (frees ? 2 : 1) * this.#deps.settings.inflightOperationsMax;
+    return this.#inflight >= loadMax || this.#tenants.isOverloaded(owner, loadMax);
   }
 
   /** The sequence includes the term, because waits from earlier terms can still be queued. */
@@ -194,4 +221,11 @@ export class Operations {
     this.#anonymousCount = (this.#anonymousCount + 1) % 2 ** 32;
     return anonymousSequenceMin + (this.#deps.term % 2 ** 19) * 2 ** 32 + this.#anonymousCount;
   }
+}
+
+/** Only for the deliberate bug `routeBySequence`. */
+function findFirst(results: readonly SessionResult[], own: SessionResult): SessionResult {
+  const isSame = ({ result, sessionId }: SessionResult) =>
+    sessionId === own.sessionId && result.sequence === own.result.sequence;
+  return results.find(isSame) ?? own;
 }

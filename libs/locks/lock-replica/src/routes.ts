@@ -26,6 +26,8 @@ export class Stream {
   sessionId = 0;
   /** The newest frame that lists the client's holds, until they have been checked. */
   holdsQuery: SessionRequestFrame | null = null;
+  /** Sequences that got QUEUED in this stream, and no final result yet. */
+  readonly waits = new Set<number>();
   readonly #onDirty: (stream: Stream) => void;
   #frame: FrameDraft | null = null;
 
@@ -74,7 +76,7 @@ export class Stream {
 export class Routes {
   readonly #streams = new Map<StreamId, Stream>();
   readonly #streamsBySession = new Map<number, Stream>();
-  /** Calls that wait for the result of an operation, by session and sequence. */
+  /** Calls whose acquire is queued, by session and sequence. */
   readonly #callsBySession = new Map<number, Map<number, CallId>>();
   /** The same calls, by ID. */
   readonly #waitingCalls = new Map<CallId, { sessionId: number; sequence: number }>();
@@ -116,7 +118,7 @@ export class Routes {
     return stream;
   }
 
-  /** Adds a call that waits for an operation. Returns the call that it replaces, or null. */
+  /** Adds a call whose acquire is queued. Returns the call that it replaces, or null. */
   addCall(call: CallId, sessionId: number, sequence: number): CallId | null {
     let calls = this.#callsBySession.get(sessionId);
     if (calls === undefined) {
@@ -135,8 +137,10 @@ export class Routes {
     return this.#callsBySession.get(sessionId)?.get(sequence) ?? null;
   }
 
-  hasCalls(sessionId: number): boolean {
-    return this.#callsBySession.has(sessionId);
+  /** True if a call or the session's stream would get the grant of this queued acquire. */
+  isAwaited(sessionId: number, sequence: number): boolean {
+    if (this.findSessionStream(sessionId)?.waits.has(sequence) === true) return true;
+    return this.findCall(sessionId, sequence) !== null;
   }
 
   /** Removes a call. Returns the operation that it waited for, or null. */

@@ -1,5 +1,5 @@
 import { required } from '@windlass/base';
-import { defaultLimits, tenantsVersion, versionTable } from '@windlass/lock-machine';
+import { defaultLimits, versionTable } from '@windlass/lock-machine';
 import { acquire, close, LockCode } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import { requestFrame, TestCluster } from './cluster.test-support.ts';
@@ -11,18 +11,10 @@ const ids = [1, 2, 3];
 
 function start(lacksClientAuth = (_id: number) => false) {
   const cluster = new TestCluster(ids, ttlMs, versionTable, defaultLimits, lacksClientAuth);
-  for (const { replica } of cluster.nodes.values()) {
-    for (const id of ids) replica.setPeerVersion(id, tenantsVersion);
-  }
   const leader = cluster.leader();
   cluster.pass(300);
   return { cluster, leader };
 }
-
-it('stays at a version that older nodes support, unless clients are authenticated', () => {
-  expect(start().leader.replica.machine.counts().version).toBe(tenantsVersion);
-  expect(start(() => true).leader.replica.machine.counts().version).toBe(tenantsVersion - 1);
-});
 
 it("doesn't let a tenant renew, close or resume the session of another, even after a failover", () => {
   const { cluster, leader: first } = start();

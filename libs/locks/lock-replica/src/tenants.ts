@@ -2,7 +2,7 @@
  * Separates tenants on the leader: each may only use its own sessions, and a share of the
  * operations in progress. The lock machine enforces the shares of everything that is in the log.
  */
-import { computeShare, tenantsVersion } from '@windlass/lock-machine';
+import { computeShare } from '@windlass/lock-machine';
 import type { Operation, SessionOwner } from '@windlass/lock-wire';
 import { type Batch, operationLoad } from './batch.ts';
 import type { LeaderDeps } from './leader-deps.ts';
@@ -17,7 +17,7 @@ export class Tenants {
   constructor(deps: LeaderDeps) {
     this.#deps = deps;
     const { batcher, machine, settings } = deps;
-    if (settings.hasClientAuth || machine.counts().version < tenantsVersion) return;
+    if (settings.hasClientAuth) return;
     // Client authentication was turned off, so the shares must end too.
     for (const { sessionId } of machine.sessions()) {
       if (machine.findOwner(sessionId)) batcher.add({ kind: 'set-owner', sessionId });
@@ -40,10 +40,10 @@ export class Tenants {
     return true;
   }
 
-  /** True if the tenant's next operation must be rejected. */
-  isOverloaded(owner: SessionOwner | undefined): boolean {
+  /** True if the tenant has used up its share of `loadMax`, and must be rejected. */
+  isOverloaded(owner: SessionOwner | undefined, loadMax: number): boolean {
     if (owner === undefined) return false;
-    const share = computeShare(this.#deps.settings.inflightOperationsMax, owner);
+    const share = computeShare(loadMax, owner);
     const load = this.#loads.get(owner.tenant) ?? 0;
     return load >= share && this.report(owner, 'inflightOperationsMax');
   }

@@ -33,6 +33,8 @@ export type CallId = number;
 export type ReplicaBugs = RaftBugs & {
   /** A leader switches to its own newest version, even if other members don't support it. */
   readonly switchEarly?: boolean;
+  /** A call gets the first result of its batch that has its session and sequence. */
+  readonly routeBySequence?: boolean;
 };
 
 /** The rate limit for expiries. A unit is a session, or a lock that it holds or waits for. */
@@ -54,7 +56,7 @@ export type ReplicaSettings = {
   readonly ttlDefaultMs: number;
   /** Limits of the lock machine. This node writes them to the log when it becomes the leader. */
   readonly limits: LockLimits;
-  /** Maximum operationLoad() of operations that aren't applied yet. Others are rejected. */
+  /** Maximum operationLoad() of operations that aren't applied yet. Others get UNAVAILABLE. */
   readonly inflightOperationsMax: number;
   /** Commands and lock changes that one turn applies. Its last entry can exceed this. */
   readonly turnUnitsMax: number;

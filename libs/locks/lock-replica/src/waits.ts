@@ -20,7 +20,11 @@ export class Waits {
   }
 
   queued(wait: BoundedWait, nowMs: number): void {
+    const { sequence, sessionId } = wait;
     this.#timers.startWait(wait, nowMs);
+    // Its client may have left before the acquire was committed.
+    if (!this.#deps.routes.isAwaited(sessionId, sequence))
+      this.abandoned(sessionId, sequence, nowMs);
   }
 
   streamClosed(sessionId: number, nowMs: number): void {
@@ -29,7 +33,7 @@ export class Waits {
   }
 
   /** An anonymous call can't be retried, so it gets no grace period. */
-  callCancelled(sessionId: number, sequence: number, nowMs: number): void {
+  abandoned(sessionId: number, sequence: number, nowMs: number): void {
     if (sequence >= anonymousSequenceMin) this.#remove(sessionId, sequence, LockCode.Cancelled);
     else this.#timers.startGrace(sessionId, sequence, this.#sessions.ttlMs(sessionId) ?? 0, nowMs);
   }
@@ -48,30 +52,13 @@ export class Waits {
     else this.#remove(sessionId, sequence, LockCode.WaitTimeout);
   }
 
+  /** Only ends waits, never a hold: its client may know the grant. */
   #graceExpired(sessionId: number, sequence: number | null): void {
     const { machine, routes } = this.#deps;
-    if (routes.findSessionStream(sessionId) !== null) return;
-    if (sequence === null) this.#removeStreamWaits(sessionId);
-    else if (machine.isWaiting(sessionId, sequence) && !this.#hasCall(sessionId, sequence)) {
-      this.#remove(sessionId, sequence, LockCode.Cancelled);
+    for (const each of sequence === null ? machine.listWaits(sessionId) : [sequence]) {
+      if (routes.isAwaited(sessionId, each) || this.#timers.hasGrace(sessionId, each)) continue;
+      if (machine.isWaiting(sessionId, each)) this.#remove(sessionId, each, LockCode.Cancelled);
     }
-  }
-
-  /** Skips the waits of unary calls, because each of them has its own grace period. */
-  #removeStreamWaits(sessionId: number): void {
-    const waits = this.#deps.machine.listWaits(sessionId);
-    const orphans = waits.filter(
-      (each) => !this.#hasCall(sessionId, each) && !this.#timers.hasGrace(sessionId, each),
-    );
-    // Sequence 0 removes all waits with one command. That is only safe if no call is in flight.
-    const isAll = orphans.length === waits.length && !this.#deps.routes.hasCalls(sessionId);
-    for (const sequence of isAll && orphans.length > 1 ? [0] : orphans) {
-      this.#remove(sessionId, sequence, LockCode.Cancelled);
-    }
-  }
-
-  #hasCall(sessionId: number, sequence: number): boolean {
-    return this.#deps.routes.findCall(sessionId, sequence) !== null;
   }
 
   #remove(sessionId: number, sequence: number, code: LockCode): void {

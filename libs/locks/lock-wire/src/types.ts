@@ -183,7 +183,6 @@ export type Command =
   | {
       readonly kind: 'end-wait';
       readonly sessionId: number;
-      /** 0 ends all waits of the session. */
       readonly sequence: number;
       readonly code: LockCode;
     }

@@ -15,19 +15,10 @@ export const oldProgram = 1;
 export const newProgram = 2;
 
 /** The versions that each binary supports. It exits on any other version. */
-const first: readonly [number, Features] = [
-  firstVersion,
-  { tokenStep: 1, countsMemory: false, waitsForLimit: false, hasTenants: false },
-];
+const first: readonly [number, Features] = [firstVersion, { tokenStep: 1 }];
 const tables: ReadonlyMap<number, VersionTable> = new Map([
   [oldProgram, new Map([first])],
-  [
-    newProgram,
-    new Map([
-      first,
-      [newProgram, { tokenStep: 3, countsMemory: true, waitsForLimit: true, hasTenants: true }],
-    ]),
-  ],
+  [newProgram, new Map([first, [newProgram, { tokenStep: 3 }]])],
 ]);
 
 const imagePieceBytes = 1_024;

@@ -56,7 +56,7 @@ export function streamEndToLockError({ cause, code, message }: StreamEnd): LockE
  * Transient limits of the node. The operation wasn't processed. Nodes must
  * keep these prefixes in their messages.
  */
-const transientLimits = ['inflightOperationsMax', 'unacknowledgedPerSessionMax'];
+const transientLimits = ['unacknowledgedPerSessionMax'];
 
 /** Whether the same operation, with the same sequence, may be accepted later. */
 export function isTransientRejection({ code, message }: OperationResult): boolean {

@@ -41,7 +41,6 @@ export class NaiveModel {
   waiters: ModelWaiter[] = [];
   limits: LockLimits = defaultLimits;
   lastToken = 0;
-  version = 1;
   #index = 0;
   #term = 0;
   #results: SessionResult[] = [];
@@ -83,9 +82,6 @@ export class NaiveModel {
       if (command.kind === 'raise-tokens') {
         this.lastToken = Math.max(this.lastToken, command.floor);
       } else if (command.kind === 'set-limits') this.limits = command.limits;
-      else if (command.kind === 'set-version') {
-        this.version = Math.max(this.version, command.version);
-      }
     }
   }
 
@@ -137,7 +133,7 @@ export class NaiveModel {
     const session = this.sessions.find(({ id }) => id === sessionId);
     if (session === undefined) {
       const result = plainResult(sequence, LockCode.SessionExpired);
-      this.#results.push({ sessionId, result });
+      this.#results.push({ sessionId, result, endsWait: false });
       return;
     }
     this.#touch(session);
@@ -145,7 +141,7 @@ export class NaiveModel {
     session.results = session.results.filter((each) => each.sequence > session.acknowledged);
     const known = this.#known(session, operation);
     if (known === null) this.#perform(session, operation);
-    else this.#results.push({ sessionId, result: known });
+    else this.#results.push({ sessionId, result: known, endsWait: false });
   }
 
   /** The result if the operation must not be applied; otherwise null. */
@@ -241,7 +237,7 @@ export class NaiveModel {
       return plainResult(sequence, LockCode.Invalid, 'permits');
     }
     const isNew = this.#holders(key).length === 0;
-    const lacksRoom = !this.#hasRoom(isNew, operation);
+    const lacksRoom = !this.#hasRoom(operation);
     if (isNew && lacksRoom) return exhaustedResult(sequence, 'locksMax');
     const count =
       this.holds.filter((each) => each.session === session).length +
@@ -253,7 +249,7 @@ export class NaiveModel {
       return granted(verdict, sequence);
     }
     if (verdict === 'conflict') return plainResult(sequence, LockCode.ModeConflict);
-    if (verdict === 'mismatch' && !(this.#waitsForLimit && operation.waitMs > 0)) {
+    if (verdict === 'mismatch' && operation.waitMs === 0) {
       return plainResult(sequence, LockCode.LimitMismatch);
     }
     const queue = this.#queue(key);
@@ -286,11 +282,7 @@ export class NaiveModel {
     return { ...plainResult(sequence, LockCode.Queued), position: queue.length + 1 };
   }
 
-  /** From version 2, holds and waits are limited by their units, not locks by their number. */
-  #hasRoom(isNew: boolean, { key, metadata }: Pick<Operation, 'key' | 'metadata'>): boolean {
-    if (this.version < 2) {
-      return !isNew || new Set(this.holds.map((each) => each.key)).size < this.limits.locksMax;
-    }
+  #hasRoom({ key, metadata }: Pick<Operation, 'key' | 'metadata'>): boolean {
     const all = [...this.holds, ...this.waiters.map(({ operation }) => operation)];
     const units = [...all, { key, metadata }].map(
       (each) => 1 + Math.floor(each.key.length / 256) + Math.ceil(each.metadata.length / 256),
@@ -303,7 +295,7 @@ export class NaiveModel {
     if (Math.ceil(metadata.length / 256) <= Math.ceil(hold.metadata.length / 256)) return true;
     const { holds } = this;
     this.holds = holds.filter((each) => each !== hold);
-    const hasRoom = this.#hasRoom(false, { ...hold, metadata });
+    const hasRoom = this.#hasRoom({ ...hold, metadata });
     this.holds = holds;
     return hasRoom;
   }
@@ -354,17 +346,16 @@ export class NaiveModel {
       if (head === undefined) break;
       const { session, operation } = head;
       const verdict = this.#verdict(session, operation);
-      if (verdict === 'busy' || (verdict === 'mismatch' && this.#waitsForLimit)) break;
+      if (verdict === 'busy' || verdict === 'mismatch') break;
       this.waiters = this.waiters.filter((each) => each !== head);
       const { sequence } = operation;
       let result = plainResult(sequence, LockCode.ModeConflict);
-      if (verdict === 'mismatch') result = plainResult(sequence, LockCode.LimitMismatch);
       if (verdict === 'free') result = this.#grant(session, operation);
       if (typeof verdict !== 'string') {
         verdict.holdCount += 1;
         result = granted(verdict, sequence);
       }
-      this.#storeResult(session, result);
+      this.#storeResult(session, result, true);
     }
     if (this.#holders(key).length === 0) this.#lastExclusive.delete(key);
   }
@@ -385,7 +376,7 @@ export class NaiveModel {
     );
     if (waiter !== undefined) {
       this.waiters = this.waiters.filter((each) => each !== waiter);
-      this.#storeResult(session, plainResult(target, LockCode.Cancelled));
+      this.#storeResult(session, plainResult(target, LockCode.Cancelled), true);
       this.#storeResult(session, plainResult(sequence, LockCode.Ok));
       this.#advance(waiter.operation.key);
       return;
@@ -416,26 +407,20 @@ export class NaiveModel {
   #endWait(command: Extract<Command, { kind: 'end-wait' }>): void {
     const { sessionId, sequence, code } = command;
     const ended = this.waiters.filter(
-      ({ session, operation }) =>
-        session.id === sessionId && (sequence === 0 || operation.sequence === sequence),
+      ({ session, operation }) => session.id === sessionId && operation.sequence === sequence,
     );
     this.#outcomes.push({ kind: 'done' });
     for (const wait of ended) {
       const { session, operation } = wait;
       const message = code === LockCode.WaitTimeout ? this.#timeoutText(operation) : '';
       this.waiters = this.waiters.filter((each) => each !== wait);
-      this.#storeResult(session, plainResult(operation.sequence, code, message));
+      this.#storeResult(session, plainResult(operation.sequence, code, message), true);
     }
     for (const key of new Set(ended.map((each) => each.operation.key))) this.#advance(key);
   }
 
-  /** From version 3, a request waits until another limit is out of use. */
-  get #waitsForLimit(): boolean {
-    return this.version >= 3;
-  }
-
   #timeoutText({ key, limit, mode }: Operation): string {
-    if (!this.#waitsForLimit || mode !== LockMode.Semaphore) return '';
+    if (mode !== LockMode.Semaphore) return '';
     const blockers = [this.#holders(key)[0], this.#queue(key)[0]?.operation];
     const other = blockers.find((each) => each?.limit !== limit);
     if (other?.mode !== LockMode.Semaphore) return '';
@@ -460,13 +445,13 @@ export class NaiveModel {
     this.#events.push({ kind, key, sessionId: session.id, token, metadata });
   }
 
-  #sendResult(session: ModelSession, result: OperationResult): void {
-    this.#results.push({ sessionId: session.id, result });
+  #sendResult(session: ModelSession, result: OperationResult, endsWait = false): void {
+    this.#results.push({ sessionId: session.id, result, endsWait });
   }
 
-  #storeResult(session: ModelSession, result: OperationResult): void {
+  #storeResult(session: ModelSession, result: OperationResult, endsWait = false): void {
     const { sequence } = result;
-    this.#sendResult(session, result);
+    this.#sendResult(session, result, endsWait);
     this.#know(session, sequence);
     if (sequence === 0 || sequence >= anonymousSequenceMin) return;
     if (sequence > session.acknowledged) session.results.push(result);

@@ -115,7 +115,6 @@ function randomControl(source: CommandSource, sessionId: number): Command {
       reason: 'test',
     },
     { kind: 'raise-tokens', floor: model.lastToken + random.integer(-5, 5) },
-    { kind: 'set-version', version: random.integer(2, 3) },
     { kind: 'set-limits', limits: random.chance(0.5) ? smallLimits : model.limits },
   ];
   return random.pick(commands);

@@ -344,7 +344,7 @@ export const SessionHeardSchema: GenMessage<SessionHeard> = /*@__PURE__*/
  */
 export type EndWait = Message<"windlass.lock.internal.v1.EndWait"> & {
   /**
-   * Sequence of the acquire; 0 ends all waits of the session.
+   * Sequence of the acquire.
    *
    * @generated from field: uint64 sequence = 1;
    */
