@@ -97,14 +97,11 @@ export function unwrapResult(response: CallResponse): OperationResult {
 }
 
 export function toGrant(operation: Operation, result: OperationResult): Grant {
-  // A session that holds the lock exclusively keeps that mode, even if it requests a shared lock.
-  const isExclusive = result.token === result.lastExclusiveToken;
   return create(GrantSchema, {
     key: operation.key,
     token: BigInt(result.token),
     lastExclusiveToken: BigInt(result.lastExclusiveToken),
-    holdCount: result.holdCount,
-    mode: isExclusive ? LockMode.Exclusive : operation.mode,
+    mode: operation.mode,
   });
 }
 
@@ -149,6 +146,5 @@ const codeTexts: Readonly<Partial<Record<LockCode, string>>> = {
   [LockCode.NotHeld]: 'the session does not hold this lock with this token',
   [LockCode.SessionExpired]: 'the session is unknown, closed or expired',
   [LockCode.SequenceForgotten]: 'the result for this sequence was acknowledged and discarded',
-  [LockCode.ModeConflict]: 'the session holds this lock in another mode',
   [LockCode.LimitMismatch]: 'limit: the semaphore is in use with another limit',
 };

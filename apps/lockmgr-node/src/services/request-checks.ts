@@ -126,6 +126,6 @@ function checkKey({ key }: Operation, findDenial: FindDenial) {
 }
 
 /** For the result of an operation that never reaches the log. */
-const noGrant = { token: 0, lastExclusiveToken: 0, holdCount: 0, position: 0 };
+const noGrant = { token: 0, lastExclusiveToken: 0, position: 0 };
 
 const none: readonly OperationResult[] = [];

@@ -26,7 +26,6 @@ const large: OperationResult = {
   code: LockCode.Invalid,
   token: 0,
   lastExclusiveToken: 0,
-  holdCount: 0,
   position: 0,
   message: 'x'.repeat(1024 * 1024),
 };

@@ -81,16 +81,15 @@ it('accepts retries after a lost response, but no session of another scope', asy
   class CallsOfLeader extends LockCalls {
     override submit(): Promise<CallResponse> {
       const code = codes.shift() ?? LockCode.Invalid;
-      const holdCount = code === LockCode.Ok ? 1 : 0;
       const unused = { sequence: 0, token: 0, lastExclusiveToken: 0, position: 0, message: '' };
-      return Promise.resolve({ kind: 'result', result: { code, holdCount, ...unused } });
+      return Promise.resolve({ kind: 'result', result: { code, ...unused } });
     }
   }
   const locks = createService(new CallsOfLeader(group));
   const resigning = { sessionId: 8n, sequence: 3n, election: 'boss', term: 4n };
   const resign = () => locks.resign(create(ResignRequestSchema, resigning), context);
 
-  codes.push(LockCode.Ok, LockCode.NotHeld);
+  codes.push(LockCode.Ok);
   await resign();
   codes.push(LockCode.NotHeld);
   await expect(resign()).rejects.toMatchObject({ code: LockCode.NotHeld });

@@ -5,13 +5,7 @@
 import { create } from '@bufbuild/protobuf';
 import type { UnaryContext } from '@windlass/grpc';
 import type { FromClient } from '@windlass/lock-replica';
-import {
-  close,
-  LockCode,
-  type Operation,
-  type OperationResult,
-  release,
-} from '@windlass/lock-wire';
+import { close, LockCode, type Operation, release } from '@windlass/lock-wire';
 import {
   type AcquireRequest,
   AcquireResponseSchema,
@@ -171,8 +165,8 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
 
     release: async (request: ReleaseRequest, context: ClientContext, caller?: Caller) => {
       const operation = toReleaseOperation(request.sequence, request.release);
-      const { holdCount } = await operate(useSession(request, context, caller), operation, context);
-      return create(ReleaseResponseSchema, { holdCount });
+      await operate(useSession(request, context, caller), operation, context);
+      return create(ReleaseResponseSchema);
     },
 
     validate: async (request: ValidateRequest, context: CallContext) => {
@@ -217,14 +211,8 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
       const { election: key, scope, sequence, value: metadata, waitMs } = request;
       const acquire = create(AcquireSchema, { key, waitMs, metadata, scope });
       const operation = toAcquireOperation(sequence, acquire);
-      const session = useSession(request, context, caller);
-      const result = await operate(session, operation, context);
-      const term = BigInt(result.token);
-      // The session already leads, so only its value changes, as with Proclaim.
-      if (result.holdCount > 1) {
-        await operate(session, toMetadataOperation(0n, key, term, metadata), context);
-      }
-      return create(CampaignResponseSchema, { term });
+      const { token } = await operate(useSession(request, context, caller), operation, context);
+      return create(CampaignResponseSchema, { term: BigInt(token) });
     },
 
     proclaim: async (request: ProclaimRequest, context: ClientContext, caller?: Caller) => {
@@ -238,14 +226,7 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
       const { election, scope, sequence, term } = request;
       const session = useSession(request, context, caller);
       const hold = create(ReleaseSchema, { key: election, token: term, scope });
-      const first = toReleaseOperation(sequence, hold);
-      let left: OperationResult | null = await operate(session, first, context);
-      // Release once per campaign. On a retry, the first release returns its stored result,
-      // although the remaining holds may already be released.
-      while (left !== null && left.holdCount > 0) {
-        const released = operate(session, toReleaseOperation(0n, hold), context);
-        left = await ignoreCode(LockCode.NotHeld, released);
-      }
+      await operate(session, toReleaseOperation(sequence, hold), context);
       return create(ResignResponseSchema);
     },
   };

@@ -75,8 +75,8 @@ export async function runReader(options: UserOptions): Promise<void> {
     try {
       const get = recorder.call(key, { kind: 'get' });
       const { lock } = await locks.get(key);
-      const holders = lock.holders.map(({ clientName, holdCount, token }) => {
-        return { session: Number(clientName), token, holdCount };
+      const holders = lock.holders.map(({ clientName, token }) => {
+        return { session: Number(clientName), token };
       });
       recorder.complete(get, { kind: 'holders', holders });
       const validate = recorder.call(seen.key, { kind: 'validate', token: seen.token });
@@ -116,7 +116,7 @@ async function useAny(client: UserClient, options: UserOptions): Promise<boolean
     return useLock(client, options, random.pick(targets));
   }
   const target: LockTarget = { key: `sentinel of ${client.session}`, mode: 'exclusive', limit: 0 };
-  const taken = await acquire(client, options, target, false, false);
+  const taken = await acquire(client, options, target, false);
   if (taken.kind === 'granted') client.sentinel = taken.lock;
   return taken.kind === 'granted';
 }
@@ -127,27 +127,20 @@ async function useLock(
   target: LockTarget,
 ): Promise<boolean> {
   const { random } = options;
-  const taken = await acquire(client, options, target, random.chance(0.25), false);
+  const taken = await acquire(client, options, target, random.chance(0.25));
   if (taken.kind !== 'granted') return taken.kind === 'held';
   const { lock } = taken;
   await sleep(random.integer(0, holdMsMax));
-  if (target.mode === 'semaphore' || !random.chance(0.2)) return release(client, options, lock, 0);
-  const again = await acquire(client, options, target, false, true);
-  if (again.kind !== 'granted') return false;
-  // The first hold was lost meanwhile, so this isn't the same session any more.
-  if (again.lock.token !== lock.token) return false;
-  return (
-    (await release(client, options, again.lock, 1)) && (await release(client, options, lock, 0))
-  );
+  return release(client, options, lock);
 }
 
 /** Acquires and releases an uncontended lock, several times without a pause. */
 async function useOwnLock(client: UserClient, options: UserOptions): Promise<boolean> {
   const target: LockTarget = { key: `own of ${client.session}`, mode: 'exclusive', limit: 0 };
   for (let round = 0; round < ownRounds; round += 1) {
-    const taken = await acquire(client, options, target, false, false);
+    const taken = await acquire(client, options, target, false);
     if (taken.kind !== 'granted') return false;
-    if (!(await release(client, options, taken.lock, 0))) return false;
+    if (!(await release(client, options, taken.lock))) return false;
   }
   return true;
 }
@@ -162,7 +155,6 @@ async function acquire(
   { recorder }: UserOptions,
   target: LockTarget,
   isTry: boolean,
-  reentrant: boolean,
 ): Promise<Taken> {
   client.sequence += 1;
   const { locks, sequence, session } = client;
@@ -170,11 +162,7 @@ async function acquire(
   const permits = mode === 'semaphore' ? 1 : 0;
   const call = recorder.call(key, { kind: 'acquire', session, sequence, mode, permits, limit });
   try {
-    const lock = await takeLock(
-      locks,
-      { key, kind: target, waitMs: isTry ? 0 : waitMs },
-      reentrant,
-    );
+    const lock = await takeLock(locks, { key, kind: target, waitMs: isTry ? 0 : waitMs });
     recorder.complete(call, toOutput(lock));
     if (lock === null) return { kind: 'held' };
     recorder.recordLease(session, lock);
@@ -188,21 +176,19 @@ async function acquire(
 
 function toOutput(lock: Lock | null) {
   if (lock === null) return { kind: 'held' } as const;
-  return { kind: 'granted', token: lock.token, holdCount: lock.holdCount } as const;
+  return { kind: 'granted', token: lock.token } as const;
 }
 
-/** @param holdCount count of the hold after the release */
 async function release(
   { session, sentinel }: UserClient,
   { recorder }: UserOptions,
   lock: Lock,
-  holdCount: number,
 ): Promise<boolean> {
   recorder.recordLease(session, lock);
   const call = recorder.call(lock.key, { kind: 'release', session, token: lock.token });
   try {
     const { lost } = await lock.release();
-    if (!lost) recorder.complete(call, { kind: 'released', holdCount });
+    if (!lost) recorder.complete(call, { kind: 'released' });
     // If the session is alive, the response is definite: the session doesn't hold the lock.
     else recorder.complete(call, sentinel?.signal.aborted === false ? { kind: 'not-held' } : null);
     return !lost;

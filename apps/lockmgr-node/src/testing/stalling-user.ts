@@ -62,7 +62,7 @@ async function acquireAndStall(
     return null;
   }
   const { remainingMs, token } = outcome.held;
-  recorder.complete(call, { kind: 'granted', token, holdCount: 1 });
+  recorder.complete(call, { kind: 'granted', token });
   recorder.recordLease(session, {
     get remainingMs() {
       return remainingMs();

@@ -1,6 +1,5 @@
-/** One call of acquire, from the local queue to the lock or an error. */
-import { LockCode, LockMode, OperationKind, type OperationResult } from '@windlass/lock-wire';
-import type { LocalWaiter } from './local-queue.ts';
+/** One call of acquire, from the request to the lock or an error. */
+import { LockCode, type LockMode, OperationKind, type OperationResult } from '@windlass/lock-wire';
 import { LockError, toLockError } from './lock-error.ts';
 import { SessionOperation } from './session/session-operation.ts';
 
@@ -26,21 +25,16 @@ export type AcquireOutcome =
 /** Receives the outcome of the task. Called exactly once. */
 export type OnAcquireComplete = (task: AcquireTask, outcome: AcquireOutcome) => void;
 
-export class AcquireTask extends SessionOperation implements LocalWaiter {
+export class AcquireTask extends SessionOperation {
   readonly request: AcquireRequest;
-  /** Submits the task to the session. */
-  readonly admitted: () => void;
   readonly #end: OnAcquireComplete;
   /** Called when the caller's signal aborts. */
   readonly #aborted: () => void;
   #isOver = false;
-  /** True if it was withdrawn while waiting locally, so it doesn't count as a user of its key. */
-  hasLeftLocalQueue = false;
 
   constructor(
     request: AcquireRequest,
     steps: {
-      readonly submit: (task: AcquireTask) => void;
       readonly cancel: (task: AcquireTask, error: LockError) => void;
       readonly end: OnAcquireComplete;
     },
@@ -50,32 +44,10 @@ export class AcquireTask extends SessionOperation implements LocalWaiter {
     super({ kind, key, mode, permits, limit, token: 0, metadata, waitEndMs });
     this.request = request;
     this.#end = steps.end;
-    this.admitted = () => steps.submit(this);
     this.#aborted = () => {
       steps.cancel(this, new LockError('Cancelled', `${key}: aborted`, signal?.reason));
     };
     signal?.addEventListener('abort', this.#aborted, { once: true });
-  }
-
-  get key(): string {
-    return this.request.key;
-  }
-
-  get isShared(): boolean {
-    return this.request.mode === LockMode.Shared;
-  }
-
-  get isReentrant(): boolean {
-    return this.request.isReentrant;
-  }
-
-  get isTry(): boolean {
-    return this.request.waitEndMs === Number.NEGATIVE_INFINITY;
-  }
-
-  /** Semaphores don't use the local queue: the lock manager counts each hold of a session. */
-  get usesLocalQueue(): boolean {
-    return this.request.mode !== LockMode.Semaphore;
   }
 
   override queued(position: number): void {
@@ -86,7 +58,7 @@ export class AcquireTask extends SessionOperation implements LocalWaiter {
 
   override completed(result: OperationResult): void {
     if (result.code === LockCode.Ok) this.#finish({ kind: 'granted', result });
-    else this.failed(toLockError(result.code, result.message, this.key));
+    else this.failed(toLockError(result.code, result.message, this.request.key));
   }
 
   override failed(error: LockError): void {

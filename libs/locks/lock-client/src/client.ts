@@ -42,7 +42,6 @@ export type Lock = Pick<
   | 'key'
   | 'token'
   | 'lastExclusiveToken'
-  | 'holdCount'
   | 'signal'
   | 'remainingMs'
   | 'release'
@@ -57,9 +56,14 @@ export type Semaphore = {
 };
 
 export type LockClient = {
-  /** Waits for a lock. @throws LockError */
+  /**
+   * Waits for a lock. A nested shared acquire() can wait behind a writer that waits for its outer
+   * hold, until one of them times out. To nest, use withLock() or `reentrant`.
+   *
+   * @throws LockError
+   */
   readonly acquire: (key: string, options?: AcquireOptions) => Promise<Lock>;
-  /** Returns null if another client holds the lock. @throws LockError */
+  /** Returns null if the lock isn't free. @throws LockError */
   readonly tryAcquire: (
     key: string,
     options?: Omit<AcquireOptions, 'waitMs'>,
@@ -139,7 +143,6 @@ export function assembleClient(
     ttlMs: options.ttlMs ?? 0,
     clientName: options.clientName ?? '',
     retriesAcquires: options.retryAcquires ?? true,
-    isAwaited: async (key: string) => (await readLock(calls, key)).lock.waiterCount > 0,
     closeSession: (sessionId: number) => closeSession(calls, sessionId),
   };
   const session = new LockSession(settings, transport, runtime);
@@ -156,9 +159,8 @@ export function assembleClient(
   };
 
   async function acquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<HeldLock> {
-    const nested = functions.nested(key, spec, wait.waitMs === 0);
-    const nowMs = runtime.nowMs();
-    return session.acquire(createAcquireRequest(key, nested, wait, callDeadlineMs, nowMs));
+    const request = createAcquireRequest(key, spec, wait, callDeadlineMs, runtime.nowMs());
+    return session.acquire(request, functions.findOuter(key, spec, wait.waitMs === 0));
   }
 
   async function tryAcquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<Lock | null> {

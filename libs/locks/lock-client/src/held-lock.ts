@@ -1,4 +1,4 @@
-/** A lock that was granted, until it is released or lost. */
+/** A handle of a lock that was granted, until it is released or lost. */
 import type { LockMode } from '@windlass/lock-wire';
 import { LockError } from './lock-error.ts';
 
@@ -23,7 +23,8 @@ export type Grant = {
   readonly mode: LockMode;
   readonly token: number;
   readonly lastExclusiveToken: number;
-  readonly holdCount: number;
+  /** Handles that share it, and are neither released nor lost. Only lock-session.ts changes it. */
+  handles: number;
 };
 
 export class HeldLock {
@@ -32,8 +33,7 @@ export class HeldLock {
   readonly token: number;
   /** For createFencingGuard(), together with the token. */
   readonly lastExclusiveToken: number;
-  /** How many times this client holds the lock, including this grant. Starts at 1. */
-  readonly holdCount: number;
+  readonly grant: Grant;
   readonly mode: LockMode;
   /** True if a withLock() callback uses the lock, so the client knows when it is done. */
   isForFunction = false;
@@ -48,7 +48,7 @@ export class HeldLock {
     this.key = grant.key;
     this.token = grant.token;
     this.lastExclusiveToken = grant.lastExclusiveToken;
-    this.holdCount = grant.holdCount;
+    this.grant = grant;
     this.mode = grant.mode;
     this.#owner = owner;
   }

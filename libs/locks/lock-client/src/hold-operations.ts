@@ -15,32 +15,26 @@ function toFields(kind: OperationKind, hold: HeldLock, metadata: Uint8Array) {
 export class ReleaseOperation extends SessionOperation {
   readonly #resolve: (released: Released) => void;
   readonly #reject: (error: LockError) => void;
-  readonly #done: () => void;
 
-  /** @param done called when the lock is no longer held, for any reason */
   constructor(
     hold: HeldLock,
     resolve: (released: Released) => void,
     reject: (error: LockError) => void,
-    done: () => void,
   ) {
     super(toFields(OperationKind.Release, hold, noMetadata));
     this.#resolve = resolve;
     this.#reject = reject;
-    this.#done = done;
   }
 
   override completed({ code, message }: OperationResult): void {
     if (code === LockCode.Ok) this.#resolve({ lost: false });
     else if (code === LockCode.NotHeld) this.#resolve({ lost: true });
     else this.#reject(toLockError(code, message, this.fields.key));
-    this.#done();
   }
 
   /** Called when the session is lost, and the lock with it. */
   override failed(): void {
     this.#resolve({ lost: true });
-    this.#done();
   }
 }
 

@@ -81,7 +81,7 @@ describe('one node', () => {
     await Promise.all(readers.map((reader) => reader.release()));
     const outer = await first.acquire('shared');
     const inner = await first.acquire('shared', { reentrant: true });
-    expect([inner.token, inner.holdCount]).toEqual([outer.token, 2]);
+    expect(inner.token).toBe(outer.token);
     await outer.release();
     expect(await second.tryAcquire('shared')).toBeNull();
     await inner.release();

@@ -1,10 +1,11 @@
 /** The only error type of this library. The codes are those of lock.proto. */
 import { LockCode } from '@windlass/lock-wire';
 
-/** The names in LockCode, and two codes that only exist in the client. */
+/** The names in LockCode, and the codes that only exist in the client. */
 export type LockErrorCode =
   | Exclude<keyof typeof LockCode, 'Ok' | 'Queued'>
   | 'Closed'
+  | 'ModeConflict'
   | 'Untrusted';
 
 const names = new Map<number, LockErrorCode>();
@@ -20,7 +21,8 @@ export class LockError extends Error {
    *   error as its `cause`
    * - `SessionExpired`, `ForceReleased`, `NotHeld`: the lock is lost
    * - `LimitMismatch`: others use the semaphore with another limit, and the request doesn't wait
-   * - `ModeConflict`, `Invalid`, `NotFound`, `Unimplemented`: the request is wrong
+   * - `ModeConflict`: a re-entrant request can't upgrade a shared hold
+   * - `Invalid`, `NotFound`, `Unimplemented`: the request is wrong
    * - `PermissionDenied`: the token is missing or invalid, or doesn't allow the key
    * - `ResourceExhausted`: the limit in the message is reached
    * - `Unavailable`, `NotLeader`: the request timed out. After an acquire, no lock is held
@@ -38,9 +40,8 @@ export class LockError extends Error {
 }
 
 const explanations: ReadonlyMap<LockErrorCode, string> = new Map([
-  ['Held', 'another client holds the lock, and waitMs is 0'],
+  ['Held', 'the lock is held, and waitMs is 0'],
   ['WaitTimeout', 'not granted within waitMs'],
-  ['ModeConflict', 'this client already holds it in another mode'],
   ['LimitMismatch', 'the semaphore is in use with another limit'],
 ]);
 

@@ -54,16 +54,17 @@ describe('a function that requests its own lock', () => {
   });
 
   it('can take the shared lock again, even if a writer is waiting', async () => {
+    const tokens: number[] = [];
     const next = Promise.withResolvers<void>();
     const read = async (client: LockClient) => {
       await next.promise;
-      await client.acquire('a', shared);
+      tokens.push((await client.acquire('a', shared)).token);
     };
     const { client, world } = await running(read, shared);
     void watched(client.acquire('a'));
     next.resolve();
     await world.turn();
-    expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 4, key: 'a' }]);
+    expect(tokens).toEqual([10]);
   });
 
   it('waits for its turn after the function has released the lock', async () => {
@@ -73,7 +74,7 @@ describe('a function that requests its own lock', () => {
     });
     world.stream.respond({ sequence: 4 });
     await world.turn();
-    expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 5, key: 'a' }]);
+    expect(world.stream.lastFrame.operations).toMatchObject([{ sequence: 4 }, { sequence: 5 }]);
   });
 });
 
@@ -99,18 +100,21 @@ describe('closing a client', () => {
     expect(waiting.error()).toMatchObject({ code: 'Closed' });
     await expect(client.acquire('late')).rejects.toMatchObject({ code: 'Closed' });
     const release = { kind: OperationKind.Release };
-    expect(world.stream.lastFrame.operations).toMatchObject([{ ...release, token: 11 }]);
-    world.stream.respond({ sequence: 5 });
+    expect(world.stream.lastFrame.operations).toMatchObject([
+      { kind: OperationKind.Cancel },
+      { ...release, token: 11 },
+    ]);
+    world.stream.respond({ sequence: 6 }, { sequence: 7 });
     world.stream.renew();
     stopped.resolve();
     await world.turn();
     const last = world.stream.frames.slice(-2).flatMap(({ operations }) => operations);
-    expect(last).toMatchObject([
+    expect(last.slice(1)).toMatchObject([
       { ...release, token: 11 },
       { ...release, token: 10 },
       { kind: OperationKind.Close },
     ]);
-    world.stream.respond({ sequence: 6 }, { sequence: 7 });
+    world.stream.respond({ sequence: 8 }, { sequence: 9 });
     await world.turn();
     expect([ran.state(), closed.state()]).toEqual(['resolved', 'resolved']);
     expect(world.timers.size).toBe(0);

@@ -38,25 +38,17 @@ export class LockFunctions {
   }
 
   /**
-   * Adjusts a request made inside a callback: a nested reader shares the callback's lock.
-   * @throws LockError if the callback would deadlock
+   * For a request inside a callback: the callback's lock, if the request is to share it.
+   * @throws LockError Held if the callback would deadlock
    */
-  nested(key: string, spec: LockSpec, isTry: boolean): LockSpec {
+  findOuter(key: string, { isReentrant, mode }: LockSpec, isTry: boolean): HeldLock | null {
     const outer = this.#getEnclosing().find((lock) => lock.key === key && lock.isHeld);
-    if (outer === undefined || spec.isReentrant || spec.mode === LockMode.Semaphore) {
-      return spec;
+    if (outer === undefined || mode === LockMode.Semaphore) return null;
+    if (isReentrant || (outer.mode === LockMode.Shared && (mode === outer.mode || !isTry))) {
+      return outer;
     }
-    if (outer.mode === LockMode.Shared && spec.mode === LockMode.Shared) {
-      return { ...spec, isReentrant: true };
-    }
-    if (isTry) return spec;
-    if (outer.mode === LockMode.Exclusive) {
-      const hint = 'use that lock, or pass reentrant: true';
-      throw new LockError('Held', `${key}: the enclosing withLock() holds it; ${hint}`);
-    }
-    const hint = 'take it as exclusive there';
-    const message = `${key}: the enclosing withLock() holds it as shared; ${hint}`;
-    throw new LockError('ModeConflict', message);
+    const hint = 'use that lock, or pass reentrant: true';
+    throw new LockError('Held', `${key}: the enclosing withLock() holds it; ${hint}`);
   }
 
   /** The running callbacks, except those that enclose the caller: it can't wait for itself. */

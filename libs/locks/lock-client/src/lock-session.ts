@@ -1,14 +1,12 @@
 /**
- * The client's session: its held locks, and its acquires that wait locally or at the lock manager.
+ * The client's session: its held locks, and its acquires that wait at the lock manager.
  * One timer and one stream drive the engine (session/session-engine.ts).
  */
 import { type LockCode, LockMode } from '@windlass/lock-wire';
-import { type AcquireOutcome, type AcquireRequest, AcquireTask } from './acquire-task.ts';
-import { HeldLock, type HoldOwner, type Released } from './held-lock.ts';
+import { type AcquireRequest, AcquireTask } from './acquire-task.ts';
+import { type Grant, HeldLock, type HoldOwner, type Released } from './held-lock.ts';
 import { MetadataOperation, ReleaseOperation } from './hold-operations.ts';
-import { LocalQueue } from './local-queue.ts';
 import { LockError, toLockError } from './lock-error.ts';
-import { ReaderTurns } from './reader-turns.ts';
 import type { Runtime, SessionStream, SessionTransport } from './runtime.ts';
 import { AddressPlan, type Route } from './session/address-plan.ts';
 import { operationsMax, timerGrainMs } from './session/limits.ts';
@@ -17,8 +15,6 @@ import type { SessionPort, SessionSettings } from './session/session-port.ts';
 
 export type LockSessionOptions = SessionSettings & {
   readonly addresses: readonly string[];
-  /** Whether the lock has waiters at the lock manager. */
-  readonly isAwaited: (key: string) => Promise<boolean>;
   /** Releases the locks of an earlier session of this client. Must not reject. */
   readonly closeSession: (sessionId: number) => Promise<void>;
 };
@@ -30,8 +26,6 @@ export class LockSession {
   readonly #engine: SessionEngine;
   readonly #tasks = new Set<AcquireTask>();
   readonly #holds = new Set<HeldLock>();
-  readonly #localQueue = new LocalQueue();
-  readonly #readerTurns: ReaderTurns;
   readonly #holdOwner: HoldOwner;
   readonly #closed = Promise.withResolvers<void>();
   #stream: SessionStream | null = null;
@@ -49,12 +43,6 @@ export class LockSession {
     const start = Math.floor(runtime.random.next() * addresses.length);
     this.#plan = new AddressPlan(addresses, start, runtime.random);
     this.#engine = new SessionEngine(this.#port(options), options, this.#plan);
-    this.#readerTurns = new ReaderTurns({
-      queue: this.#localQueue,
-      isAwaited: options.isAwaited,
-      mayNest: (key) => [...this.#holds].some((hold) => hold.key === key && !hold.isForFunction),
-      after: runtime.after,
-    });
     this.#holdOwner = {
       release: (hold) => this.#release(hold),
       setMetadata: (hold, metadata) => this.#setMetadata(hold, metadata),
@@ -67,21 +55,27 @@ export class LockSession {
     return this.#engine.address;
   }
 
-  /** Resolves with the lock, or rejects with a LockError. The request must be within the limits. */
-  acquire(request: AcquireRequest): Promise<HeldLock> {
-    const error = this.#checkRequest(request);
+  /**
+   * Resolves with the lock, or rejects with a LockError. The request must be within the limits.
+   *
+   * @param enclosing the lock of the caller's withLock(), if the request is to share it
+   */
+  acquire(request: AcquireRequest, enclosing: HeldLock | null): Promise<HeldLock> {
+    const { isReentrant, key, mode } = request;
+    const outer = enclosing ?? (isReentrant ? this.#findHold(key) : null);
+    const error = this.#checkRequest(request, outer);
     if (error !== null) return Promise.reject(error);
+    // After a pause of the process, the hold may have expired before any timer has run.
+    if (outer !== null && outer.remainingMs > 0) return Promise.resolve(this.#hold(outer.grant));
     return new Promise((resolve, reject) => {
       const task = new AcquireTask(request, {
-        submit: (admitted) => this.#submit(admitted),
         cancel: (cancelled, error) => this.#giveUp(cancelled, error),
         end: (ended, outcome) => {
           this.#tasks.delete(ended);
-          if (outcome.kind === 'granted') resolve(this.#hold(ended, outcome));
-          else {
-            this.#leaveLocalQueue(ended);
-            reject(outcome.error);
-          }
+          if (outcome.kind === 'granted') {
+            const { lastExclusiveToken, token } = outcome.result;
+            resolve(this.#hold({ key, mode, token, lastExclusiveToken, handles: 0 }));
+          } else reject(this.#explainTimeout(request, outcome.error));
         },
       });
       this.#tasks.add(task);
@@ -89,7 +83,8 @@ export class LockSession {
         this.#tasksDueMs = request.giveUpMs;
         this.#arm();
       }
-      if (!task.usesLocalQueue || this.#localQueue.enter(task)) this.#submit(task);
+      this.#engine.submit(task);
+      this.#schedule();
     });
   }
 
@@ -104,7 +99,8 @@ export class LockSession {
     this.#cancelWaits(error);
     const holds = [...this.#holds];
     const unused = holds.filter(({ isForFunction }) => !isForFunction);
-    for (const hold of unused) this.#engine.submit(new ReleaseOperation(hold, noop, noop, noop));
+    // The last handle of a hold releases it, so one that a callback shares stays.
+    for (const hold of unused) this.#release(hold).catch(noop);
     this.#lose(unused, error);
     for (const hold of holds) if (hold.isForFunction) hold.requestStop(error);
     this.#schedule();
@@ -122,7 +118,6 @@ export class LockSession {
   }
 
   #cancelWaits(error: LockError): void {
-    this.#readerTurns.stop();
     for (const task of this.#tasks) this.#giveUp(task, error);
   }
 
@@ -166,7 +161,7 @@ export class LockSession {
     });
   }
 
-  #checkRequest({ isReentrant, key, mode, signal, waitEndMs }: AcquireRequest): LockError | null {
+  #checkRequest({ key, mode, signal }: AcquireRequest, outer: HeldLock | null): LockError | null {
     if (this.#isStopping) return new LockError('Closed', 'the client is closed');
     if (signal?.aborted === true) {
       return new LockError('Cancelled', `${key}: aborted`, signal.reason);
@@ -175,51 +170,58 @@ export class LockSession {
       const message = `operationsMax: this client has ${operationsMax} acquires in progress`;
       return new LockError('ResourceExhausted', message);
     }
-    const isTry = waitEndMs === Number.NEGATIVE_INFINITY;
-    const holdsAlready = isReentrant && this.#localQueue.isHeld(key);
-    const isLocal = mode !== LockMode.Semaphore && !holdsAlready;
-    if (isTry && isLocal && this.#localQueue.isBusy(key)) {
-      const isReader = mode === LockMode.Shared && this.#localQueue.admitsShared(key);
-      if (!isReader) return new LockError('Held', `${key}: held by this client`);
+    if (outer?.mode !== LockMode.Shared || mode === LockMode.Shared) return null;
+    const message = `${key}: an outer call holds it as shared; take it as exclusive there`;
+    return new LockError('ModeConflict', message);
+  }
+
+  /** Permits of a semaphore don't count, because they are never shared. */
+  #findHold(key: string): HeldLock | null {
+    for (const hold of this.#holds) {
+      if (hold.key === key && hold.mode !== LockMode.Semaphore) return hold;
     }
     return null;
   }
 
-  #submit(task: AcquireTask): void {
-    // #cancelWaits() cancels tasks one by one. That may admit the next task, which it cancels too.
-    if (this.#isStopping) return;
-    this.#engine.submit(task);
-    this.#schedule();
+  /** Adds a hint if the request may have waited for its own task. */
+  #explainTimeout({ key, mode }: AcquireRequest, error: LockError): LockError {
+    const own = error.code === 'WaitTimeout' ? this.#findHold(key) : null;
+    if (own === null) return error;
+    const sharedHint =
+      mode === LockMode.Shared
+        ? 'a nested reader waits behind a writer that waits for the outer hold. To nest, use withLock() or pass reentrant: true'
+        : "that hold can't be upgraded. Release it first";
+    const hint =
+      own.mode === LockMode.Shared
+        ? `as shared, and ${sharedHint}`
+        : 'itself. To acquire it again in the same task, pass reentrant: true';
+    return new LockError(
+      error.code,
+      `${error.message}; this client holds the lock ${hint}`,
+      error.cause,
+    );
   }
 
   /** Reports the error to the caller, and cancels the acquire at the lock manager. */
   #giveUp(task: AcquireTask, error: LockError): void {
-    const wasWaitingHere = task.usesLocalQueue && this.#localQueue.withdraw(task);
-    if (!wasWaitingHere) this.#engine.abandon(task);
-    if (wasWaitingHere) task.hasLeftLocalQueue = true;
+    this.#engine.abandon(task);
     task.failed(error);
     if (!this.#engine.isClosing) this.#schedule();
   }
 
-  #leaveLocalQueue(task: AcquireTask): void {
-    if (task.usesLocalQueue && !task.hasLeftLocalQueue) this.#localQueue.leave(task.key);
-  }
-
-  #hold(task: AcquireTask, { result }: Extract<AcquireOutcome, { kind: 'granted' }>): HeldLock {
-    const { key, mode } = task.request;
-    const { holdCount, lastExclusiveToken, token } = result;
-    const hold = new HeldLock({ key, mode, token, lastExclusiveToken, holdCount }, this.#holdOwner);
+  #hold(grant: Grant): HeldLock {
+    const hold = new HeldLock(grant, this.#holdOwner);
+    grant.handles += 1;
     this.#holds.add(hold);
-    if (task.usesLocalQueue) this.#localQueue.granted(key);
-    if (mode === LockMode.Shared && holdCount > 1) this.#readerTurns.joined(key);
     return hold;
   }
 
   #release(hold: HeldLock): Promise<Released> {
     this.#drop(hold);
+    if (hold.grant.handles > 0)
+      return Promise.resolve({ lost: this.#holdOwner.remainingMs() <= 0 });
     return new Promise((resolve, reject) => {
-      const done = () => this.#leaveAfter(hold);
-      this.#engine.submit(new ReleaseOperation(hold, resolve, reject, done));
+      this.#engine.submit(new ReleaseOperation(hold, resolve, reject));
       this.#schedule();
     });
   }
@@ -247,19 +249,11 @@ export class LockSession {
       this.#drop(hold);
       hold.markLost(error);
     }
-    for (const hold of holds) {
-      hold.notifyLost();
-      this.#leaveAfter(hold);
-    }
+    for (const hold of holds) hold.notifyLost();
   }
 
   #drop(hold: HeldLock): void {
-    this.#holds.delete(hold);
-    if (hold.mode !== LockMode.Semaphore) this.#localQueue.released(hold.key);
-  }
-
-  #leaveAfter({ key, mode }: HeldLock): void {
-    if (mode !== LockMode.Semaphore) this.#localQueue.leave(key);
+    if (this.#holds.delete(hold)) hold.grant.handles -= 1;
   }
 
   /** Everything that is requested in this turn of the event loop goes into one frame. */
@@ -308,9 +302,7 @@ export class LockSession {
     const cause = reasons.at(-1)?.error;
     for (const task of over) {
       const { key, waitEndMs } = task.request;
-      // A task without a sequence number has only waited in the local queue.
-      const detail = reasons.length === 0 && task.sequence === 0 ? heldHere : describe(reasons);
-      const reason = detail === '' ? '' : `; ${detail}`;
+      const reason = reasons.length === 0 ? '' : `; ${describe(reasons)}`;
       const error =
         waitEndMs === Number.NEGATIVE_INFINITY
           ? new LockError('Unavailable', `${key}: the request timed out${reason}`, cause)
@@ -319,9 +311,6 @@ export class LockSession {
     }
   }
 }
-
-const heldHere =
-  'this client already held the lock. To acquire it again in the same task, pass reentrant: true';
 
 /** Names each reason once, with the addresses of its nodes. */
 function describe(reasons: AddressPlan['reasons']): string {

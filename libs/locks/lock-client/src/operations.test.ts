@@ -344,7 +344,7 @@ describe('a hold', () => {
     const acquiring = client.acquire('a');
     await world.turn();
     world.stream.reply({
-      results: [{ ...emptyResult, sequence: 3, token: 10, holdCount: 1 }],
+      results: [{ ...emptyResult, sequence: 3, token: 10 }],
       revocations: [{ key: 'a', token: 10, code: LockCode.ForceReleased }],
     });
     expect((await acquiring).signal.reason).toMatchObject({ code: 'ForceReleased' });

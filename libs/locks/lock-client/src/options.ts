@@ -53,8 +53,8 @@ export type AcquireOptions = WaitOptions & {
   /** Default: `exclusive`. Any number of clients can hold a shared lock. */
   readonly mode?: 'exclusive' | 'shared';
   /**
-   * true: if this client already holds the lock, it holds it once more, with the same token. false
-   * (default): tasks that share a client wait for each other, like separate clients.
+   * true: if any task of this client holds the lock, share that hold and its token. The last handle
+   * releases it. false (default): tasks that share a client wait for each other.
    */
   readonly reentrant?: boolean;
 };

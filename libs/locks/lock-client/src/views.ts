@@ -14,7 +14,6 @@ export type HolderView = {
   /** 0 unless this client is an operator. The same applies to all other views. */
   readonly sessionId: number;
   readonly token: number;
-  readonly holdCount: number;
   /** For semaphores. Otherwise 0. */
   readonly permits: number;
   readonly clientName: string;
@@ -81,9 +80,9 @@ export function toLockEvent(event: LockEventMessage): LockEvent {
 }
 
 function toHolderView(holder: Holder): HolderView {
-  const { clientName, holdCount, identity, metadata, permits } = holder;
+  const { clientName, identity, metadata, permits } = holder;
   const [sessionId, token] = [Number(holder.sessionId), Number(holder.token)];
-  return { sessionId, token, holdCount, permits, clientName, identity, metadata };
+  return { sessionId, token, permits, clientName, identity, metadata };
 }
 
 function toWaiterView(waiter: Waiter): WaiterView {

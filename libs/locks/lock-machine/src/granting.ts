@@ -1,11 +1,9 @@
 /**
- * Decides who gets a lock. Each lock has one queue: first come, first served. Only a session that
- * already holds the lock can take it again without waiting. Each new hold gets the next fencing
- * token (State.addHold).
+ * Decides who gets a lock. Each lock has one queue: first come, first served. A session's own holds
+ * count like those of others. Each hold gets the next fencing token (State.addHold).
  */
 import { LockCode, LockMode, type OperationResult } from '@windlass/lock-wire';
-import { countUnits, holdCountMax } from './limits.ts';
-import { findHold } from './lists.ts';
+import { countUnits } from './limits.ts';
 import type { Output } from './output.ts';
 import {
   findFirstWaiter,
@@ -27,7 +25,7 @@ import { lacksUnitShare, lacksWaiterShare } from './tenants.ts';
 import { LockEventKind } from './types.ts';
 
 /** What happens to a request, given the current holders. The queue is not considered. */
-type Admission = 'grant' | 'reenter' | 'wait' | 'mode-conflict' | 'limit-mismatch';
+type Admission = 'grant' | 'wait' | 'limit-mismatch';
 
 export type AcquireRequest = Request & { readonly key: string; readonly waitMs: number };
 
@@ -50,11 +48,10 @@ export function acquire(
     }
     return grant(state, state.createLock(key, mode), session, request, output);
   }
-  const own = findHold(found, session);
-  const admission = admit(found, own, request, request.waitMs > 0);
-  if (own !== null && admission === 'reenter') return reenter(state, own, sequence);
-  if (admission === 'mode-conflict') return plainResult(sequence, LockCode.ModeConflict);
-  if (admission === 'limit-mismatch') return plainResult(sequence, LockCode.LimitMismatch);
+  const admission = admit(found, request);
+  if (admission === 'limit-mismatch' && request.waitMs === 0) {
+    return plainResult(sequence, LockCode.LimitMismatch);
+  }
   const isNext = admission === 'grant' && findFirstWaiter(found) === null;
   if (!isNext && request.waitMs === 0) return plainResult(sequence, LockCode.Held);
   if (isFull(state, session)) return exhaustedResult(sequence, 'holdsPerSessionMax');
@@ -72,17 +69,10 @@ export function acquire(
 /** Processes the queue until a request has to wait. Deletes the lock if it is free. */
 export function grantToWaiters(state: State, lock: Lock, output: Output): void {
   for (let head = findFirstWaiter(lock); head !== null; head = findFirstWaiter(lock)) {
-    const { session, sequence } = head;
-    const own = findHold(lock, session);
-    const admission = admit(lock, own, head, true);
-    if (admission === 'wait') return;
+    if (admit(lock, head) !== 'grant') return;
+    const { session } = head;
     state.removeWaiter(head);
-    let result: OperationResult;
-    if (admission === 'grant') result = grant(state, lock, session, head, output);
-    else if (own !== null && admission === 'reenter') result = reenter(state, own, sequence);
-    else if (admission === 'limit-mismatch') {
-      result = plainResult(sequence, LockCode.LimitMismatch);
-    } else result = plainResult(sequence, LockCode.ModeConflict);
+    const result = grant(state, lock, session, head, output);
     state.storeResult(session, result);
     output.endWait(session.id, result);
   }
@@ -96,26 +86,18 @@ export function grantResult(hold: Hold, sequence: number): OperationResult {
     code: LockCode.Ok,
     token: hold.token,
     lastExclusiveToken: getLastExclusiveToken(hold.lock),
-    holdCount: hold.holdCount,
     position: 0,
     message: '',
   };
 }
 
-/** @param waitsForLimit whether the request can wait until another limit is out of use */
-function admit(lock: Lock, own: Hold | null, request: Request, waitsForLimit: boolean): Admission {
+function admit(lock: Lock, request: Request): Admission {
   const { mode } = request;
   if (lock.newestHold === null) return 'grant';
-  if (own !== null && (lock.mode === LockMode.Semaphore || mode === LockMode.Semaphore)) {
-    if (lock.mode !== mode) return 'mode-conflict';
-  } else if (own !== null) {
-    const covers = lock.mode === LockMode.Exclusive || mode === LockMode.Shared;
-    return covers ? 'reenter' : 'mode-conflict';
-  }
   if (lock.mode !== mode || lock.details === null) return 'wait';
   if (mode === LockMode.Shared) return 'grant';
   if (mode === LockMode.Exclusive) return 'wait';
-  if (lock.details.limit !== request.limit) return waitsForLimit ? 'wait' : 'limit-mismatch';
+  if (lock.details.limit !== request.limit) return 'limit-mismatch';
   return lock.details.permitsHeld + request.permits <= request.limit ? 'grant' : 'wait';
 }
 
@@ -129,12 +111,6 @@ function grant(
   const hold = state.addHold(lock, session, request);
   output.addEvent(LockEventKind.Granted, hold, hold.metadata);
   return grantResult(hold, request.sequence);
-}
-
-function reenter(state: State, hold: Hold, sequence: number): OperationResult {
-  if (hold.holdCount >= holdCountMax) return exhaustedResult(sequence, 'holdCountMax');
-  state.setHoldCount(hold, hold.holdCount + 1);
-  return grantResult(hold, sequence);
 }
 
 function enqueue(

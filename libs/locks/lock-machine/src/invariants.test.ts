@@ -10,7 +10,7 @@ import {
   setMetadata,
 } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
-import { defaultLimits, holdCountMax } from './limits.ts';
+import { defaultLimits } from './limits.ts';
 import { LockMachine } from './lock-machine.ts';
 import {
   MachineDriver,
@@ -64,7 +64,7 @@ describe('tokens strictly increase', () => {
     const tokens: number[] = [];
     for (let step = 1; step <= 600; step += 1) {
       const taken = driver.take(random.integer(1, 3), `k${random.integer(1, 4)}`);
-      if (taken.code === LockCode.Ok && taken.holdCount === 1) tokens.push(taken.token);
+      if (taken.code === LockCode.Ok) tokens.push(taken.token);
       if (random.chance(0.5)) releaseAll(driver);
       if (step % 250 === 0) driver.machine = restoreFrom(snapshotPieces(driver.machine, 100));
       if (step % 100 === 0) {
@@ -264,24 +264,12 @@ describe('limits of the machine', () => {
     const more = setMetadata({ sequence: 20, key: 'd', token, metadata: new Uint8Array(1) });
     expect(driver.operate(1, more)).toMatchObject(rejection);
   });
-
-  it('limits the count of re-entrant holds', () => {
-    const driver = new MachineDriver();
-    driver.apply(openSession(1));
-    const again = toCommand(1, acquire({ sequence: 0, key }));
-    driver.apply(...Array.from({ length: holdCountMax }, () => again));
-    expect(driver.machine.get(key)?.holders[0]?.holdCount).toBe(holdCountMax);
-    expect(driver.take(1, key)).toMatchObject({
-      code: LockCode.ResourceExhausted,
-      message: 'holdCountMax',
-    });
-  });
 });
 
 function releaseAll(driver: MachineDriver): void {
   for (const lock of driver.machine.scan('', '', 100).step(1_000_000) ?? []) {
-    for (const { sessionId, token, holdCount } of lock.holders) {
-      for (let left = holdCount; left > 0; left -= 1) driver.give(sessionId, lock.key, token);
+    for (const { sessionId, token } of lock.holders) {
+      driver.give(sessionId, lock.key, token);
     }
   }
 }

@@ -76,7 +76,6 @@ function checkHolders(state: State, lock: Lock, tokens: Set<number>, broken: str
     if (hold.token > state.lastToken) broken.push(`${name()} is above the counter`);
     if (tokens.has(hold.token)) broken.push(`${name()} is held twice`);
     tokens.add(hold.token);
-    if (hold.holdCount < 1) broken.push(`${name()} is held ${hold.holdCount} times`);
     if (hold.token < getLastExclusiveToken(lock)) {
       broken.push(`${name()} is older than the last exclusive one`);
     }

@@ -29,6 +29,3 @@ export function countUnits(key: string, metadata: Uint8Array): number {
 
 /** Maximum number of holders in a view of a lock, and of waiters: at most 4 MB of metadata. */
 export const shownPerLockMax = 1_000;
-
-/** Maximum count of a re-entrant hold. Far above any call depth, and far below 2^32. */
-export const holdCountMax = 100_000;

@@ -28,7 +28,7 @@ export function byTicket(waiters: Waiter[]): Waiter[] {
   return waiters.sort((left, right) => left.ticket - right.ticket);
 }
 
-/** The session's hold on this lock. For a semaphore: any of them. */
+/** Any of the session's holds on this lock. */
 export function findHold(lock: Lock, session: Session): Hold | null {
   if (lock.details !== null && lock.details.holderCount > session.holdCount) {
     let hold = session.newestHold;

@@ -1,6 +1,6 @@
 /** Compares the machine with a simple model, and takes snapshots in between. */
 import { type Random, seededRandom } from '@windlass/base';
-import type { Command } from '@windlass/lock-wire';
+import { type Command, LockCode } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import { LockMachine } from './lock-machine.ts';
 import { stateText } from './testing/machine-driver.ts';
@@ -33,7 +33,9 @@ describe('the machine and the naive model', () => {
   it('have been compared on all important cases', () => {
     expect(seen.get('restored with entries in between') ?? 0).toBeGreaterThan(120);
     expect(seen.get('granted from a queue') ?? 0).toBeGreaterThan(600);
-    for (let code = 0; code <= 11; code += 1) {
+    for (const code of Object.values(LockCode).filter(
+      (each) => each <= LockCode.ResourceExhausted,
+    )) {
       expect(seen.get(`code ${code}`) ?? 0, `code ${code}`).toBeGreaterThan(30);
     }
   });

@@ -167,18 +167,12 @@ function performRelease(
   const hold = lock === undefined ? null : findHoldByToken(lock, session, operation.token);
   if (hold === null) {
     stored(state, session, plainResult(operation.sequence, LockCode.NotHeld), output);
-  } else releaseOnce(state, hold, operation.sequence, output);
+  } else releaseHold(state, hold, operation.sequence, output);
 }
 
-/** Reduces the hold count by one, and adds the result. At 0, the next waiters get the lock. */
-function releaseOnce(state: State, hold: Hold, sequence: number, output: Output): void {
-  const { session } = hold;
-  const holdCount = hold.holdCount - 1;
-  stored(state, session, { ...plainResult(sequence, LockCode.Ok), holdCount }, output);
-  if (holdCount > 0) {
-    state.setHoldCount(hold, holdCount);
-    return;
-  }
+/** Ends the hold, and adds the result. Then the next waiters get the lock. */
+function releaseHold(state: State, hold: Hold, sequence: number, output: Output): void {
+  stored(state, hold.session, plainResult(sequence, LockCode.Ok), output);
   state.removeHold(hold);
   output.addEvent(LockEventKind.Released, hold, noMetadata);
   grantToWaiters(state, hold.lock, output);
@@ -202,7 +196,7 @@ function performCancel(
     return;
   }
   const hold = findGrantedHold(session, acquireSequence);
-  if (hold !== null) releaseOnce(state, hold, sequence, output);
+  if (hold !== null) releaseHold(state, hold, sequence, output);
   else stored(state, session, plainResult(sequence, LockCode.NotFound), output);
 }
 

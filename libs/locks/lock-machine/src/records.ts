@@ -93,7 +93,6 @@ export class Hold {
   /** Sequence of the acquire that was granted. */
   readonly sequence: number;
   readonly permits: number;
-  holdCount = 1;
   metadata: Uint8Array;
   olderInLock: Hold | null = null;
   newerInLock: Hold | null = null;

@@ -124,7 +124,6 @@ export class SnapshotReader {
     }
     const session = this.#session(record.sessionId);
     const hold = new Hold(lock, session, token, sequence, permits, metadata, 0);
-    hold.holdCount = record.holdCount;
     state.attachHold(hold);
   }
 

@@ -26,7 +26,7 @@ it('the bytes of a snapshot stay the same', () => {
   );
   const pieces = snapshotPieces(driver.machine, 1);
   const digest = createHash('sha256').update(Buffer.concat(pieces)).digest('hex');
-  expect(digest.slice(0, 16)).toMatchInlineSnapshot(`"79542f556229946d"`);
+  expect(digest.slice(0, 16)).toMatchInlineSnapshot(`"9818c5ba874e80f4"`);
   expect(stateText(restoreFrom(pieces))).toBe(stateText(driver.machine));
 });
 

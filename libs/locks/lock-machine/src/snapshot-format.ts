@@ -17,7 +17,7 @@ import {
 } from '@windlass/lock-wire';
 import { getLastExclusiveToken, type Hold, Session, type Waiter } from './records.ts';
 
-const formatVersion = 2;
+const formatVersion = 3;
 
 export const RecordKind = {
   Header: 1,
@@ -136,7 +136,6 @@ export function writeResults(
     writer.byte(result.code);
     writer.varint(result.token);
     writer.varint(result.lastExclusiveToken);
-    writer.varint(result.holdCount);
     writer.string(result.message);
   }
   writer.end(start);
@@ -154,7 +153,6 @@ export function readResults(reader: ByteReader): {
       code: readCode(reader),
       token: reader.integer(),
       lastExclusiveToken: reader.integer(),
-      holdCount: reader.integer(),
       position: 0,
       message: reader.text(),
     });
@@ -171,7 +169,6 @@ export type HoldRecord = {
   readonly token: number;
   readonly sequence: number;
   readonly permits: number;
-  readonly holdCount: number;
   readonly metadata: Uint8Array;
 };
 
@@ -186,7 +183,6 @@ export function writeHold(writer: ByteWriter, hold: Hold): void {
   writer.varint(hold.token);
   writer.varint(hold.sequence);
   writer.varint(hold.permits);
-  writer.varint(hold.holdCount);
   writer.bytes(hold.metadata);
   writer.end(start);
 }
@@ -201,7 +197,6 @@ export function readHold(reader: ByteReader): HoldRecord {
     token: reader.integer(),
     sequence: reader.integer(),
     permits: reader.integer(),
-    holdCount: reader.integer(),
     metadata: reader.blob(),
   };
 }

@@ -159,11 +159,6 @@ export class State {
     this.#addUnits(hold.session, countUnits(hold.lock.key, hold.metadata));
   }
 
-  setHoldCount(hold: Hold, holdCount: number): void {
-    this.#beforeHold(hold);
-    hold.holdCount = holdCount;
-  }
-
   setMetadata(hold: Hold, metadata: Uint8Array): void {
     this.#beforeHold(hold);
     const { key } = hold.lock;

@@ -74,7 +74,6 @@ export function plainResult(sequence: number, code: LockCode, message = ''): Ope
     code,
     token: 0,
     lastExclusiveToken: 0,
-    holdCount: 0,
     position: 0,
     message,
   };
@@ -90,7 +89,6 @@ export function queuedResult(sequence: number, position: number): OperationResul
     code: LockCode.Queued,
     token: 0,
     lastExclusiveToken: 0,
-    holdCount: 0,
     position,
     message: '',
   };

@@ -71,27 +71,6 @@ it("doesn't let a tenant fill the queue of a lock that it shares", () => {
   });
 });
 
-it("limits the results that a tenant's sessions never acknowledge", () => {
-  driver.apply({ kind: 'set-limits', limits: { ...limits, locksMax: 1_000 } });
-  const fill = (sessionId: number) => {
-    open(sessionId, shop);
-    const sequences = Array.from({ length: 200 }, (_, index) => index + 1);
-    return sequences.filter((each) => driver.take(sessionId, `${sessionId}`, each).token > 0)
-      .length;
-  };
-  expect([fill(1), fill(2)]).toEqual([100, 64]);
-  // The leader acknowledges enough for clients with unary calls to continue.
-  const acknowledgedSequence = driver.machine.getDiscardableSequence(2, 1_000);
-  const operation = acquire({ sequence: 201, key: '2' });
-  const { results } = driver.apply({
-    kind: 'operation',
-    sessionId: 2,
-    operation,
-    acknowledgedSequence,
-  });
-  expect(results).toMatchObject([{ result: { code: LockCode.Ok } }]);
-});
-
 it("only reports a share that isn't enforced", () => {
   const owner = { ...shop, isEnforced: false };
   open(1, owner);

@@ -110,7 +110,6 @@ export type SessionView = {
 export type HolderView = {
   readonly sessionId: number;
   readonly token: number;
-  readonly holdCount: number;
   readonly permits: number;
   readonly clientName: string;
   /** Of the session's owner; '' without one. */

@@ -40,10 +40,9 @@ export function toLockView(lock: Lock): LockView {
 function toHolderViews(lock: Lock): readonly HolderView[] {
   return listLockHolds(lock)
     .slice(0, shownPerLockMax)
-    .map(({ session, token, holdCount, permits, metadata }) => ({
+    .map(({ session, token, permits, metadata }) => ({
       sessionId: session.id,
       token,
-      holdCount,
       permits,
       clientName: session.clientName,
       identity: session.owner?.identity ?? '',

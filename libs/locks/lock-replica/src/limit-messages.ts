@@ -6,7 +6,6 @@
 const shares = '(CLIENT_AUTH_SHARES)';
 
 const texts: ReadonlyMap<string, string> = new Map([
-  ['holdCountMax', 'this session has taken the lock too many times'],
   ['holdsPerSessionMax', 'this session has too many locks and waits (LOCK_HOLDS_PER_SESSION_MAX)'],
   ['locksMax', 'the cluster has no room for more locks and waits (LOCK_LOCKS_MAX)'],
   ['sessionsMax', 'the cluster has no room for more sessions (LOCK_SESSIONS_MAX)'],

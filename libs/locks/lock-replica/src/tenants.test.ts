@@ -1,6 +1,6 @@
 import { required } from '@windlass/base';
 import { defaultLimits, versionTable } from '@windlass/lock-machine';
-import { acquire, close, LockCode } from '@windlass/lock-wire';
+import { acquire, close, LockCode, LockMode } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import { requestFrame, TestCluster } from './cluster.test-support.ts';
 
@@ -73,13 +73,13 @@ it('gives each tenant its share of the operations in progress', () => {
   const flood = (frame: number) => {
     for (const stream of streams) {
       const sequences = Array.from({ length: 100 }, (_, index) => 100 * frame + index);
-      const acquires = sequences.map((sequence) => acquire({ sequence, key: `${stream}` }));
+      const acquires = sequences.map((sequence) =>
+        acquire({ sequence, key: `${stream}`, mode: LockMode.Shared }),
+      );
       leader.replica.frame(stream, requestFrame(frame, acquires));
     }
     cluster.settle();
-    return streams.map(
-      (id) => required(leader.replica.machine.get(`${id}`), 'lock').holders[0]?.holdCount,
-    );
+    return streams.map((id) => required(leader.replica.machine.get(`${id}`), 'lock').holderCount);
   };
   expect(flood(2)).toEqual([10, 10]);
   expect(flood(3)).toEqual([20, 20]);

@@ -60,7 +60,6 @@ function writeResult(result: OperationResult): void {
   writer.uint32(0x10, result.code);
   writer.integer(0x18, result.token);
   writer.integer(0x20, result.lastExclusiveToken);
-  writer.uint32(0x28, result.holdCount);
   writer.uint32(0x30, result.position);
   writer.text(0x3a, result.message);
   writer.end(start);
@@ -126,7 +125,6 @@ function readResult(reader: ByteReader): OperationResult {
     code: LockCode.Ok,
     token: 0,
     lastExclusiveToken: 0,
-    holdCount: 0,
     position: 0,
     message: '',
   };
@@ -145,9 +143,6 @@ function readResult(reader: ByteReader): OperationResult {
         break;
       case 0x20:
         result.lastExclusiveToken = reader.integer();
-        break;
-      case 0x28:
-        result.holdCount = reader.uint32();
         break;
       case 0x30:
         result.position = reader.uint32();

@@ -24,7 +24,6 @@ export const LockCode = {
   NotHeld: 5,
   SessionExpired: 6,
   SequenceForgotten: 7,
-  ModeConflict: 8,
   LimitMismatch: 9,
   Invalid: 10,
   ResourceExhausted: 11,
@@ -83,8 +82,6 @@ export type OperationResult = {
   /** Fencing token of a grant, otherwise 0. */
   readonly token: number;
   readonly lastExclusiveToken: number;
-  /** Holds of the session on the lock after the operation. */
-  readonly holdCount: number;
   /** Position in the queue, from 1. After the 100th, the length of the queue. Otherwise 0. */
   readonly position: number;
   /** Names the field or the limit. Only for Invalid and ResourceExhausted, otherwise empty. */

@@ -165,8 +165,8 @@ function encodeResponse(response: CallResponse): Uint8Array | null {
   }
   if (response.kind === 'result') return toBinary(closeSession.output, create(closeSession.output));
   if (response.kind !== 'lock') return null;
-  const holders = (response.lock?.holders ?? []).map(({ holdCount, sessionId, token }) => {
-    return { holdCount, sessionId: BigInt(sessionId), token: BigInt(token) };
+  const holders = (response.lock?.holders ?? []).map(({ sessionId, token }) => {
+    return { sessionId: BigInt(sessionId), token: BigInt(token) };
   });
   return toBinary(get.output, create(get.output, { lock: { holders } }));
 }

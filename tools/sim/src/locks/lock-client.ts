@@ -218,8 +218,8 @@ export class LockClient {
         const key = this.#random.pick(keys);
         const record = history.begin(this.name, key, { kind: 'get' });
         const { lock } = await library.get(key);
-        const holders = lock.holders.map(({ holdCount, sessionId: session, token }) => {
-          return { session, token, holdCount };
+        const holders = lock.holders.map(({ sessionId: session, token }) => {
+          return { session, token };
         });
         history.returned(record, { kind: 'holders', holders });
       } else {

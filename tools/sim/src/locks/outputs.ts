@@ -39,8 +39,6 @@ export function toOutput(
     case LockCode.NotHeld:
       // An acquire was granted, but the lock was released before its result arrived.
       return operation.kind === OperationKind.Acquire ? null : { kind: 'not-held' };
-    case LockCode.ModeConflict:
-      return { kind: 'mode-conflict' };
     case LockCode.WaitTimeout:
     case LockCode.Cancelled:
     case LockCode.NotFound:
@@ -60,9 +58,9 @@ export function toOutput(
   }
 }
 
-function toSuccessOutput(operation: Operation, { holdCount, token }: OperationResult): LockOutput {
-  if (operation.kind === OperationKind.Acquire) return { kind: 'granted', token, holdCount };
-  if (operation.kind === OperationKind.Release) return { kind: 'released', holdCount };
+function toSuccessOutput(operation: Operation, { token }: OperationResult): LockOutput {
+  if (operation.kind === OperationKind.Acquire) return { kind: 'granted', token };
+  if (operation.kind === OperationKind.Release) return { kind: 'released' };
   return { kind: 'done' };
 }
 

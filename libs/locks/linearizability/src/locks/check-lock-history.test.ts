@@ -14,12 +14,11 @@ const takes = (session: number, mode: HoldMode = HoldMode.Exclusive, sequence = 
   limit: mode === HoldMode.Semaphore ? 2 : 0,
 });
 const gives = (session: number, token: number): LockInput => ({ kind: 'release', session, token });
-const granted = (token: number, holdCount = 1): LockOutput => ({
+const granted = (token: number): LockOutput => ({
   kind: 'granted',
   token,
-  holdCount,
 });
-const released: LockOutput = { kind: 'released', holdCount: 0 };
+const released: LockOutput = { kind: 'released' };
 
 function explain(steps: readonly Step[], deadlines: LockHistory['deadlines'] = []) {
   return explainLockHistory(checkSteps(steps, deadlines));
@@ -47,14 +46,14 @@ describe('valid lock histories', () => {
     expect(explain(steps)).toBeNull();
   });
 
-  it('accepts parallel readers, a semaphore up to its limit, and re-entrant holds', () => {
+  it('accepts parallel readers, a semaphore up to its limit, and two holds of one session', () => {
     const { Shared, Semaphore } = HoldMode;
     expect(
       explain([
         [takes(1, Shared), granted(1), [0, 1]],
         [takes(2, Shared), granted(2), [2, 3]],
-        [takes(1, Shared), granted(1, 2), [4, 5]],
-        [gives(1, 1), { kind: 'released', holdCount: 1 }, [6, 7]],
+        [takes(1, Shared), granted(3), [4, 5]],
+        [gives(1, 1), { kind: 'released' }, [6, 7]],
       ]),
     ).toBeNull();
     expect(
@@ -90,7 +89,7 @@ describe('valid lock histories', () => {
       [takes(9), granted(3), [0, 1]],
       [gives(9, 3), released, [2, 3]],
       [takes(1), null, [4, null]],
-      [takes(1, HoldMode.Exclusive, 2), granted(5, 2), [10, 11]],
+      [takes(1, HoldMode.Exclusive, 2), granted(5), [10, 11]],
     ];
     expect(explain(steps)).toBeNull();
   });
@@ -140,7 +139,7 @@ describe('invalid lock histories', () => {
   it('finds stale reads of the holders and of a token', () => {
     const seen: LockOutput = {
       kind: 'holders',
-      holders: [{ session: 1, token: 5, holdCount: 1 }],
+      holders: [{ session: 1, token: 5 }],
     };
     const release: Step = [gives(1, 5), released, [2, 3]];
     const validate: LockInput = { kind: 'validate', token: 5 };
@@ -153,9 +152,7 @@ describe('invalid lock histories', () => {
   });
 
   it('finds a wrong hold count', () => {
-    expect(
-      explain([held, [takes(1, HoldMode.Exclusive, 2), granted(5, 3), [2, 3]]]),
-    ).not.toBeNull();
+    expect(explain([held, [takes(1, HoldMode.Exclusive, 2), granted(5), [2, 3]]])).not.toBeNull();
   });
 
   it('finds a grant after its cancel, and a session that is used after it was closed', () => {
@@ -163,7 +160,7 @@ describe('invalid lock histories', () => {
     const close: LockInput = { kind: 'close', session: 1 };
     const shown: LockOutput = {
       kind: 'holders',
-      holders: [{ session: 1, token: 5, holdCount: 1 }],
+      holders: [{ session: 1, token: 5 }],
     };
     expect(
       explain([

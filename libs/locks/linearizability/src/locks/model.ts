@@ -1,5 +1,5 @@
 /**
- * The correct behaviour of one lock: sessions, modes, re-entrancy, and tokens that only increase.
+ * The correct behaviour of one lock: sessions, modes, and tokens that only increase.
  * If the response to a grant got lost, its token is null until another operation shows it. Only a
  * lower bound is known.
  *
@@ -32,12 +32,11 @@ export type ModelHold = {
   readonly token: number | null;
   /** The newest token before this one. */
   readonly after: number;
-  readonly holdCount: number;
   readonly mode: HoldMode;
   readonly permits: number;
   readonly limit: number;
-  /** Cancellable acquires that created this hold, sorted. */
-  readonly sequences: readonly number[];
+  /** Of its acquire, or 0 if the history has no cancel for it. */
+  readonly sequence: number;
 };
 
 export type LockState = {
@@ -94,50 +93,24 @@ function stepAcquire(
   output: LockOutput | null,
 ): LockState | null {
   const { holds } = state;
-  const own = findOwnHold(state, input);
-  if (output?.kind === 'held') return holds.length > 0 && own === null ? state : null;
-  if (output?.kind === 'mode-conflict') {
-    const conflicts = holds.some((hold) => hold.session === input.session && !covers(hold, input));
-    return conflicts ? state : null;
-  }
+  if (output?.kind === 'held') return holds.length > 0 ? state : null;
   if (output !== null && output.kind !== 'granted') return null;
   if (state.ended.includes(input.session)) return null;
   if (state.cancelled.includes(formatRequestId(input))) return null;
   const token = output?.token ?? null;
-  const holdCount = output?.holdCount ?? null;
-  if (own !== null) return reenter(state, own, input, token, holdCount);
   if (!isGrantable(state, input)) return null;
   if (token !== null && token <= state.lastToken) return null;
   if (state.lastToken < input.previousToken) return null;
-  if (holdCount !== null && holdCount !== 1) return null;
   const hold: ModelHold = {
     session: input.session,
     token,
     after: state.lastToken,
-    holdCount: 1,
     mode: input.mode,
     permits: input.permits,
     limit: input.limit,
-    sequences: input.cancellable ? [input.sequence] : [],
+    sequence: input.cancellable ? input.sequence : 0,
   };
   return { ...state, holds: [...holds, hold], lastToken: token ?? state.lastToken };
-}
-
-function reenter(
-  state: LockState,
-  own: ModelHold,
-  input: Acquire,
-  token: number | null,
-  holdCount: number | null,
-): LockState | null {
-  const seen = token === null ? state : assignToken(state, own, token);
-  const hold = seen?.holds.find((each) => each.session === own.session);
-  if (seen === null || hold === undefined) return null;
-  if (holdCount !== null && holdCount !== hold.holdCount + 1) return null;
-  const sequences = input.cancellable
-    ? [...hold.sequences, input.sequence].sort((left, right) => left - right)
-    : hold.sequences;
-  return replaceHold(seen, hold, { ...hold, holdCount: hold.holdCount + 1, sequences });
 }
 
 function stepRelease(
@@ -152,9 +125,7 @@ function stepRelease(
   const seen = assignToken(state, known, token);
   const hold = seen === null ? null : findHold(seen, session, token);
   if (seen === null || hold === null) return null;
-  const left = hold.holdCount - 1;
-  if (output !== null && (output.kind !== 'released' || output.holdCount !== left)) return null;
-  return replaceHold(seen, hold, left === 0 ? null : { ...hold, holdCount: left });
+  return output === null || output.kind === 'released' ? replaceHold(seen, hold, null) : null;
 }
 
 function stepCancel(
@@ -164,17 +135,13 @@ function stepCancel(
   output: LockOutput | null,
 ): LockState | null {
   if (output !== null && output.kind !== 'done' && output.kind !== 'released') return null;
-  const hold = state.holds.find(
-    (each) => each.session === session && each.sequences.includes(sequence),
-  );
+  const hold = state.holds.find((each) => each.session === session && each.sequence === sequence);
   if (hold === undefined) {
     const name = formatRequestId({ session, sequence });
     if (state.cancelled.includes(name)) return state;
     return { ...state, cancelled: [...state.cancelled, name].sort() };
   }
-  const holdCount = hold.holdCount - 1;
-  const sequences = hold.sequences.filter((each) => each !== sequence);
-  return replaceHold(state, hold, holdCount === 0 ? null : { ...hold, holdCount, sequences });
+  return replaceHold(state, hold, null);
 }
 
 function endSession(state: LockState, session: number): LockState | null {
@@ -200,9 +167,9 @@ function stepValidate(state: LockState, token: number, valid: boolean): LockStat
 function matchHolders(state: LockState, holders: readonly SeenHolder[]): LockState | null {
   if (holders.length !== state.holds.length) return null;
   let seen: LockState | null = state;
-  for (const { session, token, holdCount } of holders) {
+  for (const { session, token } of holders) {
     const hold: ModelHold | null = findHold(seen, session, token);
-    if (hold === null || hold.holdCount !== holdCount) return null;
+    if (hold === null) return null;
     seen = assignToken(seen, hold, token);
     if (seen === null) return null;
   }
@@ -215,7 +182,6 @@ export function isReadOfLock(input: ModelInput, output: LockOutput | null): bool
   switch (output.kind) {
     case 'held':
     case 'not-held':
-    case 'mode-conflict':
     case 'no-effect':
     case 'session-expired':
       return true;
@@ -273,17 +239,6 @@ function holdsAny(state: LockState, session: number): boolean {
   return state.holds.some((hold) => hold.session === session);
 }
 
-/** The hold that a re-entrant acquire increases. Semaphore permits are separate holds. */
-function findOwnHold(state: LockState, input: Acquire): ModelHold | null {
-  const own = state.holds.find((hold) => hold.session === input.session && covers(hold, input));
-  return own === undefined || own.mode === HoldMode.Semaphore ? null : own;
-}
-
-function covers(hold: ModelHold, { mode }: Acquire): boolean {
-  if (hold.mode === HoldMode.Semaphore || mode === HoldMode.Semaphore) return hold.mode === mode;
-  return hold.mode === HoldMode.Exclusive || mode === HoldMode.Shared;
-}
-
 export function isGrantable({ holds }: LockState, { mode, permits, limit }: Acquire): boolean {
   if (holds.length === 0) return permits <= limit;
   if (mode === HoldMode.Exclusive || holds.some((hold) => hold.mode !== mode)) return false;
@@ -326,16 +281,7 @@ function formatRequestId({ session, sequence }: { session: number; sequence: num
   return `${session}:${sequence}`;
 }
 
-function toHoldKey({
-  session,
-  token,
-  after,
-  holdCount,
-  permits,
-  sequences,
-  mode,
-  limit,
-}: ModelHold) {
+function toHoldKey({ session, token, after, permits, sequence, mode, limit }: ModelHold) {
   const name = token === null ? `?${after}` : `${token}`;
-  return `${session}:${name}:${holdCount}:${mode}:${permits}/${limit}:${sequences.join(',')}`;
+  return `${session}:${name}:${mode}:${permits}/${limit}:${sequence}`;
 }

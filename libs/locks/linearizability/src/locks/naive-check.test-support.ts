@@ -31,14 +31,13 @@ export function isLinearizable(operations: readonly LockOperation[]): boolean {
 /** No other hold can have this token. */
 function firstGranted({ input, output }: LockOperation): readonly number[] {
   if (input.kind !== 'acquire' || output?.kind !== 'granted') return [];
-  return output.holdCount === 1 ? [output.token] : [];
+  return [output.token];
 }
 
 /** Tokens of holds that must exist. */
 function named(operation: LockOperation | undefined): readonly number[] {
   const { input, output } = operation ?? {};
   if (output?.kind === 'holders') return output.holders.map(({ token }) => token);
-  if (output?.kind === 'granted') return (output.holdCount ?? 1) > 1 ? [output.token] : [];
   if (input?.kind === 'validate') {
     return output?.kind === 'validity' && output.valid ? [input.token] : [];
   }

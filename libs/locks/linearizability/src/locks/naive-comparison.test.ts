@@ -83,9 +83,9 @@ function otherOutput(input: LockRecord['input'], output: LockOutput, random: Ran
     case 'released':
       return { kind: 'not-held' };
     case 'held':
-      return { kind: 'granted', token: random.integer(1, 5), holdCount: random.integer(1, 2) };
+      return { kind: 'granted', token: random.integer(1, 5) };
     case 'not-held':
-      return { kind: 'released', holdCount: 0 };
+      return { kind: 'released' };
     case 'validity':
       return { kind: 'validity', valid: !output.valid };
     case 'holders':
@@ -93,7 +93,7 @@ function otherOutput(input: LockRecord['input'], output: LockOutput, random: Ran
         ? { kind: 'holders', holders: output.holders.slice(1) }
         : {
             kind: 'holders',
-            holders: [{ session: random.integer(1, 4), token: random.integer(1, 4), holdCount: 1 }],
+            holders: [{ session: random.integer(1, 4), token: random.integer(1, 4) }],
           };
     default:
       return output;

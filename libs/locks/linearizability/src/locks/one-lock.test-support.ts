@@ -137,13 +137,13 @@ class Maker {
         if (!isFree) return sequence % 4 === 0 ? { kind: 'held' } : null;
         this.#token += 1;
         this.#holds.push({ session, token: this.#token, mode });
-        return { kind: 'granted', token: this.#token, holdCount: 1 };
+        return { kind: 'granted', token: this.#token };
       }
       case 'release': {
         const kept = this.#holds.filter(({ token }) => token !== input.token);
         if (kept.length === this.#holds.length) return { kind: 'not-held' };
         this.#holds = kept;
-        return { kind: 'released', holdCount: 0 };
+        return { kind: 'released' };
       }
       case 'validate':
         return {
@@ -151,7 +151,7 @@ class Maker {
           valid: this.#holds.some(({ token }) => token === input.token),
         };
       default: {
-        const holders = this.#holds.map(({ session, token }) => ({ session, token, holdCount: 1 }));
+        const holders = this.#holds.map(({ session, token }) => ({ session, token }));
         return { kind: 'holders', holders };
       }
     }

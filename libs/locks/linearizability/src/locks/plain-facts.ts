@@ -1,8 +1,8 @@
 /** Facts about a plain lock history that are known before the search. See plain-lock.ts. */
-import { required, unreachable } from '@windlass/base';
+import { required } from '@windlass/base';
 import type { Choice } from '../types.ts';
 import type { LockState, ModelHold } from './model.ts';
-import { findNewToken, type LockOperation, type TightLock } from './tighten.ts';
+import { type LockOperation, type TightLock } from './tighten.ts';
 import { HoldMode } from './types.ts';
 
 export type Remover = {
@@ -137,36 +137,15 @@ export class PlainFacts {
 
 function isPlain({ operations, unresolved }: TightLock): boolean {
   if (unresolved.size > 0) return false;
-  if (!operations.every(isPlainOperation)) return false;
+  if (operations.some(({ input }) => input.kind === 'cancel' || input.kind === 'force-release'))
+    return false;
   const isSemaphore = operations.every(
     ({ input }) => input.kind !== 'acquire' || input.mode === HoldMode.Semaphore,
   );
   return isSemaphore || sessionsAreSequential(operations);
 }
 
-/** True if the operation is neither re-entrant nor a cancel or forced release. */
-function isPlainOperation(operation: LockOperation): boolean {
-  const { input, output } = operation;
-  switch (input.kind) {
-    case 'acquire':
-      if (output?.kind === 'granted') return findNewToken(operation) !== null;
-      return output?.kind !== 'mode-conflict';
-    case 'release':
-      return output?.kind !== 'released' || output.holdCount === 0;
-    case 'validate':
-    case 'get':
-    case 'close':
-    case 'expire':
-      return true;
-    case 'cancel':
-    case 'force-release':
-      return false;
-    default:
-      return unreachable(input);
-  }
-}
-
-/** Overlapping operations of one session could be re-entrant, so there must be none. */
+/** True if no session has overlapping operations. */
 function sessionsAreSequential(operations: readonly LockOperation[]): boolean {
   const inOrder = operations
     .filter(({ input }) => input.kind === 'acquire' || input.kind === 'release')

@@ -68,8 +68,6 @@ function listRequiredTokens(input: ModelInput, output: LockOutput | null): reado
   switch (output?.kind) {
     case 'holders':
       return output.holders.map(({ token }) => token);
-    case 'granted':
-      return (output.holdCount ?? 1) > 1 ? [output.token] : [];
     case 'validity':
       return input.kind === 'validate' && output.valid ? [input.token] : [];
     case 'released':

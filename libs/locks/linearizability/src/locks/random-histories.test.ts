@@ -28,18 +28,14 @@ function mutate(
 
 const mutations: Readonly<Record<string, (record: LockRecord) => LockRecord | null>> = {
   'a grant with an old token': (record) =>
-    record.output?.kind === 'granted' && record.output.token > 8 && record.output.holdCount === 1
+    record.output?.kind === 'granted' && record.output.token > 8
       ? { ...record, output: { ...record.output, token: 1 } }
-      : null,
-  'a hold counted wrongly': (record) =>
-    record.output?.kind === 'granted'
-      ? { ...record, output: { ...record.output, holdCount: 7 } }
       : null,
   'a release that is said to have failed': (record) =>
     record.output?.kind === 'released' ? { ...record, output: { kind: 'not-held' } } : null,
   'a rejection turned into a grant': (record) =>
     record.output?.kind === 'held'
-      ? { ...record, output: { kind: 'granted', token: 10_000, holdCount: 1 } }
+      ? { ...record, output: { kind: 'granted', token: 10_000 } }
       : null,
   'a wrong result of a validation': (record) =>
     record.output?.kind === 'validity'
@@ -49,7 +45,7 @@ const mutations: Readonly<Record<string, (record: LockRecord) => LockRecord | nu
     record.output?.kind === 'holders'
       ? {
           ...record,
-          output: { kind: 'holders', holders: [{ session: 999, token: 1, holdCount: 1 }] },
+          output: { kind: 'holders', holders: [{ session: 999, token: 1 }] },
         }
       : null,
 };

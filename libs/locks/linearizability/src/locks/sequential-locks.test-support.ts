@@ -6,7 +6,7 @@ import { required, seededRandom } from '@windlass/base';
 import { HoldMode, type LockHistory, type LockOutput, type LockRecord } from './types.ts';
 
 type Acquire = Extract<LockRecord['input'], { readonly kind: 'acquire' }>;
-type Hold = { session: number; token: number; mode: HoldMode; permits: number; holdCount: number };
+type Hold = { session: number; token: number; mode: HoldMode; permits: number };
 type Call = {
   record: LockRecord;
   /** Null until it takes effect. A waiting acquire takes effect when it is granted. */
@@ -100,9 +100,8 @@ class Maker {
         const hold = holds.find(({ token }) => token === input.token);
         if (hold === undefined) call.output = { kind: 'not-held' };
         else {
-          hold.holdCount -= 1;
-          call.output = { kind: 'released', holdCount: hold.holdCount };
-          if (hold.holdCount === 0) holds.splice(holds.indexOf(hold), 1);
+          call.output = { kind: 'released' };
+          holds.splice(holds.indexOf(hold), 1);
         }
         break;
       }
@@ -114,31 +113,26 @@ class Maker {
       default:
         call.output = {
           kind: 'holders',
-          holders: holds.map(({ session, token, holdCount }) => ({ session, token, holdCount })),
+          holders: holds.map(({ session, token }) => ({ session, token })),
         };
     }
   }
 
   /** Returns null if the operation keeps waiting. */
   #grant(holds: Hold[], { session, mode, permits, sequence }: Acquire): LockOutput | null {
-    const own = holds.find((hold) => hold.session === session);
-    if (own?.mode === HoldMode.Shared && mode === HoldMode.Exclusive) {
-      return { kind: 'mode-conflict' };
-    }
-    if (own !== undefined && mode !== HoldMode.Semaphore) {
-      own.holdCount += 1;
-      return { kind: 'granted', token: own.token, holdCount: own.holdCount };
-    }
     const used = holds.reduce((sum, hold) => sum + hold.permits, 0);
     const isFree =
       holds.length === 0 ||
       (mode !== HoldMode.Exclusive &&
         holds.every((hold) => hold.mode === mode) &&
         (mode === HoldMode.Shared || used + permits <= semaphoreLimit));
-    if (!isFree) return sequence % 3 === 0 ? { kind: 'held' } : null;
+    if (!isFree)
+      return sequence % 3 === 0 || holds.some((hold) => hold.session === session)
+        ? { kind: 'held' }
+        : null;
     this.#token += 1;
-    holds.push({ session, token: this.#token, mode, permits, holdCount: 1 });
-    return { kind: 'granted', token: this.#token, holdCount: 1 };
+    holds.push({ session, token: this.#token, mode, permits });
+    return { kind: 'granted', token: this.#token };
   }
 
   #return(call: Call): void {
@@ -205,7 +199,7 @@ function buildAcquire(session: number, sequence: number, mode: HoldMode): Acquir
   return { kind: 'acquire', session, sequence, mode, permits, limit };
 }
 
-/** Key a is a lock, which its holder may acquire again. Key b is a semaphore. */
+/** Key a is a lock. Key b is a semaphore. */
 function pickMode(key: string, drawn: number): HoldMode {
   if (key === 'b') return HoldMode.Semaphore;
   return drawn < 0.6 ? HoldMode.Exclusive : HoldMode.Shared;

@@ -54,8 +54,6 @@ function collectSightings(operations: readonly LockOperation[]): Map<number, Sig
       add(input.token, { operation, session: input.session });
     } else if (input.kind === 'validate' && output?.kind === 'validity' && output.valid) {
       add(input.token, { operation, session: null });
-    } else if (input.kind === 'acquire' && output?.kind === 'granted' && !isFirst(input, output)) {
-      add(output.token, { operation, session: input.session });
     }
   }
   return sightings;
@@ -70,18 +68,9 @@ function findCreators(operations: readonly LockOperation[]): Map<number, number>
   return creators;
 }
 
-/** The token, if this operation was the first to get it. Otherwise null. */
+/** The token of a grant. Otherwise null. */
 export function findNewToken({ input, output }: LockOperation): number | null {
-  if (input.kind !== 'acquire' || output?.kind !== 'granted') return null;
-  return isFirst(input, output) ? output.token : null;
-}
-
-/** Each permit of a semaphore is a separate hold. Other holds are re-entrant. */
-function isFirst(
-  input: Extract<ModelInput, { readonly kind: 'acquire' }>,
-  { holdCount }: { readonly holdCount: number | null },
-): boolean {
-  return holdCount === 1 || (input.mode === 'semaphore' && holdCount === null);
+  return input.kind === 'acquire' && output?.kind === 'granted' ? output.token : null;
 }
 
 /**
@@ -108,12 +97,11 @@ function resolveLost(
       .filter(([owner]) => session === null || owner === session)
       .flatMap(([, numbers]) => numbers)
       .filter((number) => isLostBy(operations[number], by));
-    const mayBeKnown = seen.some(({ operation }) => isUncounted(operations[operation]));
-    if (able.length > 1 || mayBeKnown) unresolved.add(token);
+    if (able.length > 1) unresolved.add(token);
     const [only] = able;
     if (only === undefined || unresolved.has(token)) continue;
     const operation = required(operations[only], 'operation');
-    const output = { kind: 'granted', token, holdCount: 1 } as const;
+    const output = { kind: 'granted', token } as const;
     operations[only] = { ...operation, output, returnedAt: by };
     creators.set(token, only);
   }
@@ -122,11 +110,6 @@ function resolveLost(
 
 function isLostBy(operation: LockOperation | undefined, at: number): boolean {
   return operation !== undefined && operation.output === null && operation.calledAt <= at;
-}
-
-/** True for a grant that may or may not have been the first with its token. */
-function isUncounted(operation: LockOperation | undefined): boolean {
-  return operation?.output?.kind === 'granted' && operation.output.holdCount === null;
 }
 
 /** By token: no grant is called before an earlier one, or returns after a later one. */
@@ -191,16 +174,11 @@ function tightenEnds(
     if (input.kind === 'close' || input.kind === 'expire') {
       const after = Math.max(calledAt, aliveAt.get(input.session) ?? -Infinity);
       narrowWindow(operations, number, after, returnedAt);
-    } else if (input.kind === 'release' && isLast(output)) {
+    } else if (input.kind === 'release' && output?.kind === 'released') {
       const after = Math.max(calledAt, ...listReads(input.token).map((read) => read.calledAt));
       narrowWindow(operations, number, after, returnedAt);
     }
   }
-}
-
-/** True for the release that ended a hold. A lost release may have been an earlier one. */
-function isLast(output: LockOutput | null): boolean {
-  return output?.kind === 'released' && output.holdCount === 0;
 }
 
 function narrowWindow(

@@ -9,34 +9,20 @@ type Grant = {
   readonly token: number;
   readonly calledAt: number;
   readonly returnedAt: number;
-  /** Possibly a re-entrant grant, after the first grant got lost. Then its token may be older. */
-  readonly mayBeOlder: boolean;
 };
 
 /** Returns descriptions of the problems, sorted. */
 export function checkTokens(records: readonly LockRecord[]): readonly string[] {
-  const grants = listFirstGrants(records);
+  const grants = listGrants(records);
   return [...findTokensIssuedTwice(grants), ...findTokensIssuedTooLate(grants)].sort();
 }
 
-/** Ignores re-entrant grants, because they return the token of the first grant. */
-function listFirstGrants(records: readonly LockRecord[]): readonly Grant[] {
-  const byHold = new Map<string, Grant>();
-  const unsure = new Set(
-    records.flatMap(({ key, input, output }) =>
-      input.kind === 'acquire' && output === null ? [describeHolder(input.session, key)] : [],
-    ),
-  );
-  for (const { key, input, output, calledAt, returnedAt } of records) {
-    if (input.kind !== 'acquire' || output?.kind !== 'granted' || returnedAt === null) continue;
-    const holder = describeHolder(input.session, key);
-    const mayBeOlder = unsure.has(holder) || (output.holdCount ?? 1) > 1;
-    const name = `${output.token}/${holder}`;
-    const earlier = byHold.get(name);
-    if (earlier !== undefined && earlier.calledAt <= calledAt) continue;
-    byHold.set(name, { holder, token: output.token, calledAt, returnedAt, mayBeOlder });
-  }
-  return [...byHold.values()];
+function listGrants(records: readonly LockRecord[]): readonly Grant[] {
+  return records.flatMap(({ key, input, output, calledAt, returnedAt }) => {
+    if (input.kind !== 'acquire' || output?.kind !== 'granted' || returnedAt === null) return [];
+    const holder = `session ${input.session} on ${key}`;
+    return [{ holder, token: output.token, calledAt, returnedAt }];
+  });
 }
 
 function findTokensIssuedTwice(grants: readonly Grant[]): readonly string[] {
@@ -60,14 +46,10 @@ function findTokensIssuedTooLate(grants: readonly Grant[]): readonly string[] {
       if (highest === null || next.token > highest.token) highest = next;
       position += 1;
     }
-    if (highest === null || grant.token >= highest.token || grant.mayBeOlder) continue;
+    if (highest === null || grant.token >= highest.token) continue;
     problems.push(
       `token ${grant.token} was issued to ${grant.holder} after token ${highest.token} was known`,
     );
   }
   return problems;
-}
-
-function describeHolder(session: number, key: string): string {
-  return `session ${session} on ${key}`;
 }

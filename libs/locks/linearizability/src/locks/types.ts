@@ -35,30 +35,20 @@ export type LockInput =
   | { readonly kind: 'get' };
 
 export type LockOutput =
-  | {
-      readonly kind: 'granted';
-      readonly token: number;
-      /** Holds of the session on this lock, including this one. Null: don't check it. */
-      readonly holdCount: number | null;
-    }
-  | { readonly kind: 'released'; readonly holdCount: number }
+  | { readonly kind: 'granted'; readonly token: number }
+  | { readonly kind: 'released' }
   /** A cancel, close or forced release took effect. */
   | { readonly kind: 'done' }
   /** An acquire without a wait failed because the lock was held. */
   | { readonly kind: 'held' }
   | { readonly kind: 'not-held' }
-  | { readonly kind: 'mode-conflict' }
   | { readonly kind: 'session-expired' }
   /** A wait timed out or was cancelled, or a limit was reached. This is possible at any time. */
   | { readonly kind: 'no-effect' }
   | { readonly kind: 'validity'; readonly valid: boolean }
   | { readonly kind: 'holders'; readonly holders: readonly SeenHolder[] };
 
-export type SeenHolder = {
-  readonly session: number;
-  readonly token: number;
-  readonly holdCount: number;
-};
+export type SeenHolder = { readonly session: number; readonly token: number };
 
 export type LockRecord = {
   /** Shown in error messages. */

@@ -31,18 +31,6 @@ export const responseMarginMs = 250;
 /** Calls that don't wait for a lock take milliseconds. This leaves time for failovers. */
 export const callDeadlineMsDefault = 10_000;
 
-/**
- * How often overlapping readers check whether another client waits for the lock. This is also the
- * longest time that new readers can overtake that client.
- */
-export const readersTurnMs = 1_000;
-
-/**
- * After this many turns, a waiting reader is admitted anyway. It may be nested in a reader that
- * holds the lock, and the two would deadlock.
- */
-export const nestedReaderTurns = 5;
-
 /** Timers are rounded up to this, so waits that end at about the same time share one check. */
 export const timerGrainMs = 5;
 

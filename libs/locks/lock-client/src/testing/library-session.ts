@@ -36,13 +36,12 @@ export function openLibrarySession(options: LibrarySessionOptions): LockSession 
 export function takeLock(
   client: LockClient,
   { key, kind, waitMs }: LockRequest,
-  reentrant = false,
 ): Promise<Lock | null> {
   if (kind.mode === 'semaphore') {
     const semaphore = client.semaphore(key, kind.limit);
     return waitMs === 0 ? semaphore.tryAcquire() : semaphore.acquire({ waitMs });
   }
-  const how = { mode: kind.mode, reentrant };
+  const how = { mode: kind.mode };
   return waitMs === 0 ? client.tryAcquire(key, how) : client.acquire(key, { ...how, waitMs });
 }
 

@@ -133,11 +133,7 @@ class PlainSession implements LockSession {
       const response = await this.#call((calls, call) => calls.release(request, call), attemptMs);
       switch (response.kind) {
         case 'ok':
-          return response.value.holdCount === 0
-            ? { kind: 'released' }
-            : unexpected(
-                `after its only release, the lock is still held ${response.value.holdCount} times`,
-              );
+          return { kind: 'released' };
         case 'rejected':
           return this.#rejected(response);
         default:

@@ -9,8 +9,7 @@ import {
   type SessionRequestFrame,
   type SessionResponseFrame,
 } from '@windlass/lock-wire';
-import { CloseSessionRequestSchema, GetResponseSchema } from '@windlass/proto/lock/v1';
-import { encodeMessage } from '../call-node.ts';
+import { CloseSessionRequestSchema } from '@windlass/proto/lock/v1';
 import { assembleClient, type LockClient } from '../client.ts';
 import type { LockClientOptions } from '../options.ts';
 import type { Runtime, StreamListener } from '../runtime.ts';
@@ -57,7 +56,7 @@ export class ScriptedStream {
   }
 
   grant(sequence: number, token: number, more: Partial<OperationResult> = {}): void {
-    this.respond({ sequence, token, lastExclusiveToken: token, holdCount: 1, ...more });
+    this.respond({ sequence, token, lastExclusiveToken: token, ...more });
   }
 
   /** Acknowledges the latest frame. */
@@ -78,7 +77,6 @@ export const emptyResult: OperationResult = {
   code: LockCode.Ok,
   token: 0,
   lastExclusiveToken: 0,
-  holdCount: 0,
   position: 0,
   message: '',
 };
@@ -89,8 +87,6 @@ export class ScriptedWorld {
   nowMs = 1_000;
   readonly streams: ScriptedStream[] = [];
   readonly timers = new Set<Timer>();
-  /** How many others wait for each lock, as Get reports it. */
-  waiterCount = 0;
   /** Sessions that were closed by a call. */
   readonly closedSessions: bigint[] = [];
   #endOfTurn: (() => void)[] = [];
@@ -131,12 +127,9 @@ export class ScriptedWorld {
         };
       },
       call: (_address: string, path: string, request: Uint8Array) => {
-        const { waiterCount } = this;
-        if (path.endsWith('/CloseSession')) {
-          this.closedSessions.push(fromBinary(CloseSessionRequestSchema, request).sessionId);
-          return Promise.resolve(new Uint8Array());
-        }
-        return Promise.resolve(encodeMessage(GetResponseSchema, { lock: { waiterCount } }));
+        assert(path.endsWith('/CloseSession'), 'a session makes no other call');
+        this.closedSessions.push(fromBinary(CloseSessionRequestSchema, request).sessionId);
+        return Promise.resolve(new Uint8Array());
       },
       stream: () => {
         throw new Error('no streams in this test');

@@ -243,12 +243,7 @@ export class NaiveModel {
       this.holds.filter((each) => each.session === session).length +
       this.waiters.filter((each) => each.session === session).length;
     const full = count >= this.limits.holdsPerSessionMax;
-    const verdict = this.#verdict(session, operation);
-    if (typeof verdict !== 'string') {
-      verdict.holdCount += 1;
-      return granted(verdict, sequence);
-    }
-    if (verdict === 'conflict') return plainResult(sequence, LockCode.ModeConflict);
+    const verdict = this.#verdict(operation);
     if (verdict === 'mismatch' && operation.waitMs === 0) {
       return plainResult(sequence, LockCode.LimitMismatch);
     }
@@ -300,20 +295,11 @@ export class NaiveModel {
     return hasRoom;
   }
 
-  /** The hold to take again, or what else happens to the request. The queue is not considered. */
-  #verdict(
-    session: ModelSession,
-    { key, mode, limit, permits }: Operation,
-  ): ModelHold | 'free' | 'busy' | 'conflict' | 'mismatch' {
+  /** What happens to the request. The queue is not considered. */
+  #verdict({ key, mode, limit, permits }: Operation): 'free' | 'busy' | 'mismatch' {
     const holders = this.#holders(key);
     const [first] = holders;
     if (first === undefined) return 'free';
-    const own = holders.find((each) => each.session === session);
-    if (own !== undefined) {
-      if (own.mode === LockMode.Exclusive && mode !== LockMode.Semaphore) return own;
-      if (own.mode === LockMode.Shared && mode === LockMode.Shared) return own;
-      if (own.mode !== LockMode.Semaphore || mode !== LockMode.Semaphore) return 'conflict';
-    }
     if (mode !== first.mode || mode === LockMode.Exclusive) return 'busy';
     if (mode === LockMode.Shared) return 'free';
     if (limit !== first.limit) return 'mismatch';
@@ -331,7 +317,7 @@ export class NaiveModel {
     const permits = mode === LockMode.Semaphore ? operation.permits : 0;
     const limit = mode === LockMode.Semaphore ? operation.limit : 0;
     const kind = { mode, permits, limit, lastExclusiveToken, metadata };
-    const hold: ModelHold = { key, session, token, sequence, holdCount: 1, ...kind };
+    const hold: ModelHold = { key, session, token, sequence, ...kind };
     this.holds.push(hold);
     this.#event(LockEventKind.Granted, hold, metadata);
     return granted(hold, sequence);
@@ -345,26 +331,18 @@ export class NaiveModel {
       const head = this.#queue(key)[0];
       if (head === undefined) break;
       const { session, operation } = head;
-      const verdict = this.#verdict(session, operation);
+      const verdict = this.#verdict(operation);
       if (verdict === 'busy' || verdict === 'mismatch') break;
       this.waiters = this.waiters.filter((each) => each !== head);
-      const { sequence } = operation;
-      let result = plainResult(sequence, LockCode.ModeConflict);
-      if (verdict === 'free') result = this.#grant(session, operation);
-      if (typeof verdict !== 'string') {
-        verdict.holdCount += 1;
-        result = granted(verdict, sequence);
-      }
+      const result = this.#grant(session, operation);
       this.#storeResult(session, result, true);
     }
     if (this.#holders(key).length === 0) this.#lastExclusive.delete(key);
   }
 
   #release(hold: ModelHold, sequence: number): void {
-    hold.holdCount -= 1;
-    const { holdCount, key, session } = hold;
-    this.#storeResult(session, { ...plainResult(sequence, LockCode.Ok), holdCount });
-    if (holdCount > 0) return;
+    const { key, session } = hold;
+    this.#storeResult(session, plainResult(sequence, LockCode.Ok));
     this.holds = this.holds.filter((each) => each !== hold);
     this.#event(LockEventKind.Released, hold, none);
     this.#advance(key);

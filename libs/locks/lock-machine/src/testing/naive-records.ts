@@ -21,14 +21,13 @@ export type ModelHold = {
   readonly permits: number;
   readonly limit: number;
   readonly lastExclusiveToken: number;
-  holdCount: number;
   metadata: Uint8Array;
 };
 
 export type ModelWaiter = { readonly session: ModelSession; readonly operation: Operation };
 
 export function plainResult(sequence: number, code: LockCode, message = ''): OperationResult {
-  const zeros = { token: 0, lastExclusiveToken: 0, holdCount: 0, position: 0 };
+  const zeros = { token: 0, lastExclusiveToken: 0, position: 0 };
   return { sequence, code, ...zeros, message };
 }
 
@@ -37,6 +36,6 @@ export function exhaustedResult(sequence: number, limit: string): OperationResul
 }
 
 export function granted(hold: ModelHold, sequence: number): OperationResult {
-  const { token, lastExclusiveToken, holdCount } = hold;
-  return { ...plainResult(sequence, LockCode.Ok), token, lastExclusiveToken, holdCount };
+  const { token, lastExclusiveToken } = hold;
+  return { ...plainResult(sequence, LockCode.Ok), token, lastExclusiveToken };
 }

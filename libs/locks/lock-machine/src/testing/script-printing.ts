@@ -30,8 +30,8 @@ export function printLock(lock: LockView | null, key: string): readonly string[]
   return [
     `${key}: ${printMode(lock)} last-exclusive=${lock.lastExclusiveToken}`,
     ...lock.holders.map(
-      ({ sessionId, token, holdCount, permits, metadata }) =>
-        `  held by ${formatSessionName(sessionId)} token=${token} count=${holdCount}` +
+      ({ sessionId, token, permits, metadata }) =>
+        `  held by ${formatSessionName(sessionId)} token=${token}` +
         `${permits > 0 ? ` permits=${permits}` : ''}${printMetadata(metadata)}`,
     ),
     ...lock.waiters.map(
@@ -58,10 +58,9 @@ export function printSession(machine: LockMachine, name: string): string {
 }
 
 function printResult(result: OperationResult): string {
-  const { sequence, code, token, lastExclusiveToken, holdCount, position, message } = result;
+  const { sequence, code, token, lastExclusiveToken, position, message } = result;
   const parts = [`seq=${sequence}`, findName(LockCode, code)];
   if (token > 0) parts.push(`token=${token}`, `last-exclusive=${lastExclusiveToken}`);
-  if (holdCount > 0) parts.push(`count=${holdCount}`);
   if (position > 0) parts.push(`position=${position}`);
   if (message !== '') parts.push(`(${message})`);
   return parts.join(' ');

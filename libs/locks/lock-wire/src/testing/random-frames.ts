@@ -114,7 +114,6 @@ function anyResult(random: Random): OperationResult {
     code: random.pick(Object.values(LockCode)),
     token: anyInteger(random),
     lastExclusiveToken: anyInteger(random),
-    holdCount: anyUint32(random),
     position: anyUint32(random),
     message: anyText(random),
   };
