@@ -15,7 +15,7 @@ import {
   testAuthority,
 } from '@windlass/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
-import { patiently, testCluster } from './testing/test-cluster.ts';
+import { nextSequence, patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
 const [first, second] = [await testAuthority('first'), await testAuthority('second')];
@@ -111,7 +111,7 @@ describe('mutual TLS', () => {
       const ops = connectWithCertificate(follower.address, first.certificate, opsCertificate);
       const { sessionId } = await app.openSession({}, { deadlineMs });
       const key = `taken-${sessionId}`;
-      await app.acquire({ sessionId, acquire: { key } }, { deadlineMs });
+      await app.acquire({ sessionId, sequence: nextSequence(), acquire: { key } }, { deadlineMs });
       const request = { key, reason: 'test' };
       for (const options of [{}, forged]) {
         await expect(app.forceRelease(request, { deadlineMs, ...options })).rejects.toMatchObject({

@@ -56,7 +56,8 @@ describe('a cluster of three', () => {
     expect(again.grant?.token).toBe(taken.grant?.token);
     const other = await open(second);
     const tried = await eventually(
-      () => second.tryAcquire({ sessionId: other.sessionId, acquire }, { deadlineMs }),
+      () =>
+        second.tryAcquire({ sessionId: other.sessionId, sequence: 1n, acquire }, { deadlineMs }),
       patiently,
     );
     expect(tried.acquired).toBe(false);

@@ -135,7 +135,7 @@ describe.skipIf(cannotMount)('a disk without enough space for a snapshot from th
     const opened = { kind: 'open-session', sessionId: 1, ttlMs: 300_000, clientName: '' } as const;
     const taken = Array.from({ length: 3_000 }, (_none, index) => {
       const operation = acquire({ sequence: index + 1, key: `lock-${index}`, metadata });
-      return { kind: 'operation', sessionId: 1, operation, acknowledgedSequence: index } as const;
+      return { kind: 'operation', sessionId: 1, operation } as const;
     });
     machine.apply({ index: 1, term: 1 }, [opened, ...taken]);
     const chunks: Uint8Array[] = [backupHeader];

@@ -16,7 +16,7 @@ import { eventually, type LockmgrNode } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { rollingRestart } from './testing/process-faults.ts';
 import { runCommand } from './testing/run-command.ts';
-import { patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
+import { nextSequence, patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
 
@@ -138,7 +138,7 @@ describe('a cluster with PEER_TOKEN', () => {
       const { sessionId } = await locks.openSession({}, { deadlineMs });
       const key = `taken-${sessionId}`;
       const acquire = { key };
-      await locks.acquire({ sessionId, acquire }, { deadlineMs });
+      await locks.acquire({ sessionId, sequence: nextSequence(), acquire }, { deadlineMs });
       const request = { key, reason: 'test' };
       // Every client behind a proxy on this machine has the same address.
       await expect(locks.forceRelease(request, { deadlineMs })).rejects.toMatchObject({
@@ -148,7 +148,7 @@ describe('a cluster with PEER_TOKEN', () => {
       await eventually(async () => {
         expect(await readAuditLines(leader, key)).toMatch(/"actor":"node at 127\.0\.0\.1:\d+"/);
       });
-      await locks.acquire({ sessionId, acquire }, { deadlineMs });
+      await locks.acquire({ sessionId, sequence: nextSequence(), acquire }, { deadlineMs });
       const metadata = new Metadata();
       metadata.set('windlass-operator-bin', Buffer.from('root'));
       expect(await forcedBy(leader.address, key, metadata)).toBe(status.UNAUTHENTICATED);
@@ -261,7 +261,7 @@ function greet(address: string, metadata: Readonly<Record<string, string>>): Pro
   const path = getMethodPath(LockService.method.session);
   const stream = client.makeBidiStreamRequest(path, asBuffer, asIs, callMetadata(metadata));
   const hello = { sessionId: 0, ttlMs: 60_000, clientName: '' };
-  const frame = { hello, operations: [], acknowledgedSequence: 0, frame: 1 };
+  const frame = { hello, operations: [], frame: 1 };
   stream.write(encodeSessionRequest(frame));
   return new Promise((resolve) => {
     stream.once('data', () => resolve(status.OK));

@@ -120,7 +120,7 @@ async function connect({ address, scope }: Place, tenant: string | null, extra =
     const hello = { sessionId: Number(sessionId), ttlMs: 0, clientName: '', scope };
     setTimeout(() => duplex.cancel(), deadlineMs).unref();
     const scoped = operations.map((each) => ({ ...each, scope }));
-    const frame = { hello, operations: scoped, acknowledgedSequence: 0, frame: 1 };
+    const frame = { hello, operations: scoped, frame: 1 };
     duplex.write(Buffer.from(encodeSessionRequest(frame)));
     const results: OperationResult[] = [];
     for await (const bytes of duplex) {
@@ -152,7 +152,7 @@ describe.each(Object.entries(places))('%s', (_, findPlace) => {
     const shop = await connect(place, 'shop');
     const key = 'shop/leader';
     const own = { sessionId: await shop.open(), election: key, scope };
-    const { term } = await shop.calls.campaign(own, shop.call);
+    const { term } = await shop.calls.campaign({ ...own, sequence: 1n }, shop.call);
 
     const { call, calls, open, stream } = await connect(place, 'blog');
     const sessionId = await open();
@@ -208,7 +208,7 @@ describe.each(Object.entries(places))('%s', (_, findPlace) => {
     for (const attack of [
       () => calls.renewSession(session, call),
       () => calls.closeSession(session, call),
-      () => calls.campaign({ ...session, election: 'blog/leader' }, call),
+      () => calls.campaign({ ...session, sequence: 9n, election: 'blog/leader' }, call),
       () => stream(session.sessionId, [close({ sequence: 1 })]),
     ]) {
       await expect(attack()).rejects.toMatchObject({
@@ -260,7 +260,7 @@ describe.each(Object.entries(places))('%s', (_, findPlace) => {
     const [shop, blog] = [await connect(place, 'shop'), await connect(place, 'blog')];
     const take = async (client: typeof shop, key: string) =>
       client.calls.acquire(
-        { sessionId: await client.open(), acquire: { key, scope } },
+        { sessionId: await client.open(), sequence: 1n, acquire: { key, scope } },
         client.call,
       );
     await take(shop, 'invoices/queue');

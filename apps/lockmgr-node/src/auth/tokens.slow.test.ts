@@ -23,7 +23,7 @@ import {
   testKubernetes,
 } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { patiently, testTimeoutMs } from '../testing/test-cluster.ts';
+import { nextSequence, patiently, testTimeoutMs } from '../testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: testTimeoutMs });
 
@@ -77,7 +77,10 @@ it("accepts a service account's token with the audience lockmgr, for its namespa
   const key = `${namespace}/key`;
   await eventually(async () => {
     const { sessionId } = await calls.openSession({}, withToken(token));
-    await calls.acquire({ sessionId, acquire: { key, mode: 2 } }, withToken(token));
+    await calls.acquire(
+      { sessionId, sequence: nextSequence(), acquire: { key, mode: 2 } },
+      withToken(token),
+    );
     const identity = `system:serviceaccount:${namespace}:default`;
     expect((await get(token, key)).lock?.holders.at(-1)).toMatchObject({ identity });
   });
@@ -144,10 +147,13 @@ it('denies nothing in audit mode, but logs each kind of violation once', async (
       .map((line) => JSON.parse(line));
   await eventually(async () => {
     for (const key of ['shop/a', 'shop/b']) {
-      await calls.acquire({ sessionId, acquire: { key } }, withToken(token));
+      await calls.acquire(
+        { sessionId, sequence: nextSequence(), acquire: { key, mode: 2 } },
+        withToken(token),
+      );
     }
     await calls.acquire(
-      { sessionId, acquire: { key: `blog/${performance.now()}` } },
+      { sessionId, sequence: nextSequence(), acquire: { key: `blog/${performance.now()}` } },
       withToken(token),
     );
     expect(readViolations()).toMatchObject([
@@ -170,7 +176,10 @@ it('logs the holder of a key that is now denied, and lets it and its waiter fini
   await holder.acquire('quiet');
   const held = await holder.acquire('legacy');
   const { sessionId } = await calls.openSession({ ttlMs: 120_000 }, withToken(token));
-  const { grant } = await calls.acquire({ sessionId, acquire: { key: 'unary' } }, withToken(token));
+  const { grant } = await calls.acquire(
+    { sessionId, sequence: nextSequence(), acquire: { key: 'unary' } },
+    withToken(token),
+  );
   const queued = Promise.withResolvers<number>();
   const waiting = waiter.acquire('legacy', { waitMs: 120_000, onQueued: queued.resolve });
   await queued.promise;

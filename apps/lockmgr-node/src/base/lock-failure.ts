@@ -19,7 +19,6 @@ export const lockStatuses: Readonly<Record<LockCode, status>> = {
   [LockCode.Cancelled]: status.ABORTED,
   [LockCode.NotHeld]: status.FAILED_PRECONDITION,
   [LockCode.SessionExpired]: status.FAILED_PRECONDITION,
-  [LockCode.SequenceForgotten]: status.OUT_OF_RANGE,
   [LockCode.LimitMismatch]: status.FAILED_PRECONDITION,
   [LockCode.Invalid]: status.INVALID_ARGUMENT,
   [LockCode.ResourceExhausted]: status.RESOURCE_EXHAUSTED,

@@ -215,13 +215,6 @@ const limitSettings = {
     max: 1_000_000,
     description: 'Maximum number of holds and waits per session.',
   }),
-  unacknowledgedPerSessionMax: setting.integer({
-    env: 'LOCK_UNACKNOWLEDGED_PER_SESSION_MAX',
-    default: 10_000,
-    min: 16,
-    max: 1_000_000,
-    description: 'Maximum number of results per session that are stored for retries.',
-  }),
   inflightOperationsMax: setting.integer({
     env: 'LOCK_INFLIGHT_OPERATIONS_MAX',
     default: 100_000,

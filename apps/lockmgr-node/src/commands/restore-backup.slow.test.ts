@@ -30,8 +30,8 @@ function oldMachine(token: number): LockMachine {
     { kind: 'raise-tokens', floor: token },
     { ...open, sessionId: session },
     { ...open, sessionId: 8 },
-    { kind: 'operation', sessionId: session, operation, acknowledgedSequence: 0 },
-    { kind: 'operation', sessionId: 8, operation, acknowledgedSequence: 0 },
+    { kind: 'operation', sessionId: session, operation },
+    { kind: 'operation', sessionId: 8, operation },
   ]);
   machine.apply({ index: 6, term: 3 }, [
     { kind: 'session-silent', sessionId: session, remainingMs: 1_000, lastIndex: 5, term: 3 },
@@ -178,7 +178,7 @@ it('keeps the stored results of the old cluster', async () => {
   const { replica } = await started();
   const operation = acquire({ sequence: 1, key: 'invoice-42', waitMs: 1_000 });
   const { results } = replica.machine.apply({ index: replica.machine.appliedIndex + 1, term: 2 }, [
-    { kind: 'operation', sessionId: session, operation, acknowledgedSequence: 0 },
+    { kind: 'operation', sessionId: session, operation },
   ]);
   expect(results).toMatchObject([{ result: { code: LockCode.Ok, token: 51 } }]);
 });

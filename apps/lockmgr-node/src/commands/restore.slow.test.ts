@@ -14,7 +14,7 @@ import {
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { openNetwork } from '../testing/one-way-network.ts';
 import { type CommandResult, runCommand } from '../testing/run-command.ts';
-import { patiently, testTimeoutMs } from '../testing/test-cluster.ts';
+import { nextSequence, patiently, testTimeoutMs } from '../testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: 2 * testTimeoutMs });
 
@@ -59,7 +59,10 @@ async function grants(address: string, keys: readonly string[]): Promise<readonl
   );
   const tokens: bigint[] = [];
   for (const key of keys) {
-    const { grant } = await locks.acquire({ sessionId, acquire: { key } }, { deadlineMs });
+    const { grant } = await locks.acquire(
+      { sessionId, sequence: nextSequence(), acquire: { key } },
+      { deadlineMs },
+    );
     tokens.push(grant?.token ?? 0n);
   }
   return tokens;

@@ -16,7 +16,7 @@ function createService(session: Handler): ServedService {
 
 function hello(scope: LockScope): Buffer {
   const greeting = { sessionId: 0, ttlMs: 0, clientName: '', scope };
-  const frame = { hello: greeting, operations: [], acknowledgedSequence: 0, frame: 1 };
+  const frame = { hello: greeting, operations: [], frame: 1 };
   return Buffer.from(encodeSessionRequest(frame));
 }
 

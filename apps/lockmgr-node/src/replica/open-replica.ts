@@ -63,7 +63,6 @@ export function toReplicaSettings(
       locksMax: settings.locksMax,
       waitersPerLockMax: settings.waitersPerLockMax,
       holdsPerSessionMax: settings.holdsPerSessionMax,
-      unacknowledgedPerSessionMax: settings.unacknowledgedPerSessionMax,
     },
     inflightOperationsMax: settings.inflightOperationsMax,
     turnUnitsMax,

@@ -13,7 +13,7 @@ type Machine = NewMember['replica']['machine'];
 
 function operate(machine: Machine, operation: Operation, sessionId = 9): void {
   const index = machine.appliedIndex + 1;
-  const command = { kind: 'operation', sessionId, operation, acknowledgedSequence: 0 } as const;
+  const command = { kind: 'operation', sessionId, operation } as const;
   machine.apply({ index, term: 1 }, [command]);
 }
 
@@ -27,7 +27,7 @@ async function leaderWithLocks() {
   const keys = Array.from({ length: 6_000 }, (_, at) => `k${String(at).padStart(4, '0')}`);
   const opening = { kind: 'open-session', sessionId: 9, ttlMs: 1_000, clientName: '' } as const;
   machine.apply({ index: 1, term: 1 }, [opening]);
-  for (const key of keys) operate(machine, acquire({ sequence: 0, key }));
+  for (const [at, key] of keys.entries()) operate(machine, acquire({ sequence: at + 1, key }));
 
   class CallsOfLeader extends LockCalls {
     override submit(): Promise<CallResponse> {

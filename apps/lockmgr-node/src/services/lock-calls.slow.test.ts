@@ -1,5 +1,6 @@
 /** Shutdown of a node with waiting calls, and with streams from its peers. */
 import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import { GrpcError, grpcClient, loadClientCredentials } from '@windlass/grpc';
 import { LockCode, LockErrorSchema, LockService } from '@windlass/proto/lock/v1';
@@ -82,20 +83,18 @@ describe('a call that waits at a node that shuts down', () => {
     await stopping;
 
     const release = { key, token: required(grant, 'the grant').token };
-    await withRetries(() => atRunning.release({ sessionId: holder, sequence: 2n, release }, soon));
+    await withRetries(() => atRunning.release({ sessionId: holder, release }, soon));
     const second = required((await repeated).grant, 'the grant after it');
     expect(await withRetries(queue)).toEqual([later]);
     const next = { key, token: second.token };
-    await withRetries(() =>
-      atRunning.release({ sessionId: waiter, sequence: 2n, release: next }, soon),
-    );
+    await withRetries(() => atRunning.release({ sessionId: waiter, release: next }, soon));
     expect((await behind).grant?.token).toBeGreaterThan(second.token);
     await stopped.start();
   });
 });
 
 describe('a lock that is granted after its call was cancelled', () => {
-  it('is released if the caller does not retry', async () => {
+  it('stays held, and a retry gets its grant', async () => {
     const leader = await cluster.leader();
     const follower = cluster.nodes.find((node) => node !== leader);
     const node = connect(required(follower, 'a follower').address);
@@ -114,15 +113,15 @@ describe('a lock that is granted after its call was cancelled', () => {
       const call = { sessionId, sequence, acquire };
       await expect(node.acquire(call, { deadlineMs: 300 })).rejects.toBeInstanceOf(GrpcError);
       const release = { key, token: required(grant, 'the grant').token };
-      await withRetries(() => node.release({ sessionId: holder, sequence: 0n, release }, soon));
+      await withRetries(() => node.release({ sessionId: holder, release }, soon));
       expect(await holders(key)).toEqual([sessionId]);
       return call;
     };
-    const retried = await leave('retried', 1n);
-    await withRetries(() => node.acquire(retried, soon));
-    await leave('forgotten', 2n);
-    await eventually(async () => expect(await holders('forgotten')).toEqual([]), patiently);
+    const call = await leave('retried', 1n);
+    // Longer than the grace period of a cancelled wait.
+    await sleep(6_000);
     expect(await holders('retried')).toEqual([sessionId]);
+    expect((await withRetries(() => node.acquire(call, soon))).grant?.key).toBe('retried');
   });
 });
 
@@ -153,7 +152,7 @@ describe('a node that shuts down', () => {
 });
 
 describe('an election with unary calls', () => {
-  it('lets the leader campaign again with a new value, and resign in one call', async () => {
+  it('ignores late repeats of a campaign and a proclamation', async () => {
     const node = connect((await cluster.leader()).address);
     const open = () => withRetries(() => node.openSession({ ttlMs }, soon));
     const [{ sessionId }, { sessionId: other }] = [await open(), await open()];
@@ -163,10 +162,15 @@ describe('an election with unary calls', () => {
         node.campaign({ sessionId, sequence, election, value: Buffer.from(value) }, soon),
       );
     const { term } = await campaign(1n, 'starting');
-    expect(await campaign(2n, 'ready')).toMatchObject({ term });
+    const proclaim = (sequence: bigint, value: string) =>
+      node.proclaim({ sessionId, sequence, election, term, value: Buffer.from(value) }, soon);
+    await proclaim(3n, 'ready');
+    await proclaim(2n, 'loading');
+    expect(await campaign(1n, 'starting')).toMatchObject({ term });
     const { lock } = await withRetries(() => node.get({ key: election }, soon));
     expect(Buffer.from(lock?.holders[0]?.metadata ?? []).toString()).toBe('ready');
-    await withRetries(() => node.resign({ sessionId, sequence: 3n, election, term }, soon));
+    await withRetries(() => node.resign({ sessionId, election, term }, soon));
+    await expect(node.campaign({ sessionId, sequence: 1n, election }, soon)).rejects.toThrow();
     const next = await withRetries(() =>
       node.campaign({ sessionId: other, sequence: 1n, election }, soon),
     );

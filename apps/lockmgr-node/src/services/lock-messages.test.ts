@@ -10,7 +10,7 @@ it('shows the session IDs of holders and waiters only on request', () => {
     const operation = acquire({ sequence: 1, key: 'a', waitMs: waitForever });
     return [
       { kind: 'open-session', sessionId, ttlMs: 1_000, clientName: '' },
-      { kind: 'operation', sessionId, operation, acknowledgedSequence: 0 },
+      { kind: 'operation', sessionId, operation },
     ] as const;
   });
   machine.apply({ index: 1, term: 1 }, commands);

@@ -51,10 +51,10 @@ export function toAcquireOperation(
   });
 }
 
-export function toReleaseOperation(sequence: bigint, message: Release | undefined): Operation {
+export function toReleaseOperation(message: Release | undefined): Operation {
   if (message === undefined) throw invalidArgument('release: is missing');
   return release({
-    sequence: toSafeInteger('sequence', sequence),
+    sequence: 0,
     key: message.key,
     token: toSafeInteger('token', message.token),
     scope: parseScope(message.scope),
@@ -142,9 +142,9 @@ export function toLockMessage(
 const codeTexts: Readonly<Partial<Record<LockCode, string>>> = {
   [LockCode.Held]: 'the lock is held',
   [LockCode.WaitTimeout]: 'the lock was not granted within wait_ms',
-  [LockCode.Cancelled]: 'the wait was cancelled',
+  [LockCode.Cancelled]:
+    'this sequence holds nothing, and never will; acquire again with a higher one',
   [LockCode.NotHeld]: 'the session does not hold this lock with this token',
   [LockCode.SessionExpired]: 'the session is unknown, closed or expired',
-  [LockCode.SequenceForgotten]: 'the result for this sequence was acknowledged and discarded',
   [LockCode.LimitMismatch]: 'limit: the semaphore is in use with another limit',
 };

@@ -10,7 +10,7 @@ const checks = createRequestChecks({
 });
 
 function frame(changes: Partial<SessionRequestFrame>): SessionRequestFrame {
-  return { hello: null, operations: [], acknowledgedSequence: 0, frame: 1, ...changes };
+  return { hello: null, operations: [], frame: 1, ...changes };
 }
 
 describe('a frame', () => {
@@ -22,7 +22,7 @@ describe('a frame', () => {
 
   it.each([
     [frame({ frame: 0 }), 'frame: must be at least 1'],
-    [frame({ operations: [acquire({ sequence: 0, key: 'k' })] }), 'sequence: 0 is not within'],
+    [frame({ operations: [acquire({ sequence: 0, key: 'k' })] }), 'sequence: must be at least 1'],
     [frame({ hello: { sessionId: 0, ttlMs: 999, clientName: '' } }), 'ttl_ms: 999 is not within'],
     [
       frame({ hello: { sessionId: 0, ttlMs: 300_001, clientName: '' } }),

@@ -1,6 +1,5 @@
 /** Checks the limits of client requests before they reach the log. */
 import {
-  anonymousSequenceMin,
   clientNameBytesMax,
   type Hello,
   LockCode,
@@ -67,10 +66,8 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
       return `operations: must be at most ${operationsPerFrameMax} per frame, not ${checked.operations.length}`;
     }
     if (checked.frame < 1) return 'frame: must be at least 1';
-    const unnumbered = checked.operations.find(
-      ({ sequence }) => sequence < 1 || sequence >= anonymousSequenceMin,
-    );
-    if (unnumbered !== undefined) return `sequence: ${unnumbered.sequence} is not within 1 to 2^52`;
+    if (checked.operations.some(({ sequence }) => sequence < 1))
+      return 'sequence: must be at least 1';
     return checked.hello === null || checked.hello.sessionId !== 0 ? null : hello(checked.hello);
   }
 

@@ -66,13 +66,13 @@ it.each([
   const { machine } = runner.replica;
   machine.apply({ index: machine.appliedIndex + 1, term: 1 }, [
     { kind: 'open-session', sessionId: 7, ttlMs: 1, clientName: '' },
-    { kind: 'operation', sessionId: 7, operation, acknowledgedSequence: 0 },
+    { kind: 'operation', sessionId: 7, operation },
   ]);
   const passed = vi.spyOn(runner, 'frame');
   const call = new Duplex({ objectMode: true, read: () => undefined, write: () => undefined });
   const caller = { headers: {}, findDenial: () => 'denied' };
   serveSession({ runner, caller, checks, client: '10.0.0.9', quota: new SessionQuota(10) }, call);
-  const frame = { hello: null, operations: [], acknowledgedSequence: 0, frame: 1 };
+  const frame = { hello: null, operations: [], frame: 1 };
   for (const sessionId of hellos) {
     call.emit(
       'data',

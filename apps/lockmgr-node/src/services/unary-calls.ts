@@ -164,7 +164,7 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
     },
 
     release: async (request: ReleaseRequest, context: ClientContext, caller?: Caller) => {
-      const operation = toReleaseOperation(request.sequence, request.release);
+      const operation = toReleaseOperation(request.release);
       await operate(useSession(request, context, caller), operation, context);
       return create(ReleaseResponseSchema);
     },
@@ -223,10 +223,10 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
     },
 
     resign: async (request: ResignRequest, context: ClientContext, caller?: Caller) => {
-      const { election, scope, sequence, term } = request;
+      const { election, scope, term } = request;
       const session = useSession(request, context, caller);
       const hold = create(ReleaseSchema, { key: election, token: term, scope });
-      await operate(session, toReleaseOperation(sequence, hold), context);
+      await operate(session, toReleaseOperation(hold), context);
       return create(ResignResponseSchema);
     },
   };

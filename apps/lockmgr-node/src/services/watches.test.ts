@@ -58,7 +58,7 @@ function receiveState(): void {
   const operation = acquire({ sequence: 1, key: 'boss' });
   replica.machine.apply({ index: 50, term: 2 }, [
     { kind: 'open-session', sessionId: 9, ttlMs: 1_000, clientName: '' },
-    { kind: 'operation', sessionId: 9, operation, acknowledgedSequence: 0 },
+    { kind: 'operation', sessionId: 9, operation },
   ]);
   runner.deliver({ ...nothing, notices: [{ kind: 'state-received', index: 50 }] });
 }

@@ -80,11 +80,20 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     changes: [
       {
         file: `${machine}/granting.ts`,
-        from: "if (admission === 'grant') result",
-        to: `if (admission === 'grant') state.lastToken -= state.features.tokenStep;
-    if (admission === 'grant') result`,
+        from: 'state.removeWaiter(head);',
+        to: 'state.removeWaiter(head); state.lastToken -= state.features.tokenStep;',
       },
     ],
+  },
+  {
+    name: 'routes results by sequence',
+    changes: [
+      { file: `${replica}/operations.ts`, from: 'this.#deps.bugs.routeBySequence', to: 'true' },
+    ],
+  },
+  {
+    name: 'applies an old acquire again',
+    changes: [{ file: `${machine}/operations.ts`, from: 'state.bugs.applyOldAcquire', to: 'true' }],
   },
   {
     name: 'ends sessions after half of their TTL',

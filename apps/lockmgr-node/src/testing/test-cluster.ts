@@ -46,3 +46,11 @@ export function testCluster(
     },
   };
 }
+
+let lastSequence = 0n;
+
+/** Higher than all earlier ones, so it suits every session. */
+export function nextSequence(): bigint {
+  lastSequence += 1n;
+  return lastSequence;
+}

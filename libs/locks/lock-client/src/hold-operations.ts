@@ -28,7 +28,8 @@ export class ReleaseOperation extends SessionOperation {
 
   override completed({ code, message }: OperationResult): void {
     if (code === LockCode.Ok) this.#resolve({ lost: false });
-    else if (code === LockCode.NotHeld) this.#resolve({ lost: true });
+    // A retry also gets NOT_HELD if its first attempt has released the lock.
+    else if (code === LockCode.NotHeld) this.#resolve({ lost: !this.isRepeated });
     else this.#reject(toLockError(code, message, this.fields.key));
   }
 

@@ -26,7 +26,6 @@ export class LockError extends Error {
    * - `PermissionDenied`: the token is missing or invalid, or doesn't allow the key
    * - `ResourceExhausted`: the limit in the message is reached
    * - `Unavailable`, `NotLeader`: the request timed out. After an acquire, no lock is held
-   * - `SequenceForgotten`: a bug
    * - `Untrusted`: TLS failed. The certificates of the nodes aren't trusted or are for other hosts,
    *   or the nodes don't trust the client's certificate
    * - `Closed`: the client was closed

@@ -1,18 +1,8 @@
 /** Each operation is applied once, even if it is retried, cancelled or rejected. */
-import { heldPerFrameMax, LockCode, OperationKind, waitForever } from '@windlass/lock-wire';
+import { heldPerFrameMax, LockCode, OperationKind } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
-import { operationsMax, unacknowledgedMax } from './session/limits.ts';
+import { operationsMax } from './session/limits.ts';
 import { emptyResult, openClient, ScriptedWorld, watched } from './testing/scripted.ts';
-
-/** An acquire of `a` (sequence 3) was sent, and its caller has just aborted it. */
-async function withAborted() {
-  const { client, world } = await openClient();
-  const abort = new AbortController();
-  void watched(client.acquire('a', { signal: abort.signal }));
-  await world.turn();
-  abort.abort();
-  return { client, world };
-}
 
 describe('frames', () => {
   it('contain all requests of one turn of the event loop', async () => {
@@ -44,53 +34,6 @@ describe('frames', () => {
     const sequences = frames.flatMap(({ operations }) => operations.map((each) => each.sequence));
     expect(sequences).toEqual(Array.from({ length: 300 }, (_, index) => index + 3));
   });
-
-  it('acknowledge all results before the first missing one; Queued is not a final result', async () => {
-    const { client, world } = await openClient();
-    void watched(client.acquire('a'));
-    void watched(client.acquire('b'));
-    void watched(client.acquire('c'));
-    await world.turn();
-    world.stream.respond({ sequence: 4, code: LockCode.Queued, position: 2 });
-    world.stream.grant(3, 10);
-    world.stream.grant(5, 11);
-    void watched(client.acquire('d'));
-    await world.turn();
-    expect(world.stream.lastFrame.acknowledgedSequence).toBe(3);
-    world.stream.grant(4, 12);
-    world.stream.grant(6, 13);
-    void watched(client.acquire('e'));
-    await world.turn();
-    expect(world.stream.lastFrame.acknowledgedSequence).toBe(6);
-  });
-
-  it('acknowledge past a waiting acquire once many later operations complete', async () => {
-    const { client, world } = await openClient();
-    const leading = watched(client.elect('leader'));
-    await world.turn();
-    expect(world.stream.lastFrame.operations[0]).toMatchObject({ waitMs: waitForever });
-    world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 1 });
-    let sequence = 4;
-    for (; sequence < unacknowledgedMax + 10; sequence += 1) {
-      void watched(client.acquire(`k${sequence}`));
-      await world.turn();
-      world.stream.grant(sequence, sequence);
-    }
-    void watched(client.acquire('last'));
-    await world.turn();
-    expect(world.stream.lastFrame.acknowledgedSequence).toBe(sequence - 1);
-    // It still waits, and is still repeated. If its queue position is lost, it queues again.
-    world.stream.end();
-    await world.pass(20);
-    world.stream.welcome();
-    expect(world.stream.frames[1]?.operations[0]).toMatchObject({ sequence: 3, key: 'leader' });
-    world.stream.respond({ sequence: 3, code: LockCode.SequenceForgotten });
-    const again = world.stream.lastFrame.operations[0];
-    expect(again).toMatchObject({ sequence: sequence + 1, key: 'leader' });
-    world.stream.grant(sequence + 1, 5_000);
-    await world.turn();
-    expect(leading.state()).toBe('resolved');
-  });
 });
 
 describe('a retry', () => {
@@ -117,7 +60,8 @@ describe('a retry', () => {
       { sequence: 6, key: 'granted', kind: OperationKind.Release, token: 10 },
     ]);
     world.stream.grant(5, 11);
-    world.stream.respond({ sequence: 6 });
+    // The first attempt has released the lock.
+    world.stream.respond({ sequence: 6, code: LockCode.NotHeld });
     world.stream.grant(4, 12);
     await world.turn();
     expect([queued.state(), lost.state()]).toEqual(['resolved', 'resolved']);
@@ -266,33 +210,6 @@ describe('the end of a wait', () => {
     await world.pass(20);
     world.stream.welcome();
     expect(world.stream.frames[1]?.operations).toMatchObject([{ sequence: 4 }]);
-    world.stream.respond({ sequence: 4 });
-    void watched(client.acquire('b'));
-    await world.turn();
-    expect(world.stream.lastFrame.acknowledgedSequence).toBe(4);
-  });
-
-  it('does not acknowledge a grant that must be cancelled, because the node would forget it', async () => {
-    const { world } = await withAborted();
-    world.stream.grant(3, 10);
-    expect(world.stream.lastFrame).toMatchObject({
-      operations: [{ kind: OperationKind.Cancel, token: 3 }],
-      acknowledgedSequence: 2,
-    });
-  });
-
-  it('does not repeat an abandoned acquire, and removes it after the response to its Cancel', async () => {
-    const { client, world } = await withAborted();
-    await world.turn();
-    world.stream.end();
-    await world.pass(20);
-    world.stream.welcome();
-    const kinds = world.stream.frames[1]?.operations.map(({ kind }) => kind);
-    expect(kinds).toEqual([OperationKind.Cancel]);
-    world.stream.respond({ sequence: 4, code: LockCode.NotFound });
-    void watched(client.acquire('b'));
-    await world.turn();
-    expect(world.stream.lastFrame.acknowledgedSequence).toBe(4);
   });
 
   it('has no effect on a lock that is already granted', async () => {
@@ -375,21 +292,15 @@ describe('a hold', () => {
     expect(locks.filter(({ signal }) => signal.aborted).map(({ key }) => key)).toEqual(['k7']);
   });
 
-  it('is verified if its grant may be a replayed result', async () => {
+  it('was lost if the first attempt to release it finds nothing', async () => {
     const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
-    world.stream.end();
-    await world.pass(20);
-    world.stream.welcome();
     world.stream.grant(3, 10);
-    const { signal } = await acquiring;
-    expect(world.stream.lastFrame).toMatchObject({
-      operations: [],
-      held: [{ key: 'a', token: 10 }],
-    });
-    world.stream.reply({ revocations: [{ key: 'a', token: 10, code: LockCode.ForceReleased }] });
-    expect(signal.reason).toMatchObject({ code: 'ForceReleased' });
+    const released = (await acquiring).release();
+    await world.turn();
+    world.stream.respond({ sequence: 4, code: LockCode.NotHeld });
+    expect(await released).toEqual({ lost: true });
   });
 
   it('is released only once, even after several calls', async () => {

@@ -35,7 +35,6 @@ describe('opening', () => {
       {
         hello: { sessionId: 0, ttlMs, clientName: 'worker' },
         operations: [],
-        acknowledgedSequence: 0,
         frame: 1,
       },
     ]);

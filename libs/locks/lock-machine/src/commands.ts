@@ -6,7 +6,6 @@ import type { Output } from './output.ts';
 import type { Session } from './records.ts';
 import { endSession, endWait, forceRelease } from './session-end.ts';
 import type { State } from './state.ts';
-import { findWaiter } from './stored-results.ts';
 import { lacksSessionShare } from './tenants.ts';
 import type { CommandOutcome } from './types.ts';
 
@@ -19,8 +18,8 @@ export function applyCommand(state: State, term: number, command: Command, outpu
   const { outcomes } = output;
   switch (command.kind) {
     case 'operation': {
-      const { sessionId, operation, acknowledgedSequence } = command;
-      applyOperation(state, sessionId, operation, acknowledgedSequence, output);
+      const { sessionId, operation } = command;
+      output.addResult(sessionId, applyOperation(state, sessionId, operation, output));
       break;
     }
     case 'open-session':
@@ -40,9 +39,8 @@ export function applyCommand(state: State, term: number, command: Command, outpu
       outcomes.push(setHeard(state, command.sessionId));
       break;
     case 'end-wait': {
-      const session = state.sessions.get(command.sessionId);
-      const waiter = session === undefined ? null : findWaiter(session, command.sequence);
-      if (waiter !== null) endWait(state, waiter, command.code, output);
+      const waiter = state.sessions.get(command.sessionId)?.waiters?.get(command.sequence);
+      if (waiter !== undefined) endWait(state, waiter, command.code, output);
       outcomes.push(done);
       break;
     }

@@ -5,22 +5,9 @@
 import { LockCode, LockMode, type OperationResult } from '@windlass/lock-wire';
 import { countUnits } from './limits.ts';
 import type { Output } from './output.ts';
-import {
-  findFirstWaiter,
-  getLastExclusiveToken,
-  type Hold,
-  type Lock,
-  type Request,
-  type Session,
-} from './records.ts';
+import { findFirstWaiter, type Lock, type Request, type Session } from './records.ts';
+import { exhaustedResult, grantResult, plainResult, queuedResult } from './results.ts';
 import type { State } from './state.ts';
-import {
-  exhaustedResult,
-  findWaiter,
-  isRetryable,
-  plainResult,
-  queuedResult,
-} from './stored-results.ts';
 import { lacksUnitShare, lacksWaiterShare } from './tenants.ts';
 import { LockEventKind } from './types.ts';
 
@@ -29,14 +16,17 @@ type Admission = 'grant' | 'wait' | 'limit-mismatch';
 
 export type AcquireRequest = Request & { readonly key: string; readonly waitMs: number };
 
-/** Grants a lock or queues the request. The caller must store the result, unless it's Queued. */
+/** Grants a lock or queues the request. */
 export function acquire(
   state: State,
   session: Session,
   request: AcquireRequest,
   output: Output,
 ): OperationResult {
-  const { key, metadata, mode, sequence } = request;
+  const { key, limit, metadata, mode, permits, sequence } = request;
+  if (mode === LockMode.Semaphore && (permits < 1 || permits > limit)) {
+    return plainResult(sequence, LockCode.Invalid, 'permits');
+  }
   const found = state.locks.get(key);
   const units = countUnits(key, metadata);
   const hasRoom = state.hasRoomFor(units);
@@ -63,7 +53,10 @@ export function acquire(
   if (lacksWaiterShare(state, session, found, output)) {
     return exhaustedResult(sequence, 'tenantWaitersPerLockMax');
   }
-  return enqueue(state, found, session, request);
+  if ((found.details?.waiterCount ?? 0) >= state.limits.waitersPerLockMax) {
+    return exhaustedResult(sequence, 'waitersPerLockMax');
+  }
+  return queuedResult(state.addWaiter(found, session, request));
 }
 
 /** Processes the queue until a request has to wait. Deletes the lock if it is free. */
@@ -72,23 +65,9 @@ export function grantToWaiters(state: State, lock: Lock, output: Output): void {
     if (admit(lock, head) !== 'grant') return;
     const { session } = head;
     state.removeWaiter(head);
-    const result = grant(state, lock, session, head, output);
-    state.storeResult(session, result);
-    output.endWait(session.id, result);
+    output.endWait(session.id, grant(state, lock, session, head, output));
   }
   if (lock.newestHold === null) state.dropLock(lock);
-}
-
-/** The result for the session that holds the lock. */
-export function grantResult(hold: Hold, sequence: number): OperationResult {
-  return {
-    sequence,
-    code: LockCode.Ok,
-    token: hold.token,
-    lastExclusiveToken: getLastExclusiveToken(hold.lock),
-    position: 0,
-    message: '',
-  };
 }
 
 function admit(lock: Lock, request: Request): Admission {
@@ -110,35 +89,7 @@ function grant(
 ): OperationResult {
   const hold = state.addHold(lock, session, request);
   output.addEvent(LockEventKind.Granted, hold, hold.metadata);
-  return grantResult(hold, request.sequence);
-}
-
-function enqueue(
-  state: State,
-  lock: Lock,
-  session: Session,
-  request: AcquireRequest,
-): OperationResult {
-  const { sequence } = request;
-  const waiters = lock.details === null ? 0 : lock.details.waiterCount;
-  if (sequence === 0) {
-    return plainResult(
-      sequence,
-      LockCode.Invalid,
-      'sequence: is required for an acquire that waits',
-    );
-  }
-  if (!isRetryable(sequence) && findWaiter(session, sequence) !== null) {
-    return plainResult(
-      sequence,
-      LockCode.Invalid,
-      'sequence: another waiting acquire has the same one',
-    );
-  }
-  if (waiters >= state.limits.waitersPerLockMax)
-    return exhaustedResult(sequence, 'waitersPerLockMax');
-  state.addWaiter(lock, session, request);
-  return queuedResult(sequence, waiters + 1);
+  return grantResult(hold);
 }
 
 /** Counts holds and waits together, so that a grant from the queue can't exceed the limit. */

@@ -3,8 +3,8 @@
 export { SnapshotInspection, type SnapshotSummary } from './inspection.ts';
 export { defaultLimits } from './limits.ts';
 export { LockMachine } from './lock-machine.ts';
+export { plainResult } from './results.ts';
 export type { LockScan } from './scan.ts';
-export { plainResult } from './stored-results.ts';
 export { computeShare } from './tenants.ts';
 export * from './types.ts';
 export {

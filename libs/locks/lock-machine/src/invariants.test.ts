@@ -83,7 +83,7 @@ describe('tokens strictly increase', () => {
     const writer = driver.take(1, key);
     driver.give(1, key, writer.token);
     driver.take(1, 'other');
-    const reader = driver.take(2, key, 0, 0, LockMode.Shared);
+    const reader = driver.take(2, key, 1, 0, LockMode.Shared);
     expect(reader.lastExclusiveToken).toBeGreaterThanOrEqual(writer.token);
     expect(reader.lastExclusiveToken).toBeLessThan(reader.token);
     expect(driver.machine.validate(key, writer.token).valid).toBe(false);
@@ -239,6 +239,21 @@ describe('an ended wait leaves no waiter behind', () => {
     expect(driver.take(2, key, 1, 1_000)).toMatchObject({ code: LockCode.Queued, position: 1 });
     expect(driver.machine.counts().waiters).toBe(2);
   });
+});
+
+it('repeats change nothing after a restore either', () => {
+  const driver = new MachineDriver();
+  driver.open(1);
+  driver.give(1, 'released', driver.take(1, 'released', 1).token);
+  const { token } = driver.take(1, key, 2);
+  const set = (sequence: number) =>
+    driver.operate(1, setMetadata({ sequence, key, token, metadata: Uint8Array.of(sequence) }));
+  set(4);
+  driver.machine = restoreFrom(snapshotPieces(driver.machine, 100));
+  expect(driver.take(1, 'released', 1).code).toBe(LockCode.Cancelled);
+  expect(driver.take(1, key, 2).token).toBe(token);
+  set(3);
+  expect(driver.machine.get(key)?.holders[0]?.metadata).toEqual(Uint8Array.of(4));
 });
 
 describe('limits of the machine', () => {

@@ -1,5 +1,6 @@
 /** Checks the state after an entry. Reads everything, so it's only for tests and the simulation. */
 import { LockMode } from '@windlass/lock-wire';
+import { listSessionHolds, listSessionWaiters } from './lists.ts';
 import {
   countHolders,
   findFirstWaiter,
@@ -8,10 +9,9 @@ import {
   type Lock,
   type Session,
   TenantUsage,
-  Waiter,
+  type Waiter,
 } from './records.ts';
 import type { State } from './state.ts';
-import { findStoredResult, isRetryable } from './stored-results.ts';
 import { countSession } from './tenant-usage.ts';
 
 /** Returns one sentence for each problem, sorted. */
@@ -29,9 +29,9 @@ export function findViolations(state: State): readonly string[] {
   let sessionWaits = 0;
   const all = new TenantUsage();
   for (const session of state.sessions.values()) {
-    sessionHolds += checkSessionHolds(session, broken);
-    sessionWaits += checkSessionWaits(session, broken);
-    checkStoredResults(session, broken);
+    checkAcquires(session, broken);
+    sessionHolds += session.holdCount;
+    sessionWaits += session.waitCount;
     countSession(all, session, 1);
     if (state.sessions.get(session.id) !== session) {
       broken.push(`session ${session.id}: is not found by its id`);
@@ -52,7 +52,6 @@ function checkTenants({ sessions, tenants }: State, broken: string[]): void {
     }
     checkEqual(broken, () => `tenant ${tenant}: sessions`, [usage.sessions, counted.sessions]);
     checkEqual(broken, () => `tenant ${tenant}: units`, [usage.units, counted.units]);
-    checkEqual(broken, () => `tenant ${tenant}: results`, [usage.results, counted.results]);
     for (const lock of new Set([...usage.waiters.keys(), ...counted.waiters.keys()])) {
       const counts = [usage, counted].map(({ waiters }) => waiters.get(lock) ?? -1);
       checkEqual(broken, () => `tenant ${tenant}: waiters of ${lock.key}`, counts);
@@ -114,48 +113,18 @@ function checkQueue(state: State, lock: Lock, broken: string[]): number {
   return count;
 }
 
-function checkSessionHolds(session: Session, broken: string[]): number {
-  let count = 0;
-  for (let hold = session.newestHold; hold !== null; hold = hold.olderInSession) {
-    if (hold.session !== session)
-      broken.push(`session ${session.id}: has a hold of another session`);
-    count += 1;
+/** Each acquire has at most one hold or waiter, and can't be applied again. */
+function checkAcquires(session: Session, broken: string[]): void {
+  const holds = listSessionHolds(session);
+  checkEqual(broken, () => `session ${session.id}: holds`, [session.holdCount, holds.length]);
+  const sequences = new Set<number>();
+  for (const { sequence, session: owner } of [...holds, ...listSessionWaiters(session)]) {
+    const name = () => `session ${session.id}: the acquire ${sequence}`;
+    if (owner !== session) broken.push(`${name()} belongs to another session`);
+    if (sequence > session.lastSequence) broken.push(`${name()} is above the last sequence`);
+    if (sequences.has(sequence)) broken.push(`${name()} was applied twice`);
+    sequences.add(sequence);
   }
-  checkEqual(broken, () => `session ${session.id}: holds`, [session.holdCount, count]);
-  return count;
-}
-
-function checkSessionWaits(session: Session, broken: string[]): number {
-  let count = 0;
-  let waiter = session.newestWaiter;
-  for (; waiter !== null; waiter = waiter.olderInSession) {
-    const { sequence } = waiter;
-    if (waiter.session !== session)
-      broken.push(`session ${session.id}: has a wait of another session`);
-    const isKept = isRetryable(sequence) && sequence > session.acknowledged;
-    if (isKept && findStoredResult(session, sequence) !== waiter) {
-      broken.push(`session ${session.id}: the wait ${sequence} can't be retried`);
-    }
-    count += 1;
-  }
-  checkEqual(broken, () => `session ${session.id}: waits`, [session.waitCount, count]);
-  return count;
-}
-
-function checkStoredResults(session: Session, broken: string[]): void {
-  let before = session.acknowledged;
-  for (const stored of session.results) {
-    const name = () => `session ${session.id}: the result ${stored.sequence}`;
-    if (stored.sequence <= before) broken.push(`${name()} is out of order or acknowledged`);
-    if (stored.sequence > session.lastSequence) broken.push(`${name()} is above the last sequence`);
-    if (stored instanceof Waiter && !isQueued(stored))
-      broken.push(`${name()} refers to a waiter that isn't queued`);
-    before = stored.sequence;
-  }
-}
-
-function isQueued(waiter: Waiter): boolean {
-  return waiter.before !== null || findFirstWaiter(waiter.lock) === waiter;
 }
 
 /** @param what a function, because the text is rarely needed and this is called very often */

@@ -5,7 +5,7 @@
 import type { LockLimits } from '@windlass/lock-wire';
 
 export const defaultLimits: LockLimits = {
-  /** A session with one stored result needs about 400 bytes: 40 MB in total. */
+  /** A session that has waited needs about 400 bytes: 40 MB in total. */
   sessionsMax: 100_000,
   /** Units (countUnits) of at most 300 bytes: 600 MB. Smaller machines log a lower limit. */
   locksMax: 2_000_000,
@@ -13,8 +13,6 @@ export const defaultLimits: LockLimits = {
   waitersPerLockMax: 10_000,
   /** Holds plus waits. When the session ends, one entry ends all of them, in about 3 ms. */
   holdsPerSessionMax: 5_000,
-  /** Results stored for retries, about 130 bytes each. */
-  unacknowledgedPerSessionMax: 10_000,
 };
 
 const unitBytes = 256;

@@ -18,10 +18,7 @@ export function listSessionHolds(session: Session): Hold[] {
 }
 
 export function listSessionWaiters(session: Session): Waiter[] {
-  const waiters: Waiter[] = [];
-  let waiter = session.newestWaiter;
-  for (; waiter !== null; waiter = waiter.olderInSession) waiters.push(waiter);
-  return byTicket(waiters.reverse());
+  return byTicket([...(session.waiters?.values() ?? [])]);
 }
 
 export function byTicket(waiters: Waiter[]): Waiter[] {
@@ -51,7 +48,14 @@ export function findHoldByToken(lock: Lock, session: Session, token: number): Ho
   return hold !== null && hold.session === session ? hold : null;
 }
 
-export function findSessionHold(session: Session, token: number): Hold | null {
+/** The hold that the acquire with this sequence has created. */
+export function findHoldBySequence(session: Session, sequence: number): Hold | null {
+  let hold = session.newestHold;
+  while (hold !== null && hold.sequence !== sequence) hold = hold.olderInSession;
+  return hold;
+}
+
+function findSessionHold(session: Session, token: number): Hold | null {
   let hold = session.newestHold;
   while (hold !== null && hold.token !== token) hold = hold.olderInSession;
   return hold;

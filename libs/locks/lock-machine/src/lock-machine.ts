@@ -14,8 +14,6 @@ import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
 import { SnapshotWriter } from './snapshot.ts';
 import { State } from './state.ts';
-import { findWaiter } from './stored-results.ts';
-import { limitRetention } from './tenants.ts';
 import type {
   ApplyOutput,
   EntryPosition,
@@ -126,22 +124,13 @@ export class LockMachine {
 
   /** True while the session's acquire is in a queue. */
   isWaiting(sessionId: number, sequence: number): boolean {
-    const session = this.#state.sessions.get(sessionId);
-    return session !== undefined && findWaiter(session, sequence) !== null;
+    return this.#state.sessions.get(sessionId)?.waiters?.has(sequence) === true;
   }
 
   /** Sequences of the session's acquires that are in queues. */
   listWaits(sessionId: number): readonly number[] {
     const session = this.#state.sessions.get(sessionId);
     return session === undefined ? [] : listSessionWaiters(session).map(({ sequence }) => sequence);
-  }
-
-  /** Results up to this sequence can be deleted, keeping the newest `retainedCount`; 0: none. */
-  getDiscardableSequence(sessionId: number, retainedCount: number): number {
-    const session = this.#state.sessions.get(sessionId);
-    if (session === undefined) return 0;
-    const retained = limitRetention(this.#state, session, retainedCount);
-    return session.results[session.results.length - retained - 1]?.sequence ?? 0;
   }
 
   /**

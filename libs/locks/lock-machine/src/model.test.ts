@@ -10,7 +10,7 @@ import type { ApplyOutput, EntryPosition, MachineSnapshot } from './types.ts';
 
 /** Each part is a separate test, so each has the full timeout. */
 const partCount = 4;
-const runsPerPart = 300;
+const runsPerPart = 400;
 const entriesPerRunMax = 24;
 
 type Entry = { readonly position: EntryPosition; readonly commands: readonly Command[] };

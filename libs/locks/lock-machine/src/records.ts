@@ -6,21 +6,13 @@
  * Only state.ts changes them. Invariant: a lock is in the table if and only if it is held,
  * because a free lock is immediately granted to the head of its queue.
  */
-import type { LockMode, OperationResult, SessionOwner } from '@windlass/lock-wire';
-
-/** A stored result, or the waiting acquire that has no result yet. */
-export type StoredResult = OperationResult | Waiter;
-
-/** Shared by all sessions without results, to save memory. Never changed. */
-export const noResults: StoredResult[] = [];
+import type { LockMode, SessionOwner } from '@windlass/lock-wire';
 
 /** What all sessions of a tenant use together. Snapshots don't have it: it follows from them. */
 export class TenantUsage {
   sessions = 0;
   /** Of holds and waits; see countUnits(). */
   units = 0;
-  /** Stored for retries. */
-  results = 0;
   /** Number of its waiters in each queue that has any. */
   readonly waiters = new Map<Lock, number>();
 }
@@ -35,16 +27,12 @@ export class Session {
   /** Remaining TTL according to the log, in milliseconds; -1 if the session isn't silent. */
   remainingMs = -1;
   lastIndex: number;
-  /** Highest sequence applied. */
+  /** Highest sequence applied, even if that operation failed. Only higher ones can acquire. */
   lastSequence = 0;
-  /** Results up to this sequence have been deleted. */
-  acknowledged = 0;
-  /** Sorted by sequence, all above `acknowledged`. `noResults` if empty. */
-  results: StoredResult[] = noResults;
   newestHold: Hold | null = null;
   holdCount = 0;
-  newestWaiter: Waiter | null = null;
-  waitCount = 0;
+  /** By sequence. Null until its first wait, to save memory. */
+  waiters: Map<number, Waiter> | null = null;
   /** As in Hold. */
   epoch: number;
 
@@ -54,6 +42,10 @@ export class Session {
     this.clientName = clientName;
     this.lastIndex = lastIndex;
     this.epoch = epoch;
+  }
+
+  get waitCount(): number {
+    return this.waiters?.size ?? 0;
   }
 }
 
@@ -94,6 +86,8 @@ export class Hold {
   readonly sequence: number;
   readonly permits: number;
   metadata: Uint8Array;
+  /** Sequence of the newest change of the metadata, or 0. */
+  metadataSequence = 0;
   olderInLock: Hold | null = null;
   newerInLock: Hold | null = null;
   olderInSession: Hold | null = null;
@@ -141,8 +135,6 @@ export class Waiter {
   readonly metadata: Uint8Array;
   before: Waiter | null = null;
   behind: Waiter | null = null;
-  olderInSession: Waiter | null = null;
-  newerInSession: Waiter | null = null;
   /** As in Hold. */
   epoch: number;
 
@@ -222,10 +214,8 @@ export function linkWaiter(waiter: Waiter): void {
   else details.tail.behind = waiter;
   details.tail = waiter;
   details.waiterCount += 1;
-  waiter.olderInSession = session.newestWaiter;
-  if (session.newestWaiter !== null) session.newestWaiter.newerInSession = waiter;
-  session.newestWaiter = waiter;
-  session.waitCount += 1;
+  session.waiters ??= new Map();
+  session.waiters.set(waiter.sequence, waiter);
 }
 
 export function unlinkWaiter(waiter: Waiter): void {
@@ -236,8 +226,5 @@ export function unlinkWaiter(waiter: Waiter): void {
   if (waiter.behind === null) details.tail = waiter.before;
   else waiter.behind.before = waiter.before;
   details.waiterCount -= 1;
-  if (waiter.newerInSession === null) session.newestWaiter = waiter.olderInSession;
-  else waiter.newerInSession.olderInSession = waiter.olderInSession;
-  if (waiter.olderInSession !== null) waiter.olderInSession.newerInSession = waiter.newerInSession;
-  session.waitCount -= 1;
+  session.waiters?.delete(waiter.sequence);
 }

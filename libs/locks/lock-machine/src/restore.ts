@@ -12,14 +12,12 @@ import {
   RecordKind,
   readHeader,
   readHold,
-  readResults,
   readSession,
   readWaiter,
   type WaiterRecord,
 } from './snapshot-format.ts';
 import { SnapshotRecords } from './snapshot-records.ts';
 import type { State } from './state.ts';
-import { storeResult } from './stored-results.ts';
 import { UnknownVersionError } from './versions.ts';
 
 /** Why a snapshot can't be restored. */
@@ -71,9 +69,6 @@ export class SnapshotReader {
       case RecordKind.Session:
         this.#addSession(readSession(reader));
         break;
-      case RecordKind.Results:
-        this.#addResults(reader);
-        break;
       case RecordKind.Hold:
         this.#addHold(readHold(reader));
         break;
@@ -101,12 +96,6 @@ export class SnapshotReader {
     this.#state.attachSession(session);
   }
 
-  #addResults(reader: ByteReader): void {
-    const { sessionId, results } = readResults(reader);
-    const session = this.#session(sessionId);
-    for (const result of results) storeResult(session, result);
-  }
-
   #addHold(record: HoldRecord): void {
     const { key, mode, token, sequence, permits, metadata } = record;
     const state = this.#state;
@@ -124,6 +113,7 @@ export class SnapshotReader {
     }
     const session = this.#session(record.sessionId);
     const hold = new Hold(lock, session, token, sequence, permits, metadata, 0);
+    hold.metadataSequence = record.metadataSequence;
     state.attachHold(hold);
   }
 

@@ -4,8 +4,8 @@ import { grantToWaiters } from './granting.ts';
 import { listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
 import { ensureDetails, type Hold, type Lock, type Session, type Waiter } from './records.ts';
+import { plainResult } from './results.ts';
 import type { State } from './state.ts';
-import { plainResult } from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
 /** Ends a session: releases its locks, and removes it from all queues. */
@@ -34,7 +34,6 @@ export function endWait(state: State, waiter: Waiter, code: LockCode, output: Ou
   const message = code === LockCode.WaitTimeout ? timeoutReason(waiter) : '';
   const result = plainResult(waiter.sequence, code, message);
   state.removeWaiter(waiter);
-  state.storeResult(waiter.session, result);
   output.endWait(waiter.session.id, result);
   grantToWaiters(state, waiter.lock, output);
 }

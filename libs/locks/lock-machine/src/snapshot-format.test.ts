@@ -26,7 +26,7 @@ it('the bytes of a snapshot stay the same', () => {
   );
   const pieces = snapshotPieces(driver.machine, 1);
   const digest = createHash('sha256').update(Buffer.concat(pieces)).digest('hex');
-  expect(digest.slice(0, 16)).toMatchInlineSnapshot(`"9818c5ba874e80f4"`);
+  expect(digest.slice(0, 16)).toMatchInlineSnapshot(`"af97ffb1cd00e33c"`);
   expect(stateText(restoreFrom(pieces))).toBe(stateText(driver.machine));
 });
 

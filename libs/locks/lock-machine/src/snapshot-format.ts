@@ -2,37 +2,28 @@
  * The records of a snapshot, each after its length in bytes. snapshot.ts writes them, restore.ts
  * reads them. The order is:
  * - the header
- * - all sessions, each followed by its stored results
+ * - all sessions
  * - holds and waiters, in any order
  * - the end, with counts and the CRC-32 of all bytes before it
  *
- * Lists, counts and the results of waiting acquires aren't written: they follow from the rest.
+ * Lists and counts aren't written: they follow from the rest.
  */
 import { type ByteReader, type ByteWriter } from '@windlass/base';
-import {
-  LockCode,
-  type LockLimits,
-  type LockMode,
-  type OperationResult,
-} from '@windlass/lock-wire';
+import type { LockLimits, LockMode } from '@windlass/lock-wire';
 import { getLastExclusiveToken, type Hold, Session, type Waiter } from './records.ts';
 
-const formatVersion = 3;
+const formatVersion = 4;
 
 export const RecordKind = {
   Header: 1,
   Session: 2,
-  Results: 3,
-  Hold: 4,
-  Waiter: 5,
-  End: 6,
+  Hold: 3,
+  Waiter: 4,
+  End: 5,
 } as const;
 export type RecordKind = (typeof RecordKind)[keyof typeof RecordKind];
 
-/** Maximum number of results in a record, about 30 bytes each. It keeps records small. */
-export const resultsPerRecordMax = 1_000;
-
-/** Several times the largest record, which has a key and metadata of maximum length, or results. */
+/** Several times the largest record, which has a key and metadata of maximum length. */
 export const recordBytesMax = 1 << 20;
 
 export type Header = {
@@ -56,7 +47,6 @@ export function writeHeader(writer: ByteWriter, header: Header): void {
   writer.varint(limits.locksMax);
   writer.varint(limits.waitersPerLockMax);
   writer.varint(limits.holdsPerSessionMax);
-  writer.varint(limits.unacknowledgedPerSessionMax);
   writer.end(start);
 }
 
@@ -80,7 +70,6 @@ export function readHeader(reader: ByteReader): Header {
       locksMax: reader.integer(),
       waitersPerLockMax: reader.integer(),
       holdsPerSessionMax: reader.integer(),
-      unacknowledgedPerSessionMax: reader.integer(),
     },
   };
 }
@@ -93,7 +82,6 @@ export function writeSession(writer: ByteWriter, session: Session): void {
   writer.varint(session.remainingMs + 1);
   writer.varint(session.lastIndex);
   writer.varint(session.lastSequence);
-  writer.varint(session.acknowledged);
   if (session.owner !== null) {
     writer.string(session.owner.tenant);
     writer.string(session.owner.identity);
@@ -111,7 +99,6 @@ export function readSession(reader: ByteReader): Session {
   const session = new Session(id, ttlMs, clientName, reader.integer(), 0);
   session.remainingMs = remainingMs;
   session.lastSequence = reader.integer();
-  session.acknowledged = reader.integer();
   if (reader.more()) {
     session.owner = {
       tenant: reader.text(),
@@ -123,43 +110,6 @@ export function readSession(reader: ByteReader): Session {
   return session;
 }
 
-/** @param results at most resultsPerRecordMax results of one session, sorted by sequence */
-export function writeResults(
-  writer: ByteWriter,
-  sessionId: number,
-  results: readonly OperationResult[],
-): void {
-  const start = begin(writer, RecordKind.Results);
-  writer.varint(sessionId);
-  for (const result of results) {
-    writer.varint(result.sequence);
-    writer.byte(result.code);
-    writer.varint(result.token);
-    writer.varint(result.lastExclusiveToken);
-    writer.string(result.message);
-  }
-  writer.end(start);
-}
-
-export function readResults(reader: ByteReader): {
-  readonly sessionId: number;
-  readonly results: readonly OperationResult[];
-} {
-  const sessionId = reader.integer();
-  const results: OperationResult[] = [];
-  while (reader.more()) {
-    results.push({
-      sequence: reader.integer(),
-      code: readCode(reader),
-      token: reader.integer(),
-      lastExclusiveToken: reader.integer(),
-      position: 0,
-      message: reader.text(),
-    });
-  }
-  return { sessionId, results };
-}
-
 export type HoldRecord = {
   readonly key: string;
   readonly sessionId: number;
@@ -169,6 +119,7 @@ export type HoldRecord = {
   readonly token: number;
   readonly sequence: number;
   readonly permits: number;
+  readonly metadataSequence: number;
   readonly metadata: Uint8Array;
 };
 
@@ -183,6 +134,7 @@ export function writeHold(writer: ByteWriter, hold: Hold): void {
   writer.varint(hold.token);
   writer.varint(hold.sequence);
   writer.varint(hold.permits);
+  writer.varint(hold.metadataSequence);
   writer.bytes(hold.metadata);
   writer.end(start);
 }
@@ -197,6 +149,7 @@ export function readHold(reader: ByteReader): HoldRecord {
     token: reader.integer(),
     sequence: reader.integer(),
     permits: reader.integer(),
+    metadataSequence: reader.integer(),
     metadata: reader.blob(),
   };
 }
@@ -273,16 +226,4 @@ function readMode(reader: ByteReader): LockMode {
   const mode = reader.byte();
   if (mode === 1 || mode === 2 || mode === 3) return mode;
   return reader.reject(`the snapshot has the unknown mode ${mode}`);
-}
-
-const codes: ReadonlySet<number> = new Set(Object.values(LockCode));
-
-function readCode(reader: ByteReader): LockCode {
-  const code = reader.byte();
-  if (isCode(code)) return code;
-  return reader.reject(`the snapshot has the unknown code ${code}`);
-}
-
-function isCode(code: number): code is LockCode {
-  return codes.has(code);
 }

@@ -7,16 +7,13 @@
  * one part of the table.
  */
 import { assert, ByteWriter } from '@windlass/base';
-import type { OperationResult } from '@windlass/lock-wire';
 import { crc32 } from './crc32.ts';
-import { findFirstWaiter, type Hold, type Session, Waiter } from './records.ts';
+import { findFirstWaiter, type Hold, type Session, type Waiter } from './records.ts';
 import {
-  resultsPerRecordMax,
   type Totals,
   writeEnd,
   writeHeader,
   writeHold,
-  writeResults,
   writeSession,
   writeWaiter,
 } from './snapshot-format.ts';
@@ -167,15 +164,6 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
   #writeSession(session: Session, target: ByteWriter): void {
     session.epoch = this.#epoch;
     writeSession(target, session);
-    let batch: OperationResult[] = [];
-    for (const result of session.results) {
-      if (result instanceof Waiter) continue;
-      batch.push(result);
-      if (batch.length < resultsPerRecordMax) continue;
-      writeResults(target, session.id, batch);
-      batch = [];
-    }
-    if (batch.length > 0) writeResults(target, session.id, batch);
   }
 
   #writeHold(hold: Hold, target: ByteWriter): void {

@@ -7,7 +7,6 @@ import {
   type LockLimits,
   type LockMode,
   LockMode as Mode,
-  type OperationResult,
   type SessionOwner,
 } from '@windlass/lock-wire';
 import { countUnits, defaultLimits } from './limits.ts';
@@ -27,7 +26,6 @@ import {
   unlinkWaiter,
   Waiter,
 } from './records.ts';
-import { discardResults, isRetryable, storeResult } from './stored-results.ts';
 import { hashId, hashText, Table } from './table.ts';
 import { countSession, countWaiter } from './tenant-usage.ts';
 import type { MachineBugs } from './types.ts';
@@ -105,24 +103,17 @@ export class State {
     this.sessions.delete(session.id);
   }
 
-  /** Records activity: the session is no longer silent, and acknowledged results are deleted. */
-  touchSession(session: Session, acknowledged: number): void {
+  /** Records activity: the session is no longer silent, and has reached this sequence. */
+  touchSession(session: Session, sequence: number): void {
     this.#beforeSession(session);
     session.lastIndex = this.appliedIndex;
     session.remainingMs = -1;
-    discardResults(session, acknowledged);
+    if (sequence > session.lastSequence) session.lastSequence = sequence;
   }
 
   setRemaining(session: Session, remainingMs: number): void {
     this.#beforeSession(session);
     session.remainingMs = remainingMs;
-  }
-
-  /** Stores the result of an operation. If the operation waited, the result replaces its waiter. */
-  storeResult(session: Session, result: OperationResult): void {
-    if (!isRetryable(result.sequence)) return;
-    this.#beforeSession(session);
-    storeResult(session, result);
   }
 
   /** Creates a lock. The caller must then add a hold. */
@@ -159,10 +150,11 @@ export class State {
     this.#addUnits(hold.session, countUnits(hold.lock.key, hold.metadata));
   }
 
-  setMetadata(hold: Hold, metadata: Uint8Array): void {
+  setMetadata(hold: Hold, sequence: number, metadata: Uint8Array): void {
     this.#beforeHold(hold);
     const { key } = hold.lock;
     this.#addUnits(hold.session, countUnits(key, metadata) - countUnits(key, hold.metadata));
+    hold.metadataSequence = sequence;
     hold.metadata = ownBytes(metadata);
   }
 
@@ -178,7 +170,6 @@ export class State {
     this.lastTicket += 1;
     const metadata = ownBytes(request.metadata);
     const waiter = new Waiter(lock, session, this.lastTicket, { ...request, metadata }, this.epoch);
-    if (isRetryable(waiter.sequence)) this.#beforeSession(session);
     this.attachWaiter(waiter);
     return waiter;
   }
@@ -189,7 +180,6 @@ export class State {
     this.waiterCount += 1;
     this.#addUnits(waiter.session, countUnits(waiter.lock.key, waiter.metadata));
     countWaiter(waiter.session.usage, waiter.lock, 1);
-    storeResult(waiter.session, waiter);
   }
 
   removeWaiter(waiter: Waiter): void {

@@ -5,11 +5,10 @@ import type { Lock, Session, TenantUsage } from './records.ts';
 /** Adds a session with its holds and waits to a tenant's usage, or subtracts it. */
 export function countSession(usage: TenantUsage, session: Session, sign: 1 | -1): void {
   usage.sessions += sign;
-  usage.results += sign * session.results.length;
   for (let hold = session.newestHold; hold !== null; hold = hold.olderInSession) {
     usage.units += sign * countUnits(hold.lock.key, hold.metadata);
   }
-  for (let waiter = session.newestWaiter; waiter !== null; waiter = waiter.olderInSession) {
+  for (const waiter of session.waiters?.values() ?? []) {
     usage.units += sign * countUnits(waiter.lock.key, waiter.metadata);
     countWaiter(usage, waiter.lock, sign);
   }

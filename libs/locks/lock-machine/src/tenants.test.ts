@@ -48,8 +48,8 @@ it('limits the holds, waits and metadata of all its sessions together', () => {
   const { token } = driver.take(1, 'a');
   expect(takeAll(2, 'bcd')).toEqual(['', '', 'tenantLocksMax']);
   expect(takeAll(3, 'de')).toEqual(['', '']);
-  expect(driver.take(1, 'd', 1, 1_000).message).toBe('tenantLocksMax');
-  const grow = setMetadata({ sequence: 0, key: 'a', token, metadata: new Uint8Array(1) });
+  expect(driver.take(1, 'd', 2, 1_000).message).toBe('tenantLocksMax');
+  const grow = setMetadata({ sequence: 9, key: 'a', token, metadata: new Uint8Array(1) });
   expect(driver.operate(1, grow).message).toBe('tenantLocksMax');
   expire(2);
   expect(driver.operate(1, grow).code).toBe(LockCode.Ok);
@@ -75,7 +75,7 @@ it("only reports a share that isn't enforced", () => {
   const owner = { ...shop, isEnforced: false };
   open(1, owner);
   takeAll(1, 'abc');
-  expect(driver.apply(toCommand(1, acquire({ sequence: 0, key: 'd' })))).toMatchObject({
+  expect(driver.apply(toCommand(1, acquire({ sequence: 9, key: 'd' })))).toMatchObject({
     results: [{ result: { code: LockCode.Ok } }],
     outcomes: [{ kind: 'share-exceeded', owner, limit: 'locksMax' }],
   });
@@ -85,7 +85,7 @@ it('counts what an older session has when it gets an owner, and never gives it t
   driver.open(1, 2);
   takeAll(1, 'ab');
   driver.take(2, 'c');
-  driver.take(1, 'c', 1, 1_000);
+  driver.take(1, 'c', 3, 1_000);
   driver.apply({ kind: 'set-owner', sessionId: 1, owner: shop });
   driver.apply({ kind: 'set-owner', sessionId: 1, owner: blog });
   expect(driver.machine.findOwner(1)).toEqual(shop);

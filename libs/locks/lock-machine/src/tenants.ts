@@ -11,9 +11,6 @@ import type { Output } from './output.ts';
 import type { Lock, Session } from './records.ts';
 import type { State } from './state.ts';
 
-/** A session may always store this many results, so that no client is blocked by its tenant. */
-const resultsPerSessionMin = 64;
-
 /** A tenant's part of a limit. At least 1. */
 export function computeShare(limit: number, { sharePercent }: SessionOwner): number {
   return Math.max(1, Math.floor((limit * sharePercent) / 100));
@@ -47,29 +44,6 @@ export function lacksWaiterShare(
 ): boolean {
   if (owner === null || usage === null) return false;
   return lacksShare(state, owner, 'waitersPerLockMax', (usage.waiters.get(lock) ?? 0) + 1, output);
-}
-
-/** Results need less memory than holds, so a tenant may have as many of them, in addition. */
-export function lacksResultShare(state: State, session: Session, output: Output): boolean {
-  const { owner, results, usage } = session;
-  if (owner === null || usage === null || results.length < resultsPerSessionMin) return false;
-  if (usage.results < computeShare(state.limits.locksMax, owner)) return false;
-  output.outcomes.push({ kind: 'share-exceeded', owner, limit: 'results' });
-  return owner.isEnforced;
-}
-
-/**
- * How many results to keep for a client that doesn't acknowledge them itself. Fewer once its tenant
- * has used half of its share, so that it never reaches the limit.
- */
-export function limitRetention(
-  { limits }: State,
-  { owner, usage }: Session,
-  count: number,
-): number {
-  if (owner === null || usage === null) return count;
-  const isShort = 2 * usage.results >= computeShare(limits.locksMax, owner);
-  return isShort ? Math.min(count, resultsPerSessionMin / 2) : count;
 }
 
 function lacksShare(

@@ -16,6 +16,8 @@ import type {
 export type MachineBugs = {
   /** An ended session stays in its queues, and can still get locks. */
   readonly grantToExpired?: boolean;
+  /** An acquire with an old sequence is applied again if it neither holds nor waits. */
+  readonly applyOldAcquire?: boolean;
 };
 
 /** Position of a batch of commands in the log. */

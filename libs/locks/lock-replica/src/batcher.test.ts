@@ -12,7 +12,6 @@ function operation(sequence: number) {
     kind: 'operation',
     sessionId: 1,
     operation: acquire(fields),
-    acknowledgedSequence: 0,
   } as const;
 }
 

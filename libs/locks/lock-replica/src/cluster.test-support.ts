@@ -168,7 +168,7 @@ export function requestFrame(
   operations: readonly Operation[],
   hello: SessionRequestFrame['hello'] = null,
 ): SessionRequestFrame {
-  return { hello, operations, acknowledgedSequence: 0, frame };
+  return { hello, operations, frame };
 }
 
 export { waitForever };

@@ -62,7 +62,6 @@ export class Leader {
       case 'renew': {
         const { sessionId } = request;
         this.#sessions.renew(sessionId);
-        this.#operations.autoAcknowledge(sessionId);
         batcher.current.addRead({ kind: 'call-renewal', call, sessionId });
         return;
       }

@@ -1,7 +1,4 @@
-/**
- * Explains to clients which limit is reached. The lock machine only names it: its results are part
- * of the replicated state, so their text must never change.
- */
+/** Explains to clients which limit is reached. The lock machine only names it. */
 
 const shares = '(CLIENT_AUTH_SHARES)';
 
@@ -14,10 +11,6 @@ const texts: ReadonlyMap<string, string> = new Map([
   [
     'tenantWaitersPerLockMax',
     `this tenant has used up its share of LOCK_WAITERS_PER_LOCK_MAX ${shares}`,
-  ],
-  [
-    'unacknowledgedPerSessionMax',
-    'this session has too many unacknowledged results (LOCK_UNACKNOWLEDGED_PER_SESSION_MAX), or its tenant does (CLIENT_AUTH_SHARES)',
   ],
   ['waitersPerLockMax', 'too many requests wait for this lock (LOCK_WAITERS_PER_LOCK_MAX)'],
 ]);

@@ -10,8 +10,6 @@ import {
   type SessionResult,
 } from '@windlass/lock-machine';
 import {
-  anonymousSequenceMin,
-  cancel,
   close,
   LockCode,
   type Operation,
@@ -23,7 +21,6 @@ import {
 import { type Batch, operationLoad, type Sender } from './batch.ts';
 import type { LeaderDeps } from './leader-deps.ts';
 import { explainLimit } from './limit-messages.ts';
-import { getAutoAcknowledged, isWorthLogging } from './result-retention.ts';
 import type { Stream } from './routes.ts';
 import { countCloseUnits, type Sessions } from './sessions.ts';
 import type { Tenants } from './tenants.ts';
@@ -43,7 +40,6 @@ export class Operations {
   readonly #pendingCalls = new Set<CallId>();
   /** Load of the operations that aren't applied yet; see operationLoad(). */
   #inflight = 0;
-  #anonymousCount = 0;
 
   constructor(deps: LeaderDeps, sessions: Sessions, waits: Waits, tenants: Tenants) {
     this.#deps = deps;
@@ -53,31 +49,27 @@ export class Operations {
   }
 
   frame(stream: Stream, frame: SessionRequestFrame, nowMs: number): void {
-    const { acknowledgedSequence, operations } = frame;
     const { owner, sessionId } = stream;
-    if (operations.length === 0) this.#acknowledge(sessionId, acknowledgedSequence);
-    for (const operation of operations) {
+    for (const operation of frame.operations) {
       if (this.#isFull(owner, operation)) {
         stream.sendResult(plainResult(operation.sequence, LockCode.Unavailable, overloadMessage));
         continue;
       }
-      this.#add(stream, sessionId, operation, acknowledgedSequence, nowMs);
+      this.#add(stream, sessionId, operation, nowMs);
       this.#tenants.addLoad(owner, operation);
     }
   }
 
   call(call: CallId, request: RequestOfKind<'operation'>, nowMs: number): void {
-    const { machine, outbox } = this.#deps;
+    const { outbox } = this.#deps;
     const { operation, owner, sessionId } = request;
     if (this.#isFull(owner, operation)) {
       outbox.reject(call, LockCode.Unavailable, overloadMessage);
       return;
     }
     this.#sessions.renew(sessionId);
-    const numbered =
-      operation.sequence === 0 ? { ...operation, sequence: this.#nextAnonymous() } : operation;
     this.#pendingCalls.add(call);
-    this.#add(call, sessionId, numbered, getAutoAcknowledged(machine, sessionId), nowMs);
+    this.#add(call, sessionId, operation, nowMs);
     this.#tenants.addLoad(owner, operation);
   }
 
@@ -92,13 +84,8 @@ export class Operations {
     return [...this.#pendingCalls, ...this.#deps.routes.takeCalls()];
   }
 
-  /** Acknowledges old results on behalf of a client that uses unary calls. */
-  autoAcknowledge(sessionId: number): void {
-    this.#acknowledge(sessionId, getAutoAcknowledged(this.#deps.machine, sessionId));
-  }
-
   closeSession(sessionId: number, nowMs: number): void {
-    this.#add(null, sessionId, close({ sequence: 0 }), 0, nowMs);
+    this.#add(null, sessionId, close({ sequence: 0 }), nowMs);
   }
 
   forceRelease(call: CallId, { key, token, actor, reason }: RequestOfKind<'force-release'>): void {
@@ -145,13 +132,7 @@ export class Operations {
     }
   }
 
-  #add(
-    from: Sender['from'],
-    sessionId: number,
-    operation: Operation,
-    acknowledgedSequence: number,
-    nowMs: number,
-  ): void {
+  #add(from: Sender['from'], sessionId: number, operation: Operation, nowMs: number): void {
     const { batcher, machine } = this.#deps;
     const { kind, waitMs } = operation;
     this.#inflight += operationLoad(operation);
@@ -159,11 +140,7 @@ export class Operations {
     // With 0, only the repeat of a waiting acquire is queued, and a repeat must not end the wait.
     const deadlineMs =
       waitMs === 0 || waitMs === waitForever ? Number.POSITIVE_INFINITY : nowMs + waitMs;
-    batcher.addOperation(
-      { kind: 'operation', sessionId, operation, acknowledgedSequence },
-      { from, deadlineMs },
-      units,
-    );
+    batcher.addOperation({ kind: 'operation', sessionId, operation }, { from, deadlineMs }, units);
   }
 
   #deliver(
@@ -202,24 +179,11 @@ export class Operations {
     outbox.respond(call, { kind: 'result', result });
   }
 
-  /** Only operations carry acknowledgements in the log. A session that only renews gets a no-op. */
-  #acknowledge(sessionId: number, acknowledgedSequence: number): void {
-    if (!isWorthLogging(this.#deps.machine, sessionId, acknowledgedSequence)) return;
-    const operation = cancel({ sequence: this.#nextAnonymous(), acquireSequence: 0 });
-    this.#add(null, sessionId, operation, acknowledgedSequence, 0);
-  }
-
   /** Operations that free a lock have twice the room, so that acquires can't crowd them out. */
   #isFull(owner: SessionOwner | undefined, { kind }: Operation): boolean {
     const frees = kind !== OperationKind.Acquire && kind !== OperationKind.SetMetadata;
     const loadMax = (frees ? 2 : 1) * this.#deps.settings.inflightOperationsMax;
     return this.#inflight >= loadMax || this.#tenants.isOverloaded(owner, loadMax);
-  }
-
-  /** The sequence includes the term, because waits from earlier terms can still be queued. */
-  #nextAnonymous(): number {
-    this.#anonymousCount = (this.#anonymousCount + 1) % 2 ** 32;
-    return anonymousSequenceMin + (this.#deps.term % 2 ** 19) * 2 ** 32 + this.#anonymousCount;
   }
 }
 

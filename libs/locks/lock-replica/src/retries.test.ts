@@ -111,3 +111,25 @@ it('returns UNAVAILABLE for acquires under overload, but still releases', () => 
   expect(b.call(unlock(held.token)).result().code).toBe(LockCode.Ok);
   expect(flood.at(-1)?.result().code).toBe(LockCode.Unavailable);
 });
+
+it('releases any number of locks while an acquire of the session waits', () => {
+  const { a, b } = start({ ...defaultLimits, locksMax: 100 });
+  b.call(lock(1, 'leader'));
+  const send = a.connect();
+  send(lock(1, 'leader'));
+  for (let sequence = 2; sequence < 200; sequence += 2) {
+    const [grant] = send(lock(sequence));
+    expect(send(unlock(grant?.token, 'k', sequence + 1))).toMatchObject([{ code: LockCode.Ok }]);
+  }
+});
+
+it('ignores late copies of an acquire and its release, also after a failover', () => {
+  const { a, b, cluster } = start();
+  const { token } = a.call(lock(1)).result();
+  a.call(unlock(token)).result();
+  cluster.leader().isCut = true;
+  expect(a.call(lock(1)).result().code).toBe(LockCode.Cancelled);
+  expect(a.call(lock(2)).result().code).toBe(LockCode.Ok);
+  expect(a.call(unlock(token)).result().code).toBe(LockCode.NotHeld);
+  expect(b.call(lock(1, 'k', 0)).result().code).toBe(LockCode.Held);
+});

@@ -1,5 +1,5 @@
 /** Unary calls, from clients without a stream. */
-import { acquire, close, LockCode, LockMode, release } from '@windlass/lock-wire';
+import { acquire, close, LockCode, LockMode } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import { requestFrame, TestCluster, waitForever } from './cluster.test-support.ts';
 
@@ -20,7 +20,7 @@ describe('a unary call', () => {
     const holder = cluster.open(leader);
     leader.replica.frame(holder.stream, requestFrame(2, [lock(1)]));
     cluster.settle();
-    const waiting = cluster.call(leader, { kind: 'operation', sessionId, operation: lock(0) });
+    const waiting = cluster.call(leader, { kind: 'operation', sessionId, operation: lock(1) });
     expect(() => waiting.response()).toThrow('waits');
     cluster.pass(1_100);
     expect(waiting.response()).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
@@ -142,31 +142,7 @@ describe('a unary call', () => {
     expect(leader.replica.machine.session(sessionId)).toBeNull();
   });
 
-  it('can follow any number of earlier calls, because the oldest results are deleted', () => {
-    const cluster = new TestCluster([1], 60_000);
-    const leader = cluster.leader();
-    const { sessionId } = cluster.open(leader, 60_000);
-    const unheld = (sequence: number) =>
-      ({
-        kind: 'operation',
-        sessionId,
-        operation: release({ sequence, key: 'k', token: 1 }),
-      }) as const;
-    const resultsMax = leader.replica.machine.counts().limits.unacknowledgedPerSessionMax;
-    for (let sequence = 1; sequence <= resultsMax + 100; sequence += 1) {
-      leader.replica.call(1_000_000 + sequence, unheld(sequence));
-      if (sequence % 100 === 0) cluster.settle();
-    }
-    const getCode = (sequence: number) => {
-      const response = cluster.call(leader, unheld(sequence)).response();
-      return response.kind === 'result' ? response.result.code : null;
-    };
-    expect(getCode(resultsMax + 101)).toBe(LockCode.NotHeld);
-    expect(getCode(resultsMax)).toBe(LockCode.NotHeld);
-    expect(getCode(1)).toBe(LockCode.SequenceForgotten);
-  });
-
-  it('gets its first result again, even if sequences have large gaps, like timestamps', () => {
+  it('gets its grant again, even if sequences have large gaps, like timestamps', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const { sessionId } = cluster.open(leader, 60_000);
@@ -179,21 +155,7 @@ describe('a unary call', () => {
     take(1_000_000, 'second');
     expect(take(1_000, 'first')).toEqual(first);
     // Sent before the second one, but delayed.
-    expect(take(2_000, 'third')).toMatchObject({ result: { code: LockCode.Ok } });
-  });
-
-  it('that is cancelled leaves the queue', () => {
-    const cluster = new TestCluster(three, 60_000);
-    const leader = cluster.leader();
-    const holder = cluster.open(leader, 60_000);
-    leader.replica.frame(holder.stream, requestFrame(2, [lock(1)]));
-    cluster.settle();
-    const { sessionId } = cluster.open(leader, 60_000);
-    const waiting = cluster.call(leader, { kind: 'operation', sessionId, operation: lock(0) });
-    expect(leader.replica.machine.counts().waiters).toBe(1);
-    leader.replica.cancelCall(waiting.id);
-    cluster.settle();
-    expect(leader.replica.machine.counts().waiters).toBe(0);
+    expect(take(2_000, 'third')).toMatchObject({ result: { code: LockCode.Cancelled } });
   });
 
   it('that was replaced by its own late retry can be retried, and gets the grant', () => {

@@ -1,5 +1,5 @@
 /** Removes queued acquires when they time out, or when their client doesn't reconnect in time. */
-import { anonymousSequenceMin, LockCode } from '@windlass/lock-wire';
+import { LockCode } from '@windlass/lock-wire';
 import type { BoundedWait } from './batch.ts';
 import type { LeaderDeps } from './leader-deps.ts';
 import type { Sessions } from './sessions.ts';
@@ -32,10 +32,9 @@ export class Waits {
     if (ttlMs !== null) this.#timers.startGrace(sessionId, null, ttlMs, nowMs);
   }
 
-  /** An anonymous call can't be retried, so it gets no grace period. */
+  /** Keeps the queue position for a retry. */
   abandoned(sessionId: number, sequence: number, nowMs: number): void {
-    if (sequence >= anonymousSequenceMin) this.#remove(sessionId, sequence, LockCode.Cancelled);
-    else this.#timers.startGrace(sessionId, sequence, this.#sessions.ttlMs(sessionId) ?? 0, nowMs);
+    this.#timers.startGrace(sessionId, sequence, this.#sessions.ttlMs(sessionId) ?? 0, nowMs);
   }
 
   checkTimeouts(nowMs: number): void {

@@ -30,7 +30,6 @@ function readBatch(reader: ByteReader): readonly Command[] {
 
 function readCommand(reader: ByteReader): Command {
   let sessionId = 0;
-  let acknowledgedSequence = 0;
   let operation: OperationDraft | null = null;
   let control: ControlDraft | null = null;
   const outer = reader.enter();
@@ -42,8 +41,6 @@ function readCommand(reader: ByteReader): Command {
       readOperation(reader, operation);
     } else if (tag === 0x08) {
       sessionId = reader.integer();
-    } else if (tag === 0x60) {
-      acknowledgedSequence = reader.integer();
     } else {
       const fresh = newControlDraft(tag);
       if (fresh === null) {
@@ -57,7 +54,7 @@ function readCommand(reader: ByteReader): Command {
   }
   reader.leave(outer);
   if (operation !== null && isKnown(operation)) {
-    return { kind: 'operation', sessionId, operation, acknowledgedSequence };
+    return { kind: 'operation', sessionId, operation };
   }
   if (control === null) return reader.reject('a command is unknown to this version');
   if ('sessionId' in control) control.sessionId = sessionId;

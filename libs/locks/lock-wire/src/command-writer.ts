@@ -19,7 +19,6 @@ export function encodeCommands(commands: readonly Command[]): Uint8Array {
 function writeKind(command: Command): void {
   if (command.kind === 'operation') {
     writeOperation(writer, 0x12, command.operation);
-    writer.integer(0x60, command.acknowledgedSequence);
     return;
   }
   const start = writer.begin(tags[command.kind]);
@@ -82,7 +81,6 @@ function writeFields(command: Exclude<Command, { readonly kind: 'operation' }>):
       writer.uint32(0x10, command.limits.locksMax);
       writer.uint32(0x18, command.limits.waitersPerLockMax);
       writer.uint32(0x20, command.limits.holdsPerSessionMax);
-      writer.uint32(0x28, command.limits.unacknowledgedPerSessionMax);
       return;
     default:
       unreachable(command);

@@ -19,7 +19,7 @@ const fieldMax: Readonly<Record<ControlDraft['kind'], number>> = {
   'force-release': 4,
   'raise-tokens': 1,
   'set-version': 1,
-  'set-limits': 5,
+  'set-limits': 4,
 };
 
 /** All fields are 0. The outer message has the session ID. Null if the tag isn't such a command. */
@@ -55,7 +55,6 @@ const noLimits: LockLimits = {
   locksMax: 0,
   waitersPerLockMax: 0,
   holdsPerSessionMax: 0,
-  unacknowledgedPerSessionMax: 0,
 };
 
 export function readControl(reader: ByteReader, draft: ControlDraft): void {
@@ -181,7 +180,6 @@ function readLimit(reader: ByteReader, tag: number, limits: Draft<LockLimits>): 
   else if (tag === 0x10) limits.locksMax = reader.uint32();
   else if (tag === 0x18) limits.waitersPerLockMax = reader.uint32();
   else if (tag === 0x20) limits.holdsPerSessionMax = reader.uint32();
-  else if (tag === 0x28) limits.unacknowledgedPerSessionMax = reader.uint32();
   else return false;
   return true;
 }

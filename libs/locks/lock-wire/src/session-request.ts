@@ -35,7 +35,6 @@ export function encodeSessionRequest(frame: SessionRequestFrame): Uint8Array {
     writer.end(start);
   }
   for (const operation of frame.operations) writeOperation(writer, 0x12, operation);
-  writer.integer(0x18, frame.acknowledgedSequence);
   writer.integer(0x20, frame.frame);
   for (const { key, token } of frame.held ?? []) {
     const start = writer.begin(0x2a);
@@ -60,7 +59,6 @@ export function decodeSessionRequest(bytes: Uint8Array): Result<SessionRequestFr
 function readRequest(reader: ByteReader): SessionRequestFrame {
   const operations: OperationDraft[] = [];
   let hello: Draft<Hello> | null = null;
-  let acknowledgedSequence = 0;
   let frame = 0;
   let held: Hold[] | null = null;
   while (reader.more()) {
@@ -79,9 +77,6 @@ function readRequest(reader: ByteReader): SessionRequestFrame {
         operations.push(operation);
         break;
       }
-      case 0x18:
-        acknowledgedSequence = reader.integer();
-        break;
       case 0x20:
         frame = reader.integer();
         break;
@@ -96,7 +91,7 @@ function readRequest(reader: ByteReader): SessionRequestFrame {
         reader.skip(tag, fieldMax);
     }
   }
-  const request = { hello, operations: asSent(operations), acknowledgedSequence, frame };
+  const request = { hello, operations: asSent(operations), frame };
   return held === null ? request : { ...request, held };
 }
 

@@ -23,7 +23,6 @@ export const LockCode = {
   Cancelled: 4,
   NotHeld: 5,
   SessionExpired: 6,
-  SequenceForgotten: 7,
   LimitMismatch: 9,
   Invalid: 10,
   ResourceExhausted: 11,
@@ -49,15 +48,9 @@ export type OperationKind = (typeof OperationKind)[keyof typeof OperationKind];
 /** The waitMs of an acquire that waits as long as its session exists. */
 export const waitForever = 0xffff_ffff;
 
-/**
- * The leader assigns sequences from here on to unary calls with sequence 0, to tell their waits
- * apart. Their results are never stored. Clients must not use these sequences.
- */
-export const anonymousSequenceMin = 2 ** 52;
-
 export type Operation = {
   readonly kind: OperationKind;
-  /** Increases within a session. From 1, below anonymousSequenceMin. */
+  /** Increases within a session. From 1; 0 in a unary release or close. */
   readonly sequence: number;
   /** Acquire, Release, SetMetadata. */
   readonly key: string;
@@ -103,7 +96,6 @@ export type Hold = { readonly key: string; readonly token: number };
 export type SessionRequestFrame = {
   readonly hello: Hello | null;
   readonly operations: readonly Operation[];
-  readonly acknowledgedSequence: number;
   /** Number of this frame, from 1, set by the client. */
   readonly frame: number;
   /** Holds to check. The node returns revocations for lost ones. Usually absent, never empty. */
@@ -136,7 +128,6 @@ export type LockLimits = {
   readonly locksMax: number;
   readonly waitersPerLockMax: number;
   readonly holdsPerSessionMax: number;
-  readonly unacknowledgedPerSessionMax: number;
 };
 
 /** The verified client of a session. Same fields as SessionOwner in log.proto. */
@@ -153,7 +144,6 @@ export type Command =
       readonly kind: 'operation';
       readonly sessionId: number;
       readonly operation: Operation;
-      readonly acknowledgedSequence: number;
     }
   | {
       readonly kind: 'open-session';

@@ -14,7 +14,7 @@ const strange = (fields: Partial<Record<keyof Operation, unknown>>): Operation =
 
 const inBounds: readonly Operation[] = [
   good,
-  acquire({ sequence: 2 ** 52 - 1, key: 'k'.repeat(keyBytesMax), waitMs: waitForever }),
+  acquire({ sequence: 2 ** 53 - 1, key: 'k'.repeat(keyBytesMax), waitMs: waitForever }),
   acquire({ sequence: 0, key: '€'.repeat(341), scope: LockScope.Global, mode: LockMode.Shared }),
   acquire({ sequence: 1, key: 'k', mode: Semaphore, limit: permitsMax, permits: permitsMax }),
   acquire({ sequence: 1, key: 'k', mode: Semaphore, limit: 1 }),
@@ -27,9 +27,9 @@ const inBounds: readonly Operation[] = [
 
 const outOfBounds: readonly (readonly [Operation, string])[] = [
   [strange({ kind: 0 }), 'operation: its kind is unknown to this version'],
-  [strange({ sequence: 2 ** 52 }), 'sequence: must be a whole number below 2^52'],
-  [strange({ sequence: -1 }), 'sequence: must be a whole number below 2^52'],
-  [strange({ sequence: 1.5 }), 'sequence: must be a whole number below 2^52'],
+  [strange({ sequence: 2 ** 53 }), 'sequence: must be a whole number below 2^53'],
+  [strange({ sequence: -1 }), 'sequence: must be a whole number below 2^53'],
+  [strange({ sequence: 1.5 }), 'sequence: must be a whole number below 2^53'],
   [strange({ token: 2 ** 53 }), 'token: must be a whole number below 2^53'],
   [
     cancel({ sequence: 1, acquireSequence: 2 ** 53 }),

@@ -1,19 +1,19 @@
 /** Checks whether an operation may be written to the log. */
 import { integerMax, type OperationBounds, uint32Max } from './bounds.ts';
 import { isLockMode, isLockScope, isOperationKind } from './known-numbers.ts';
-import { anonymousSequenceMin, LockMode, type Operation, OperationKind } from './types.ts';
+import { LockMode, type Operation, OperationKind } from './types.ts';
 import { utf8Bytes } from './utf8.ts';
 
 /**
  * Returns null if the operation is valid. Otherwise, a message for LockCode.Invalid with the field
  * and its limit. Accepts everything that decodeSessionRequest returns, even unknown enum values.
- * Sequence 0 is valid here, although only unary calls may use it.
+ * Sequence 0 is valid here: the lock machine rejects it where it needs one.
  */
 export function validateOperation(operation: Operation, bounds: OperationBounds): string | null {
   const { kind, sequence, token } = operation;
   if (!isOperationKind(kind)) return 'operation: its kind is unknown to this version';
-  if (!isCount(sequence, anonymousSequenceMin - 1)) {
-    return 'sequence: must be a whole number below 2^52';
+  if (!isCount(sequence, integerMax)) {
+    return 'sequence: must be a whole number below 2^53';
   }
   if (!isCount(token, integerMax)) {
     const field = kind === OperationKind.Cancel ? 'acquire_sequence' : 'token';

@@ -129,7 +129,6 @@ describe('invalid bytes', () => {
     const bytes = encodeSessionRequest({
       hello: null,
       operations: [acquire({ sequence: 1, key: '\ufeffa' })],
-      acknowledgedSequence: 0,
       frame: 0,
     });
     expect(decodeSessionRequest(bytes)).toMatchObject({
@@ -194,7 +193,6 @@ describe('writing', () => {
   const buildFrame = (key: string, sequence = 1) => ({
     hello: null,
     operations: [acquire({ sequence, key })],
-    acknowledgedSequence: 0,
     frame: 0,
   });
 
@@ -220,7 +218,7 @@ describe('writing', () => {
     const operations = Array.from({ length: 3000 }, (_, index) =>
       acquire({ sequence: index + 1, key: 'k'.repeat(1000) }),
     );
-    const frame = { hello: null, operations, acknowledgedSequence: 0, frame: 1 };
+    const frame = { hello: null, operations, frame: 1 };
     expect(decodeSessionRequest(encodeSessionRequest(frame))).toEqual({ ok: true, value: frame });
   });
 });

@@ -37,11 +37,11 @@ export function toOutput(
     case LockCode.Held:
       return { kind: 'held' };
     case LockCode.NotHeld:
-      // An acquire was granted, but the lock was released before its result arrived.
-      return operation.kind === OperationKind.Acquire ? null : { kind: 'not-held' };
-    case LockCode.WaitTimeout:
+      return sends > 1 ? null : { kind: 'not-held' };
     case LockCode.Cancelled:
     case LockCode.NotFound:
+      return sends > 1 ? null : { kind: 'no-effect' };
+    case LockCode.WaitTimeout:
     case LockCode.LimitMismatch:
       return { kind: 'no-effect' };
     case LockCode.SessionExpired:

@@ -87,11 +87,10 @@ export class SessionLog {
       const sureMs = this.#client.host.trueMs(computeDeadline(0, this.#ttlMs));
       this.#history.deadline(this.sessionId, renewedMs + sureMs);
     }
-    const repeated = results.filter((result) => this.#onResponse(result) && result.token !== 0);
+    for (const result of results) this.#onResponse(result);
     deliver();
-    // Some locks may have been revoked while there was no stream, or before a repeated grant
-    // arrived. By now, the client must have checked them.
-    if ((welcome !== null && !isNew) || repeated.length > 0) {
+    // Some locks may have been revoked while there was no stream. The client must check them now.
+    if (welcome !== null && !isNew) {
       this.#queryFrame = this.#lastFrame;
       this.notifiedMs = Number.NEGATIVE_INFINITY;
     }
@@ -111,21 +110,19 @@ export class SessionLog {
     this.#calls = new Map();
   }
 
-  /** Returns true if it is the final result of an operation that was sent more than once. */
-  #onResponse(result: OperationResult): boolean {
+  #onResponse(result: OperationResult): void {
     const call = this.#calls.get(result.sequence);
-    if (call === undefined || result.code === LockCode.Queued) return false;
+    if (call === undefined || result.code === LockCode.Queued) return;
     const output = toOutput(call.operation, result, call.sends);
     // Without an output, the client retries, or the session is over.
     if (output !== null && !call.isCompleted) {
       call.isCompleted = true;
       this.#history.returned(call.record, output);
     }
-    return call.sends > 1;
   }
 }
 
-/** As in docs/locks.md: sent + TTL − (1 % + 50 ms), by the client's clock. */
-export function computeDeadline(sentMs: number, ttlMs: number): number {
+/** As in the library: sent + TTL − (1 % + 50 ms), by the client's clock. */
+function computeDeadline(sentMs: number, ttlMs: number): number {
   return sentMs + ttlMs - (ttlMs * 0.01 + 50);
 }

@@ -89,7 +89,7 @@ describe('valid lock histories', () => {
       [takes(9), granted(3), [0, 1]],
       [gives(9, 3), released, [2, 3]],
       [takes(1), null, [4, null]],
-      [takes(1, HoldMode.Exclusive, 2), granted(5), [10, 11]],
+      [{ kind: 'get' }, { kind: 'holders', holders: [{ session: 1, token: 5 }] }, [10, 11]],
     ];
     expect(explain(steps)).toBeNull();
   });
@@ -151,8 +151,8 @@ describe('invalid lock histories', () => {
     expect(explain([held, [validate, invalid, [2, 3]]])).not.toBeNull();
   });
 
-  it('finds a wrong hold count', () => {
-    expect(explain([held, [takes(1, HoldMode.Exclusive, 2), granted(5), [2, 3]]])).not.toBeNull();
+  it('finds a session that holds an exclusive lock twice', () => {
+    expect(explain([held, [takes(1, HoldMode.Exclusive, 2), granted(6), [2, 3]]])).not.toBeNull();
   });
 
   it('finds a grant after its cancel, and a session that is used after it was closed', () => {

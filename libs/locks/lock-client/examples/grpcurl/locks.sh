@@ -23,7 +23,5 @@ echo "token $token"
 
 echo "valid $(call Validate '{"key": "example/by-hand", "token": '"$token"'}' | field valid)"
 
-call Release '{"session_id": '"$session"', "sequence": 2,
-  "release": {"key": "example/by-hand", "token": '"$token"'}}' >/dev/null
 call CloseSession '{"session_id": '"$session"'}' >/dev/null
 echo "released"

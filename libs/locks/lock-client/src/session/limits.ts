@@ -1,20 +1,11 @@
 /** All limits and delays of the client, with their reasons. */
 
-/**
- * Operations of one client that are in progress or waiting. The node keeps this many results per
- * session for retries (unacknowledgedPerSessionMax), and rejects more operations.
- */
+/** Acquires of one client that are in progress or waiting. By default, a node allows no more. */
 export const operationsMax = 10_000;
 
 /** Frames delay the node's other clients. So they use a tenth of its limits (4 MiB, 10,000). */
 export const frameBytesMax = 400 * 1024;
 export const frameOperationsMax = 1_000;
-
-/**
- * While an acquire waits, the node has to keep all later results. After this many, the client
- * acknowledges them anyway. The acquire keeps its queue position.
- */
-export const unacknowledgedMax = 1_000;
 
 /** Frames whose send times are tracked. Later frames count as sent with the last tracked one. */
 export const unacknowledgedFramesMax = 1_000;
@@ -64,7 +55,13 @@ export const electionBackoff = { initialMs: 20, maxMs: 200 };
 /** Used while nodes are unreachable: don't overload them, but notice soon when they are back. */
 export const failureBackoff = { initialMs: 20, maxMs: 500 };
 
-/** After this many redirects without a leader, or to a dead one, an election isn't the reason. */
+/** Used in a longer outage, so that waiting clients use almost no CPU. */
+export const outageBackoff = { initialMs: 1_000, maxMs: 1_000 };
+
+/** Delay of an operation that an overloaded leader has rejected. */
+export const overloadRetryMs = 100;
+
+/** After this many failed attempts, an election isn't the reason. */
 export const electionAttemptsMax = 20;
 
 /**

@@ -1,10 +1,10 @@
 /**
- * The operations of one session that have no final result yet. Knows their sequence numbers, which
- * of them to send next, and which results the node may forget.
+ * The operations of one session that have no final result yet. Knows their sequence numbers, and
+ * which of them to send next.
  */
-import { type Operation, OperationKind } from '@windlass/lock-wire';
-import { frameBytesMax, frameOperationsMax, unacknowledgedMax } from './limits.ts';
-import { type SessionOperation, Stage, toWire, wireBytes } from './session-operation.ts';
+import { type Operation } from '@windlass/lock-wire';
+import { frameBytesMax, frameOperationsMax } from './limits.ts';
+import { type SessionOperation, toWire, wireBytes } from './session-operation.ts';
 
 export class OperationQueue {
   /** In the order of their sequence numbers, which are assigned on insertion. */
@@ -25,7 +25,6 @@ export class OperationQueue {
   submit(operation: SessionOperation): void {
     this.#lastSequence += 1;
     operation.sequence = this.#lastSequence;
-    operation.stage = Stage.Unsent;
     operation.wasSent = false;
     this.#pending.set(operation.sequence, operation);
     this.#outgoing.push(operation);
@@ -42,7 +41,6 @@ export class OperationQueue {
 
   /** The node had no capacity. retryRejected() sends the operation again. */
   reject(operation: SessionOperation): void {
-    operation.stage = Stage.Rejected;
     this.#rejected.push(operation);
   }
 
@@ -56,7 +54,6 @@ export class OperationQueue {
   restart(): void {
     this.#rejected = [];
     this.#outgoing = [...this.#pending.values()];
-    for (const operation of this.#outgoing) operation.stage = Stage.Unsent;
   }
 
   /** For a new session: removes and returns all operations in order. Sequences restart at 1. */
@@ -76,10 +73,9 @@ export class OperationQueue {
     let taken = 0;
     for (const operation of this.#outgoing) {
       if (operations.length === frameOperationsMax) break;
-      if (this.#isDue(operation)) {
+      if (this.#pending.get(operation.sequence) === operation) {
         bytes += wireBytes(operation);
         if (bytes > frameBytesMax && operations.length > 0) break;
-        operation.stage = Stage.Sent;
         operation.isRepeated = operation.wasSent;
         operation.wasSent = true;
         operations.push(toWire(operation, nowMs));
@@ -89,31 +85,6 @@ export class OperationQueue {
     if (taken === this.#outgoing.length) this.#outgoing = [];
     else this.#outgoing = this.#outgoing.slice(taken);
     return operations;
-  }
-
-  /**
-   * The highest sequence up to which no results are needed any more. Queued isn't a final result.
-   * But if an acquire waits while many others complete, it is skipped. Otherwise the node would
-   * have to keep all those results, and reject new operations. The acquire keeps its queue position
-   * anyway.
-   */
-  acknowledged(): number {
-    let oldest = this.#lastSequence + 1;
-    for (const [sequence, { stage, isAbandoned }] of this.#pending) {
-      const mayPass = stage === Stage.Queued && !isAbandoned;
-      if (mayPass && this.#lastSequence - sequence > unacknowledgedMax) continue;
-      oldest = sequence;
-      break;
-    }
-    return oldest - 1;
-  }
-
-  /** An abandoned acquire isn't sent again. If it never arrived, its Cancel finds nothing. */
-  #isDue(operation: SessionOperation): boolean {
-    const { fields, isAbandoned, sequence, stage } = operation;
-    if (stage !== Stage.Unsent && stage !== Stage.Rejected) return false;
-    if (this.#pending.get(sequence) !== operation) return false;
-    return !(isAbandoned && fields.kind === OperationKind.Acquire);
   }
 }
 

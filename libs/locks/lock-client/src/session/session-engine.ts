@@ -23,7 +23,7 @@ import {
 } from '@windlass/lock-wire';
 import { clusterReplacedError, LockError } from '../lock-error.ts';
 import type { AddressPlan } from './address-plan.ts';
-import { closeDeadlineMs, failureBackoff } from './limits.ts';
+import { closeDeadlineMs, overloadRetryMs } from './limits.ts';
 import { OperationQueue } from './operation-queue.ts';
 import { CancelOperation, CloseOperation } from './own-operations.ts';
 import {
@@ -32,11 +32,10 @@ import {
   renewalIntervalMs,
   SessionDeadline,
 } from './session-deadline.ts';
-import { type SessionOperation, Stage } from './session-operation.ts';
+import type { SessionOperation } from './session-operation.ts';
 import type { SessionPort, SessionSettings } from './session-port.ts';
 import {
   classifyStreamEnd,
-  isTransientRejection,
   type StreamEnd,
   StreamVerdict,
   streamEndToLockError,
@@ -124,8 +123,9 @@ export class SessionEngine {
     // Even if it isn't in the queue: #lose() may be about to move it to the next session.
     acquire.isAbandoned = true;
     if (this.#queue.find(acquire.sequence) !== acquire) return;
+    this.#queue.remove(acquire);
+    // Its higher sequence also keeps a late copy of the acquire from being applied.
     if (acquire.wasSent) this.#queue.submit(new CancelOperation(acquire.sequence));
-    else this.#queue.remove(acquire);
   }
 
   /** Sends the operations that have been collected. */
@@ -279,9 +279,8 @@ export class SessionEngine {
     const hello = frame === this.#helloFrame ? greeting : null;
     this.#sentMs = nowMs;
     this.#deadline.sent(frame, nowMs);
-    const acknowledgedSequence = this.#queue.acknowledged();
     const scoped = isGlobal ? operations.map((each) => ({ ...each, scope })) : operations;
-    const request = { hello, operations: scoped, acknowledgedSequence, frame };
+    const request = { hello, operations: scoped, frame };
     this.#port.send(held.length === 0 ? request : { ...request, held });
   }
 
@@ -330,46 +329,26 @@ export class SessionEngine {
     if (operation === undefined) return true;
     switch (result.code) {
       case LockCode.Queued:
-        operation.stage = Stage.Queued;
         operation.queued(result.position);
         return true;
       case LockCode.SessionExpired:
         return false;
-      case LockCode.SequenceForgotten:
       case LockCode.Cancelled:
-        if (this.#resubmit(operation)) return true;
-        break;
+        // The acquire was overtaken, or ended while there was no stream. It needs a new sequence.
+        this.#queue.remove(operation);
+        this.#queue.submit(operation);
+        return true;
+      case LockCode.NotLeader:
+      case LockCode.Unavailable:
+        this.#queue.reject(operation);
+        this.#retryAtMs = Math.min(this.#retryAtMs, nowMs + overloadRetryMs);
+        return true;
       default:
-        if (isTransientRejection(result)) {
-          this.#queue.reject(operation);
-          this.#retryAtMs = Math.min(this.#retryAtMs, nowMs + failureBackoff.initialMs);
-          return true;
-        }
+        this.#queue.remove(operation);
+        operation.completed(result);
+        if (operation.fields.kind === OperationKind.Close) this.#finish();
+        return true;
     }
-    // Its Cancel removes it. Otherwise, the node could forget it too early, and couldn't cancel it.
-    if (operation.isAbandoned) return true;
-    this.#queue.remove(operation);
-    if (operation.fields.kind === OperationKind.Cancel) {
-      const acquire = this.#queue.find(operation.fields.token);
-      if (acquire !== undefined) this.#queue.remove(acquire);
-    }
-    operation.completed(result);
-    if (operation.isRepeated && result.token !== 0) {
-      this.#unverifiedHolds.push({ key: operation.fields.key, token: result.token });
-    }
-    if (operation.fields.kind === OperationKind.Close) this.#finish();
-    return true;
-  }
-
-  /**
-   * Resubmits an acquire that lost its queue position while there was no stream, if its caller
-   * still wants the lock.
-   */
-  #resubmit(operation: SessionOperation): boolean {
-    if (operation.fields.kind !== OperationKind.Acquire || operation.isAbandoned) return false;
-    this.#queue.remove(operation);
-    this.#queue.submit(operation);
-    return true;
   }
 
   #isReliable(nowMs: number): boolean {

@@ -13,18 +13,6 @@ import {
 } from '@windlass/lock-wire';
 import type { LockError } from '../lock-error.ts';
 
-/** The state of an operation. */
-export const Stage = {
-  /** Not sent on the current stream. */
-  Unsent: 'unsent',
-  Sent: 'sent',
-  /** In the queue of the lock. Only for acquires. */
-  Queued: 'queued',
-  /** The node had no capacity. Sent again after a pause. */
-  Rejected: 'rejected',
-} as const;
-export type Stage = (typeof Stage)[keyof typeof Stage];
-
 type Fields = {
   readonly kind: OperationKind;
   readonly key: string;
@@ -41,10 +29,9 @@ export abstract class SessionOperation {
   readonly fields: Fields;
   /** 0 until it is submitted. Changes with each session. */
   sequence = 0;
-  stage: Stage = Stage.Unsent;
   /** Sent on any stream of this session, so a node may know it. */
   wasSent = false;
-  /** Sent more than once. The result may be old, and the lock may have been revoked since. */
+  /** Sent more than once. An earlier attempt may have taken effect. */
   isRepeated = false;
   /** The caller no longer waits. If the node may know the operation, a Cancel was submitted. */
   isAbandoned = false;

@@ -1,5 +1,4 @@
-/** What the end of a stream, or a rejected operation, means for the session. */
-import { LockCode, type OperationResult } from '@windlass/lock-wire';
+/** What the end of a stream means for the session. */
 import { LockError, type LockErrorCode } from '../lock-error.ts';
 
 export type StreamEnd = {
@@ -50,17 +49,4 @@ export function classifyStreamEnd({ code }: StreamEnd): StreamVerdict {
 /** The error for calls that waited for the stream. */
 export function streamEndToLockError({ cause, code, message }: StreamEnd): LockError {
   return new LockError(code ?? 'Unavailable', message, cause);
-}
-
-/**
- * Transient limits of the node. The operation wasn't processed. Nodes must
- * keep these prefixes in their messages.
- */
-const transientLimits = ['unacknowledgedPerSessionMax'];
-
-/** Whether the same operation, with the same sequence, may be accepted later. */
-export function isTransientRejection({ code, message }: OperationResult): boolean {
-  if (code === LockCode.NotLeader || code === LockCode.Unavailable) return true;
-  if (code !== LockCode.ResourceExhausted) return false;
-  return transientLimits.some((bound) => message.startsWith(bound));
 }

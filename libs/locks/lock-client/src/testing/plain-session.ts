@@ -1,6 +1,6 @@
 /**
  * A session with unary calls, without the client library, so that a bug in the library can't hide
- * one in the lock manager. Each operation has a sequence, and is retried until its outcome is known
+ * one in the lock manager. Each operation is retried until its outcome is known
  * or the session is over.
  */
 import { pause, type Random } from '@windlass/base';
@@ -127,14 +127,18 @@ class PlainSession implements LockSession {
     let isReleased = false;
     const release = async (): Promise<ReleaseOutcome> => {
       isReleased = true;
-      const sequence = this.#next();
+      let attempts = 0;
       const { scope, sessionId } = this.#session;
-      const request = { sessionId, sequence, release: { key, token: grant.token, scope } };
-      const response = await this.#call((calls, call) => calls.release(request, call), attemptMs);
+      const request = { sessionId, release: { key, token: grant.token, scope } };
+      const response = await this.#call((calls, call) => {
+        attempts += 1;
+        return calls.release(request, call);
+      }, attemptMs);
       switch (response.kind) {
         case 'ok':
           return { kind: 'released' };
         case 'rejected':
+          if (attempts > 1 && response.code === LockCode.NOT_HELD) return { kind: 'released' };
           return this.#rejected(response);
         default:
           return this.#handleNoResponse(response);

@@ -36,13 +36,23 @@ export class MachineDriver {
     ).result;
   }
 
-  /** By default: exclusive, doesn't wait, and can't be retried. */
-  take(sessionId: number, key: string, sequence = 0, waitMs = 0, mode?: LockMode): OperationResult {
+  /** By default: exclusive, doesn't wait, and has the session's next sequence. */
+  take(
+    sessionId: number,
+    key: string,
+    sequence = this.next(sessionId),
+    waitMs = 0,
+    mode?: LockMode,
+  ): OperationResult {
     const { Exclusive } = LockMode;
     return this.operate(
       sessionId,
       acquire({ sequence, key, waitMs, mode: mode ?? Exclusive, limit: 0 }),
     );
+  }
+
+  next(sessionId: number): number {
+    return (this.machine.session(sessionId)?.lastSequence ?? 0) + 1;
   }
 
   give(sessionId: number, key: string, token: number): ApplyOutput {
@@ -55,7 +65,7 @@ export function openSession(sessionId: number): Command {
 }
 
 export function toCommand(sessionId: number, operation: Operation): Command {
-  return { kind: 'operation', sessionId, operation, acknowledgedSequence: 0 };
+  return { kind: 'operation', sessionId, operation };
 }
 
 /** Returns all pieces of a snapshot. Calls `between` after each one. */

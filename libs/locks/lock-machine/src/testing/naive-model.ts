@@ -3,7 +3,6 @@
  * and no counters. model.test.ts compares it with the real machine.
  */
 import {
-  anonymousSequenceMin,
   type Command,
   LockCode,
   type LockLimits,
@@ -102,8 +101,6 @@ export class NaiveModel {
       lastIndex: this.#index,
       remainingMs: null,
       lastSequence: 0,
-      acknowledged: 0,
-      results: [],
     });
     return { kind: 'opened', sessionId, ttlMs };
   }
@@ -128,74 +125,38 @@ export class NaiveModel {
   }
 
   #operation(command: Extract<Command, { kind: 'operation' }>): void {
-    const { sessionId, operation, acknowledgedSequence } = command;
-    const { sequence } = operation;
+    const { sessionId, operation } = command;
     const session = this.sessions.find(({ id }) => id === sessionId);
-    if (session === undefined) {
-      const result = plainResult(sequence, LockCode.SessionExpired);
-      this.#results.push({ sessionId, result, endsWait: false });
-      return;
+    let result = plainResult(operation.sequence, LockCode.SessionExpired);
+    if (session !== undefined) {
+      this.#touch(session);
+      result = this.#perform(session, operation);
+      const named = operation.kind === OperationKind.Cancel ? [operation.token] : [];
+      session.lastSequence = Math.max(session.lastSequence, operation.sequence, ...named);
     }
-    this.#touch(session);
-    session.acknowledged = Math.max(session.acknowledged, acknowledgedSequence);
-    session.results = session.results.filter((each) => each.sequence > session.acknowledged);
-    const known = this.#known(session, operation);
-    if (known === null) this.#perform(session, operation);
-    else this.#results.push({ sessionId, result: known, endsWait: false });
+    this.#results.push({ sessionId, result, endsWait: false });
   }
 
-  /** The result if the operation must not be applied; otherwise null. */
-  #known(session: ModelSession, operation: Operation): OperationResult | null {
-    const { sequence, kind, key } = operation;
-    if (sequence === 0 || sequence >= anonymousSequenceMin) return null;
-    const waits = this.waiters.some(
-      (each) => each.session === session && each.operation.sequence === sequence,
-    );
-    if (sequence <= session.acknowledged) {
-      const hold = this.holds.find(
-        (each) => each.session === session && each.sequence === sequence && each.key === key,
-      );
-      if (kind === OperationKind.Acquire && waits) return this.#queued(session, sequence);
-      if (kind === OperationKind.Acquire && hold !== undefined) return granted(hold, sequence);
-      return plainResult(sequence, LockCode.SequenceForgotten);
-    }
-    const first = session.results.find((each) => each.sequence === sequence);
-    if (waits || first !== undefined) return this.#repeated(session, operation, first);
-    const waiting = this.waiters.filter(
-      ({ session: other, operation: { sequence: waits } }) =>
-        other === session && waits > session.acknowledged && waits < anonymousSequenceMin,
-    );
-    const kept = session.results.length + waiting.length;
-    if (kind === OperationKind.Close || kept < this.limits.unacknowledgedPerSessionMax) return null;
-    return plainResult(sequence, LockCode.ResourceExhausted, 'unacknowledgedPerSessionMax');
+  #findAcquire(session: ModelSession, sequence: number) {
+    return {
+      hold: this.holds.find((each) => each.session === session && each.sequence === sequence),
+      wait: this.waiters.find(
+        (each) => each.session === session && each.operation.sequence === sequence,
+      ),
+    };
   }
 
-  /** An operation whose sequence was used before. `first` is undefined while an acquire waits. */
-  #repeated(
-    session: ModelSession,
-    { sequence, kind, key }: Operation,
-    first?: OperationResult,
-  ): OperationResult {
-    const wait = this.waiters.find(
-      (each) => each.session === session && each.operation.sequence === sequence,
-    );
-    const hold = this.holds.find((each) => each.session === session && each.token === first?.token);
-    if (first !== undefined && first.code !== LockCode.Ok) return first;
-    const locked =
-      wait === undefined && first?.token === 0 ? null : (wait?.operation.key ?? hold?.key);
-    if (kind === OperationKind.Acquire && locked === undefined)
-      return plainResult(sequence, LockCode.NotHeld);
-    if (kind === OperationKind.Acquire ? locked !== key : locked !== null) {
-      return plainResult(sequence, LockCode.Invalid, 'sequence: was used for another operation');
+  #repeated(session: ModelSession, operation: Operation): OperationResult {
+    const { key, sequence } = operation;
+    const { hold, wait } = this.#findAcquire(session, sequence);
+    const first = hold ?? wait?.operation;
+    if (first === undefined) return plainResult(sequence, LockCode.Cancelled);
+    const fields = ['key', 'mode', 'permits', 'limit'] as const;
+    if (fields.some((field) => first[field] !== operation[field])) {
+      return plainResult(sequence, LockCode.Invalid, 'sequence: was used for another acquire');
     }
-    return first ?? this.#queued(session, sequence);
-  }
-
-  #queued(session: ModelSession, sequence: number): OperationResult {
-    const isSameWait = (each: ModelWaiter) =>
-      each.session === session && each.operation.sequence === sequence;
-    const { key } = this.waiters.find(isSameWait)?.operation ?? { key: '' };
-    const position = this.#queue(key).findIndex(isSameWait) + 1;
+    if (hold !== undefined) return granted(hold, sequence);
+    const position = this.#queue(key).findIndex((each) => each === wait) + 1;
     return { ...plainResult(sequence, LockCode.Queued), position };
   }
 
@@ -207,28 +168,30 @@ export class NaiveModel {
     return this.holds.filter((each) => each.key === key);
   }
 
-  #perform(session: ModelSession, operation: Operation): void {
+  #perform(session: ModelSession, operation: Operation): OperationResult {
     const { kind, sequence, key, token } = operation;
     const sessionHolds = this.holds.filter((each) => each.session === session);
     const hold = sessionHolds.find((each) => each.key === key && each.token === token);
-    if (kind === OperationKind.Acquire) {
-      const result = this.#acquire(session, operation);
-      if (result.code === LockCode.Queued) this.#sendResult(session, result);
-      else this.#storeResult(session, result);
-    } else if (kind === OperationKind.Close) {
-      this.#sendResult(session, plainResult(sequence, LockCode.Ok));
-      this.#endSession(session, false);
-    } else if (kind === OperationKind.Cancel) this.#cancel(session, operation);
-    else if (hold === undefined)
-      this.#storeResult(session, plainResult(sequence, LockCode.NotHeld));
-    else if (kind === OperationKind.Release) this.#release(hold, sequence);
-    else if (!this.#hasRoomForMetadata(hold, operation.metadata)) {
-      this.#storeResult(session, exhaustedResult(sequence, 'locksMax'));
-    } else {
-      hold.metadata = operation.metadata;
-      this.#event(LockEventKind.Metadata, hold, hold.metadata);
-      this.#storeResult(session, plainResult(sequence, LockCode.Ok));
+    if (sequence === 0 && (kind === OperationKind.Acquire || kind === OperationKind.SetMetadata)) {
+      return plainResult(sequence, LockCode.Invalid, 'sequence: must be at least 1');
     }
+    if (kind === OperationKind.Acquire) {
+      const isNew = sequence > session.lastSequence;
+      return isNew ? this.#acquire(session, operation) : this.#repeated(session, operation);
+    }
+    if (kind === OperationKind.Cancel) return plainResult(sequence, this.#cancel(session, token));
+    if (kind === OperationKind.Close) this.#endSession(session, false);
+    else if (hold === undefined) return plainResult(sequence, LockCode.NotHeld);
+    else if (kind === OperationKind.Release) this.#release(hold);
+    else if (sequence > hold.metadataSequence) {
+      if (!this.#hasRoomForMetadata(hold, operation.metadata)) {
+        return exhaustedResult(sequence, 'locksMax');
+      }
+      hold.metadata = operation.metadata;
+      hold.metadataSequence = sequence;
+      this.#event(LockEventKind.Metadata, hold, hold.metadata);
+    }
+    return plainResult(sequence, LockCode.Ok);
   }
 
   #acquire(session: ModelSession, operation: Operation): OperationResult {
@@ -253,27 +216,10 @@ export class NaiveModel {
     if (full) return exhaustedResult(sequence, 'holdsPerSessionMax');
     if (lacksRoom) return exhaustedResult(sequence, 'locksMax');
     if (next) return this.#grant(session, operation);
-    if (sequence === 0) {
-      return plainResult(
-        sequence,
-        LockCode.Invalid,
-        'sequence: is required for an acquire that waits',
-      );
-    }
-    const twin = this.waiters.some(
-      (each) => each.session === session && each.operation.sequence === sequence,
-    );
-    if (twin)
-      return plainResult(
-        sequence,
-        LockCode.Invalid,
-        'sequence: another waiting acquire has the same one',
-      );
     if (queue.length >= this.limits.waitersPerLockMax) {
       return exhaustedResult(sequence, 'waitersPerLockMax');
     }
     this.waiters.push({ session, operation });
-    this.#know(session, sequence);
     return { ...plainResult(sequence, LockCode.Queued), position: queue.length + 1 };
   }
 
@@ -317,7 +263,7 @@ export class NaiveModel {
     const permits = mode === LockMode.Semaphore ? operation.permits : 0;
     const limit = mode === LockMode.Semaphore ? operation.limit : 0;
     const kind = { mode, permits, limit, lastExclusiveToken, metadata };
-    const hold: ModelHold = { key, session, token, sequence, ...kind };
+    const hold: ModelHold = { key, session, token, sequence, metadataSequence: 0, ...kind };
     this.holds.push(hold);
     this.#event(LockEventKind.Granted, hold, metadata);
     return granted(hold, sequence);
@@ -335,39 +281,23 @@ export class NaiveModel {
       if (verdict === 'busy' || verdict === 'mismatch') break;
       this.waiters = this.waiters.filter((each) => each !== head);
       const result = this.#grant(session, operation);
-      this.#storeResult(session, result, true);
+      this.#notify(session, result);
     }
     if (this.#holders(key).length === 0) this.#lastExclusive.delete(key);
   }
 
-  #release(hold: ModelHold, sequence: number): void {
-    const { key, session } = hold;
-    this.#storeResult(session, plainResult(sequence, LockCode.Ok));
+  #release(hold: ModelHold): void {
     this.holds = this.holds.filter((each) => each !== hold);
     this.#event(LockEventKind.Released, hold, none);
-    this.#advance(key);
+    this.#advance(hold.key);
   }
 
-  #cancel(session: ModelSession, { sequence, token: target }: Operation): void {
-    const waiter = this.waiters.find(
-      (each) => target > 0 && each.session === session && each.operation.sequence === target,
-    );
-    if (waiter !== undefined) {
-      this.waiters = this.waiters.filter((each) => each !== waiter);
-      this.#storeResult(session, plainResult(target, LockCode.Cancelled), true);
-      this.#storeResult(session, plainResult(sequence, LockCode.Ok));
-      this.#advance(waiter.operation.key);
-      return;
-    }
-    const first = session.results.find((each) => each.sequence === target);
-    const hold = this.holds.findLast(
-      (each) =>
-        target > 0 &&
-        each.session === session &&
-        (first === undefined ? each.sequence === target : each.token === first.token),
-    );
-    if (hold === undefined) this.#storeResult(session, plainResult(sequence, LockCode.NotFound));
-    else this.#release(hold, sequence);
+  #cancel(session: ModelSession, sequence: number): LockCode {
+    const { hold, wait } = this.#findAcquire(session, sequence);
+    if (wait !== undefined) this.#removeWait(wait, LockCode.Cancelled);
+    else if (hold !== undefined) this.#release(hold);
+    else return LockCode.NotFound;
+    return LockCode.Ok;
   }
 
   #endSession(session: ModelSession, expired: boolean): void {
@@ -384,17 +314,19 @@ export class NaiveModel {
 
   #endWait(command: Extract<Command, { kind: 'end-wait' }>): void {
     const { sessionId, sequence, code } = command;
-    const ended = this.waiters.filter(
+    const wait = this.waiters.find(
       ({ session, operation }) => session.id === sessionId && operation.sequence === sequence,
     );
+    if (wait !== undefined) this.#removeWait(wait, code);
     this.#outcomes.push({ kind: 'done' });
-    for (const wait of ended) {
-      const { session, operation } = wait;
-      const message = code === LockCode.WaitTimeout ? this.#timeoutText(operation) : '';
-      this.waiters = this.waiters.filter((each) => each !== wait);
-      this.#storeResult(session, plainResult(operation.sequence, code, message), true);
-    }
-    for (const key of new Set(ended.map((each) => each.operation.key))) this.#advance(key);
+  }
+
+  #removeWait(wait: ModelWaiter, code: LockCode): void {
+    const { session, operation } = wait;
+    const message = code === LockCode.WaitTimeout ? this.#timeoutText(operation) : '';
+    this.waiters = this.waiters.filter((each) => each !== wait);
+    this.#notify(session, plainResult(operation.sequence, code, message));
+    this.#advance(operation.key);
   }
 
   #timeoutText({ key, limit, mode }: Operation): string {
@@ -423,20 +355,7 @@ export class NaiveModel {
     this.#events.push({ kind, key, sessionId: session.id, token, metadata });
   }
 
-  #sendResult(session: ModelSession, result: OperationResult, endsWait = false): void {
-    this.#results.push({ sessionId: session.id, result, endsWait });
-  }
-
-  #storeResult(session: ModelSession, result: OperationResult, endsWait = false): void {
-    const { sequence } = result;
-    this.#sendResult(session, result, endsWait);
-    this.#know(session, sequence);
-    if (sequence === 0 || sequence >= anonymousSequenceMin) return;
-    if (sequence > session.acknowledged) session.results.push(result);
-  }
-
-  #know(session: ModelSession, sequence: number): void {
-    if (sequence >= anonymousSequenceMin || sequence <= session.acknowledged) return;
-    session.lastSequence = Math.max(session.lastSequence, sequence);
+  #notify(session: ModelSession, result: OperationResult): void {
+    this.#results.push({ sessionId: session.id, result, endsWait: true });
   }
 }

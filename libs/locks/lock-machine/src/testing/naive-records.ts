@@ -8,8 +8,6 @@ export type ModelSession = {
   lastIndex: number;
   remainingMs: number | null;
   lastSequence: number;
-  acknowledged: number;
-  results: OperationResult[];
 };
 
 export type ModelHold = {
@@ -22,6 +20,7 @@ export type ModelHold = {
   readonly limit: number;
   readonly lastExclusiveToken: number;
   metadata: Uint8Array;
+  metadataSequence: number;
 };
 
 export type ModelWaiter = { readonly session: ModelSession; readonly operation: Operation };

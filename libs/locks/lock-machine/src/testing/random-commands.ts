@@ -2,7 +2,6 @@
 import type { Random } from '@windlass/base';
 import {
   acquire,
-  anonymousSequenceMin,
   type Command,
   cancel,
   close,
@@ -31,7 +30,6 @@ const smallLimits: LockLimits = {
   locksMax: 5,
   waitersPerLockMax: 3,
   holdsPerSessionMax: 3,
-  unacknowledgedPerSessionMax: 4,
 };
 
 export function randomCommand(source: CommandSource): Command {
@@ -48,19 +46,13 @@ export function randomCommand(source: CommandSource): Command {
 function randomOperation({ random, model }: CommandSource, sessionId: number): Command {
   const session = model.sessions.find(({ id }) => id === sessionId);
   const last = session?.lastSequence ?? 0;
-  const acknowledged = session?.acknowledged ?? 0;
   const ahead = random.chance(0.1) ? 3 : 1;
   let sequence = last + ahead;
-  if (random.chance(0.12)) sequence = random.integer(0, last);
-  if (random.chance(0.05)) sequence = anonymousSequenceMin + random.integer(0, 3);
-  const mayForget = random.chance(0.25);
+  if (random.chance(0.2)) sequence = random.integer(0, last);
   return {
     kind: 'operation',
     sessionId,
     operation: anyOperation(random, model, sessionId, sequence),
-    acknowledgedSequence: mayForget
-      ? random.integer(acknowledged, Math.max(acknowledged, last))
-      : 0,
   };
 }
 

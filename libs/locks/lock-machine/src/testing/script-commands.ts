@@ -82,7 +82,6 @@ function readOperation(named: Words): Command {
     kind: 'operation',
     sessionId: parseSessionId(session),
     operation: parseOperation(named),
-    acknowledgedSequence: named.number('ack', 0),
   };
 }
 

@@ -33,7 +33,6 @@ export function generatedRequest(
           },
         }),
     operations: frame.operations.map(generatedOperation),
-    acknowledgedSequence: BigInt(frame.acknowledgedSequence),
     frame: BigInt(frame.frame),
     held: (frame.held ?? []).map(({ key, token }) => ({ key, token: BigInt(token) })),
   };
@@ -104,7 +103,6 @@ export function generatedBatch(
 function generatedCommand(command: Command): MessageInitShape<typeof CommandSchema> {
   return {
     sessionId: 'sessionId' in command ? BigInt(command.sessionId) : 0n,
-    acknowledgedSequence: command.kind === 'operation' ? BigInt(command.acknowledgedSequence) : 0n,
     kind: generatedCommandKind(command),
   };
 }

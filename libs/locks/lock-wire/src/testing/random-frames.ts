@@ -81,7 +81,6 @@ export function anyRequest(random: Random): SessionRequestFrame {
   return {
     hello: random.chance(0.3) ? hello : null,
     operations: many(random, anyOperation),
-    acknowledgedSequence: anyInteger(random),
     frame: anyInteger(random),
     ...(held.length === 0 ? {} : { held }),
   };
@@ -127,13 +126,11 @@ function anyCommand(random: Random): Command {
   const sessionId = anyInteger(random);
   const [lastIndex, term] = [anyInteger(random), anyInteger(random)];
   const [key, actor, reason] = [anyText(random), anyText(random), anyText(random)];
-  const acknowledgedSequence = anyInteger(random);
   const limits = {
     sessionsMax: anyUint32(random),
     locksMax: anyUint32(random),
     waitersPerLockMax: anyUint32(random),
     holdsPerSessionMax: anyUint32(random),
-    unacknowledgedPerSessionMax: anyUint32(random),
   };
   const code = random.pick(Object.values(LockCode));
   const milliseconds = anyUint32(random);
@@ -141,7 +138,7 @@ function anyCommand(random: Random): Command {
   const owner = { tenant: actor, identity: reason, sharePercent: milliseconds, isEnforced };
   const owned = random.chance(0.5) ? { owner } : {};
   return random.pick<Command>([
-    { kind: 'operation', sessionId, operation: anyOperation(random), acknowledgedSequence },
+    { kind: 'operation', sessionId, operation: anyOperation(random) },
     { kind: 'open-session', sessionId, ttlMs: milliseconds, clientName: key, ...owned },
     { kind: 'set-owner', sessionId, ...owned },
     { kind: 'expire-session', sessionId, lastIndex, term },

@@ -4,17 +4,16 @@
 
 // The client API of the lock manager.
 //
-// Locks belong to sessions. A session has a time to live (TTL), which each operation renews. It
-// ends when the client closes it, or doesn't renew it for longer than the TTL. Each grant has a
-// fencing token. LockService offers the same operations in two ways: in batches, as frames of the
-// Session stream, and as unary calls.
+// Locks belong to sessions. A session ends when the client closes it, or doesn't renew it within
+// its time to live (TTL). Each grant has a fencing token. LockService offers the same operations as
+// unary calls, and in batches, as frames of the Session stream.
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
 //
 // If the lock manager authenticates its clients, send a token with each call, in the metadata
-// `authorization: Bearer <token>`. Streams end with UNAVAILABLE when their token expires: resume
-// them with a new one. See docs/lock-tenants.md.
+// `authorization: Bearer <token>`. Streams and waiting calls end with UNAVAILABLE when their token
+// expires: retry with a new one. See docs/lock-tenants.md.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -24,7 +23,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file windlass/lock/v1/lock.proto.
  */
 export const file_windlass_lock_v1_lock: GenFile = /*@__PURE__*/
-  fileDesc("Cht3aW5kbGFzcy9sb2NrL3YxL2xvY2sucHJvdG8SEHdpbmRsYXNzLmxvY2sudjEiXgoJTG9ja0Vycm9yEigKBGNvZGUYASABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tDb2RlEg8KB21lc3NhZ2UYAiABKAkSFgoObGVhZGVyX2FkZHJlc3MYAyABKAkiawoFR3JhbnQSCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgEEhwKFGxhc3RfZXhjbHVzaXZlX3Rva2VuGAMgASgEEigKBG1vZGUYBSABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tNb2RlIr0BCg5TZXNzaW9uUmVxdWVzdBImCgVoZWxsbxgBIAEoCzIXLndpbmRsYXNzLmxvY2sudjEuSGVsbG8SLwoKb3BlcmF0aW9ucxgCIAMoCzIbLndpbmRsYXNzLmxvY2sudjEuT3BlcmF0aW9uEh0KFWFja25vd2xlZGdlZF9zZXF1ZW5jZRgDIAEoBBINCgVmcmFtZRgEIAEoBBIkCgRoZWxkGAUgAygLMhYud2luZGxhc3MubG9jay52MS5Ib2xkIiIKBEhvbGQSCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgEImwKBUhlbGxvEhIKCnNlc3Npb25faWQYASABKAQSDgoGdHRsX21zGAIgASgNEhMKC2NsaWVudF9uYW1lGAMgASgJEioKBXNjb3BlGAQgASgOMhsud2luZGxhc3MubG9jay52MS5Mb2NrU2NvcGUijgIKCU9wZXJhdGlvbhIQCghzZXF1ZW5jZRgBIAEoBBIsCgdhY3F1aXJlGAIgASgLMhkud2luZGxhc3MubG9jay52MS5BY3F1aXJlSAASLAoHcmVsZWFzZRgDIAEoCzIZLndpbmRsYXNzLmxvY2sudjEuUmVsZWFzZUgAEioKBmNhbmNlbBgEIAEoCzIYLndpbmRsYXNzLmxvY2sudjEuQ2FuY2VsSAASNQoMc2V0X21ldGFkYXRhGAUgASgLMh0ud2luZGxhc3MubG9jay52MS5TZXRNZXRhZGF0YUgAEigKBWNsb3NlGAYgASgLMhcud2luZGxhc3MubG9jay52MS5DbG9zZUgAQgYKBGtpbmQirwEKB0FjcXVpcmUSCwoDa2V5GAEgASgJEigKBG1vZGUYAiABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tNb2RlEg8KB3Blcm1pdHMYAyABKA0SDQoFbGltaXQYBCABKA0SDwoHd2FpdF9tcxgFIAEoDRIQCghtZXRhZGF0YRgGIAEoDBIqCgVzY29wZRgHIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIlEKB1JlbGVhc2USCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgEEioKBXNjb3BlGAMgASgOMhsud2luZGxhc3MubG9jay52MS5Mb2NrU2NvcGUiIgoGQ2FuY2VsEhgKEGFjcXVpcmVfc2VxdWVuY2UYASABKAQiOwoLU2V0TWV0YWRhdGESCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgEEhAKCG1ldGFkYXRhGAMgASgMIgcKBUNsb3NlIukBCg9TZXNzaW9uUmVzcG9uc2USKgoHd2VsY29tZRgBIAEoCzIZLndpbmRsYXNzLmxvY2sudjEuV2VsY29tZRIyCgdyZXN1bHRzGAIgAygLMiEud2luZGxhc3MubG9jay52MS5PcGVyYXRpb25SZXN1bHQSFQoNcmVuZXdlZF9mcmFtZRgDIAEoBBIxCgtyZXZvY2F0aW9ucxgEIAMoCzIcLndpbmRsYXNzLmxvY2sudjEuUmV2b2NhdGlvbhIsCghyZWRpcmVjdBgFIAEoCzIaLndpbmRsYXNzLmxvY2sudjEuUmVkaXJlY3QiaAoHV2VsY29tZRISCgpzZXNzaW9uX2lkGAEgASgEEg4KBnR0bF9tcxgCIAEoDRIVCg1sYXN0X3NlcXVlbmNlGAMgASgEEg4KBnJlZ2lvbhgEIAEoCRISCgpjbHVzdGVyX2lkGAUgASgEIp0BCg9PcGVyYXRpb25SZXN1bHQSEAoIc2VxdWVuY2UYASABKAQSKAoEY29kZRgCIAEoDjIaLndpbmRsYXNzLmxvY2sudjEuTG9ja0NvZGUSDQoFdG9rZW4YAyABKAQSHAoUbGFzdF9leGNsdXNpdmVfdG9rZW4YBCABKAQSEAoIcG9zaXRpb24YBiABKA0SDwoHbWVzc2FnZRgHIAEoCSJSCgpSZXZvY2F0aW9uEgsKA2tleRgBIAEoCRINCgV0b2tlbhgCIAEoBBIoCgRjb2RlGAMgASgOMhoud2luZGxhc3MubG9jay52MS5Mb2NrQ29kZSIiCghSZWRpcmVjdBIWCg5sZWFkZXJfYWRkcmVzcxgBIAEoCSJlChJPcGVuU2Vzc2lvblJlcXVlc3QSDgoGdHRsX21zGAEgASgNEhMKC2NsaWVudF9uYW1lGAIgASgJEioKBXNjb3BlGAMgASgOMhsud2luZGxhc3MubG9jay52MS5Mb2NrU2NvcGUiTQoTT3BlblNlc3Npb25SZXNwb25zZRISCgpzZXNzaW9uX2lkGAEgASgEEg4KBnR0bF9tcxgCIAEoDRISCgpjbHVzdGVyX2lkGAMgASgEIlUKE1JlbmV3U2Vzc2lvblJlcXVlc3QSEgoKc2Vzc2lvbl9pZBgBIAEoBBIqCgVzY29wZRgCIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIiYKFFJlbmV3U2Vzc2lvblJlc3BvbnNlEg4KBnR0bF9tcxgBIAEoDSJVChNDbG9zZVNlc3Npb25SZXF1ZXN0EhIKCnNlc3Npb25faWQYASABKAQSKgoFc2NvcGUYAiABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSIWChRDbG9zZVNlc3Npb25SZXNwb25zZSJiCg5BY3F1aXJlUmVxdWVzdBISCgpzZXNzaW9uX2lkGAEgASgEEhAKCHNlcXVlbmNlGAIgASgEEioKB2FjcXVpcmUYAyABKAsyGS53aW5kbGFzcy5sb2NrLnYxLkFjcXVpcmUiOQoPQWNxdWlyZVJlc3BvbnNlEiYKBWdyYW50GAEgASgLMhcud2luZGxhc3MubG9jay52MS5HcmFudCJlChFUcnlBY3F1aXJlUmVxdWVzdBISCgpzZXNzaW9uX2lkGAEgASgEEhAKCHNlcXVlbmNlGAIgASgEEioKB2FjcXVpcmUYAyABKAsyGS53aW5kbGFzcy5sb2NrLnYxLkFjcXVpcmUiTgoSVHJ5QWNxdWlyZVJlc3BvbnNlEhAKCGFjcXVpcmVkGAEgASgIEiYKBWdyYW50GAIgASgLMhcud2luZGxhc3MubG9jay52MS5HcmFudCJiCg5SZWxlYXNlUmVxdWVzdBISCgpzZXNzaW9uX2lkGAEgASgEEhAKCHNlcXVlbmNlGAIgASgEEioKB3JlbGVhc2UYAyABKAsyGS53aW5kbGFzcy5sb2NrLnYxLlJlbGVhc2UiEQoPUmVsZWFzZVJlc3BvbnNlIlkKD1ZhbGlkYXRlUmVxdWVzdBILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAQSKgoFc2NvcGUYAyABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSI/ChBWYWxpZGF0ZVJlc3BvbnNlEg0KBXZhbGlkGAEgASgIEhwKFGxhc3RfZXhjbHVzaXZlX3Rva2VuGAIgASgEIp8BCgZIb2xkZXISEgoKc2Vzc2lvbl9pZBgBIAEoBBINCgV0b2tlbhgCIAEoBBIPCgdwZXJtaXRzGAQgASgNEhMKC2NsaWVudF9uYW1lGAUgASgJEhAKCG1ldGFkYXRhGAYgASgMEhMKC2hlbGRfbWluX21zGAcgASgEEhMKC2hlbGRfbWF4X21zGAggASgEEhAKCGlkZW50aXR5GAkgASgJIp8BCgZXYWl0ZXISEgoKc2Vzc2lvbl9pZBgBIAEoBBIQCghzZXF1ZW5jZRgCIAEoBBIoCgRtb2RlGAMgASgOMhoud2luZGxhc3MubG9jay52MS5Mb2NrTW9kZRIPCgdwZXJtaXRzGAQgASgNEhMKC2NsaWVudF9uYW1lGAUgASgJEg0KBWxpbWl0GAYgASgNEhAKCGlkZW50aXR5GAcgASgJIs4BCgRMb2NrEgsKA2tleRgBIAEoCRIoCgRtb2RlGAIgASgOMhoud2luZGxhc3MubG9jay52MS5Mb2NrTW9kZRINCgVsaW1pdBgDIAEoDRIpCgdob2xkZXJzGAQgAygLMhgud2luZGxhc3MubG9jay52MS5Ib2xkZXISKQoHd2FpdGVycxgFIAMoCzIYLndpbmRsYXNzLmxvY2sudjEuV2FpdGVyEhQKDGhvbGRlcl9jb3VudBgGIAEoDRIUCgx3YWl0ZXJfY291bnQYByABKA0iRQoKR2V0UmVxdWVzdBILCgNrZXkYASABKAkSKgoFc2NvcGUYAiABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSJCCgtHZXRSZXNwb25zZRIkCgRsb2NrGAEgASgLMhYud2luZGxhc3MubG9jay52MS5Mb2NrEg0KBWluZGV4GAIgASgEIoUBCgtMaXN0UmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEQoJcGFnZV9zaXplGAIgASgNEhIKCnBhZ2VfdG9rZW4YAyABKAkSKgoFc2NvcGUYBCABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZRITCgt3YWl0ZWRfb25seRgFIAEoCCJdCgxMaXN0UmVzcG9uc2USJQoFbG9ja3MYASADKAsyFi53aW5kbGFzcy5sb2NrLnYxLkxvY2sSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEg0KBWluZGV4GAMgASgEIl8KDFdhdGNoUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEwoLYWZ0ZXJfaW5kZXgYAiABKAQSKgoFc2NvcGUYAyABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSJYCg1XYXRjaFJlc3BvbnNlEg0KBWluZGV4GAEgASgEEisKBmV2ZW50cxgCIAMoCzIbLndpbmRsYXNzLmxvY2sudjEuTG9ja0V2ZW50EgsKA2dhcBgDIAEoCCJ8CglMb2NrRXZlbnQSLQoEa2luZBgBIAEoDjIfLndpbmRsYXNzLmxvY2sudjEuTG9ja0V2ZW50S2luZBILCgNrZXkYAiABKAkSEgoKc2Vzc2lvbl9pZBgDIAEoBBINCgV0b2tlbhgEIAEoBBIQCghtZXRhZGF0YRgFIAEoDCJtChNGb3JjZVJlbGVhc2VSZXF1ZXN0EgsKA2tleRgBIAEoCRINCgV0b2tlbhgCIAEoBBIOCgZyZWFzb24YAyABKAkSKgoFc2NvcGUYBCABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSIoChRGb3JjZVJlbGVhc2VSZXNwb25zZRIQCghyZWxlYXNlZBgBIAEoDSKVAQoPQ2FtcGFpZ25SZXF1ZXN0EhIKCnNlc3Npb25faWQYASABKAQSEAoIc2VxdWVuY2UYAiABKAQSEAoIZWxlY3Rpb24YAyABKAkSDQoFdmFsdWUYBCABKAwSDwoHd2FpdF9tcxgFIAEoDRIqCgVzY29wZRgGIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIiAKEENhbXBhaWduUmVzcG9uc2USDAoEdGVybRgBIAEoBCKSAQoPUHJvY2xhaW1SZXF1ZXN0EhIKCnNlc3Npb25faWQYASABKAQSEAoIc2VxdWVuY2UYAiABKAQSEAoIZWxlY3Rpb24YAyABKAkSDAoEdGVybRgEIAEoBBINCgV2YWx1ZRgFIAEoDBIqCgVzY29wZRgGIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIhIKEFByb2NsYWltUmVzcG9uc2UiTgoOT2JzZXJ2ZVJlcXVlc3QSEAoIZWxlY3Rpb24YASABKAkSKgoFc2NvcGUYAiABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSJCCg9PYnNlcnZlUmVzcG9uc2USDAoEdGVybRgBIAEoBBISCgpzZXNzaW9uX2lkGAIgASgEEg0KBXZhbHVlGAMgASgMIoEBCg1SZXNpZ25SZXF1ZXN0EhIKCnNlc3Npb25faWQYASABKAQSEAoIc2VxdWVuY2UYAiABKAQSEAoIZWxlY3Rpb24YAyABKAkSDAoEdGVybRgEIAEoBBIqCgVzY29wZRgFIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIhAKDlJlc2lnblJlc3BvbnNlKm0KCExvY2tNb2RlEhkKFUxPQ0tfTU9ERV9VTlNQRUNJRklFRBAAEhcKE0xPQ0tfTU9ERV9FWENMVVNJVkUQARIUChBMT0NLX01PREVfU0hBUkVEEAISFwoTTE9DS19NT0RFX1NFTUFQSE9SRRADKlcKCUxvY2tTY29wZRIaChZMT0NLX1NDT1BFX1VOU1BFQ0lGSUVEEAASFwoTTE9DS19TQ09QRV9SRUdJT05BTBABEhUKEUxPQ0tfU0NPUEVfR0xPQkFMEAIq3gMKCExvY2tDb2RlEhkKFUxPQ0tfQ09ERV9VTlNQRUNJRklFRBAAEhQKEExPQ0tfQ09ERV9RVUVVRUQQARISCg5MT0NLX0NPREVfSEVMRBACEhoKFkxPQ0tfQ09ERV9XQUlUX1RJTUVPVVQQAxIXChNMT0NLX0NPREVfQ0FOQ0VMTEVEEAQSFgoSTE9DS19DT0RFX05PVF9IRUxEEAUSHQoZTE9DS19DT0RFX1NFU1NJT05fRVhQSVJFRBAGEiAKHExPQ0tfQ09ERV9TRVFVRU5DRV9GT1JHT1RURU4QBxIcChhMT0NLX0NPREVfTElNSVRfTUlTTUFUQ0gQCRIVChFMT0NLX0NPREVfSU5WQUxJRBAKEiAKHExPQ0tfQ09ERV9SRVNPVVJDRV9FWEhBVVNURUQQCxIYChRMT0NLX0NPREVfTk9UX0xFQURFUhAMEhkKFUxPQ0tfQ09ERV9VTkFWQUlMQUJMRRANEhcKE0xPQ0tfQ09ERV9OT1RfRk9VTkQQDhIfChtMT0NLX0NPREVfUEVSTUlTU0lPTl9ERU5JRUQQDxIbChdMT0NLX0NPREVfVU5JTVBMRU1FTlRFRBAQEhwKGExPQ0tfQ09ERV9GT1JDRV9SRUxFQVNFRBARKsoBCg1Mb2NrRXZlbnRLaW5kEh8KG0xPQ0tfRVZFTlRfS0lORF9VTlNQRUNJRklFRBAAEhsKF0xPQ0tfRVZFTlRfS0lORF9HUkFOVEVEEAESHAoYTE9DS19FVkVOVF9LSU5EX1JFTEVBU0VEEAISGwoXTE9DS19FVkVOVF9LSU5EX0VYUElSRUQQAxIiCh5MT0NLX0VWRU5UX0tJTkRfRk9SQ0VfUkVMRUFTRUQQBBIcChhMT0NLX0VWRU5UX0tJTkRfTUVUQURBVEEQBTLCCgoLTG9ja1NlcnZpY2USUgoHU2Vzc2lvbhIgLndpbmRsYXNzLmxvY2sudjEuU2Vzc2lvblJlcXVlc3QaIS53aW5kbGFzcy5sb2NrLnYxLlNlc3Npb25SZXNwb25zZSgBMAESWgoLT3BlblNlc3Npb24SJC53aW5kbGFzcy5sb2NrLnYxLk9wZW5TZXNzaW9uUmVxdWVzdBolLndpbmRsYXNzLmxvY2sudjEuT3BlblNlc3Npb25SZXNwb25zZRJdCgxSZW5ld1Nlc3Npb24SJS53aW5kbGFzcy5sb2NrLnYxLlJlbmV3U2Vzc2lvblJlcXVlc3QaJi53aW5kbGFzcy5sb2NrLnYxLlJlbmV3U2Vzc2lvblJlc3BvbnNlEl0KDENsb3NlU2Vzc2lvbhIlLndpbmRsYXNzLmxvY2sudjEuQ2xvc2VTZXNzaW9uUmVxdWVzdBomLndpbmRsYXNzLmxvY2sudjEuQ2xvc2VTZXNzaW9uUmVzcG9uc2USTgoHQWNxdWlyZRIgLndpbmRsYXNzLmxvY2sudjEuQWNxdWlyZVJlcXVlc3QaIS53aW5kbGFzcy5sb2NrLnYxLkFjcXVpcmVSZXNwb25zZRJXCgpUcnlBY3F1aXJlEiMud2luZGxhc3MubG9jay52MS5UcnlBY3F1aXJlUmVxdWVzdBokLndpbmRsYXNzLmxvY2sudjEuVHJ5QWNxdWlyZVJlc3BvbnNlEk4KB1JlbGVhc2USIC53aW5kbGFzcy5sb2NrLnYxLlJlbGVhc2VSZXF1ZXN0GiEud2luZGxhc3MubG9jay52MS5SZWxlYXNlUmVzcG9uc2USUQoIVmFsaWRhdGUSIS53aW5kbGFzcy5sb2NrLnYxLlZhbGlkYXRlUmVxdWVzdBoiLndpbmRsYXNzLmxvY2sudjEuVmFsaWRhdGVSZXNwb25zZRJCCgNHZXQSHC53aW5kbGFzcy5sb2NrLnYxLkdldFJlcXVlc3QaHS53aW5kbGFzcy5sb2NrLnYxLkdldFJlc3BvbnNlEkUKBExpc3QSHS53aW5kbGFzcy5sb2NrLnYxLkxpc3RSZXF1ZXN0Gh4ud2luZGxhc3MubG9jay52MS5MaXN0UmVzcG9uc2USSgoFV2F0Y2gSHi53aW5kbGFzcy5sb2NrLnYxLldhdGNoUmVxdWVzdBofLndpbmRsYXNzLmxvY2sudjEuV2F0Y2hSZXNwb25zZTABEl0KDEZvcmNlUmVsZWFzZRIlLndpbmRsYXNzLmxvY2sudjEuRm9yY2VSZWxlYXNlUmVxdWVzdBomLndpbmRsYXNzLmxvY2sudjEuRm9yY2VSZWxlYXNlUmVzcG9uc2USUQoIQ2FtcGFpZ24SIS53aW5kbGFzcy5sb2NrLnYxLkNhbXBhaWduUmVxdWVzdBoiLndpbmRsYXNzLmxvY2sudjEuQ2FtcGFpZ25SZXNwb25zZRJRCghQcm9jbGFpbRIhLndpbmRsYXNzLmxvY2sudjEuUHJvY2xhaW1SZXF1ZXN0GiIud2luZGxhc3MubG9jay52MS5Qcm9jbGFpbVJlc3BvbnNlElAKB09ic2VydmUSIC53aW5kbGFzcy5sb2NrLnYxLk9ic2VydmVSZXF1ZXN0GiEud2luZGxhc3MubG9jay52MS5PYnNlcnZlUmVzcG9uc2UwARJLCgZSZXNpZ24SHy53aW5kbGFzcy5sb2NrLnYxLlJlc2lnblJlcXVlc3QaIC53aW5kbGFzcy5sb2NrLnYxLlJlc2lnblJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Cht3aW5kbGFzcy9sb2NrL3YxL2xvY2sucHJvdG8SEHdpbmRsYXNzLmxvY2sudjEiXgoJTG9ja0Vycm9yEigKBGNvZGUYASABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tDb2RlEg8KB21lc3NhZ2UYAiABKAkSFgoObGVhZGVyX2FkZHJlc3MYAyABKAkicQoFR3JhbnQSCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgEEhwKFGxhc3RfZXhjbHVzaXZlX3Rva2VuGAMgASgEEigKBG1vZGUYBSABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tNb2RlSgQIBBAFIqQBCg5TZXNzaW9uUmVxdWVzdBImCgVoZWxsbxgBIAEoCzIXLndpbmRsYXNzLmxvY2sudjEuSGVsbG8SLwoKb3BlcmF0aW9ucxgCIAMoCzIbLndpbmRsYXNzLmxvY2sudjEuT3BlcmF0aW9uEg0KBWZyYW1lGAQgASgEEiQKBGhlbGQYBSADKAsyFi53aW5kbGFzcy5sb2NrLnYxLkhvbGRKBAgDEAQiIgoESG9sZBILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAQibAoFSGVsbG8SEgoKc2Vzc2lvbl9pZBgBIAEoBBIOCgZ0dGxfbXMYAiABKA0SEwoLY2xpZW50X25hbWUYAyABKAkSKgoFc2NvcGUYBCABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSKOAgoJT3BlcmF0aW9uEhAKCHNlcXVlbmNlGAEgASgEEiwKB2FjcXVpcmUYAiABKAsyGS53aW5kbGFzcy5sb2NrLnYxLkFjcXVpcmVIABIsCgdyZWxlYXNlGAMgASgLMhkud2luZGxhc3MubG9jay52MS5SZWxlYXNlSAASKgoGY2FuY2VsGAQgASgLMhgud2luZGxhc3MubG9jay52MS5DYW5jZWxIABI1CgxzZXRfbWV0YWRhdGEYBSABKAsyHS53aW5kbGFzcy5sb2NrLnYxLlNldE1ldGFkYXRhSAASKAoFY2xvc2UYBiABKAsyFy53aW5kbGFzcy5sb2NrLnYxLkNsb3NlSABCBgoEa2luZCKvAQoHQWNxdWlyZRILCgNrZXkYASABKAkSKAoEbW9kZRgCIAEoDjIaLndpbmRsYXNzLmxvY2sudjEuTG9ja01vZGUSDwoHcGVybWl0cxgDIAEoDRINCgVsaW1pdBgEIAEoDRIPCgd3YWl0X21zGAUgASgNEhAKCG1ldGFkYXRhGAYgASgMEioKBXNjb3BlGAcgASgOMhsud2luZGxhc3MubG9jay52MS5Mb2NrU2NvcGUiUQoHUmVsZWFzZRILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAQSKgoFc2NvcGUYAyABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSIiCgZDYW5jZWwSGAoQYWNxdWlyZV9zZXF1ZW5jZRgBIAEoBCI7CgtTZXRNZXRhZGF0YRILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAQSEAoIbWV0YWRhdGEYAyABKAwiBwoFQ2xvc2Ui6QEKD1Nlc3Npb25SZXNwb25zZRIqCgd3ZWxjb21lGAEgASgLMhkud2luZGxhc3MubG9jay52MS5XZWxjb21lEjIKB3Jlc3VsdHMYAiADKAsyIS53aW5kbGFzcy5sb2NrLnYxLk9wZXJhdGlvblJlc3VsdBIVCg1yZW5ld2VkX2ZyYW1lGAMgASgEEjEKC3Jldm9jYXRpb25zGAQgAygLMhwud2luZGxhc3MubG9jay52MS5SZXZvY2F0aW9uEiwKCHJlZGlyZWN0GAUgASgLMhoud2luZGxhc3MubG9jay52MS5SZWRpcmVjdCJoCgdXZWxjb21lEhIKCnNlc3Npb25faWQYASABKAQSDgoGdHRsX21zGAIgASgNEhUKDWxhc3Rfc2VxdWVuY2UYAyABKAQSDgoGcmVnaW9uGAQgASgJEhIKCmNsdXN0ZXJfaWQYBSABKAQiowEKD09wZXJhdGlvblJlc3VsdBIQCghzZXF1ZW5jZRgBIAEoBBIoCgRjb2RlGAIgASgOMhoud2luZGxhc3MubG9jay52MS5Mb2NrQ29kZRINCgV0b2tlbhgDIAEoBBIcChRsYXN0X2V4Y2x1c2l2ZV90b2tlbhgEIAEoBBIQCghwb3NpdGlvbhgGIAEoDRIPCgdtZXNzYWdlGAcgASgJSgQIBRAGIlIKClJldm9jYXRpb24SCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgEEigKBGNvZGUYAyABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tDb2RlIiIKCFJlZGlyZWN0EhYKDmxlYWRlcl9hZGRyZXNzGAEgASgJImUKEk9wZW5TZXNzaW9uUmVxdWVzdBIOCgZ0dGxfbXMYASABKA0SEwoLY2xpZW50X25hbWUYAiABKAkSKgoFc2NvcGUYAyABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZSJNChNPcGVuU2Vzc2lvblJlc3BvbnNlEhIKCnNlc3Npb25faWQYASABKAQSDgoGdHRsX21zGAIgASgNEhIKCmNsdXN0ZXJfaWQYAyABKAQiVQoTUmVuZXdTZXNzaW9uUmVxdWVzdBISCgpzZXNzaW9uX2lkGAEgASgEEioKBXNjb3BlGAIgASgOMhsud2luZGxhc3MubG9jay52MS5Mb2NrU2NvcGUiJgoUUmVuZXdTZXNzaW9uUmVzcG9uc2USDgoGdHRsX21zGAEgASgNIlUKE0Nsb3NlU2Vzc2lvblJlcXVlc3QSEgoKc2Vzc2lvbl9pZBgBIAEoBBIqCgVzY29wZRgCIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIhYKFENsb3NlU2Vzc2lvblJlc3BvbnNlImIKDkFjcXVpcmVSZXF1ZXN0EhIKCnNlc3Npb25faWQYASABKAQSEAoIc2VxdWVuY2UYAiABKAQSKgoHYWNxdWlyZRgDIAEoCzIZLndpbmRsYXNzLmxvY2sudjEuQWNxdWlyZSI5Cg9BY3F1aXJlUmVzcG9uc2USJgoFZ3JhbnQYASABKAsyFy53aW5kbGFzcy5sb2NrLnYxLkdyYW50ImUKEVRyeUFjcXVpcmVSZXF1ZXN0EhIKCnNlc3Npb25faWQYASABKAQSEAoIc2VxdWVuY2UYAiABKAQSKgoHYWNxdWlyZRgDIAEoCzIZLndpbmRsYXNzLmxvY2sudjEuQWNxdWlyZSJOChJUcnlBY3F1aXJlUmVzcG9uc2USEAoIYWNxdWlyZWQYASABKAgSJgoFZ3JhbnQYAiABKAsyFy53aW5kbGFzcy5sb2NrLnYxLkdyYW50IlYKDlJlbGVhc2VSZXF1ZXN0EhIKCnNlc3Npb25faWQYASABKAQSKgoHcmVsZWFzZRgDIAEoCzIZLndpbmRsYXNzLmxvY2sudjEuUmVsZWFzZUoECAIQAyIRCg9SZWxlYXNlUmVzcG9uc2UiWQoPVmFsaWRhdGVSZXF1ZXN0EgsKA2tleRgBIAEoCRINCgV0b2tlbhgCIAEoBBIqCgVzY29wZRgDIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIj8KEFZhbGlkYXRlUmVzcG9uc2USDQoFdmFsaWQYASABKAgSHAoUbGFzdF9leGNsdXNpdmVfdG9rZW4YAiABKAQipQEKBkhvbGRlchISCgpzZXNzaW9uX2lkGAEgASgEEg0KBXRva2VuGAIgASgEEg8KB3Blcm1pdHMYBCABKA0SEwoLY2xpZW50X25hbWUYBSABKAkSEAoIbWV0YWRhdGEYBiABKAwSEwoLaGVsZF9taW5fbXMYByABKAQSEwoLaGVsZF9tYXhfbXMYCCABKAQSEAoIaWRlbnRpdHkYCSABKAlKBAgDEAQinwEKBldhaXRlchISCgpzZXNzaW9uX2lkGAEgASgEEhAKCHNlcXVlbmNlGAIgASgEEigKBG1vZGUYAyABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tNb2RlEg8KB3Blcm1pdHMYBCABKA0SEwoLY2xpZW50X25hbWUYBSABKAkSDQoFbGltaXQYBiABKA0SEAoIaWRlbnRpdHkYByABKAkizgEKBExvY2sSCwoDa2V5GAEgASgJEigKBG1vZGUYAiABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tNb2RlEg0KBWxpbWl0GAMgASgNEikKB2hvbGRlcnMYBCADKAsyGC53aW5kbGFzcy5sb2NrLnYxLkhvbGRlchIpCgd3YWl0ZXJzGAUgAygLMhgud2luZGxhc3MubG9jay52MS5XYWl0ZXISFAoMaG9sZGVyX2NvdW50GAYgASgNEhQKDHdhaXRlcl9jb3VudBgHIAEoDSJFCgpHZXRSZXF1ZXN0EgsKA2tleRgBIAEoCRIqCgVzY29wZRgCIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIkIKC0dldFJlc3BvbnNlEiQKBGxvY2sYASABKAsyFi53aW5kbGFzcy5sb2NrLnYxLkxvY2sSDQoFaW5kZXgYAiABKAQihQEKC0xpc3RSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIRCglwYWdlX3NpemUYAiABKA0SEgoKcGFnZV90b2tlbhgDIAEoCRIqCgVzY29wZRgEIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlEhMKC3dhaXRlZF9vbmx5GAUgASgIIl0KDExpc3RSZXNwb25zZRIlCgVsb2NrcxgBIAMoCzIWLndpbmRsYXNzLmxvY2sudjEuTG9jaxIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDQoFaW5kZXgYAyABKAQiXwoMV2F0Y2hSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRITCgthZnRlcl9pbmRleBgCIAEoBBIqCgVzY29wZRgDIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIlgKDVdhdGNoUmVzcG9uc2USDQoFaW5kZXgYASABKAQSKwoGZXZlbnRzGAIgAygLMhsud2luZGxhc3MubG9jay52MS5Mb2NrRXZlbnQSCwoDZ2FwGAMgASgIInwKCUxvY2tFdmVudBItCgRraW5kGAEgASgOMh8ud2luZGxhc3MubG9jay52MS5Mb2NrRXZlbnRLaW5kEgsKA2tleRgCIAEoCRISCgpzZXNzaW9uX2lkGAMgASgEEg0KBXRva2VuGAQgASgEEhAKCG1ldGFkYXRhGAUgASgMIm0KE0ZvcmNlUmVsZWFzZVJlcXVlc3QSCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgEEg4KBnJlYXNvbhgDIAEoCRIqCgVzY29wZRgEIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIigKFEZvcmNlUmVsZWFzZVJlc3BvbnNlEhAKCHJlbGVhc2VkGAEgASgNIpUBCg9DYW1wYWlnblJlcXVlc3QSEgoKc2Vzc2lvbl9pZBgBIAEoBBIQCghzZXF1ZW5jZRgCIAEoBBIQCghlbGVjdGlvbhgDIAEoCRINCgV2YWx1ZRgEIAEoDBIPCgd3YWl0X21zGAUgASgNEioKBXNjb3BlGAYgASgOMhsud2luZGxhc3MubG9jay52MS5Mb2NrU2NvcGUiIAoQQ2FtcGFpZ25SZXNwb25zZRIMCgR0ZXJtGAEgASgEIpIBCg9Qcm9jbGFpbVJlcXVlc3QSEgoKc2Vzc2lvbl9pZBgBIAEoBBIQCghzZXF1ZW5jZRgCIAEoBBIQCghlbGVjdGlvbhgDIAEoCRIMCgR0ZXJtGAQgASgEEg0KBXZhbHVlGAUgASgMEioKBXNjb3BlGAYgASgOMhsud2luZGxhc3MubG9jay52MS5Mb2NrU2NvcGUiEgoQUHJvY2xhaW1SZXNwb25zZSJOCg5PYnNlcnZlUmVxdWVzdBIQCghlbGVjdGlvbhgBIAEoCRIqCgVzY29wZRgCIAEoDjIbLndpbmRsYXNzLmxvY2sudjEuTG9ja1Njb3BlIkIKD09ic2VydmVSZXNwb25zZRIMCgR0ZXJtGAEgASgEEhIKCnNlc3Npb25faWQYAiABKAQSDQoFdmFsdWUYAyABKAwidQoNUmVzaWduUmVxdWVzdBISCgpzZXNzaW9uX2lkGAEgASgEEhAKCGVsZWN0aW9uGAMgASgJEgwKBHRlcm0YBCABKAQSKgoFc2NvcGUYBSABKA4yGy53aW5kbGFzcy5sb2NrLnYxLkxvY2tTY29wZUoECAIQAyIQCg5SZXNpZ25SZXNwb25zZSptCghMb2NrTW9kZRIZChVMT0NLX01PREVfVU5TUEVDSUZJRUQQABIXChNMT0NLX01PREVfRVhDTFVTSVZFEAESFAoQTE9DS19NT0RFX1NIQVJFRBACEhcKE0xPQ0tfTU9ERV9TRU1BUEhPUkUQAypXCglMb2NrU2NvcGUSGgoWTE9DS19TQ09QRV9VTlNQRUNJRklFRBAAEhcKE0xPQ0tfU0NPUEVfUkVHSU9OQUwQARIVChFMT0NLX1NDT1BFX0dMT0JBTBACKsgDCghMb2NrQ29kZRIZChVMT0NLX0NPREVfVU5TUEVDSUZJRUQQABIUChBMT0NLX0NPREVfUVVFVUVEEAESEgoOTE9DS19DT0RFX0hFTEQQAhIaChZMT0NLX0NPREVfV0FJVF9USU1FT1VUEAMSFwoTTE9DS19DT0RFX0NBTkNFTExFRBAEEhYKEkxPQ0tfQ09ERV9OT1RfSEVMRBAFEh0KGUxPQ0tfQ09ERV9TRVNTSU9OX0VYUElSRUQQBhIcChhMT0NLX0NPREVfTElNSVRfTUlTTUFUQ0gQCRIVChFMT0NLX0NPREVfSU5WQUxJRBAKEiAKHExPQ0tfQ09ERV9SRVNPVVJDRV9FWEhBVVNURUQQCxIYChRMT0NLX0NPREVfTk9UX0xFQURFUhAMEhkKFUxPQ0tfQ09ERV9VTkFWQUlMQUJMRRANEhcKE0xPQ0tfQ09ERV9OT1RfRk9VTkQQDhIfChtMT0NLX0NPREVfUEVSTUlTU0lPTl9ERU5JRUQQDxIbChdMT0NLX0NPREVfVU5JTVBMRU1FTlRFRBAQEhwKGExPQ0tfQ09ERV9GT1JDRV9SRUxFQVNFRBARIgQIBxAHIgQICBAIKsoBCg1Mb2NrRXZlbnRLaW5kEh8KG0xPQ0tfRVZFTlRfS0lORF9VTlNQRUNJRklFRBAAEhsKF0xPQ0tfRVZFTlRfS0lORF9HUkFOVEVEEAESHAoYTE9DS19FVkVOVF9LSU5EX1JFTEVBU0VEEAISGwoXTE9DS19FVkVOVF9LSU5EX0VYUElSRUQQAxIiCh5MT0NLX0VWRU5UX0tJTkRfRk9SQ0VfUkVMRUFTRUQQBBIcChhMT0NLX0VWRU5UX0tJTkRfTUVUQURBVEEQBTLCCgoLTG9ja1NlcnZpY2USUgoHU2Vzc2lvbhIgLndpbmRsYXNzLmxvY2sudjEuU2Vzc2lvblJlcXVlc3QaIS53aW5kbGFzcy5sb2NrLnYxLlNlc3Npb25SZXNwb25zZSgBMAESWgoLT3BlblNlc3Npb24SJC53aW5kbGFzcy5sb2NrLnYxLk9wZW5TZXNzaW9uUmVxdWVzdBolLndpbmRsYXNzLmxvY2sudjEuT3BlblNlc3Npb25SZXNwb25zZRJdCgxSZW5ld1Nlc3Npb24SJS53aW5kbGFzcy5sb2NrLnYxLlJlbmV3U2Vzc2lvblJlcXVlc3QaJi53aW5kbGFzcy5sb2NrLnYxLlJlbmV3U2Vzc2lvblJlc3BvbnNlEl0KDENsb3NlU2Vzc2lvbhIlLndpbmRsYXNzLmxvY2sudjEuQ2xvc2VTZXNzaW9uUmVxdWVzdBomLndpbmRsYXNzLmxvY2sudjEuQ2xvc2VTZXNzaW9uUmVzcG9uc2USTgoHQWNxdWlyZRIgLndpbmRsYXNzLmxvY2sudjEuQWNxdWlyZVJlcXVlc3QaIS53aW5kbGFzcy5sb2NrLnYxLkFjcXVpcmVSZXNwb25zZRJXCgpUcnlBY3F1aXJlEiMud2luZGxhc3MubG9jay52MS5UcnlBY3F1aXJlUmVxdWVzdBokLndpbmRsYXNzLmxvY2sudjEuVHJ5QWNxdWlyZVJlc3BvbnNlEk4KB1JlbGVhc2USIC53aW5kbGFzcy5sb2NrLnYxLlJlbGVhc2VSZXF1ZXN0GiEud2luZGxhc3MubG9jay52MS5SZWxlYXNlUmVzcG9uc2USUQoIVmFsaWRhdGUSIS53aW5kbGFzcy5sb2NrLnYxLlZhbGlkYXRlUmVxdWVzdBoiLndpbmRsYXNzLmxvY2sudjEuVmFsaWRhdGVSZXNwb25zZRJCCgNHZXQSHC53aW5kbGFzcy5sb2NrLnYxLkdldFJlcXVlc3QaHS53aW5kbGFzcy5sb2NrLnYxLkdldFJlc3BvbnNlEkUKBExpc3QSHS53aW5kbGFzcy5sb2NrLnYxLkxpc3RSZXF1ZXN0Gh4ud2luZGxhc3MubG9jay52MS5MaXN0UmVzcG9uc2USSgoFV2F0Y2gSHi53aW5kbGFzcy5sb2NrLnYxLldhdGNoUmVxdWVzdBofLndpbmRsYXNzLmxvY2sudjEuV2F0Y2hSZXNwb25zZTABEl0KDEZvcmNlUmVsZWFzZRIlLndpbmRsYXNzLmxvY2sudjEuRm9yY2VSZWxlYXNlUmVxdWVzdBomLndpbmRsYXNzLmxvY2sudjEuRm9yY2VSZWxlYXNlUmVzcG9uc2USUQoIQ2FtcGFpZ24SIS53aW5kbGFzcy5sb2NrLnYxLkNhbXBhaWduUmVxdWVzdBoiLndpbmRsYXNzLmxvY2sudjEuQ2FtcGFpZ25SZXNwb25zZRJRCghQcm9jbGFpbRIhLndpbmRsYXNzLmxvY2sudjEuUHJvY2xhaW1SZXF1ZXN0GiIud2luZGxhc3MubG9jay52MS5Qcm9jbGFpbVJlc3BvbnNlElAKB09ic2VydmUSIC53aW5kbGFzcy5sb2NrLnYxLk9ic2VydmVSZXF1ZXN0GiEud2luZGxhc3MubG9jay52MS5PYnNlcnZlUmVzcG9uc2UwARJLCgZSZXNpZ24SHy53aW5kbGFzcy5sb2NrLnYxLlJlc2lnblJlcXVlc3QaIC53aW5kbGFzcy5sb2NrLnYxLlJlc2lnblJlc3BvbnNlYgZwcm90bzM");
 
 /**
  * LockError is in the details of a gRPC status.
@@ -131,13 +130,6 @@ export type SessionRequest = Message<"windlass.lock.v1.SessionRequest"> & {
   operations: Operation[];
 
   /**
-   * The client has received all results up to this sequence. The lock manager discards them.
-   *
-   * @generated from field: uint64 acknowledged_sequence = 3;
-   */
-  acknowledgedSequence: bigint;
-
-  /**
    * The client's number for this frame, increasing from 1.
    *
    * @generated from field: uint64 frame = 4;
@@ -146,9 +138,9 @@ export type SessionRequest = Message<"windlass.lock.v1.SessionRequest"> & {
 
   /**
    * Holds whose revocation the client may have missed. Send them after you have resumed the
-   * session, and after a retried acquire was granted. Lost holds are returned as revocations, at
-   * the latest with the renewed_frame of this frame. At most 100 holds. Wait for the response
-   * before you send more, because the next such frame replaces this one.
+   * session. Lost holds are returned as revocations, at the latest with the renewed_frame of this
+   * frame. At most 100 holds. Wait for the response before you send more, because the next such
+   * frame replaces this one.
    *
    * @generated from field: repeated windlass.lock.v1.Hold held = 5;
    */
@@ -240,7 +232,7 @@ export const HelloSchema: GenMessage<Hello> = /*@__PURE__*/
  */
 export type Operation = Message<"windlass.lock.v1.Operation"> & {
   /**
-   * Increasing per session, from 1. A retry with the same sequence gets the original result.
+   * Increasing per session, from 1. A repeat changes no lock: see AcquireRequest.
    *
    * @generated from field: uint64 sequence = 1;
    */
@@ -692,7 +684,7 @@ export const RedirectSchema: GenMessage<Redirect> = /*@__PURE__*/
  */
 export type OpenSessionRequest = Message<"windlass.lock.v1.OpenSessionRequest"> & {
   /**
-   * In milliseconds. 0 means the default.
+   * In milliseconds. 0 means 30 s. Unless the nodes have other limits: 1 s (GLOBAL: 10 s) to 300 s.
    *
    * @generated from field: uint32 ttl_ms = 1;
    */
@@ -861,8 +853,9 @@ export type AcquireRequest = Message<"windlass.lock.v1.AcquireRequest"> & {
   sessionId: bigint;
 
   /**
-   * The caller's number for this operation, increasing per session from 1, which makes retries
-   * safe. 0 if you won't retry.
+   * From 1, below 2^53, and higher than all earlier ones of this session. A repeat changes no lock:
+   * it gets the same grant, goes on waiting, or fails with LOCK_CODE_CANCELLED if the acquire has
+   * ended. If two calls wait with one sequence, the earlier one gets UNAVAILABLE.
    *
    * @generated from field: uint64 sequence = 2;
    */
@@ -979,13 +972,6 @@ export type ReleaseRequest = Message<"windlass.lock.v1.ReleaseRequest"> & {
    * @generated from field: uint64 session_id = 1;
    */
   sessionId: bigint;
-
-  /**
-   * As in AcquireRequest.
-   *
-   * @generated from field: uint64 sequence = 2;
-   */
-  sequence: bigint;
 
   /**
    * The lock to release.
@@ -1368,7 +1354,7 @@ export type ListRequest = Message<"windlass.lock.v1.ListRequest"> & {
   scope: LockScope;
 
   /**
-   * Only locks with a queue. Nodes of older versions ignore this.
+   * Only locks with a queue.
    *
    * @generated from field: bool waited_only = 5;
    */
@@ -1692,7 +1678,7 @@ export type ProclaimRequest = Message<"windlass.lock.v1.ProclaimRequest"> & {
   sessionId: bigint;
 
   /**
-   * As in AcquireRequest.
+   * Higher than all earlier ones of this session. A late repeat doesn't replace a newer value.
    *
    * @generated from field: uint64 sequence = 2;
    */
@@ -1824,13 +1810,6 @@ export type ResignRequest = Message<"windlass.lock.v1.ResignRequest"> & {
    * @generated from field: uint64 session_id = 1;
    */
   sessionId: bigint;
-
-  /**
-   * As in AcquireRequest.
-   *
-   * @generated from field: uint64 sequence = 2;
-   */
-  sequence: bigint;
 
   /**
    * Name of the election.
@@ -2000,7 +1979,7 @@ export const LockCode = {
   WAIT_TIMEOUT: 3,
 
   /**
-   * The client has cancelled the wait.
+   * This acquire holds nothing, and never will: it has ended, or a higher sequence came first.
    *
    * @generated from enum value: LOCK_CODE_CANCELLED = 4;
    */
@@ -2019,13 +1998,6 @@ export const LockCode = {
    * @generated from enum value: LOCK_CODE_SESSION_EXPIRED = 6;
    */
   SESSION_EXPIRED: 6,
-
-  /**
-   * The session has acknowledged this sequence, so its result was discarded.
-   *
-   * @generated from enum value: LOCK_CODE_SEQUENCE_FORGOTTEN = 7;
-   */
-  SEQUENCE_FORGOTTEN: 7,
 
   /**
    * The semaphore is in use with another limit, and the request doesn't wait.
@@ -2056,7 +2028,7 @@ export const LockCode = {
   NOT_LEADER: 12,
 
   /**
-   * The outcome is unknown, because the leader has changed. Retry with the same sequence.
+   * The outcome is unknown, or the leader is overloaded. Retry unchanged.
    *
    * @generated from enum value: LOCK_CODE_UNAVAILABLE = 13;
    */
@@ -2170,6 +2142,23 @@ export const LockEventKindSchema: GenEnum<LockEventKind> = /*@__PURE__*/
 /**
  * LockService provides locks, semaphores and elections, for one region or for all regions.
  *
+ * A correct client follows four rules:
+ *
+ *  1. Use a new session each time you lock: OpenSession, Acquire with sequence 1, work,
+ *     CloseSession. Close it after errors and cancellation too, with a fresh deadline.
+ *  2. Retry unchanged after UNAVAILABLE or DEADLINE_EXCEEDED. After any other error, stop working
+ *     and close.
+ *  3. Renew every third of the TTL, also while waiting. Stop for good once 90 % of the TTL has
+ *     passed since you sent the last successful open or renewal.
+ *  4. Send the token with every write. The resource must reject tokens below the highest one that
+ *     it has seen. Only that protects against a paused process or a force-release.
+ *
+ * Acquire only waits if you set wait_ms. For a GLOBAL lock, set the scope in every call.
+ *
+ * Any node serves the unary calls. Give each attempt a deadline, such as 2 s, and retry after about
+ * 100 ms. Give up on CloseSession after one TTL. gRPC's reconnect backoff can outlast a session, so
+ * limit it to 500 ms, or reset it before each retry.
+ *
  * @generated from service windlass.lock.v1.LockService
  */
 export const LockService: GenService<{
@@ -2182,7 +2171,8 @@ export const LockService: GenService<{
    *
    * Keep your side open until all results have arrived. If you half-close the stream, it ends
    * immediately, and results in flight are lost. The session stays open, and its operations are
-   * still applied.
+   * still applied. After you have resumed a session, resend all operations without a final result,
+   * including queued acquires.
    *
    * @generated from rpc windlass.lock.v1.LockService.Session
    */
@@ -2192,7 +2182,8 @@ export const LockService: GenService<{
     output: typeof SessionResponseSchema;
   },
   /**
-   * OpenSession opens a session for a client that uses the unary calls.
+   * OpenSession opens a session for a client that uses the unary calls. If the response is lost,
+   * the unused session expires.
    *
    * @generated from rpc windlass.lock.v1.LockService.OpenSession
    */
@@ -2212,7 +2203,8 @@ export const LockService: GenService<{
     output: typeof RenewSessionResponseSchema;
   },
   /**
-   * CloseSession ends the session, with all its locks and waits.
+   * CloseSession ends the session, with all its locks and waits. It also succeeds if the session
+   * has already ended.
    *
    * @generated from rpc windlass.lock.v1.LockService.CloseSession
    */
@@ -2222,8 +2214,10 @@ export const LockService: GenService<{
     output: typeof CloseSessionResponseSchema;
   },
   /**
-   * Acquire waits for a lock, at most wait_ms. If you cancel the call, the request leaves the
-   * queue. With a sequence, its position is kept for up to 5 s, so that you can retry.
+   * Acquire waits for a lock, at most wait_ms. Then it fails with ABORTED. If the call is cancelled
+   * or its deadline passes, the request stays in the queue for up to 5 s, for your retry. If it is
+   * granted meanwhile, the session holds the lock, whether or not you retry. A retry only restarts
+   * wait_ms after a failover.
    *
    * @generated from rpc windlass.lock.v1.LockService.Acquire
    */
@@ -2233,7 +2227,8 @@ export const LockService: GenService<{
     output: typeof AcquireResponseSchema;
   },
   /**
-   * TryAcquire acquires a lock if it is available immediately.
+   * TryAcquire acquires a lock if it is available immediately. If it wasn't, a retry fails with
+   * ABORTED, which also means that you don't hold it.
    *
    * @generated from rpc windlass.lock.v1.LockService.TryAcquire
    */
@@ -2243,7 +2238,8 @@ export const LockService: GenService<{
     output: typeof TryAcquireResponseSchema;
   },
   /**
-   * Release ends one hold of a lock.
+   * Release ends one hold, and keeps the session. NOT_HELD after a retry can mean that the first
+   * attempt has succeeded.
    *
    * @generated from rpc windlass.lock.v1.LockService.Release
    */

@@ -6,17 +6,16 @@
 
 // The client API of the lock manager.
 //
-// Locks belong to sessions. A session has a time to live (TTL), which each operation renews. It
-// ends when the client closes it, or doesn't renew it for longer than the TTL. Each grant has a
-// fencing token. LockService offers the same operations in two ways: in batches, as frames of the
-// Session stream, and as unary calls.
+// Locks belong to sessions. A session ends when the client closes it, or doesn't renew it within
+// its time to live (TTL). Each grant has a fencing token. LockService offers the same operations as
+// unary calls, and in batches, as frames of the Session stream.
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
 //
 // If the lock manager authenticates its clients, send a token with each call, in the metadata
-// `authorization: Bearer <token>`. Streams end with UNAVAILABLE when their token expires: resume
-// them with a new one. See docs/lock-tenants.md.
+// `authorization: Bearer <token>`. Streams and waiting calls end with UNAVAILABLE when their token
+// expires: retry with a new one. See docs/lock-tenants.md.
 
 package lockv1
 
@@ -157,17 +156,12 @@ const (
 	LockCode_LOCK_CODE_HELD LockCode = 2
 	// The lock wasn't granted within wait_ms. The request has left the queue.
 	LockCode_LOCK_CODE_WAIT_TIMEOUT LockCode = 3
-	// The client has cancelled the wait.
+	// This acquire holds nothing, and never will: it has ended, or a higher sequence came first.
 	LockCode_LOCK_CODE_CANCELLED LockCode = 4
 	// The session doesn't hold this lock with this token.
 	LockCode_LOCK_CODE_NOT_HELD LockCode = 5
 	// The session is unknown, closed or expired.
 	LockCode_LOCK_CODE_SESSION_EXPIRED LockCode = 6
-	// The session has acknowledged this sequence, so its result was discarded.
-	LockCode_LOCK_CODE_SEQUENCE_FORGOTTEN LockCode = 7
-	// The session already holds the lock in another mode, and would wait for itself. It holds the
-	// lock shared and requests exclusive, or one of the two modes is semaphore.
-	LockCode_LOCK_CODE_MODE_CONFLICT LockCode = 8
 	// The semaphore is in use with another limit, and the request doesn't wait.
 	LockCode_LOCK_CODE_LIMIT_MISMATCH LockCode = 9
 	// A field is invalid. The message names it.
@@ -176,7 +170,7 @@ const (
 	LockCode_LOCK_CODE_RESOURCE_EXHAUSTED LockCode = 11
 	// This node isn't the leader. The details have the leader's address, if it is known.
 	LockCode_LOCK_CODE_NOT_LEADER LockCode = 12
-	// The outcome is unknown, because the leader has changed. Retry with the same sequence.
+	// The outcome is unknown, or the leader is overloaded. Retry unchanged.
 	LockCode_LOCK_CODE_UNAVAILABLE LockCode = 13
 	// ForceRelease: the lock has no holder, or none with this token. Cancel: the acquire neither
 	// waits nor holds the lock. ClusterService: no such member.
@@ -199,8 +193,6 @@ var (
 		4:  "LOCK_CODE_CANCELLED",
 		5:  "LOCK_CODE_NOT_HELD",
 		6:  "LOCK_CODE_SESSION_EXPIRED",
-		7:  "LOCK_CODE_SEQUENCE_FORGOTTEN",
-		8:  "LOCK_CODE_MODE_CONFLICT",
 		9:  "LOCK_CODE_LIMIT_MISMATCH",
 		10: "LOCK_CODE_INVALID",
 		11: "LOCK_CODE_RESOURCE_EXHAUSTED",
@@ -219,8 +211,6 @@ var (
 		"LOCK_CODE_CANCELLED":          4,
 		"LOCK_CODE_NOT_HELD":           5,
 		"LOCK_CODE_SESSION_EXPIRED":    6,
-		"LOCK_CODE_SEQUENCE_FORGOTTEN": 7,
-		"LOCK_CODE_MODE_CONFLICT":      8,
 		"LOCK_CODE_LIMIT_MISMATCH":     9,
 		"LOCK_CODE_INVALID":            10,
 		"LOCK_CODE_RESOURCE_EXHAUSTED": 11,
@@ -405,9 +395,7 @@ type Grant struct {
 	// grant, the value is last_exclusive_token + 1. This proves that the earlier exclusive holder no
 	// longer has the lock.
 	LastExclusiveToken uint64 `protobuf:"varint,3,opt,name=last_exclusive_token,json=lastExclusiveToken,proto3" json:"last_exclusive_token,omitempty"`
-	// How many times the session holds the lock with this token, from 1.
-	HoldCount uint32 `protobuf:"varint,4,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
-	// How the lock is held. If the session already held it exclusively, this stays exclusive.
+	// How the lock is held.
 	Mode          LockMode `protobuf:"varint,5,opt,name=mode,proto3,enum=windlass.lock.v1.LockMode" json:"mode,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -464,13 +452,6 @@ func (x *Grant) GetLastExclusiveToken() uint64 {
 	return 0
 }
 
-func (x *Grant) GetHoldCount() uint32 {
-	if x != nil {
-		return x.HoldCount
-	}
-	return 0
-}
-
 func (x *Grant) GetMode() LockMode {
 	if x != nil {
 		return x.Mode
@@ -485,14 +466,12 @@ type SessionRequest struct {
 	Hello *Hello `protobuf:"bytes,1,opt,name=hello,proto3" json:"hello,omitempty"`
 	// The operations, sorted by sequence.
 	Operations []*Operation `protobuf:"bytes,2,rep,name=operations,proto3" json:"operations,omitempty"`
-	// The client has received all results up to this sequence. The lock manager discards them.
-	AcknowledgedSequence uint64 `protobuf:"varint,3,opt,name=acknowledged_sequence,json=acknowledgedSequence,proto3" json:"acknowledged_sequence,omitempty"`
 	// The client's number for this frame, increasing from 1.
 	Frame uint64 `protobuf:"varint,4,opt,name=frame,proto3" json:"frame,omitempty"`
 	// Holds whose revocation the client may have missed. Send them after you have resumed the
-	// session, and after a retried acquire was granted. Lost holds are returned as revocations, at
-	// the latest with the renewed_frame of this frame. At most 100 holds. Wait for the response
-	// before you send more, because the next such frame replaces this one.
+	// session. Lost holds are returned as revocations, at the latest with the renewed_frame of this
+	// frame. At most 100 holds. Wait for the response before you send more, because the next such
+	// frame replaces this one.
 	Held          []*Hold `protobuf:"bytes,5,rep,name=held,proto3" json:"held,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -540,13 +519,6 @@ func (x *SessionRequest) GetOperations() []*Operation {
 		return x.Operations
 	}
 	return nil
-}
-
-func (x *SessionRequest) GetAcknowledgedSequence() uint64 {
-	if x != nil {
-		return x.AcknowledgedSequence
-	}
-	return 0
 }
 
 func (x *SessionRequest) GetFrame() uint64 {
@@ -695,7 +667,7 @@ func (x *Hello) GetScope() LockScope {
 // Operation is one step of a session.
 type Operation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Increasing per session, from 1. A retry with the same sequence gets the original result.
+	// Increasing per session, from 1. A repeat changes no lock: see AcquireRequest.
 	Sequence uint64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// What to do.
 	//
@@ -839,7 +811,8 @@ func (*Operation_SetMetadata) isOperation_Kind() {}
 
 func (*Operation_Close) isOperation_Kind() {}
 
-// Acquire takes a lock.
+// Acquire takes a lock. Locks aren't re-entrant: a session's second acquire is treated like that of
+// another session, so it can wait for the first one.
 type Acquire struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// 1 to 1,024 bytes of UTF-8.
@@ -854,7 +827,6 @@ type Acquire struct {
 	// How long to wait, in milliseconds. 0 doesn't wait. 4294967295 waits while the session lives.
 	WaitMs uint32 `protobuf:"varint,5,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"`
 	// Shown with the lock, at most 4,096 bytes. In an election, this is the value of the leader.
-	// Ignored if the session already holds the lock: use SetMetadata to change it.
 	Metadata []byte `protobuf:"bytes,6,opt,name=metadata,proto3" json:"metadata,omitempty"`
 	// Scope of the lock.
 	Scope         LockScope `protobuf:"varint,7,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
@@ -1330,9 +1302,6 @@ type OperationResult struct {
 	Token uint64 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
 	// As in Grant.
 	LastExclusiveToken uint64 `protobuf:"varint,4,opt,name=last_exclusive_token,json=lastExclusiveToken,proto3" json:"last_exclusive_token,omitempty"`
-	// How many times the session still holds the lock with this token after an acquire, a release, or
-	// a cancel that has released the lock. Otherwise 0.
-	HoldCount uint32 `protobuf:"varint,5,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
 	// Position in the queue, from 1, if the request was queued. Beyond 100: length of the queue.
 	Position uint32 `protobuf:"varint,6,opt,name=position,proto3" json:"position,omitempty"`
 	// Readable text for errors.
@@ -1395,13 +1364,6 @@ func (x *OperationResult) GetToken() uint64 {
 func (x *OperationResult) GetLastExclusiveToken() uint64 {
 	if x != nil {
 		return x.LastExclusiveToken
-	}
-	return 0
-}
-
-func (x *OperationResult) GetHoldCount() uint32 {
-	if x != nil {
-		return x.HoldCount
 	}
 	return 0
 }
@@ -1533,7 +1495,7 @@ func (x *Redirect) GetLeaderAddress() string {
 // OpenSessionRequest opens a session.
 type OpenSessionRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In milliseconds. 0 means the default.
+	// In milliseconds. 0 means 30 s. Unless the nodes have other limits: 1 s (GLOBAL: 10 s) to 300 s.
 	TtlMs uint32 `protobuf:"varint,1,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	// At most 255 bytes of UTF-8.
 	ClientName string `protobuf:"bytes,2,opt,name=client_name,json=clientName,proto3" json:"client_name,omitempty"`
@@ -1856,8 +1818,9 @@ type AcquireRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session that will hold the lock.
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// The caller's number for this operation, increasing per session from 1, which makes retries
-	// safe. 0 if you won't retry.
+	// From 1, below 2^53, and higher than all earlier ones of this session. A repeat changes no lock:
+	// it gets the same grant, goes on waiting, or fails with LOCK_CODE_CANCELLED if the acquire has
+	// ended. If two calls wait with one sequence, the earlier one gets UNAVAILABLE.
 	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// The lock to acquire.
 	Acquire       *Acquire `protobuf:"bytes,3,opt,name=acquire,proto3" json:"acquire,omitempty"`
@@ -2086,8 +2049,6 @@ type ReleaseRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session that holds the lock.
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// As in AcquireRequest.
-	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// The lock to release.
 	Release       *Release `protobuf:"bytes,3,opt,name=release,proto3" json:"release,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2131,13 +2092,6 @@ func (x *ReleaseRequest) GetSessionId() uint64 {
 	return 0
 }
 
-func (x *ReleaseRequest) GetSequence() uint64 {
-	if x != nil {
-		return x.Sequence
-	}
-	return 0
-}
-
 func (x *ReleaseRequest) GetRelease() *Release {
 	if x != nil {
 		return x.Release
@@ -2145,11 +2099,9 @@ func (x *ReleaseRequest) GetRelease() *Release {
 	return nil
 }
 
-// ReleaseResponse has the remaining hold count.
+// ReleaseResponse confirms that the hold has ended.
 type ReleaseResponse struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// How many times the session still holds the lock with this token.
-	HoldCount     uint32 `protobuf:"varint,1,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
+	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2182,13 +2134,6 @@ func (x *ReleaseResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ReleaseResponse.ProtoReflect.Descriptor instead.
 func (*ReleaseResponse) Descriptor() ([]byte, []int) {
 	return file_windlass_lock_v1_lock_proto_rawDescGZIP(), []int{27}
-}
-
-func (x *ReleaseResponse) GetHoldCount() uint32 {
-	if x != nil {
-		return x.HoldCount
-	}
-	return 0
 }
 
 // ValidateRequest checks a token.
@@ -2317,8 +2262,6 @@ type Holder struct {
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
 	// Its fencing token.
 	Token uint64 `protobuf:"varint,2,opt,name=token,proto3" json:"token,omitempty"`
-	// How many times it holds the lock.
-	HoldCount uint32 `protobuf:"varint,3,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
 	// Number of semaphore permits that it holds.
 	Permits uint32 `protobuf:"varint,4,opt,name=permits,proto3" json:"permits,omitempty"`
 	// Name of the client.
@@ -2376,13 +2319,6 @@ func (x *Holder) GetSessionId() uint64 {
 func (x *Holder) GetToken() uint64 {
 	if x != nil {
 		return x.Token
-	}
-	return 0
-}
-
-func (x *Holder) GetHoldCount() uint32 {
-	if x != nil {
-		return x.HoldCount
 	}
 	return 0
 }
@@ -2750,7 +2686,7 @@ type ListRequest struct {
 	PageToken string `protobuf:"bytes,3,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
 	// Scope of the locks.
 	Scope LockScope `protobuf:"varint,4,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
-	// Only locks with a queue. Nodes of older versions ignore this.
+	// Only locks with a queue.
 	WaitedOnly    bool `protobuf:"varint,5,opt,name=waited_only,json=waitedOnly,proto3" json:"waited_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3216,8 +3152,7 @@ func (x *ForceReleaseResponse) GetReleased() uint32 {
 	return 0
 }
 
-// CampaignRequest requests the leadership. If the session is already the leader, the call returns
-// immediately, and the value is replaced.
+// CampaignRequest requests the leadership. It is one exclusive acquire.
 type CampaignRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session that wants to lead.
@@ -3359,7 +3294,7 @@ type ProclaimRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session that leads.
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// As in AcquireRequest.
+	// Higher than all earlier ones of this session. A late repeat doesn't replace a newer value.
 	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// Name of the election.
 	Election string `protobuf:"bytes,3,opt,name=election,proto3" json:"election,omitempty"`
@@ -3601,13 +3536,11 @@ func (x *ObserveResponse) GetValue() []byte {
 	return nil
 }
 
-// ResignRequest gives up the leadership, even if the session has campaigned several times.
+// ResignRequest gives up the leadership. It is one release.
 type ResignRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session that leads.
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// As in AcquireRequest.
-	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// Name of the election.
 	Election string `protobuf:"bytes,3,opt,name=election,proto3" json:"election,omitempty"`
 	// The term that Campaign returned.
@@ -3651,13 +3584,6 @@ func (*ResignRequest) Descriptor() ([]byte, []int) {
 func (x *ResignRequest) GetSessionId() uint64 {
 	if x != nil {
 		return x.SessionId
-	}
-	return 0
-}
-
-func (x *ResignRequest) GetSequence() uint64 {
-	if x != nil {
-		return x.Sequence
 	}
 	return 0
 }
@@ -3728,22 +3654,19 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\tLockError\x12.\n" +
 	"\x04code\x18\x01 \x01(\x0e2\x1a.windlass.lock.v1.LockCodeR\x04code\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x12%\n" +
-	"\x0eleader_address\x18\x03 \x01(\tR\rleaderAddress\"\xb0\x01\n" +
+	"\x0eleader_address\x18\x03 \x01(\tR\rleaderAddress\"\x97\x01\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\x120\n" +
-	"\x14last_exclusive_token\x18\x03 \x01(\x04R\x12lastExclusiveToken\x12\x1d\n" +
-	"\n" +
-	"hold_count\x18\x04 \x01(\rR\tholdCount\x12.\n" +
-	"\x04mode\x18\x05 \x01(\x0e2\x1a.windlass.lock.v1.LockModeR\x04mode\"\xf3\x01\n" +
+	"\x14last_exclusive_token\x18\x03 \x01(\x04R\x12lastExclusiveToken\x12.\n" +
+	"\x04mode\x18\x05 \x01(\x0e2\x1a.windlass.lock.v1.LockModeR\x04modeJ\x04\b\x04\x10\x05\"\xc4\x01\n" +
 	"\x0eSessionRequest\x12-\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.windlass.lock.v1.HelloR\x05hello\x12;\n" +
 	"\n" +
 	"operations\x18\x02 \x03(\v2\x1b.windlass.lock.v1.OperationR\n" +
-	"operations\x123\n" +
-	"\x15acknowledged_sequence\x18\x03 \x01(\x04R\x14acknowledgedSequence\x12\x14\n" +
+	"operations\x12\x14\n" +
 	"\x05frame\x18\x04 \x01(\x04R\x05frame\x12*\n" +
-	"\x04held\x18\x05 \x03(\v2\x16.windlass.lock.v1.HoldR\x04held\".\n" +
+	"\x04held\x18\x05 \x03(\v2\x16.windlass.lock.v1.HoldR\x04heldJ\x04\b\x03\x10\x04\".\n" +
 	"\x04Hold\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\"\x91\x01\n" +
@@ -3794,16 +3717,14 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\rlast_sequence\x18\x03 \x01(\x04R\flastSequence\x12\x16\n" +
 	"\x06region\x18\x04 \x01(\tR\x06region\x12\x1d\n" +
 	"\n" +
-	"cluster_id\x18\x05 \x01(\x04R\tclusterId\"\xfa\x01\n" +
+	"cluster_id\x18\x05 \x01(\x04R\tclusterId\"\xe1\x01\n" +
 	"\x0fOperationResult\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12.\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x1a.windlass.lock.v1.LockCodeR\x04code\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x120\n" +
-	"\x14last_exclusive_token\x18\x04 \x01(\x04R\x12lastExclusiveToken\x12\x1d\n" +
-	"\n" +
-	"hold_count\x18\x05 \x01(\rR\tholdCount\x12\x1a\n" +
+	"\x14last_exclusive_token\x18\x04 \x01(\x04R\x12lastExclusiveToken\x12\x1a\n" +
 	"\bposition\x18\x06 \x01(\rR\bposition\x12\x18\n" +
-	"\amessage\x18\a \x01(\tR\amessage\"d\n" +
+	"\amessage\x18\a \x01(\tR\amessageJ\x04\b\x05\x10\x06\"d\n" +
 	"\n" +
 	"Revocation\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
@@ -3847,35 +3768,30 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\aacquire\x18\x03 \x01(\v2\x19.windlass.lock.v1.AcquireR\aacquire\"_\n" +
 	"\x12TryAcquireResponse\x12\x1a\n" +
 	"\bacquired\x18\x01 \x01(\bR\bacquired\x12-\n" +
-	"\x05grant\x18\x02 \x01(\v2\x17.windlass.lock.v1.GrantR\x05grant\"\x80\x01\n" +
+	"\x05grant\x18\x02 \x01(\v2\x17.windlass.lock.v1.GrantR\x05grant\"j\n" +
 	"\x0eReleaseRequest\x12\x1d\n" +
 	"\n" +
-	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\x123\n" +
-	"\arelease\x18\x03 \x01(\v2\x19.windlass.lock.v1.ReleaseR\arelease\"0\n" +
-	"\x0fReleaseResponse\x12\x1d\n" +
-	"\n" +
-	"hold_count\x18\x01 \x01(\rR\tholdCount\"l\n" +
+	"session_id\x18\x01 \x01(\x04R\tsessionId\x123\n" +
+	"\arelease\x18\x03 \x01(\v2\x19.windlass.lock.v1.ReleaseR\areleaseJ\x04\b\x02\x10\x03\"\x11\n" +
+	"\x0fReleaseResponse\"l\n" +
 	"\x0fValidateRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\x121\n" +
 	"\x05scope\x18\x03 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"Z\n" +
 	"\x10ValidateResponse\x12\x14\n" +
 	"\x05valid\x18\x01 \x01(\bR\x05valid\x120\n" +
-	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\x8f\x02\n" +
+	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\xf6\x01\n" +
 	"\x06Holder\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x14\n" +
-	"\x05token\x18\x02 \x01(\x04R\x05token\x12\x1d\n" +
-	"\n" +
-	"hold_count\x18\x03 \x01(\rR\tholdCount\x12\x18\n" +
+	"\x05token\x18\x02 \x01(\x04R\x05token\x12\x18\n" +
 	"\apermits\x18\x04 \x01(\rR\apermits\x12\x1f\n" +
 	"\vclient_name\x18\x05 \x01(\tR\n" +
 	"clientName\x12\x1a\n" +
 	"\bmetadata\x18\x06 \x01(\fR\bmetadata\x12\x1e\n" +
 	"\vheld_min_ms\x18\a \x01(\x04R\theldMinMs\x12\x1e\n" +
 	"\vheld_max_ms\x18\b \x01(\x04R\theldMaxMs\x12\x1a\n" +
-	"\bidentity\x18\t \x01(\tR\bidentity\"\xe0\x01\n" +
+	"\bidentity\x18\t \x01(\tR\bidentityJ\x04\b\x03\x10\x04\"\xe0\x01\n" +
 	"\x06Waiter\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1a\n" +
@@ -3962,14 +3878,13 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x02 \x01(\x04R\tsessionId\x12\x14\n" +
-	"\x05value\x18\x03 \x01(\fR\x05value\"\xad\x01\n" +
+	"\x05value\x18\x03 \x01(\fR\x05value\"\x97\x01\n" +
 	"\rResignRequest\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\x12\x1a\n" +
 	"\belection\x18\x03 \x01(\tR\belection\x12\x12\n" +
 	"\x04term\x18\x04 \x01(\x04R\x04term\x121\n" +
-	"\x05scope\x18\x05 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"\x10\n" +
+	"\x05scope\x18\x05 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scopeJ\x04\b\x02\x10\x03\"\x10\n" +
 	"\x0eResignResponse*m\n" +
 	"\bLockMode\x12\x19\n" +
 	"\x15LOCK_MODE_UNSPECIFIED\x10\x00\x12\x17\n" +
@@ -3979,7 +3894,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\tLockScope\x12\x1a\n" +
 	"\x16LOCK_SCOPE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13LOCK_SCOPE_REGIONAL\x10\x01\x12\x15\n" +
-	"\x11LOCK_SCOPE_GLOBAL\x10\x02*\xfb\x03\n" +
+	"\x11LOCK_SCOPE_GLOBAL\x10\x02*\xc8\x03\n" +
 	"\bLockCode\x12\x19\n" +
 	"\x15LOCK_CODE_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10LOCK_CODE_QUEUED\x10\x01\x12\x12\n" +
@@ -3987,9 +3902,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x16LOCK_CODE_WAIT_TIMEOUT\x10\x03\x12\x17\n" +
 	"\x13LOCK_CODE_CANCELLED\x10\x04\x12\x16\n" +
 	"\x12LOCK_CODE_NOT_HELD\x10\x05\x12\x1d\n" +
-	"\x19LOCK_CODE_SESSION_EXPIRED\x10\x06\x12 \n" +
-	"\x1cLOCK_CODE_SEQUENCE_FORGOTTEN\x10\a\x12\x1b\n" +
-	"\x17LOCK_CODE_MODE_CONFLICT\x10\b\x12\x1c\n" +
+	"\x19LOCK_CODE_SESSION_EXPIRED\x10\x06\x12\x1c\n" +
 	"\x18LOCK_CODE_LIMIT_MISMATCH\x10\t\x12\x15\n" +
 	"\x11LOCK_CODE_INVALID\x10\n" +
 	"\x12 \n" +
@@ -3999,7 +3912,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x13LOCK_CODE_NOT_FOUND\x10\x0e\x12\x1f\n" +
 	"\x1bLOCK_CODE_PERMISSION_DENIED\x10\x0f\x12\x1b\n" +
 	"\x17LOCK_CODE_UNIMPLEMENTED\x10\x10\x12\x1c\n" +
-	"\x18LOCK_CODE_FORCE_RELEASED\x10\x11*\xca\x01\n" +
+	"\x18LOCK_CODE_FORCE_RELEASED\x10\x11\"\x04\b\a\x10\a\"\x04\b\b\x10\b*\xca\x01\n" +
 	"\rLockEventKind\x12\x1f\n" +
 	"\x1bLOCK_EVENT_KIND_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17LOCK_EVENT_KIND_GRANTED\x10\x01\x12\x1c\n" +

@@ -6,17 +6,16 @@
 
 // The client API of the lock manager.
 //
-// Locks belong to sessions. A session has a time to live (TTL), which each operation renews. It
-// ends when the client closes it, or doesn't renew it for longer than the TTL. Each grant has a
-// fencing token. LockService offers the same operations in two ways: in batches, as frames of the
-// Session stream, and as unary calls.
+// Locks belong to sessions. A session ends when the client closes it, or doesn't renew it within
+// its time to live (TTL). Each grant has a fencing token. LockService offers the same operations as
+// unary calls, and in batches, as frames of the Session stream.
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
 //
 // If the lock manager authenticates its clients, send a token with each call, in the metadata
-// `authorization: Bearer <token>`. Streams end with UNAVAILABLE when their token expires: resume
-// them with a new one. See docs/lock-tenants.md.
+// `authorization: Bearer <token>`. Streams and waiting calls end with UNAVAILABLE when their token
+// expires: retry with a new one. See docs/lock-tenants.md.
 
 package lockv1
 
@@ -56,6 +55,23 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // LockService provides locks, semaphores and elections, for one region or for all regions.
+//
+// A correct client follows four rules:
+//
+//  1. Use a new session each time you lock: OpenSession, Acquire with sequence 1, work,
+//     CloseSession. Close it after errors and cancellation too, with a fresh deadline.
+//  2. Retry unchanged after UNAVAILABLE or DEADLINE_EXCEEDED. After any other error, stop working
+//     and close.
+//  3. Renew every third of the TTL, also while waiting. Stop for good once 90 % of the TTL has
+//     passed since you sent the last successful open or renewal.
+//  4. Send the token with every write. The resource must reject tokens below the highest one that
+//     it has seen. Only that protects against a paused process or a force-release.
+//
+// Acquire only waits if you set wait_ms. For a GLOBAL lock, set the scope in every call.
+//
+// Any node serves the unary calls. Give each attempt a deadline, such as 2 s, and retry after about
+// 100 ms. Give up on CloseSession after one TTL. gRPC's reconnect backoff can outlast a session, so
+// limit it to 500 ms, or reset it before each retry.
 type LockServiceClient interface {
 	// Session opens or resumes a session, and carries its operations and their results, in batches.
 	// Only the leader serves it. Other nodes respond with one frame that has a Redirect, and end the
@@ -65,20 +81,27 @@ type LockServiceClient interface {
 	//
 	// Keep your side open until all results have arrived. If you half-close the stream, it ends
 	// immediately, and results in flight are lost. The session stays open, and its operations are
-	// still applied.
+	// still applied. After you have resumed a session, resend all operations without a final result,
+	// including queued acquires.
 	Session(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[SessionRequest, SessionResponse], error)
-	// OpenSession opens a session for a client that uses the unary calls.
+	// OpenSession opens a session for a client that uses the unary calls. If the response is lost,
+	// the unused session expires.
 	OpenSession(ctx context.Context, in *OpenSessionRequest, opts ...grpc.CallOption) (*OpenSessionResponse, error)
 	// RenewSession restarts the session's TTL. Returns after a quorum has confirmed the leader.
 	RenewSession(ctx context.Context, in *RenewSessionRequest, opts ...grpc.CallOption) (*RenewSessionResponse, error)
-	// CloseSession ends the session, with all its locks and waits.
+	// CloseSession ends the session, with all its locks and waits. It also succeeds if the session
+	// has already ended.
 	CloseSession(ctx context.Context, in *CloseSessionRequest, opts ...grpc.CallOption) (*CloseSessionResponse, error)
-	// Acquire waits for a lock, at most wait_ms. If you cancel the call, the request leaves the
-	// queue. With a sequence, its position is kept for up to 5 s, so that you can retry.
+	// Acquire waits for a lock, at most wait_ms. Then it fails with ABORTED. If the call is cancelled
+	// or its deadline passes, the request stays in the queue for up to 5 s, for your retry. If it is
+	// granted meanwhile, the session holds the lock, whether or not you retry. A retry only restarts
+	// wait_ms after a failover.
 	Acquire(ctx context.Context, in *AcquireRequest, opts ...grpc.CallOption) (*AcquireResponse, error)
-	// TryAcquire acquires a lock if it is available immediately.
+	// TryAcquire acquires a lock if it is available immediately. If it wasn't, a retry fails with
+	// ABORTED, which also means that you don't hold it.
 	TryAcquire(ctx context.Context, in *TryAcquireRequest, opts ...grpc.CallOption) (*TryAcquireResponse, error)
-	// Release ends one hold of a lock.
+	// Release ends one hold, and keeps the session. NOT_HELD after a retry can mean that the first
+	// attempt has succeeded.
 	Release(ctx context.Context, in *ReleaseRequest, opts ...grpc.CallOption) (*ReleaseResponse, error)
 	// Validate checks whether a token still holds its lock.
 	Validate(ctx context.Context, in *ValidateRequest, opts ...grpc.CallOption) (*ValidateResponse, error)
@@ -295,6 +318,23 @@ func (c *lockServiceClient) Resign(ctx context.Context, in *ResignRequest, opts 
 // for forward compatibility.
 //
 // LockService provides locks, semaphores and elections, for one region or for all regions.
+//
+// A correct client follows four rules:
+//
+//  1. Use a new session each time you lock: OpenSession, Acquire with sequence 1, work,
+//     CloseSession. Close it after errors and cancellation too, with a fresh deadline.
+//  2. Retry unchanged after UNAVAILABLE or DEADLINE_EXCEEDED. After any other error, stop working
+//     and close.
+//  3. Renew every third of the TTL, also while waiting. Stop for good once 90 % of the TTL has
+//     passed since you sent the last successful open or renewal.
+//  4. Send the token with every write. The resource must reject tokens below the highest one that
+//     it has seen. Only that protects against a paused process or a force-release.
+//
+// Acquire only waits if you set wait_ms. For a GLOBAL lock, set the scope in every call.
+//
+// Any node serves the unary calls. Give each attempt a deadline, such as 2 s, and retry after about
+// 100 ms. Give up on CloseSession after one TTL. gRPC's reconnect backoff can outlast a session, so
+// limit it to 500 ms, or reset it before each retry.
 type LockServiceServer interface {
 	// Session opens or resumes a session, and carries its operations and their results, in batches.
 	// Only the leader serves it. Other nodes respond with one frame that has a Redirect, and end the
@@ -304,20 +344,27 @@ type LockServiceServer interface {
 	//
 	// Keep your side open until all results have arrived. If you half-close the stream, it ends
 	// immediately, and results in flight are lost. The session stays open, and its operations are
-	// still applied.
+	// still applied. After you have resumed a session, resend all operations without a final result,
+	// including queued acquires.
 	Session(grpc.BidiStreamingServer[SessionRequest, SessionResponse]) error
-	// OpenSession opens a session for a client that uses the unary calls.
+	// OpenSession opens a session for a client that uses the unary calls. If the response is lost,
+	// the unused session expires.
 	OpenSession(context.Context, *OpenSessionRequest) (*OpenSessionResponse, error)
 	// RenewSession restarts the session's TTL. Returns after a quorum has confirmed the leader.
 	RenewSession(context.Context, *RenewSessionRequest) (*RenewSessionResponse, error)
-	// CloseSession ends the session, with all its locks and waits.
+	// CloseSession ends the session, with all its locks and waits. It also succeeds if the session
+	// has already ended.
 	CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error)
-	// Acquire waits for a lock, at most wait_ms. If you cancel the call, the request leaves the
-	// queue. With a sequence, its position is kept for up to 5 s, so that you can retry.
+	// Acquire waits for a lock, at most wait_ms. Then it fails with ABORTED. If the call is cancelled
+	// or its deadline passes, the request stays in the queue for up to 5 s, for your retry. If it is
+	// granted meanwhile, the session holds the lock, whether or not you retry. A retry only restarts
+	// wait_ms after a failover.
 	Acquire(context.Context, *AcquireRequest) (*AcquireResponse, error)
-	// TryAcquire acquires a lock if it is available immediately.
+	// TryAcquire acquires a lock if it is available immediately. If it wasn't, a retry fails with
+	// ABORTED, which also means that you don't hold it.
 	TryAcquire(context.Context, *TryAcquireRequest) (*TryAcquireResponse, error)
-	// Release ends one hold of a lock.
+	// Release ends one hold, and keeps the session. NOT_HELD after a retry can mean that the first
+	// attempt has succeeded.
 	Release(context.Context, *ReleaseRequest) (*ReleaseResponse, error)
 	// Validate checks whether a token still holds its lock.
 	Validate(context.Context, *ValidateRequest) (*ValidateResponse, error)
