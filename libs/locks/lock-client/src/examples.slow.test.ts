@@ -14,9 +14,11 @@ import {
   grpcurlExample,
   pythonExample,
   run,
+  start,
   ToolsMissingError,
   typescriptExample,
 } from './testing/example-programs.ts';
+import { startLossyProxy } from './testing/lossy-proxy.ts';
 
 /** On a busy machine, a program can take long to start. */
 vi.setConfig({ testTimeout: 120_000 });
@@ -83,18 +85,43 @@ describe('the examples', () => {
     );
   });
 
-  it.for([
+  describe.for([
     { language: 'Go', build: goExample, key: 'example/from-go' },
     { language: 'Python', build: pythonExample, key: 'example/from-python' },
-  ])(
-    '$language: the unary calls, while the leader dies, and as a tenant',
-    { timeout: firstBuildMs },
-    async ({ build, key }, context) => {
+  ])('$language', { timeout: firstBuildMs }, ({ build, key }) => {
+    const success = /^token [1-9]\d*\nvalid true\nreleased\n$/;
+
+    it('works while the leader dies, and as a tenant', async (context) => {
       const program = await orSkip(context, build);
-      const output = await runOverFailover(program, key);
-      expect(output).toMatch(/^token [1-9]\d*\nvalid true\nreleased\n$/);
+      expect(await runOverFailover(program, key)).toMatch(success);
       const env = { ...program.env, ...secure.env, LOCKS_TENANT: 'shop' };
-      expect(await run({ ...program, env }, secure.address)).toContain('valid true\nreleased');
-    },
-  );
+      expect(await run({ ...program, env }, secure.address)).toMatch(success);
+    });
+
+    it('leaves the queue when it is cancelled', async (context) => {
+      const program = await orSkip(context, build);
+      await using others = createLockClient({ addresses: cluster.addresses });
+      await others.acquire(key);
+      const running = start(program, address());
+      await eventually(async () => expect((await others.get(key)).lock.waiters).toHaveLength(1));
+      running.child.kill();
+      await expect(running).rejects.toMatchObject({ stdout: '' });
+      expect((await others.get(key)).lock.waiters).toEqual([]);
+    });
+
+    it('leaves nothing behind if each response is lost once', async (context) => {
+      const program = await orSkip(context, build);
+      await using others = createLockClient({ addresses: cluster.addresses });
+      using proxy = await startLossyProxy(address());
+      const held = await others.acquire(key);
+      const output = run(program, proxy.address);
+      await eventually(() => proxy.dropped.has('RenewSession'), { deadlineMs: 60_000 });
+      await held.release();
+      expect(await output).toMatch(success);
+      expect([...proxy.dropped].join(' ')).toBe(
+        'OpenSession RenewSession Acquire Validate CloseSession',
+      );
+      expect((await others.get(key)).lock).toMatchObject({ holders: [], waiters: [] });
+    });
+  });
 });

@@ -36,13 +36,13 @@ export type ExampleProgram = {
   readonly env?: Readonly<Record<string, string>>;
 };
 
+export function start({ args, command, env }: ExampleProgram, address: string) {
+  const options = { env: { ...process.env, ...env }, timeout: runDeadlineMs };
+  return promisify(execFile)(command, [...args, address], options);
+}
+
 export async function run(program: ExampleProgram, address: string): Promise<string> {
-  const { args, command, env } = program;
-  const { stdout } = await promisify(execFile)(command, [...args, address], {
-    env: { ...process.env, ...env },
-    timeout: runDeadlineMs,
-  });
-  return stdout;
+  return (await start(program, address)).stdout;
 }
 
 export function typescriptExample(): ExampleProgram {

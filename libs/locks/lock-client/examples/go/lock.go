@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"example.com/windlass/locks/gen/lockv1"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+const (
+	ttl         = 10 * time.Second
+	callTimeout = 2 * time.Second
+)
+
+// withLock waits for the lock until ctx ends, and runs work. The context of work ends when the lock may be lost.
+func withLock(ctx context.Context, locks lockv1.LockServiceClient, key string, work func(context.Context, uint64) error) error {
+	session, sentAt, err := retry(ctx, locks.OpenSession, &lockv1.OpenSessionRequest{TtlMs: uint32(ttl.Milliseconds())})
+	if err != nil {
+		return err
+	}
+	id := session.SessionId
+	held, stop := context.WithCancelCause(ctx)
+	expiry := time.AfterFunc(time.Until(sentAt.Add(ttl*9/10)), func() { stop(errors.New("the session may have expired")) })
+	defer func() {
+		stop(nil)
+		// A fresh deadline, because ctx may be over. If this fails too, the session has expired by then.
+		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), ttl)
+		defer cancel()
+		retry(closing, locks.CloseSession, &lockv1.CloseSessionRequest{SessionId: id})
+	}()
+	go func() {
+		for sleep(held, ttl/3) {
+			if _, sentAt, err := retry(held, locks.RenewSession, &lockv1.RenewSessionRequest{SessionId: id}); err != nil {
+				stop(err)
+			} else {
+				expiry.Reset(time.Until(sentAt.Add(ttl * 9 / 10)))
+			}
+		}
+	}()
+	acquire := &lockv1.Acquire{Key: key, WaitMs: math.MaxUint32}
+	acquired, _, err := retry(held, locks.Acquire, &lockv1.AcquireRequest{SessionId: id, Sequence: 1, Acquire: acquire})
+	if err == nil && held.Err() == nil {
+		err = work(held, acquired.Grant.Token)
+	}
+	return errors.Join(err, context.Cause(held))
+}
+
+// retry repeats a call, unchanged, until its outcome is known. It also returns when the last attempt was sent.
+func retry[In, Out any](ctx context.Context, call func(context.Context, In, ...grpc.CallOption) (Out, error), request In) (Out, time.Time, error) {
+	for {
+		sentAt := time.Now()
+		attempt, cancel := context.WithTimeout(ctx, callTimeout)
+		response, err := call(attempt, request)
+		cancel()
+		isUnknown := status.Code(err) == codes.Unavailable || status.Code(err) == codes.DeadlineExceeded
+		if !isUnknown || !sleep(ctx, 100*time.Millisecond) {
+			return response, sentAt, err
+		}
+	}
+}
+
+// sleep returns false if ctx ends first.
+func sleep(ctx context.Context, duration time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(duration):
+		return true
+	}
+}
