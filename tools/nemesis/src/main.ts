@@ -24,6 +24,7 @@ import { combineWorkloads } from './workloads/combine.ts';
 import { createDatabasesWorkload } from './workloads/databases/databases.ts';
 import { createDeploymentsWorkload } from './workloads/deployments/deployments.ts';
 import { createLocksWorkload } from './workloads/locks/locks.ts';
+import { createTenantLocksWorkload } from './workloads/locks/tenant-locks.ts';
 import { createPeopleWorkload } from './workloads/people/people.ts';
 import { createReleasesWorkload } from './workloads/releases/releases.ts';
 
@@ -115,9 +116,9 @@ async function runOnStack(
     addresses: lockAddresses,
     components: own.filter((name) => getComponentApp(name) === 'lockmgr'),
     runId,
-    metrics,
     random: random.child('locks'),
   });
+  const tenantLocks = await createTenantLocksWorkload(runId, random.child('tenant locks'));
   // Only the stand-in for KubeDB can simulate failures. A real operator would take minutes.
   const databases = own.includes('kubedb')
     ? [
@@ -149,7 +150,14 @@ async function runOnStack(
         }),
       ]
     : [];
-  const workload = combineWorkloads([deployments, people, ...releases, locks, ...databases]);
+  const workload = combineWorkloads([
+    deployments,
+    people,
+    ...releases,
+    locks,
+    tenantLocks,
+    ...databases,
+  ]);
   const durationMs = options.minutes * 60_000;
   const faults = [...processFaults(own, outageMs), ...workload.faults];
   print(`Running the nemesis on stack ${options.stack} with seed ${options.seed}`);

@@ -22,6 +22,7 @@ type LeaseBugs = {
 export type Bugs = ReplicaBugs &
   LeaseBugs & {
     readonly grantToExpired?: boolean;
+    readonly applyOldAcquire?: boolean;
     /** A node that has lost its disk restarts with its old ID. */
     readonly sameIdAfterWipe?: boolean;
   };

@@ -28,6 +28,8 @@ const seedsForBug: Readonly<Record<string, Readonly<Record<string, number>>>> = 
     grantToExpired: 10,
     sameIdAfterWipe: 30,
     switchEarly: 30,
+    routeBySequence: 30,
+    applyOldAcquire: 10,
   },
   leases: {
     publishUnfenced: 20,

@@ -1,11 +1,14 @@
 /**
- * Runs clients during random faults, and checks whether what they saw is linearizable. The seed
+ * Runs clients during random faults, and checks whether what they saw is possible. The seed
  * defines the faults, but the reaction of real processes isn't reproducible.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '@windlass/base';
 import { checkLockHistory, explainLockHistory } from '@windlass/linearizability';
+import { lockNodes, runHostileClients } from '@windlass/lock-client/testing';
+import { LockScope } from '@windlass/proto/lock/v1';
 import { eventually } from '@windlass/testkit';
+import type { Credentials } from './client-auth.ts';
 import { HistoryRecorder } from './history-recorder.ts';
 import type { Fault } from './process-faults.ts';
 import { runReader, runUser, type UserOptions } from './recorded-user.ts';
@@ -13,6 +16,7 @@ import { runStallingUser } from './stalling-user.ts';
 
 export type FaultRunOptions = {
   readonly addresses: readonly string[];
+  readonly credentials?: Credentials;
   /** Default: regional. */
   readonly scope?: UserOptions['scope'];
   readonly faults: readonly Fault[];
@@ -32,7 +36,9 @@ export type FaultRun = {
    * counts as a problem.
    */
   readonly stepsMost: number;
-  /** Null: the history is linearizable. */
+  /** Operations of hostile clients that got a result. They aren't part of the history. */
+  readonly hostile: number;
+  /** Null: the history is linearizable, and hostile clients were told the truth. */
   readonly problem: string | null;
 };
 
@@ -49,11 +55,18 @@ const knownMin = 100;
 const knownDeadlineMs = 75_000;
 
 export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun> {
-  const { addresses, durationMs, faults, scope = 'regional', seed } = options;
+  const { addresses, credentials = {}, durationMs, faults, scope = 'regional', seed } = options;
   const random = seededRandom(seed);
   const recorder = new HistoryRecorder();
   const done = new AbortController();
-  const common = { addresses, scope, recorder, signal: done.signal, ttlMs: ttlsMs[scope] };
+  const common = {
+    addresses,
+    credentials,
+    scope,
+    recorder,
+    signal: done.signal,
+    ttlMs: ttlsMs[scope],
+  };
   const users = Array.from({ length: usersCount }, (_none, index) =>
     runUser({ ...common, random: random.child(`user ${index}`) }),
   );
@@ -66,7 +79,17 @@ export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun
     }),
   );
   const stalling = runStallingUser({ ...common, random: random.child('vanishing') });
-  const working = Promise.all([...users, ...readers, stalling]);
+  const untrue: string[] = [];
+  const nodes = lockNodes(addresses, credentials.token);
+  const hostile = runHostileClients({
+    ...common,
+    nodes,
+    prefix: 'test/hostile-',
+    scope: scope === 'global' ? LockScope.GLOBAL : LockScope.REGIONAL,
+    random: random.child('hostile'),
+    report: (problem) => untrue.push(problem),
+  }).finally(nodes.close);
+  const working = Promise.all([...users, ...readers, stalling, hostile]);
   const inject = async () => {
     const names = await injectFaults(faults, random.child('faults'), durationMs, done.signal);
     const isEnough = () => done.signal.aborted || recorder.counts().known > knownMin;
@@ -89,7 +112,8 @@ export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun
     operations: all,
     known,
     stepsMost: Math.max(0, ...check.keys.map(({ verdict }) => verdict.steps)),
-    problem: explainLockHistory(check),
+    hostile: await hostile,
+    problem: untrue[0] ?? explainLockHistory(check),
   };
 }
 

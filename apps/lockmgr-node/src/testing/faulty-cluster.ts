@@ -1,5 +1,6 @@
 /** For manual runs: starts a cluster, runs clients under faults, and checks their history. */
 import { startLockmgr } from '@windlass/testkit';
+import { startClientAuth } from './client-auth.ts';
 import { type FaultRun, runUnderFaults } from './fault-run.ts';
 import { networkFaults } from './network-faults.ts';
 import { logProblems } from './node-logs.ts';
@@ -20,9 +21,12 @@ export type FaultyClusterOptions = {
 /** Rejects if a client saw something impossible, or if a node didn't exit normally. */
 export async function runFaultyCluster(options: FaultyClusterOptions): Promise<FaultRun> {
   const { durationMs, target, program, seed } = options;
+  await using auth = await startClientAuth(seed);
+  const { credentials, env } = auth;
   const network = await openNetwork();
   const cluster = await startLockmgr({
     nodes: 3,
+    env,
     ...(program === undefined ? {} : { program }),
     ...(target === 'processes' ? {} : { nodeEnv: network.getEnv }),
   });
@@ -32,7 +36,7 @@ export async function runFaultyCluster(options: FaultyClusterOptions): Promise<F
   ];
   const { addresses } = cluster;
   try {
-    const run = await runUnderFaults({ addresses, faults, seed, durationMs });
+    const run = await runUnderFaults({ addresses, credentials, faults, seed, durationMs });
     const [bug] = await logProblems(cluster.nodes);
     return { ...run, problem: run.problem ?? bug ?? null };
   } finally {

@@ -1,5 +1,6 @@
 /** Runs nine nodes in three regions, and clients during faults. Then checks the result. */
 import { createDistance, startRegions } from '@windlass/testkit';
+import { startClientAuth } from './client-auth.ts';
 import { type FaultRun, runUnderFaults } from './fault-run.ts';
 import { type CutOff, regionFaults } from './region-faults.ts';
 
@@ -17,11 +18,13 @@ export type FaultyRegionsOptions = {
 /** Rejects if a client saw something impossible, or a fault affected locks of another region. */
 export async function runFaultyRegions(options: FaultyRegionsOptions): Promise<FaultRun> {
   const { durationMs, seed } = options;
+  await using auth = await startClientAuth(seed);
+  const { credentials } = auth;
   const distance = createDistance(oneWayMs);
   const regions = await startRegions({
     ...options,
     sizes: { east: 3, south: 3, west: 3 },
-    env: { ADMIN_TOKEN: operatorToken },
+    env: { ...auth.env, ADMIN_TOKEN: operatorToken },
     seenAt: distance.to,
   });
   const cutOff: CutOff = (region) => {
@@ -33,7 +36,8 @@ export async function runFaultyRegions(options: FaultyRegionsOptions): Promise<F
     return await runUnderFaults({
       addresses: regions.addresses,
       scope: 'global',
-      faults: regionFaults(regions, operatorToken, cutOff),
+      faults: regionFaults(regions, operatorToken, cutOff, credentials),
+      credentials,
       seed,
       durationMs,
     });

@@ -7,10 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import { createLockClient, type Lock, type LockClient, LockError } from '@windlass/lock-client';
 import { type LockKind, takeLock } from '@windlass/lock-client/testing';
+import type { Credentials } from './client-auth.ts';
 import type { HistoryRecorder } from './history-recorder.ts';
 
 export type UserOptions = {
   readonly addresses: readonly string[];
+  readonly credentials: Credentials;
   readonly scope: 'regional' | 'global';
   readonly ttlMs: number;
   readonly recorder: HistoryRecorder;
@@ -22,11 +24,11 @@ type LockTarget = LockKind & { readonly key: string };
 
 /** Few keys, so that there is always contention. The second one is used in two modes. */
 const targets: readonly LockTarget[] = [
-  { key: 'exclusive', mode: 'exclusive', limit: 0 },
-  { key: 'mixed', mode: 'exclusive', limit: 0 },
-  { key: 'mixed', mode: 'shared', limit: 0 },
-  { key: 'mixed', mode: 'shared', limit: 0 },
-  { key: 'semaphore', mode: 'semaphore', limit: 2 },
+  { key: 'test/exclusive', mode: 'exclusive', limit: 0 },
+  { key: 'test/mixed', mode: 'exclusive', limit: 0 },
+  { key: 'test/mixed', mode: 'shared', limit: 0 },
+  { key: 'test/mixed', mode: 'shared', limit: 0 },
+  { key: 'test/semaphore', mode: 'semaphore', limit: 2 },
 ];
 
 /**
@@ -36,7 +38,7 @@ const ownChance = 0.3;
 const ownRounds = 5;
 
 /** Keys that readers read. Not the semaphore, because its holds make the check expensive. */
-const readKeys = ['exclusive', 'mixed'];
+const readKeys = ['test/exclusive', 'test/mixed'];
 
 const waitMs = 8_000;
 const holdMsMax = 30;
@@ -67,8 +69,8 @@ export async function runUser(options: UserOptions): Promise<void> {
 
 /** Reads holders and tokens until the signal aborts. Failed reads don't count. */
 export async function runReader(options: UserOptions): Promise<void> {
-  const { addresses, random, recorder, scope, signal } = options;
-  const locks = createLockClient({ addresses, scope, callDeadlineMs: 1_000 });
+  const { addresses, credentials, random, recorder, scope, signal } = options;
+  const locks = createLockClient({ ...credentials, addresses, scope, callDeadlineMs: 1_000 });
   let seen = { key: '', token: 0 };
   while (!signal.aborted) {
     const key = random.pick(readKeys);
@@ -101,10 +103,17 @@ type UserClient = {
   sentinel: Lock | null;
 };
 
-function openClient({ addresses, recorder, scope, ttlMs }: UserOptions): UserClient {
+function openClient({ addresses, credentials, recorder, scope, ttlMs }: UserOptions): UserClient {
   const session = recorder.newSession();
   const clientName = String(session);
-  const locks = createLockClient({ addresses, scope, clientName, retryAcquires: false, ttlMs });
+  const locks = createLockClient({
+    ...credentials,
+    addresses,
+    scope,
+    clientName,
+    retryAcquires: false,
+    ttlMs,
+  });
   return { session, locks, sequence: 0, sentinel: null };
 }
 
@@ -115,7 +124,11 @@ async function useAny(client: UserClient, options: UserOptions): Promise<boolean
     if (random.chance(ownChance)) return useOwnLock(client, options);
     return useLock(client, options, random.pick(targets));
   }
-  const target: LockTarget = { key: `sentinel of ${client.session}`, mode: 'exclusive', limit: 0 };
+  const target: LockTarget = {
+    key: `test/sentinel of ${client.session}`,
+    mode: 'exclusive',
+    limit: 0,
+  };
   const taken = await acquire(client, options, target, false);
   if (taken.kind === 'granted') client.sentinel = taken.lock;
   return taken.kind === 'granted';
@@ -136,7 +149,7 @@ async function useLock(
 
 /** Acquires and releases an uncontended lock, several times without a pause. */
 async function useOwnLock(client: UserClient, options: UserOptions): Promise<boolean> {
-  const target: LockTarget = { key: `own of ${client.session}`, mode: 'exclusive', limit: 0 };
+  const target: LockTarget = { key: `test/own of ${client.session}`, mode: 'exclusive', limit: 0 };
   for (let round = 0; round < ownRounds; round += 1) {
     const taken = await acquire(client, options, target, false);
     if (taken.kind !== 'granted') return false;

@@ -12,6 +12,7 @@ import {
   type LockmgrNode,
   type LockmgrRegions,
 } from '@windlass/testkit';
+import type { Credentials } from './client-auth.ts';
 import { connectOperator } from './operator.ts';
 import {
   type Fault,
@@ -56,6 +57,7 @@ export function regionFaults(
   { clusters, leading }: LockmgrRegions,
   operatorToken: string,
   cutOff: CutOff,
+  credentials: Credentials,
 ): readonly Fault[] {
   const regions = Object.values(clusters);
   return Object.entries(kinds).map(([name, inject]) => ({
@@ -63,7 +65,7 @@ export function regionFaults(
     inject: async (random) => {
       const hit = random.chance(0.5) ? await eventually(leading, patiently) : random.pick(regions);
       const others = regions.filter((region) => region !== hit);
-      const users = others.map(({ addresses }) => useLocks({ addresses }));
+      const users = others.map(({ addresses }) => useLocks({ ...credentials, addresses }));
       await inject(
         hit.nodes,
         random,

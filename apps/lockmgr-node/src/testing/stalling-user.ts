@@ -15,7 +15,7 @@ import { LockScope } from '@windlass/proto/lock/v1';
 import type { UserOptions } from './recorded-user.ts';
 
 /** The same keys that readers read. */
-const keys = ['exclusive', 'mixed'];
+const keys = ['test/exclusive', 'test/mixed'];
 
 /** The shortest TTLs that nodes allow by default, so that many sessions expire in a run. */
 const ttlsMs = { regional: 1_000, global: 10_000 };
@@ -25,7 +25,7 @@ const waitMs = 800;
 /** Acquires locks and stalls, until the signal aborts. Rejects on an unexpected response. */
 export async function runStallingUser(options: UserOptions): Promise<void> {
   const { addresses, random, scope, signal } = options;
-  const nodes = lockNodes(addresses);
+  const nodes = lockNodes(addresses, options.credentials.token);
   try {
     while (!signal.aborted) {
       const held = await acquireAndStall(nodes, options);

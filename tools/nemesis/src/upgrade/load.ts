@@ -49,7 +49,6 @@ export async function createLoad(
       addresses: lockAddresses,
       components: [],
       runId,
-      metrics,
       random: random.child('locks'),
     }),
     await createRecordsWorkload(servers),

@@ -1,5 +1,12 @@
 /** What the clients of a run did and saw. Used for the linearizability check at the end. */
 import type { LockHistory, LockInput, LockOutput, LockRecord } from '@windlass/linearizability';
+import type { LockEvent } from '@windlass/lock-machine';
+
+/**
+ * The key that the library's clients share with hostile ones. Those leave too many outcomes unknown
+ * for the linearizability check, so it is only judged by what each client is told.
+ */
+export const contestedKey = 'contested';
 
 /** An operation in progress. */
 export type OpenRecord = {
@@ -45,11 +52,25 @@ export class History {
     if (!this.#abandonedAt.has(session)) this.#abandonedAt.set(session, this.#now());
   }
 
-  all(): LockHistory {
+  /**
+   * Omits unknown acquires that never took effect, because each one multiplies the search. That
+   * can't hide a violation: it only takes possible explanations away.
+   * @param grants all that the nodes have made
+   */
+  all(grants: readonly LockEvent[]): LockHistory {
+    const told = new Set(
+      this.#records.map(({ output }) => output?.kind === 'granted' && output.token),
+    );
+    const lost = grants.filter(({ token }) => !told.has(token));
+    const records = this.#records.filter(({ input, key, output }) => {
+      if (key === contestedKey) return false;
+      if (input.kind !== 'acquire' || output !== null) return true;
+      return lost.some((grant) => grant.sessionId === input.session && grant.key === key);
+    });
     const deadlines = [...this.#deadlines].map(([session, at]) => ({
       session,
       at: Math.min(at, this.#abandonedAt.get(session) ?? at),
     }));
-    return { records: this.#records, deadlines };
+    return { records, deadlines };
   }
 }

@@ -15,7 +15,6 @@ import type { SimulatedNode } from './node.ts';
 /** A lock that a client believes it holds, by its own clock and the messages it has received. */
 export type Belief = {
   readonly client: string;
-  readonly session: number;
   readonly key: string;
   readonly token: number;
   readonly mode: LockMode;
@@ -42,7 +41,7 @@ export class LockChecker {
   #newestIndex = 1;
   #lastToken = 0;
   #version = 1;
-  grants = 0;
+  readonly grants: LockEvent[] = [];
   expiries = 0;
 
   constructor(
@@ -136,7 +135,7 @@ export class LockChecker {
     if (kind === LockEventKind.ForceReleased) this.#revoked.set(token, this.#now());
     if (kind === LockEventKind.Expired) this.expiries += 1;
     if (kind !== LockEventKind.Granted) return;
-    this.grants += 1;
+    this.grants.push(event);
     mustHold(
       token > this.#lastToken,
       '2: tokens increase',
@@ -146,7 +145,7 @@ export class LockChecker {
     // The machine may already have applied later entries, so the mode comes from the client.
     const mode = this.#requestedMode(sessionId, key);
     for (const belief of this.#beliefs()) {
-      if (belief.key !== key || belief.session === sessionId) continue;
+      if (belief.key !== key) continue;
       if (this.#revoked.has(belief.token)) continue;
       const together =
         belief.mode !== LockMode.Exclusive && (mode === null || belief.mode === mode);

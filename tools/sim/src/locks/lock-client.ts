@@ -8,6 +8,7 @@ import { assembleClient } from '@windlass/lock-client/testing';
 import { LockMode } from '@windlass/lock-wire';
 import { Host } from '../world/host.ts';
 import { type ClientDeps, ClientTransport } from './client-transport.ts';
+import { contestedKey } from './history.ts';
 import { toAddress } from './joining.ts';
 import type { Belief } from './lock-checker.ts';
 import { driftMax } from './lock-node.ts';
@@ -95,7 +96,7 @@ export class LockClient {
 
   get beliefs(): readonly Belief[] {
     const { held, transport } = this.#process;
-    const { sessionId: session, notifiedMs } = transport.log;
+    const { notifiedMs } = transport.log;
     return [...held]
       .filter(([{ remainingMs, signal }]) => {
         // During a pause, the signal can't abort, but the program doesn't use the lock either.
@@ -103,7 +104,6 @@ export class LockClient {
       })
       .map(([{ key, token }, mode]) => ({
         client: this.name,
-        session,
         key,
         token,
         mode,
@@ -170,6 +170,8 @@ export class LockClient {
       await new Promise<void>((resolve) => {
         this.host.after(random.integer(1, pauseMsMax), resolve);
       });
+      // It can crash between a timer and the continuation of its promise.
+      if (process !== this.#process) return;
       if (random.chance(0.05)) await this.#read(process);
       else if (locks.length > 0 && (this.isStopping || random.chance(0.6))) {
         const lock = required(locks.shift(), 'a lock');
@@ -188,7 +190,7 @@ export class LockClient {
   async #acquire(process: Process, holdsOthers: boolean): Promise<Lock | null> {
     const { held, library, semaphoreLimit } = process;
     const random = this.#random;
-    const key = random.pick(keys);
+    const key = random.chance(0.15) ? contestedKey : random.pick(keys);
     const mode = key === 'mixed' && random.chance(0.7) ? 'shared' : 'exclusive';
     const reentrant = random.chance(0.5);
     const waitMs = random.pick(holdsOthers ? [0, 0, 300, 2_000] : [0, 300, 2_000, Infinity]);

@@ -40,7 +40,15 @@ const operatorTimeoutMs = 4_000;
 
 export const lockScenario: Scenario = {
   name: 'locks',
-  bugs: ['voteTwice', 'sendBeforePersisting', 'grantToExpired', 'sameIdAfterWipe', 'switchEarly'],
+  bugs: [
+    'voteTwice',
+    'sendBeforePersisting',
+    'grantToExpired',
+    'sameIdAfterWipe',
+    'switchEarly',
+    'routeBySequence',
+    'applyOldAcquire',
+  ],
   run: (world, options) => new LockRun(world, options).run(),
 };
 
@@ -52,6 +60,7 @@ export class LockRun {
   readonly #layout: RegionLayout | null;
   readonly #cluster = new LockCluster();
   readonly #clients: (LockClient | PlainClient)[];
+  readonly #libraryClients: readonly LockClient[];
   readonly #history: History;
   readonly #checker: LockChecker;
   readonly #connections: Connections;
@@ -68,11 +77,13 @@ export class LockRun {
     this.#ticks = ticks;
     this.#random = world.random.child('workload');
     this.#history = new History(() => world.scheduler.nowMs);
+    const beliefs = () => this.#clients.flatMap((client) => client.beliefs);
     this.#checker = new LockChecker(
       this.#cluster,
-      () => this.#clients.flatMap((client) => client.beliefs),
+      beliefs,
       (session, key) =>
-        this.#clients.map((client) => client.requestedMode(session, key)).find(isKnown) ?? null,
+        this.#libraryClients.map((client) => client.requestedMode(session, key)).find(isKnown) ??
+        null,
       () => world.scheduler.nowMs,
     );
     this.#connections = new Connections(world, this.#cluster.at);
@@ -96,7 +107,7 @@ export class LockRun {
     for (const { id, name } of members) {
       this.#addNode({ bugs, versionMax: oldProgram, name, id, configuration });
     }
-    this.#clients = Array.from(
+    this.#libraryClients = Array.from(
       { length: this.#random.integer(2, 6) },
       (_, ordinal) =>
         new LockClient({
@@ -107,14 +118,15 @@ export class LockRun {
           ordinals: () => this.#cluster.present.map(({ ordinal }) => ordinal),
         }),
     );
-    const plainCount = isSteady === true ? 0 : world.random.child('plain clients').integer(0, 2);
+    this.#clients = [...this.#libraryClients];
+    const plainCount = isSteady === true ? 0 : world.random.child('plain clients').integer(1, 2);
     for (let count = 0; count < plainCount; count += 1) {
       this.#clients.push(
         new PlainClient({
           endpoint: firstClient + this.#clients.length,
           world,
           connections,
-          history: this.#history,
+          beliefs,
           ordinals: () => this.#cluster.present.map(({ ordinal }) => ordinal),
         }),
       );
@@ -145,7 +157,7 @@ export class LockRun {
     const { expiries, grants, leaderships } = this.#checker;
     return {
       operations,
-      grants,
+      grants: grants.length,
       expiries,
       leaderships,
       switches: this.#checker.version - oldProgram,
@@ -197,7 +209,7 @@ export class LockRun {
     await scheduler.passUntil(scheduler.nowMs + emptyMs);
     // The end of its session would hide what a client has forgotten to release.
     this.#mustHaveNo('holds', 'waiters');
-    for (const client of this.#clients) void client.end();
+    for (const client of this.#libraryClients) void client.end();
     await scheduler.passUntil(scheduler.nowMs + closeMs);
     this.#mustHaveNo('sessions');
     const { pendingCalls } = this.#connections;
@@ -220,7 +232,7 @@ export class LockRun {
   }
 
   #mustBeLinearizable(): number {
-    const check = checkLockHistory(this.#history.all());
+    const check = checkLockHistory(this.#history.all(this.#checker.grants));
     const problem = explainLockHistory(check);
     mustHold(problem === null, 'linearizability', () => problem ?? '');
     return check.operations;
@@ -275,7 +287,7 @@ export class LockRun {
     const node = this.#cluster.nodes.find(({ replica }) => replica?.isServing === true);
     if (node === undefined) return;
     // Clients without a stream can't be notified, so some clients lose theirs.
-    for (const client of this.#clients) if (this.#random.chance(0.5)) client.loseStream();
+    for (const client of this.#libraryClients) if (this.#random.chance(0.5)) client.loseStream();
     this.#connections.call(operatorEndpoint, node.ordinal, request, (response) => {
       if (response.kind !== 'force-released') return;
       hasResponse = true;

@@ -27,7 +27,7 @@ const imagePieceBytes = 1_024;
 export type Image = readonly Uint8Array[];
 
 export function emptyMachine(versionMax: number, bugs: Bugs): LockMachine {
-  return new LockMachine(machineBugs(bugs), tables.get(versionMax));
+  return new LockMachine(bugs, tables.get(versionMax));
 }
 
 export function readImage(image: ReturnType<LockMachine['snapshot']>): Image {
@@ -42,13 +42,9 @@ export function readImage(image: ReturnType<LockMachine['snapshot']>): Image {
 
 /** @throws Error if the binary doesn't support the version of the image */
 export function restoreMachine(image: Image, versionMax: number, bugs: Bugs): LockMachine {
-  const restore = LockMachine.restore(machineBugs(bugs), tables.get(versionMax));
+  const restore = LockMachine.restore(bugs, tables.get(versionMax));
   for (const piece of image) restore.push(piece);
   const read = restore.finish();
   if (!read.ok) throw new Error(`a snapshot can't be read: ${JSON.stringify(read.error)}`);
   return read.value;
-}
-
-function machineBugs({ grantToExpired }: Bugs): ConstructorParameters<typeof LockMachine>[0] {
-  return grantToExpired === true ? { grantToExpired } : {};
 }

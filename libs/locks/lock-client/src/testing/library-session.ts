@@ -6,6 +6,7 @@ export type LibrarySessionOptions = {
   readonly addresses: readonly string[];
   readonly ttlMs: number;
   readonly clientName: string;
+  readonly token?: string;
 };
 
 /** Expected errors of the library for a valid acquire. */

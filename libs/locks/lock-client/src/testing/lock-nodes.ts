@@ -7,10 +7,9 @@ import type { Random } from '@windlass/base';
 import { type CallOptions, GrpcError } from '@windlass/grpc';
 import { LockCode, LockErrorSchema, LockScope } from '@windlass/proto/lock/v1';
 import type { StatusResponse } from '@windlass/proto/lock/v1/cluster';
-import type { Metrics } from '@windlass/telemetry';
 import { nodeClients } from './node-clients.ts';
 
-type LockCalls = ReturnType<typeof nodeClients>['locks'];
+export type LockCalls = ReturnType<typeof nodeClients>['locks'];
 
 export type LockCall<Value> = (calls: LockCalls, options: CallOptions) => Promise<Value>;
 
@@ -35,6 +34,8 @@ export type LockNodes = {
     call: LockCall<Value>,
     options: RetryOptions,
   ) => Promise<LockCallResult<Value>>;
+  /** One node, for calls without retries. */
+  readonly pick: (random: Random) => { locks: LockCalls; metadata: Record<string, string> };
   /** The status of each node, by address. Null if a node doesn't respond. */
   readonly statuses: () => Promise<ReadonlyMap<string, StatusResponse | null>>;
   /** The longest time until a response, including retries. */
@@ -54,8 +55,10 @@ const transientCodes: ReadonlySet<string> = new Set([
   'CANCELLED',
 ]);
 
-export function lockNodes(addresses: readonly string[], metrics?: Metrics): LockNodes {
-  const nodes = addresses.map((address) => ({ address, ...nodeClients(address, metrics) }));
+/** @param token for nodes that authenticate their clients */
+export function lockNodes(addresses: readonly string[], token?: string): LockNodes {
+  const metadata = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const nodes = addresses.map((address) => ({ address, metadata, ...nodeClients(address) }));
   let slowestMs = 0;
 
   async function callWithRetries<Value>(
@@ -68,7 +71,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
       const node = nodes[at % nodes.length];
       if (node === undefined) break;
       try {
-        const value = await call(node.locks, { deadlineMs: attemptMs });
+        const value = await call(node.locks, { deadlineMs: attemptMs, metadata });
         slowestMs = Math.max(slowestMs, performance.now() - startedMs);
         return { kind: 'ok', value, sentMs };
       } catch (error) {
@@ -83,6 +86,7 @@ export function lockNodes(addresses: readonly string[], metrics?: Metrics): Lock
 
   return {
     call: callWithRetries,
+    pick: (random) => random.pick(nodes),
     statuses: async () => {
       const pending = nodes.map(async ({ address, operators }) => {
         const response = operators.status({}, { deadlineMs: statusDeadlineMs });
@@ -115,7 +119,9 @@ export async function isValid(
 }
 
 /** Null if the call is worth a retry. */
-function toPermanentFailure(error: unknown): Exclude<LockCallResult<never>, { kind: 'ok' }> | null {
+export function toPermanentFailure(
+  error: unknown,
+): Exclude<LockCallResult<never>, { kind: 'ok' }> | null {
   if (!(error instanceof GrpcError)) throw error;
   const detail = error.detail(LockErrorSchema);
   if (detail === null) {

@@ -19,7 +19,9 @@ export type LockUsers = {
   readonly stop: () => Promise<void>;
 };
 
-export function useLocks(options: Pick<LockClientOptions, 'addresses' | 'tls'>): LockUsers {
+export function useLocks(
+  options: Pick<LockClientOptions, 'addresses' | 'tls' | 'token'>,
+): LockUsers {
   const over = new AbortController();
   const operations = Array.from({ length: usersMax }, () => 0);
   const done = (index: number) => {
@@ -56,7 +58,7 @@ async function useOne(
   await using client = createLockClient({ callDeadlineMs: deadlineMs, ...options });
   for (let round = 0; !signal.aborted; round += 1) {
     // Alternates between a lock that only this client uses, and one that two clients use.
-    const key = round % 2 === 0 ? `own-${index}` : `pair-${index >> 1}`;
+    const key = round % 2 === 0 ? `test/own-${index}` : `test/pair-${index >> 1}`;
     const lock = await client.acquire(key, { waitMs: deadlineMs });
     const { lost } = await lock.release();
     if (lost) throw new Error(`${key}: the lock was lost`);

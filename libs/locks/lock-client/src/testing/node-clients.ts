@@ -4,8 +4,8 @@ import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
 import { createMetrics } from '@windlass/telemetry';
 
-export function nodeClients(address: string, metrics = createMetrics('test')) {
-  const options = { credentials: loadClientCredentials(null), metrics };
+export function nodeClients(address: string) {
+  const options = { credentials: loadClientCredentials(null), metrics: createMetrics('test') };
   const locks = grpcClient(LockService, address, options);
   const operators = grpcClient(ClusterService, address, options);
   const close = () => {

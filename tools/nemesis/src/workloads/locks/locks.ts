@@ -12,8 +12,9 @@ import {
   lockNodes,
   openLibrarySession,
   openPlainSession,
+  runHostileClients,
 } from '@windlass/lock-client/testing';
-import type { Metrics } from '@windlass/telemetry';
+import { LockScope } from '@windlass/proto/lock/v1';
 import {
   type CountedWorkload,
   describeViolations,
@@ -37,7 +38,8 @@ export type LocksOptions = {
   /** Components of the stack that are lock managers. Empty if the user runs their own. */
   readonly components: readonly string[];
   readonly runId: string;
-  readonly metrics: Metrics;
+  /** Of the tenant `nemesis`, if the nodes authenticate their clients. */
+  readonly token?: string;
   readonly random: Random;
 };
 
@@ -66,9 +68,9 @@ const checkTtlMs = 10_000;
 const catchUpMs = 500;
 
 export function createLocksWorkload(options: LocksOptions): CountedWorkload {
-  const { addresses, components, metrics, random, runId } = options;
+  const { addresses, components, random, runId, token } = options;
   const prefix = `nemesis/${runId}/`;
-  const nodes = lockNodes(addresses, metrics);
+  const nodes = lockNodes(addresses, token);
   const checker = createLockChecker();
   const counts: LockCounts = {
     sessions: 0,
@@ -81,6 +83,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   };
   const stopping = new AbortController();
   const users = new Map<string, Promise<void>>();
+  let hostile = Promise.resolve(0);
 
   function start(name: string, open: (ttlMs: number) => Promise<LockSession | null>): void {
     const { signal } = stopping;
@@ -110,16 +113,27 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       for (let user = 0; user < libraryUsers; user += 1) {
         const clientName = `library-${user}`;
         start(clientName, (ttlMs) =>
-          Promise.resolve(openLibrarySession({ addresses, ttlMs, clientName })),
+          Promise.resolve(
+            openLibrarySession({ addresses, ...(token && { token }), ttlMs, clientName }),
+          ),
         );
       }
+      hostile = runHostileClients({
+        nodes,
+        prefix: `${prefix}hostile-`,
+        scope: LockScope.REGIONAL,
+        ttlMs: 4_000,
+        random: random.child('hostile'),
+        signal: stopping.signal,
+        report: (problem) => checker.report('untrue-response', prefix, problem),
+      });
       return Promise.resolve();
     },
     // The users are always busy.
     burst: () => undefined,
     stop: async () => {
       stopping.abort();
-      await Promise.race([Promise.all(users.values()), sleep(stopDeadlineMs)]);
+      await Promise.race([Promise.all([hostile, ...users.values()]), sleep(stopDeadlineMs)]);
       for (const name of users.keys()) {
         checker.report('no-response', name, 'the user is still waiting for a response');
       }
@@ -143,7 +157,10 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       if (now.length > 0) return [...checker.violations(), ...now];
       return [...checker.violations(), ...(await available())];
     },
-    summary: () => Promise.resolve(summary(counts, nodes.slowestMs())),
+    summary: async () => [
+      ...summary(counts, nodes.slowestMs()),
+      { name: 'operations of hostile clients', value: String(await hostile) },
+    ],
     clear: () => Promise.resolve(),
     close: () => {
       nodes.close();
