@@ -23,7 +23,7 @@ import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
 import { type LockErrorCode, toErrorCode } from './lock-error.ts';
 import type { SessionStream, SessionTransport, StreamListener } from './runtime.ts';
-import { cachedConnectionsMax } from './session/limits.ts';
+import { cachedConnectionsMax, outageBackoff } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
 import { followToken, type TokenOptions } from './token.ts';
 
@@ -82,7 +82,7 @@ const detailsKey = 'grpc-status-details-bin';
 /** The client decides when to reconnect, so grpc-js must not take longer. */
 const channelOptions = {
   'grpc.initial_reconnect_backoff_ms': 20,
-  'grpc.max_reconnect_backoff_ms': 200,
+  'grpc.max_reconnect_backoff_ms': outageBackoff.maxMs,
   // A replaced pod has a new address under the same name. The default is 30 s.
   'grpc.dns_min_time_between_resolutions_ms': 1_000,
   // Detects and replaces dead connections, even when nothing is sent.

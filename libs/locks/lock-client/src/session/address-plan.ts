@@ -10,6 +10,7 @@ import {
   electionAttemptsMax,
   electionBackoff,
   failureBackoff,
+  outageBackoff,
   redirectsMax,
   timeoutSuspicionMs,
 } from './limits.ts';
@@ -135,8 +136,7 @@ export class AddressPlan {
     if (leader === address) this.#decided = { address, isForwarded: true };
     if (leader === '') this.#recordFailure(new LockError('NotLeader', 'no leader'), nowMs);
     this.#elections += 1;
-    const policy = this.#elections > electionAttemptsMax ? failureBackoff : electionBackoff;
-    return backoffDelayMs(this.#elections, policy, this.#random);
+    return this.#backOff(this.#elections, electionBackoff);
   }
 
   /** The connection broke, or timed out. Returns the delay before the next attempt. */
@@ -149,7 +149,12 @@ export class AddressPlan {
     this.#failures += 1;
     // Another node may be up, so only back off after a full round of failures.
     const rounds = Math.ceil(this.#failures / this.#addresses.length);
-    return backoffDelayMs(rounds, failureBackoff, this.#random);
+    return this.#backOff(rounds, failureBackoff);
+  }
+
+  #backOff(attempts: number, policy: typeof failureBackoff): number {
+    const isOutage = this.#elections + this.#failures > electionAttemptsMax;
+    return backoffDelayMs(attempts, isOutage ? outageBackoff : policy, this.#random);
   }
 
   #recordFailure(
