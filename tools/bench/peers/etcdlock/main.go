@@ -4,6 +4,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"sync"
 	"time"
@@ -17,6 +18,24 @@ import (
 
 const dialTimeout = 10 * time.Second
 
+const ttlSeconds = int(lockload.SessionTTL / time.Second)
+
+// Grants a lease for each lock, and unlocks by revoking it: three commits, as on our side.
+type leasePerLock struct {
+	connection *clientv3.Client
+	key        string
+	session    *concurrency.Session
+}
+
+func (client *leasePerLock) Lock(ctx context.Context) (err error) {
+	if client.session, err = concurrency.NewSession(client.connection, concurrency.WithTTL(ttlSeconds)); err != nil {
+		return err
+	}
+	return concurrency.NewMutex(client.session, client.key).Lock(ctx)
+}
+
+func (client *leasePerLock) Unlock(context.Context) error { return client.session.Close() }
+
 func main() {
 	lockload.Main(open)
 }
@@ -27,15 +46,18 @@ func open(settings lockload.Settings) (*lockload.Opened, error) {
 		return nil, err
 	}
 	clients := make([]lockload.Client, settings.Clients)
-	sessions := make([]*concurrency.Session, settings.Clients)
+	var sessions []*concurrency.Session
 	for index := range clients {
 		connection := connections[index%len(connections)]
-		ttlSeconds := int(lockload.SessionTTL / time.Second)
+		if settings.SessionPerLock {
+			clients[index] = &leasePerLock{connection: connection, key: "/" + settings.Key(index)}
+			continue
+		}
 		session, err := concurrency.NewSession(connection, concurrency.WithTTL(ttlSeconds))
 		if err != nil {
 			return nil, err
 		}
-		sessions[index] = session
+		sessions = append(sessions, session)
 		clients[index] = concurrency.NewMutex(session, "/"+settings.Key(index))
 	}
 	shut := func() error { return closeAll(sessions, connections) }

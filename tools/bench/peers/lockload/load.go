@@ -35,6 +35,8 @@ type Settings struct {
 	Connections int
 	// All clients use the same lock. Otherwise, each has its own.
 	Shared bool
+	// Each Lock opens a session, and Unlock closes it.
+	SessionPerLock bool
 	// Prefix of the locks' keys. No earlier run has used it.
 	Prefix   string
 	warmUp   time.Duration
@@ -97,13 +99,13 @@ func parseSettings() (Settings, error) {
 	endpoints := flag.String("endpoints", "", "addresses of the servers, separated by commas")
 	clients := flag.Int("clients", 1, "number of clients, each with its own session")
 	connections := flag.Int("connections", 1, "number of connections that they share")
-	mode := flag.String("mode", "own", "own: one lock per client; shared: one lock for all")
+	mode := flag.String("mode", "own", "own: one lock per client; shared: one lock for all; session: like own, with a session per lock")
 	warmUpMs := flag.Int("warm-up-ms", 1_000, "duration of the warm-up")
 	durationMs := flag.Int("duration-ms", 5_000, "duration of the measurement")
 	prefix := flag.String("prefix", "bench", "prefix of the locks' keys")
 	flag.Parse()
-	if *mode != "own" && *mode != "shared" {
-		return Settings{}, fmt.Errorf("-mode must be own or shared, not %q", *mode)
+	if *mode != "own" && *mode != "shared" && *mode != "session" {
+		return Settings{}, fmt.Errorf("-mode must be own, shared or session, not %q", *mode)
 	}
 	if *endpoints == "" || *durationMs < 1 || *warmUpMs < 0 {
 		return Settings{}, errors.New("-endpoints is missing, or -warm-up-ms or -duration-ms is too small")
@@ -113,7 +115,7 @@ func parseSettings() (Settings, error) {
 	}
 	return Settings{
 		Endpoints: strings.Split(*endpoints, ","), Clients: *clients, Connections: *connections,
-		Shared: *mode == "shared", Prefix: *prefix,
+		Shared: *mode == "shared", SessionPerLock: *mode == "session", Prefix: *prefix,
 		warmUp:   time.Duration(*warmUpMs) * time.Millisecond,
 		duration: time.Duration(*durationMs) * time.Millisecond,
 	}, nil

@@ -56,11 +56,7 @@ func open(settings lockload.Settings) (*lockload.Opened, error) {
 	sessions := make([]*unaryClient, settings.Clients)
 	for index := range clients {
 		locks := lockv1.NewLockServiceClient(connections[index%len(connections)])
-		name := fmt.Sprintf("bench-%d", index)
-		session, err := openUnary(ctx, locks, name, settings.Key(index))
-		if err != nil {
-			return nil, fmt.Errorf("session %d: %w", index, err)
-		}
+		session := &unaryClient{locks: locks, key: settings.Key(index), sessionPerLock: settings.SessionPerLock}
 		clients[index], sessions[index] = session, session
 	}
 	shut := func() error { return closeAll(sessions, connections) }

@@ -8,32 +8,33 @@ import (
 	"windlass.dev/tools/bench/peers/lockv1"
 )
 
-// A client that makes one call per operation. It never repeats a call, so it needs no sequences.
-// Each operation renews the session.
+// A client that makes one call per operation. Each operation renews the session.
 type unaryClient struct {
 	locks   lockv1.LockServiceClient
 	session uint64
 	key     string
 	// Token of the latest grant.
-	token uint64
+	token          uint64
+	sequence       uint64
+	sessionPerLock bool
 }
 
-func openUnary(
-	ctx context.Context, locks lockv1.LockServiceClient, name, key string,
-) (*unaryClient, error) {
-	request := &lockv1.OpenSessionRequest{
-		TtlMs: uint32(lockload.SessionTTL.Milliseconds()), ClientName: name,
-	}
-	session, err := locks.OpenSession(ctx, request)
-	if err != nil {
-		return nil, err
-	}
-	return &unaryClient{locks: locks, session: session.SessionId, key: key}, nil
+func (client *unaryClient) openSession(ctx context.Context) error {
+	request := &lockv1.OpenSessionRequest{TtlMs: uint32(lockload.SessionTTL.Milliseconds())}
+	session, err := client.locks.OpenSession(ctx, request)
+	client.session, client.sequence = session.GetSessionId(), 0
+	return err
 }
 
 func (client *unaryClient) Lock(ctx context.Context) error {
+	if client.sessionPerLock || client.session == 0 {
+		if err := client.openSession(ctx); err != nil {
+			return err
+		}
+	}
+	client.sequence++
 	response, err := client.locks.Acquire(ctx, &lockv1.AcquireRequest{
-		SessionId: client.session, Acquire: acquire(client.key),
+		SessionId: client.session, Sequence: client.sequence, Acquire: acquire(client.key),
 	})
 	if err != nil {
 		return err
@@ -46,6 +47,9 @@ func (client *unaryClient) Lock(ctx context.Context) error {
 }
 
 func (client *unaryClient) Unlock(ctx context.Context) error {
+	if client.sessionPerLock {
+		return client.closeSession(ctx)
+	}
 	_, err := client.locks.Release(ctx, &lockv1.ReleaseRequest{
 		SessionId: client.session,
 		Release:   &lockv1.Release{Key: client.key, Token: client.token},

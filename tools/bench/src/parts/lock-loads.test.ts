@@ -60,8 +60,8 @@ describe('selectLocks', () => {
       bare: ownSessions,
       'streams-auth': ['own-64-on-64'],
       'unary-auth': ['own-64-on-64'],
-      streams: lockLoads.map(formatLoadName),
-      unary: ['own-16-on-16', 'own-64-on-64', 'own-256-on-256'],
+      streams: lockLoads.map(formatLoadName).filter((name) => !name.startsWith('session')),
+      unary: ['own-16-on-16', 'own-64-on-64', 'own-256-on-256', 'session-64-on-64'],
     });
   });
 

@@ -3,8 +3,8 @@ import { parseArgs } from 'node:util';
 import { type Result, unreachable } from '@windlass/base';
 
 export type LockLoad = {
-  /** own: one lock per client. shared: one lock for all. */
-  readonly mode: 'own' | 'shared';
+  /** own: one lock per client. shared: one lock for all. session: own, with a session per lock. */
+  readonly mode: 'own' | 'shared' | 'session';
   readonly clients: number;
   /** Connections that the clients share. */
   readonly connections: number;
@@ -46,6 +46,7 @@ export const lockLoads: readonly LockLoad[] = [
   { mode: 'own', clients: 64, connections: 8, librarySessions: 8 },
   { mode: 'own', clients: 256, connections: 8, librarySessions: 8 },
   { mode: 'shared', clients: 64, connections: 64, librarySessions: 64 },
+  { mode: 'session', clients: 64, connections: 64, librarySessions: 64 },
 ];
 
 /** For example own-64-on-1: 64 clients on one connection, with one lock each. */
@@ -61,12 +62,13 @@ export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
   const { clients, connections, librarySessions, mode } = load;
   switch (side) {
     case 'etcd':
-    case 'streams':
       return true;
+    case 'streams':
+      return mode !== 'session';
     case 'bare':
       return mode === 'own' && librarySessions === clients;
     case 'unary':
-      return mode === 'own' && connections === clients && clients >= 16;
+      return mode !== 'shared' && connections === clients && clients >= 16;
     case 'streams-auth':
     case 'unary-auth':
       return formatLoadName(load) === 'own-64-on-64';

@@ -38,7 +38,7 @@ export async function queryPausedLeader(
     const { token } = await successor.acquire(key);
     const query = async (_none: unknown, index: number) => {
       if (index % 2 === 0) {
-        const request = { sessionId, acquire: { key } };
+        const request = { sessionId, sequence: BigInt(index + 1), acquire: { key } };
         const { acquired } = await locks.tryAcquire(request, { deadlineMs });
         return !acquired;
       }
