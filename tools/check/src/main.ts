@@ -30,7 +30,7 @@ const checks: Readonly<Record<string, Check>> = {
     run: () => checkExamples(root, readSourceTree(root)),
   },
   proto: {
-    help: 'buf lint, buf breaking against main, generated code up to date',
+    help: 'buf lint, buf breaking against the last release, generated code up to date',
     run: () => checkProtobuf(root),
   },
   settings: {
