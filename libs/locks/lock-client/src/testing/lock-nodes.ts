@@ -125,7 +125,8 @@ export function toPermanentFailure(
   if (!(error instanceof GrpcError)) throw error;
   const detail = error.detail(LockErrorSchema);
   if (detail === null) {
-    if (transientCodes.has(error.codeName)) return null;
+    // grpc-js reports some lost connections as INTERNAL.
+    if (transientCodes.has(error.codeName) || error.message.includes('RST_STREAM')) return null;
     return { kind: 'broken', message: `${error.codeName}: ${error.message}` };
   }
   const { code, message } = detail;
