@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { createLog } from '@windlass/telemetry';
 import {
+  eventually,
   plainEnv,
   type TemporaryFolder,
   type TestPostgres,
@@ -112,7 +113,7 @@ DROP TABLE first;
     expect(applied).toEqual(['20260101000000_first', '20260102000000_second']);
   });
 
-  it('rolls back a failed migration, and blocks further ones until an admin has checked it', async () => {
+  it('rolls back a failed migration, and retries it in the next run', async () => {
     const path = await directory({
       ...first,
       '20260102000000_second': `CREATE TABLE second (id int);
@@ -127,15 +128,25 @@ INSERT INTO second VALUES (1 / 0);
     expect(
       await rows(`SELECT to_regclass('first')::text AS first, to_regclass('second') AS second`),
     ).toEqual([{ first: 'first', second: null }]);
-    await expect(run({ directory: path })).rejects.toMatchObject({
-      message: expect.stringMatching(/second started but never finished/),
-    });
-    await rows(`UPDATE _prisma_migrations SET rolled_back_at = now() WHERE finished_at IS NULL`);
     await writeFile(
       join(path, '20260102000000_second', 'migration.sql'),
       'CREATE TABLE second (id int);\n',
     );
     expect((await run({ directory: path })).applied).toEqual(['20260102000000_second']);
+  });
+
+  it('continues after its process was killed during a migration', async () => {
+    const path = await directory({
+      '20260101000000_slow': 'CREATE TABLE slow (id int); SELECT pg_sleep(3);\n',
+      '20260102000000_next': 'INSERT INTO slow VALUES (1);\n',
+    });
+    const env = { ...plainEnv(), DATABASE_URL: database.url, MIGRATIONS_DIR: path };
+    const child = execFile(process.execPath, [command], { env });
+    const sleeping = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'`;
+    await eventually(async () => (await rows(sleeping)).length > 0, { deadlineMs: timeout });
+    child.kill('SIGKILL');
+    await run({ directory: path });
+    expect(await rows('SELECT id FROM slow')).toEqual([{ id: 1 }]);
   });
 
   it('runs scripts as a whole, so a function body can contain semicolons', async () => {

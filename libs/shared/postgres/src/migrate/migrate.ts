@@ -89,6 +89,11 @@ async function migrateLocked(
   files: readonly MigrationFile[],
   { log, directory = ownDirectory, allowDestructive = false }: MigrateOptions,
 ): Promise<MigrateResult> {
+  if ((await readHistory(pool)).some(({ finished }) => !finished)) {
+    // If the server still runs the script of a killed process, this waits for its outcome.
+    await pool.query(`SET LOCAL lock_timeout = ${lockDeadlineMsDefault};
+      DELETE FROM _prisma_migrations WHERE finished_at IS NULL`);
+  }
   const plan = planMigrations(files, await readHistory(pool), allowDestructive);
   if (!plan.ok) throw new WindlassError('conflict', plan.error.join('; '));
   if (plan.value.unknown.length > 0) {

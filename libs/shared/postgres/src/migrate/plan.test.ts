@@ -6,8 +6,8 @@ function file(name: string, sql = 'SELECT 1;\n'): MigrationFile {
   return { name, ...describeMigration(sql) };
 }
 
-function applied({ name, checksum }: MigrationFile, finished = true) {
-  return { name, checksum, finished };
+function applied({ name, checksum }: MigrationFile) {
+  return { name, checksum, finished: true };
 }
 
 const one = file('20260101000000_one');
@@ -36,10 +36,9 @@ describe('planMigrations', () => {
     const unmarked = file('20260103000000_unmarked', 'DROP TABLE a;\n');
     const marked = file('20260104000000_marked', '-- destructive: old\nDROP TABLE b;\n');
     const late = file('20250101000000_late');
-    const history = [{ ...applied(one), checksum: 'other' }, applied(two, false)];
+    const history = [{ ...applied(one), checksum: 'other' }, applied(two)];
     const plan = planMigrations([late, one, two, unmarked, marked], history, false);
     expect(plan.ok ? [] : plan.error).toEqual([
-      expect.stringContaining('20260102000000_two started but never finished'),
       '20260101000000_one was changed after it had been applied',
       '20250101000000_late is older than 20260102000000_two, which is already applied',
       '20260103000000_unmarked contains "DROP TABLE", so its first line must be "-- destructive: <reason>"',

@@ -7,7 +7,7 @@ import type { MigrationFile } from './migration-files.ts';
 export type AppliedMigration = {
   readonly name: string;
   readonly checksum: string;
-  /** False: it started but never finished, so an admin must check it. */
+  /** False: it started but never finished, and so has changed nothing. */
   readonly finished: boolean;
 };
 
@@ -29,7 +29,6 @@ export function planMigrations(
   const pending = files.filter(({ name }) => !applied.has(name));
   const newestApplied = history.filter(({ name }) => known.has(name)).at(-1)?.name ?? '';
   const problems = [
-    ...history.filter(({ finished }) => !finished).map(({ name }) => describeUnfinished(name)),
     ...files
       .filter(({ name, checksum }) => (applied.get(name)?.checksum ?? checksum) !== checksum)
       .map(({ name }) => `${name} was changed after it had been applied`),
@@ -56,13 +55,4 @@ function checkDestructive(
   }
   if (allowDestructive) return [];
   return [`${name} is destructive (${destructiveReason}): run it with --allow-destructive`];
-}
-
-/** Each migration is one transaction, so an unfinished one has usually changed nothing. */
-function describeUnfinished(name: string): string {
-  return (
-    `${name} started but never finished. Check whether its changes are in the database. Then run ` +
-    `UPDATE _prisma_migrations SET finished_at = now() (if they are) or rolled_back_at = now() ` +
-    `(if they are not) WHERE migration_name = '${name}' AND finished_at IS NULL`
-  );
 }

@@ -21,6 +21,14 @@ import type { MigrationFile } from './migration-files.ts';
 /** Maximum wait for a table's lock, because all other queries of the table queue up behind it. */
 const tableLockDeadlineMs = 30_000;
 
+/**
+ * Commits together with the migration, so one that isn't finished has changed nothing. The engine
+ * only records the end afterwards. Its first script creates the table.
+ */
+const markFinished = `DO $$ BEGIN
+  UPDATE _prisma_migrations SET finished_at = now() WHERE finished_at IS NULL;
+  EXCEPTION WHEN undefined_table THEN END $$`;
+
 /** All tables in the database belong to Windlass. */
 const filters = { externalTables: [], externalEnums: [] };
 
@@ -90,7 +98,9 @@ function createAdapterFactory(
         query.sql.startsWith('SELECT pg_advisory_lock(') ? 0 : executeRaw(query),
       executeScript: async (script: string): Promise<void> => {
         try {
-          await pool.query(`SET LOCAL lock_timeout = ${tableLockDeadlineMs}; ${script}`);
+          await pool.query(
+            `SET LOCAL lock_timeout = ${tableLockDeadlineMs}; ${markFinished}; ${script}`,
+          );
         } catch (error) {
           // The engine would only report that something outside of it failed.
           noteReason(error);
