@@ -44,6 +44,9 @@ const OUTPUT_CHARACTERS_MAX = 4_000;
 class Failure extends Error {}
 
 const command = process.argv[2] ?? '';
+for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) {
+  process.once(signal, () => process.exit(128 + constants.signals[signal]));
+}
 try {
   await prepare();
 } catch (error) {
@@ -300,6 +303,8 @@ function wasBuiltOnce() {
 function execute(program, args) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    // After Ctrl-C, npm would go on for minutes, and its rollback would delete the next installation.
+    process.once('exit', () => child.kill('SIGKILL'));
     let output = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk) => {
