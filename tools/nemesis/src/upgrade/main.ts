@@ -2,7 +2,7 @@
  * `make test-upgrade FROM=<tag or commit>`: upgrades that version to this checkout under load, and
  * rolls back. Read next: plan.ts, upgrade.ts.
  */
-import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { formatTable } from '@windlass/base';
@@ -25,6 +25,10 @@ const repository = resolve(import.meta.dirname, '../../../..');
 process.exit(await main());
 
 async function main(): Promise<number> {
+  if (!existsSync(join(repository, '.git'))) {
+    print('`make test-upgrade` needs a Git clone, to get the old version.');
+    return exitCodes.usage;
+  }
   const from = process.argv[2] ?? (await findDefaultBaseline(repository));
   if (!(await isCommit(repository, from))) {
     print(`FROM=${from} is not a tag or commit. In a shallow clone, run: git fetch --unshallow`);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isCommit, plainEnv } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import { findDefaultBaseline, firstBaseline } from './versions.ts';
+import { findDefaultBaseline } from './versions.ts';
 
 it('starts from the newest release before HEAD', async () => {
   const cwd = mkdtempSync(join(tmpdir(), 'windlass-tags-'));
@@ -19,7 +19,7 @@ it('starts from the newest release before HEAD', async () => {
   };
   git('init', '--initial-branch=main');
   commit('v0.9.0');
-  expect(await findDefaultBaseline(cwd)).toBe(firstBaseline);
+  expect(await findDefaultBaseline(cwd)).toBe('HEAD');
   for (const tag of ['v0.10.0-rc.1', 'v0.10.0', 'various', 'v0.11.0', 'v0.12.0']) commit(tag);
   git('checkout', '--quiet', 'v0.11.0');
   expect(await findDefaultBaseline(cwd)).toBe('v0.10.0');

@@ -9,19 +9,17 @@ import type { Version } from './check-versions.ts';
 
 const execute = promisify(execFile);
 
-/** The last commit before there were releases. */
-export const firstBaseline = '6835ab34';
 /** The package has moved between folders of `libs`. */
 const postgresPackage = 'libs/*/postgres';
 
-/** The newest release in the history of HEAD, but not HEAD itself. */
+/** The newest release before HEAD. Without one, HEAD itself. */
 export async function findDefaultBaseline(repository: string): Promise<string> {
   // Without this, 1.0.0-rc.1 would be newer than 1.0.0.
   const order = ['-c', 'versionsort.suffix=-'];
   const list = ['tag', '--list', 'v[0-9]*', '--sort=-version:refname'];
   const before = ['--merged', 'HEAD', '--no-contains', 'HEAD'];
   const { stdout } = await execute('git', [...order, ...list, ...before], { cwd: repository });
-  return stdout.split('\n').find((tag) => tag !== '') ?? firstBaseline;
+  return stdout.split('\n').find((tag) => tag !== '') ?? 'HEAD';
 }
 
 export function readVersion(folder: string): Version {
