@@ -57,6 +57,7 @@ installed() {
 # All images that the charts and the manifests name, except public ones.
 build() {
   installed docker
+  docker info >/dev/null 2>&1 || { echo "Docker isn't running. Start it, or use \`make run\`, which needs no cluster" >&2; exit 1; }
   echo "Building the images for $place"
   images=
   version=${migrations#*:}

@@ -86,7 +86,8 @@ if [ "$command" = setup ]; then
 fi
 if [ "$command" = deploy ]; then
   # If the cluster is unreachable, keep the previous target.
-  kubectl ${context:+--context "$context"} version >/dev/null
+  kubectl ${context:+--context "$context"} version >/dev/null 2>&1 ||
+    { echo "kubectl can't reach a cluster. Check \`kubectl cluster-info\`, or use \`make run\`, which needs none" >&2; exit 1; }
   mkdir -p .windlass
   printf '%s\n' "$NAMESPACE" "$context" "${KUBECONFIG-}" >"$last"
 fi
