@@ -170,7 +170,9 @@ describe('an election with unary calls', () => {
     const { lock } = await withRetries(() => node.get({ key: election }, soon));
     expect(Buffer.from(lock?.holders[0]?.metadata ?? []).toString()).toBe('ready');
     await withRetries(() => node.resign({ sessionId, election, term }, soon));
-    await expect(node.campaign({ sessionId, sequence: 1n, election }, soon)).rejects.toThrow();
+    await expect(node.campaign({ sessionId, sequence: 1n, election }, soon)).rejects.toThrow(
+      'holds nothing',
+    );
     const next = await withRetries(() =>
       node.campaign({ sessionId: other, sequence: 1n, election }, soon),
     );

@@ -12,7 +12,7 @@ const waitCheckMs = 30_000;
  * How long a wait continues after its client has disconnected. Long enough to find the next leader,
  * and short enough that a crashed client doesn't block the queue.
  */
-export const graceMaxMs = 5_000;
+const graceMaxMs = 5_000;
 
 type GraceTimer = {
   readonly kind: 'grace';
