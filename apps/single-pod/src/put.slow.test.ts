@@ -150,7 +150,7 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
     ];
     await kubectl(`patch ${cronJob.trim()} --type=json -p '${JSON.stringify(patch)}'`);
     await eventually(async () => {
-      const due = `UPDATE deployments SET look_again_at = now() WHERE identifier = 'meshed'`;
+      const due = `UPDATE deployments SET recheck_at = now() WHERE identifier = 'meshed'`;
       await queryOnce(servers.database.url, due);
       expect(await kubectl('get jobs -l windlass.dev/job=often')).toContain('Failed');
       expect(await kubectl('get pods -l windlass.dev/job=often -o name')).toBe('');

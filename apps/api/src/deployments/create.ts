@@ -43,7 +43,7 @@ async function isKeyUsed(
 ): Promise<boolean> {
   if (key === null) return false;
   const found = await requests.getRequest({ ...scope, userId }, key);
-  return found?.requestId === key && found.userId === userId;
+  return found?.idempotencyKey === key && found.userId === userId;
 }
 
 export async function checkCreation(
@@ -75,7 +75,7 @@ export function acceptCreation(
 ): Promise<AcceptOutcome> {
   return deps.requests.acceptRequest({
     id: newUuid(),
-    requestId: key ?? newUuid(),
+    idempotencyKey: key ?? newUuid(),
     scope,
     actor,
     payloadHash,
@@ -86,6 +86,6 @@ export function acceptCreation(
     quota: deps.quota,
     traceparent,
     // Keys are per user, so the caller's key must not be saved for the owner.
-    ...(ownerId !== undefined && { ownerId, requestId: newUuid(), quota: noQuota }),
+    ...(ownerId !== undefined && { ownerId, idempotencyKey: newUuid(), quota: noQuota }),
   });
 }

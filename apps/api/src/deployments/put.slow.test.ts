@@ -212,7 +212,7 @@ describe('PUT /deployments/:id', () => {
     const id = newUuid();
     await api.requests.acceptRequest({
       id,
-      requestId: id,
+      idempotencyKey: id,
       scope: { userId: 'alice' },
       actor: { userId: 'alice', role: 'user', remoteAddress: null },
       payloadHash: id,

@@ -19,7 +19,7 @@ const log = createLog({
 
 const accepted: RequestRecord = {
   id: '01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e',
-  requestId: 'create-web-1',
+  idempotencyKey: 'create-web-1',
   userId: 'alice',
   identifier: 'web',
   namespace: 'default',
@@ -65,6 +65,7 @@ function waitOn(
   const own = {
     ...accepted,
     status: 'SUCCESS',
+    requestId: accepted.id,
     patch: null,
     previousSpec: null,
     wasHealthy: false,

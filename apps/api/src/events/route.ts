@@ -7,7 +7,7 @@ import { requireRequest } from '../deployments/find.ts';
 import { identifierSchema } from '../deployments/schemas/request.ts';
 import type { ApiServer } from '../http/api-server.ts';
 import { toScope } from '../http/caller.ts';
-import { requestId } from '../http/schemas/primitives.ts';
+import { idempotencyKey } from '../http/schemas/primitives.ts';
 import { eventStreamContent, problemResponses } from '../http/schemas/responses.ts';
 import type { EventStreams } from './event-streams.ts';
 
@@ -15,7 +15,7 @@ const eventIdLengthMax = 128;
 
 const querySchema = Type.Object(
   {
-    request: Type.Optional(requestId('Only events of this request.')),
+    request: Type.Optional(idempotencyKey('Only events of this request.')),
     deployment: Type.Optional(identifierSchema),
     database: Type.Optional(databaseNameSchema),
     lastEventId: Type.Optional(

@@ -30,12 +30,12 @@ export function parseCommand(request: Request, reply: FastifyReply): Command {
 
 /** X-Request-ID and Idempotency-Key mean the same. */
 export function parseIdempotencyKey(headers: Request['headers']): string | null {
-  const requestId = headers['x-request-id']?.toString();
+  const alias = headers['x-request-id']?.toString();
   const key = headers['idempotency-key']?.toString();
-  if (requestId !== undefined && key !== undefined && requestId !== key) {
+  if (alias !== undefined && key !== undefined && alias !== key) {
     throw invalidHeader('Idempotency-Key', 'must be the same as X-Request-ID if both are set');
   }
-  return requestId ?? key ?? null;
+  return alias ?? key ?? null;
 }
 
 function parsePrecondition({ method, headers }: Request): Precondition {

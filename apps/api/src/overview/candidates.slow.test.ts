@@ -33,9 +33,9 @@ function cross<Left, Right>(left: readonly Left[], right: readonly Right[]): [Le
 
 async function insert(table: string, rows: readonly object[]): Promise<void> {
   const columns = Object.keys(rows[0] ?? {}).join(', ');
-  await database.postgres.prisma.$executeRawUnsafe(
+  await database.postgres.pool.query(
     `INSERT INTO ${table} (${columns}) SELECT ${columns} FROM jsonb_populate_recordset(NULL::${table}, $1::jsonb)`,
-    JSON.stringify(rows),
+    [JSON.stringify(rows)],
   );
 }
 
@@ -49,7 +49,7 @@ it('misses no deployment with a problem', async () => {
     health: Health.Healthy,
     health_reason: '',
     ready_replicas: 2,
-    job_results: [{ name: 'a', state, lastRun: { state: result, at: ago(1) } }],
+    cron_job_results: [{ name: 'a', state, lastRun: { state: result, at: ago(1) } }],
   }));
   const observations = [
     null,
@@ -103,7 +103,7 @@ it('misses no deployment with a problem', async () => {
     })),
   );
   // The spec that was applied last names the jobs.
-  await database.postgres.prisma.$executeRawUnsafe(
+  await database.postgres.pool.query(
     `INSERT INTO revisions (identifier, request_id, revision, operation, status, spec, created_by, ended_at)
      SELECT identifier, request_id, 1, 'CREATE', 'SUCCESS', spec, created_by, created_at
        FROM revisions`,
@@ -243,7 +243,7 @@ it('misses no database with a problem', async () => {
         created_by: 'alice',
         created_at: at,
         deadline: at,
-        next_look_at: at,
+        recheck_at: at,
         started_at: each.status === 'queued' ? null : at,
         ended_at: each.status === 'queued' || each.status === 'running' ? null : at,
       })),

@@ -242,12 +242,12 @@ it('reports the changes that no worker claims, but not those that wait for a ret
   expect(
     await summaryAfter(`
       UPDATE revisions SET created_at = ${ago}, ended_at = ended_at - interval '1 h';
-      UPDATE database_operations SET next_look_at = ${ago}, ended_at = ended_at - interval '1 h'`),
+      UPDATE database_operations SET recheck_at = ${ago}, ended_at = ended_at - interval '1 h'`),
   ).toMatch(/^2 changes have been waiting for up to /);
   expect(
     await summaryAfter(`
       UPDATE revisions SET not_before = now() + interval '1 h' WHERE status = 'OPEN';
-      UPDATE database_operations SET next_look_at = now() + interval '1 h'`),
+      UPDATE database_operations SET recheck_at = now() + interval '1 h'`),
   ).toBeUndefined();
 });
 

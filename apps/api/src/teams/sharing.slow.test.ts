@@ -183,7 +183,7 @@ describe('secrets', () => {
       'secret.update Changed keys: B, C',
     ]);
     const postgres = await connectForTest(api.databaseUrl);
-    const tables = await postgres.prisma.$queryRawUnsafe(
+    const { rows: tables } = await postgres.pool.query(
       `SELECT query_to_xml('TABLE ' || quote_ident(tablename), false, false, '')::text
          FROM pg_tables WHERE schemaname = 'public'`,
     );

@@ -69,7 +69,7 @@ export function Confirm(props: {
   /** For a change that deletes data: the user must type this name. */
   readonly nameToType?: string | undefined;
   /** Makes the change, and returns a success message. Null until the preview is shown. */
-  readonly change: ((requestId: string) => Promise<string | Accepted>) | null;
+  readonly change: ((idempotencyKey: string) => Promise<string | Accepted>) | null;
   /** Reloads the preview after a concurrent change. */
   readonly onOutdated?: () => void;
   readonly children: ReactNode;
@@ -79,11 +79,11 @@ export function Confirm(props: {
   const change = nameToType === undefined || typed === nameToType ? props.change : null;
   const { cancel, finish } = useDialogs();
   // Shared by all attempts, so that a retry after a lost response is idempotent.
-  const [requestId] = useState(newUuid);
+  const [idempotencyKey] = useState(newUuid);
   // `isPending` only changes with the next render, which a double click can beat.
   const isSent = useRef(false);
   const { mutate, reset, isPending, error } = useMutation({
-    mutationFn: (send: NonNullable<typeof change>) => send(requestId),
+    mutationFn: (send: NonNullable<typeof change>) => send(idempotencyKey),
     // The change may hold the values of a secret.
     gcTime: 0,
     onSuccess: finish,

@@ -52,8 +52,8 @@ export function useCreation(
     checked === null ? null : check(api, checked, signal),
   );
   const { problems = [], operations = [] } = seen.data ?? {};
-  const create = async ({ id, body }: Draft, requestId: string) => {
-    const params = { path: { id }, header: { ...onlyNew, 'X-Request-ID': requestId } };
+  const create = async ({ id, body }: Draft, idempotencyKey: string) => {
+    const params = { path: { id }, header: { ...onlyNew, 'X-Request-ID': idempotencyKey } };
     const result = await bodyOf(api.PUT('/api/v1/databases/{id}', { params, body }));
     const accepted = required('database' in result ? result : null, 'a database');
     const operation = required(accepted.operations.at(-1), 'an operation');
@@ -63,7 +63,7 @@ export function useCreation(
   const isValid = checked !== null && operations.length > 0;
   return {
     confirm: {
-      change: isValid ? (requestId: string) => create(checked, requestId) : null,
+      change: isValid ? (idempotencyKey: string) => create(checked, idempotencyKey) : null,
       onOutdated: seen.readAgain,
     },
     /** The props of a field's input. */

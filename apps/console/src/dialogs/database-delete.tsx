@@ -69,12 +69,12 @@ export function DeleteDatabaseDialog({ name }: DialogProps<'delete-database'>) {
   const [isChecked, setChecked] = useState(false);
   const hasChoice = view?.database.canKeepData && view.database.status === 'present';
   const isFinal = !hasChoice || isChecked;
-  const remove = async (shown: DatabaseView, id: string, requestId: string) => {
+  const remove = async (shown: DatabaseView, id: string, idempotencyKey: string) => {
     const query = { data: isFinal ? 'delete' : 'keep' } as const;
     const { operation } = await sendIfUnchanged(shown, [], {
       read: () => readView(api, id),
       send: (etag) => {
-        const header = { 'If-Match': etag, 'X-Request-ID': requestId };
+        const header = { 'If-Match': etag, 'X-Request-ID': idempotencyKey };
         // By ID, because the name may belong to another database by now.
         const params = { path: { id }, query, header };
         return bodyOf(api.DELETE('/api/v1/databases/{id}', { params }));
@@ -91,7 +91,9 @@ export function DeleteDatabaseDialog({ name }: DialogProps<'delete-database'>) {
       command={
         allowed && [...toCommand('delete', allowed.database), ...(isFinal ? ['--delete-data'] : [])]
       }
-      change={allowed ? (requestId) => remove(allowed, allowed.database.id, requestId) : null}
+      change={
+        allowed ? (idempotencyKey) => remove(allowed, allowed.database.id, idempotencyKey) : null
+      }
       onOutdated={seen.readAgain}
     >
       <Loaded once result={seen}>

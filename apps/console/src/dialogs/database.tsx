@@ -155,13 +155,13 @@ export function DatabaseDialog({ name, action }: DialogProps<'database'>) {
   const isValid = fields.every((field) => check(field) === null);
   const differs = changes.some(({ field, before, after }) => !isSameValue(field, before, after));
   const isComplete = fields.length === 0 || (isValid && differs);
-  const start = async (shown: DatabaseView, requestId: string) => {
+  const start = async (shown: DatabaseView, idempotencyKey: string) => {
     const values = action === 'scale' ? { replicas: Number(typed.replicas) } : desired;
     const body = { type: action, ...values };
     const { operation } = await sendIfUnchanged(shown, fields, {
       read: () => readView(api, name),
       send: (etag) => {
-        const header = { 'If-Match': etag, 'X-Request-ID': requestId };
+        const header = { 'If-Match': etag, 'X-Request-ID': idempotencyKey };
         const params = { path: { id: name }, header };
         return bodyOf(api.POST('/api/v1/databases/{id}/operations', { params, body }));
       },
@@ -220,8 +220,8 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
   const type = operation.data?.type ?? 'operation';
   const view = seen.data;
   const change = operation.data?.change;
-  const send = async (shown: DatabaseView, fields: readonly string[], requestId: string) => {
-    const header = { 'X-Request-ID': requestId };
+  const send = async (shown: DatabaseView, fields: readonly string[], idempotencyKey: string) => {
+    const header = { 'X-Request-ID': idempotencyKey };
     if (action === 'cancel') {
       await api.POST('/api/v1/operations/{id}/cancel', { params: { path, header }, body: {} });
       return `${name}: cancellation of the ${type} requested.`;
@@ -240,7 +240,9 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
       question={`${action} the ${type} of ${name}?`}
       verb={action === 'retry' ? 'Retry' : 'Cancel operation'}
       command={['db', action, id]}
-      change={view && change ? (requestId) => send(view, Object.keys(change), requestId) : null}
+      change={
+        view && change ? (idempotencyKey) => send(view, Object.keys(change), idempotencyKey) : null
+      }
       onOutdated={seen.readAgain}
     >
       <Loaded once result={operation}>

@@ -81,8 +81,8 @@ export function DeploymentDialog(change: Change) {
   const target = change.revision ?? dryRun.data?.rollbackTarget?.revision;
   const toTarget = target === undefined ? '' : ` to revision ${target}`;
   const text = `${verbs[action]} ${formatIdentifier(name)}${toTarget}`;
-  const apply = async (version: string, requestId: string) => {
-    const header = { 'If-Match': version, 'X-Request-ID': requestId };
+  const apply = async (version: string, idempotencyKey: string) => {
+    const header = { 'If-Match': version, 'X-Request-ID': idempotencyKey };
     const result = await send(api, desired, { header });
     assert('revision' in result, 'the API returns a request');
     return { text, follow: { kind: 'request', id: result.id, revision: result.revision } } as const;

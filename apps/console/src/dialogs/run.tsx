@@ -20,8 +20,8 @@ export function RunDialog({ name, job: preset = '' }: DialogProps<'run'>) {
   const jobs = seen.data?.body.spec.jobs ?? [];
   const typedWords = splitWords(typed);
   const words = (job ? jobs.find((each) => each.name === job)?.command : typedWords) ?? [];
-  const start = async (requestId: string) => {
-    const params = { path: { id: name }, header: { 'X-Request-ID': requestId } };
+  const start = async (idempotencyKey: string) => {
+    const params = { path: { id: name }, header: { 'X-Request-ID': idempotencyKey } };
     const body = job ? { job } : { command: words };
     const run = await bodyOf(api.POST('/api/v1/deployments/{id}/runs', { params, body }));
     return { text: `Started ${run.name}`, path: `/deployments/${name}?tab=logs&run=${run.name}` };

@@ -43,14 +43,17 @@ export async function readRequest(api: ApiClient, identifier: string, signal: Ab
 function send(
   api: ApiClient,
   change: SpecChange,
-  how: { requestId: string } | { signal: AbortSignal },
+  how: { idempotencyKey: string } | { signal: AbortSignal },
 ) {
   const { method, id, etag } = change;
   const isDryRun = 'signal' in how;
   const header = {
     ...(etag === null && { 'If-None-Match': '*' }),
     // The preview compares with the newest spec, even if the confirmation will then be outdated.
-    ...(!isDryRun && { 'X-Request-ID': how.requestId, ...(etag !== null && { 'If-Match': etag }) }),
+    ...(!isDryRun && {
+      'X-Request-ID': how.idempotencyKey,
+      ...(etag !== null && { 'If-Match': etag }),
+    }),
   };
   const query = isDryRun ? ({ dryRun: 'server' } as const) : {};
   const init = { params: { path: { id }, header, query }, signal: isDryRun ? how.signal : null };
@@ -75,8 +78,8 @@ export function useSpecChange(change: SpecChange | null, accepted: Omit<Accepted
   const problems: readonly Problem[] = hasStatus(error, 412)
     ? [{ field: 'identifier', message: 'is taken by an existing deployment' }]
     : (data?.problems ?? (error instanceof ApiProblem ? error.errors.map(renameId) : []));
-  const apply = async (ready: SpecChange, requestId: string): Promise<Accepted> => {
-    const result = await send(api, ready, { requestId }).catch((cause: unknown) => {
+  const apply = async (ready: SpecChange, idempotencyKey: string): Promise<Accepted> => {
+    const result = await send(api, ready, { idempotencyKey }).catch((cause: unknown) => {
       // For a creation, there is no newer version to review.
       throw ready.etag === null && hasStatus(cause, 412)
         ? new Error(cause.detail, { cause })
@@ -97,7 +100,8 @@ export function useSpecChange(change: SpecChange | null, accepted: Omit<Accepted
       return problem && capitalize(problem.message);
     },
     /** For `Confirm`. Null until this very change has passed its dry run. */
-    change: change && data?.valid ? (requestId: string) => apply(change, requestId) : null,
+    change:
+      change && data?.valid ? (idempotencyKey: string) => apply(change, idempotencyKey) : null,
   };
 }
 

@@ -27,9 +27,9 @@ export async function checkJobs(
   due: DueRecheck,
   deployment: Deployment,
 ): Promise<void> {
-  const { namespace, requestId, jobResults } = due;
+  const { namespace, requestId, cronJobResults } = due;
   if (!due.jobs?.length) {
-    if (jobResults) await store.recordJobResults(due, null);
+    if (cronJobResults) await store.recordCronJobResults(due, null);
     return;
   }
   const nowMs = Date.now();
@@ -41,12 +41,12 @@ export async function checkJobs(
     const isOwn = ({ metadata }: KubeObject) => metadata.labels?.[jobLabelNames.job] === job.name;
     const runs = all.filter((run) => isOwn(run.job));
     const cronJob = items.find((each) => isOwn(each) && createdFor(deployment, each));
-    const previous = jobResults?.find(({ name }) => name === job.name);
+    const previous = cronJobResults?.find(({ name }) => name === job.name);
     const isPaused = deployment.spec?.paused === true;
     return { runs, status: assessJob(job, { cronJob, runs, previous, isPaused }, nowMs) };
   });
   const statuses = checked.map(({ status }) => status);
-  await store.recordJobResults(due, statuses);
+  await store.recordCronJobResults(due, statuses);
   // An injected sidecar keeps a finished run active, which blocks the next one. Ending it deletes
   // its log, so that waits until the next run is near.
   const near = checked.filter(

@@ -49,7 +49,7 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
         adopted: null,
         requestId: '',
         jobs: null,
-        jobResults: null,
+        cronJobResults: null,
       },
     ],
     newestObservedVersion: async () => '1',

@@ -246,7 +246,7 @@ export async function accept(
 ): Promise<RequestRecord> {
   const outcome = await requests.acceptRequest({
     id: newUuid(),
-    requestId: newUuid(),
+    idempotencyKey: newUuid(),
     scope: { userId: actor.userId },
     actor,
     payloadHash: sha256(identifier),

@@ -2,10 +2,11 @@
  * The steps that accept an operation: lock the database, read its queue, and add to it. The API
  * calls them in one transaction.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/database-model';
 import type { Scope } from '@windlass/postgres';
-import { inScope, lockUsers, type Queryable } from '@windlass/postgres/sql';
+import { inScope, lockUsers, type Queryable, sql } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
   type DatabaseQuota,
@@ -20,8 +21,7 @@ import {
 } from './contract.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { findExceededQuota } from './quota.ts';
-import { queryDatabase } from './read-databases.ts';
-import { databaseColumns } from './records.ts';
+import { isTarget, queryDatabase } from './read-databases.ts';
 
 /** A locked database with its operations, oldest first. */
 export type OperationQueue = {
@@ -92,7 +92,10 @@ export async function holdStorage(
     const exceeded = await findExceededQuota(client, userId, quota, more);
     if (exceeded !== null) return exceeded;
   }
-  await client.$executeRawUnsafe(holdStatement, id, bytes);
+  // Added storage counts immediately. Freed storage still counts until the operation is done.
+  await client.$executeRaw`
+    UPDATE databases SET storage_bytes = greatest(storage_bytes, ${bytes}), version = version + 1
+     WHERE id = ${id}`;
   return null;
 }
 
@@ -126,17 +129,6 @@ function isSame(
 
 /** By ID or name, within the scope. Null if there is none, or its data is deleted. */
 export function lockDatabase(client: Queryable, scope: Scope, target: string) {
-  return queryDatabase(client, lockStatement, scope, target);
+  const condition = sql`${isTarget(target)} AND d.status <> 'gone' AND ${inScope('d', scope)}`;
+  return queryDatabase(client, sql`${condition} FOR NO KEY UPDATE`);
 }
-
-/** Names are shorter than IDs, so a name can't be the ID of another database. */
-const lockStatement = `
-SELECT ${databaseColumns}
-  FROM databases d
- WHERE (d.name = $4 OR d.id = $5) AND d.status <> 'gone' AND ${inScope('d')}
-   FOR NO KEY UPDATE`;
-
-/** Added storage counts immediately. Freed storage still counts until the operation is done. */
-const holdStatement = `
-UPDATE databases SET storage_bytes = greatest(storage_bytes, $2), version = version + 1
- WHERE id = $1`;

@@ -3,7 +3,7 @@
  */
 import { isUuid, newUuid } from '@windlass/base';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
+import { inScope } from '@windlass/postgres/sql';
 import type { CancelOutcome } from './contract.ts';
 import { getOperation } from './read-databases.ts';
 import { type OperationRow, operationColumns, toOperationRecord } from './records.ts';
@@ -15,27 +15,25 @@ export async function cancelOperation(
   { userId, role, remoteAddress }: Actor,
 ): Promise<CancelOutcome> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  const values = [...scopeValues(scope), id, userId, role, remoteAddress, newUuid()];
-  const row = await queryOne<OperationRow>(postgres.prisma, cancelStatement, ...values);
-  if (row !== null) return { kind: 'accepted', operation: toOperationRecord(row) };
+  const [row] = await postgres.prisma.$queryRaw<OperationRow[]>`
+    WITH o AS (
+      UPDATE database_operations o SET cancelled = true, recheck_at = now()
+        FROM databases d
+       WHERE o.id = ${id} AND d.id = o.database_id AND ${inScope('d', scope)}
+         AND (o.step = 'queued' OR (o.step IN ('starting', 'pending') AND o.type <> 'delete'))
+      RETURNING o.*
+    ), d AS MATERIALIZED (
+      SELECT d.* FROM databases d JOIN o ON o.database_id = d.id
+    ), wakes AS (
+      INSERT INTO outbox (id, kind, identifier, request_id, revision)
+      SELECT ${newUuid()}::uuid, 'database', resource_name, ${id}, 0 FROM d
+    ), audited AS (
+      INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, remote_address)
+      SELECT ${userId}, ${role}, 'operation.cancel', name, namespace, 'accepted', ${remoteAddress}
+        FROM d
+    )
+    SELECT ${operationColumns} FROM o JOIN d ON d.id = o.database_id`;
+  if (row !== undefined) return { kind: 'accepted', operation: toOperationRecord(row) };
   const operation = await getOperation(postgres, scope, id);
   return operation === null ? { kind: 'not-found' } : { kind: 'too-late', operation };
 }
-
-const cancelStatement = `
-WITH o AS (
-  UPDATE database_operations o SET cancelled = true, next_look_at = now()
-    FROM databases d
-   WHERE o.id = $4 AND d.id = o.database_id AND ${inScope('d')}
-     AND (o.step = 'queued' OR (o.step IN ('starting', 'pending') AND o.type <> 'delete'))
-  RETURNING o.*
-), d AS MATERIALIZED (
-  SELECT d.* FROM databases d JOIN o ON o.database_id = d.id
-), wakes AS (
-  INSERT INTO outbox (id, kind, identifier, request_id, revision)
-  SELECT $8::uuid, 'database', resource_name, $4, 0 FROM d
-), audited AS (
-  INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, remote_address)
-  SELECT $5, $6, 'operation.cancel', name, namespace, 'accepted', $7 FROM d
-)
-SELECT ${operationColumns} FROM o JOIN d ON d.id = o.database_id`;

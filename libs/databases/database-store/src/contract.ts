@@ -12,22 +12,13 @@ import type {
   DriftPolicy,
   Engine,
   FinalStatus,
-  OperationMark,
   OperationType,
   Operator,
   Reading,
   SpecChange,
 } from '@windlass/database-model';
 import type { Database, Operation } from '@windlass/database-model/diagnosis';
-import type {
-  Actor,
-  FilteredScope,
-  Page,
-  PageInput,
-  Scope,
-  WriteContext,
-} from '@windlass/postgres';
-import type { Queryable, RunTransaction } from '@windlass/postgres/sql';
+import type { WriteContext } from '@windlass/postgres';
 
 export const DatabaseStatus = {
   Present: 'present',
@@ -290,123 +281,3 @@ export type KnownResource = {
 };
 
 export type ResourceOwner = Pick<DatabaseRecord, 'userId' | 'engine' | 'operator' | 'adopted'>;
-
-export type DatabaseStore = {
-  // For the API.
-  readonly createDatabase: (input: CreateDatabaseInput) => Promise<CreateDatabaseOutcome>;
-  /** For the steps in accept-operation.ts, put-database.ts and change-settings.ts. */
-  readonly transaction: RunTransaction;
-  /** By ID or name. By ID, it also finds databases whose data is deleted. */
-  readonly getDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
-  /** Like `resolveDatabase`, but also by ID, and even if the data is deleted. Finds the newest. */
-  readonly getLastDatabase: (
-    scope: Scope,
-    target: string,
-    from?: string,
-  ) => Promise<DatabaseRecord | null>;
-  /**
-   * Resolves a name: prefers the database in the namespace `from`, then the one with this exact
-   * name.
-   *
-   * @param transaction another store's transaction, if the caller is inside one
-   */
-  readonly resolveDatabase: (
-    scope: Scope,
-    name: string,
-    from: string,
-    transaction?: Queryable,
-  ) => Promise<DatabaseRecord | null>;
-  readonly listDatabases: (
-    scope: Scope,
-    filter: DatabaseFilter,
-    page: PageInput,
-  ) => Promise<Page<DatabaseRecord>>;
-  readonly getOperation: (scope: Scope, id: string) => Promise<DatabaseOperation | null>;
-  /** Operations of a database, newest first. */
-  readonly listOperations: (
-    scope: Scope,
-    databaseId: string,
-    filter: OperationFilter,
-    page: PageInput,
-  ) => Promise<Page<DatabaseOperation>>;
-  /** Counts the databases that aren't deleted. */
-  readonly countDatabases: (scope: FilteredScope) => Promise<number>;
-  /** Databases that may have a problem, judging by health, recent operations or backups. */
-  readonly listCandidates: (
-    scope: FilteredScope,
-    recentMs: number,
-  ) => Promise<readonly DatabaseWithOperations[]>;
-  /** Only call this for databases that the caller has found in its scope. */
-  readonly withOperations: (
-    databases: readonly DatabaseRecord[],
-    recentMs: number,
-  ) => Promise<readonly DatabaseWithOperations[]>;
-  /** The recent operations of all databases in the scope, newest first. */
-  readonly listRecentOperations: (
-    scope: FilteredScope,
-    recentMs: number,
-    limit: number,
-  ) => Promise<readonly DatabaseOperation[]>;
-  readonly readLeader: () => Promise<Leader>;
-  readonly cancelOperation: (scope: Scope, id: string, actor: Actor) => Promise<CancelOutcome>;
-  /** Operations of all users that are past their deadline, and aren't settled. */
-  readonly countOverdue: () => Promise<number>;
-  /** Databases of all users whose uploads keep failing, or whose backup store is missing. */
-  readonly countArchiveFailures: () => Promise<number>;
-  /** Operations of all users whose next step is due, but that no worker has taken. */
-  readonly readStalledOperations: () => Promise<{ count: number; oldestMs: number }>;
-  /**
-   * Owners of the databases with these resources in the namespace. Other resources are left out.
-   * @param transaction of another store, if the caller is inside one
-   */
-  readonly readResourceOwners: (
-    namespace: string,
-    resourceNames: readonly string[],
-    transaction?: Queryable,
-  ) => Promise<ReadonlyMap<string, ResourceOwner>>;
-
-  // For the worker.
-  /** @param key the name of its resource, or the result of `toResourceKey` */
-  readonly leaseDatabase: (key: string, leaseMs: number) => Promise<LeaseOutcome>;
-  /** Extends the lease. Called right before a write to the cluster. False if the lease is lost. */
-  readonly renewLease: (lease: DatabaseLease, leaseMs: number) => Promise<boolean>;
-  /**
-   * Starts or stops the deadline clock of the leased operation, which only runs while the cluster
-   * is reachable. Returns the operation with its new deadline; null if nothing was written.
-   */
-  readonly setDeadlineClock: (
-    lease: DatabaseLease,
-    isRunning: boolean,
-  ) => Promise<DatabaseOperation | null>;
-  /**
-   * Records the result of a check, and releases the lease. `canStartNext`: a queued operation can
-   * start now. Null if the lease is lost, and nothing was written.
-   */
-  readonly recordAndRelease: (
-    lease: DatabaseLease,
-    update: DatabaseUpdate,
-  ) => Promise<{ readonly canStartNext: boolean } | null>;
-  /**
-   * Saves the spec that was read from a resource with a lost operation. The lease stays valid, but
-   * its copy of the database is then outdated. False if the lease is lost.
-   */
-  readonly catchUp: (
-    lease: DatabaseLease,
-    mark: OperationMark,
-    spec: DatabaseSpec,
-  ) => Promise<boolean>;
-  /** Null if the resource is unknown. */
-  readonly findNamespace: (key: string) => Promise<string | null>;
-  /** Resources with operations that are due for a check. */
-  readonly findDue: (limit: number) => Promise<readonly string[]>;
-  /**
-   * Records that all databases of an engine and operator were read now. Their health becomes
-   * unknown unless they are read again within this time.
-   */
-  readonly recordReading: (engine: Engine, operator: Operator, validMs: number) => Promise<void>;
-  /** The last known state of each database, by ID, to compare it with the cluster. */
-  readonly listKnownResources: (
-    afterId: string | null,
-    limit: number,
-  ) => Promise<readonly KnownResource[]>;
-};

@@ -2,7 +2,8 @@
  * Creates a database: its row, and the operation that creates it in the cluster. If data was kept
  * under this name, the new database uses it.
  */
-import { newUuid, required, shortName } from '@windlass/base';
+
+import { newUuid } from '@windlass/base';
 import {
   type DatabaseSpec,
   OperationType,
@@ -14,9 +15,8 @@ import {
   lockUsers,
   oneOf,
   type Queryable,
-  queryOne,
   retryRaces,
-  selectShortName,
+  sql,
   toStrictJson,
 } from '@windlass/postgres/sql';
 import {
@@ -29,6 +29,7 @@ import {
 import { findRetry } from './idempotency-keys.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { findExceededQuota } from './quota.ts';
+import { matchName, queryDatabase } from './read-databases.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
 /** If another transaction takes the name or key in between, the next attempt finds its row. */
@@ -45,13 +46,9 @@ export async function create(
 ): Promise<CreateDatabaseOutcome> {
   const { actor, quota, name, namespace, resourceName, adoption } = input;
   // Waits for any transaction that is taking the name, such as an earlier attempt of this request.
-  const found = await queryOne<DatabaseRow>(
-    client,
-    holderStatement,
-    name,
-    shortName(name),
-    namespace,
-  );
+  // A namespace can't have both `orders` and `orders.shop`.
+  const rest = sql`d.status <> 'gone' AND ${matchName(name, namespace)} FOR UPDATE`;
+  const holder = await queryDatabase(client, rest);
   const retry = await findRetry(client, input);
   if (retry?.kind === 'replayed' && retry.database.status !== DatabaseStatus.Present) {
     return { kind: 'deleted-since' };
@@ -60,10 +57,9 @@ export async function create(
   const user =
     adoption && (await client.database.findFirst({ where: { resourceName, namespace } }));
   if (user) {
-    const holder = { name: user.name, status: oneOf(DatabaseStatus, user.status) };
-    return { kind: 'resource-taken', holder };
+    const status = oneOf(DatabaseStatus, user.status);
+    return { kind: 'resource-taken', holder: { name: user.name, status } };
   }
-  const holder = found === null ? null : toDatabaseRecord(found);
   if (holder !== null && !canReuse(holder, input)) {
     return { kind: 'name-taken', own: isOwn(holder, input) ? holder : null };
   }
@@ -84,7 +80,7 @@ export async function create(
     holder === null
       ? await insert(client, input, creator, bytes)
       : await reuseDatabase(client, holder, spec, bytes, input.deletionProtection);
-  const database = toDatabaseRecord(required(row, 'the database that was written'));
+  const database = toDatabaseRecord(row);
   const planned =
     holder === null
       ? { type: adoption ? OperationType.Adopt : OperationType.Create, change: {} }
@@ -101,6 +97,13 @@ async function insert(
 ): Promise<DatabaseRow> {
   const { name, namespace, resourceName, engine, operator, deletionProtection } = input;
   const row = await client.database.create({
+    omit: {
+      storageBytes: true,
+      resourceVersion: true,
+      readAt: true,
+      leases: true,
+      leasedUntil: true,
+    },
     data: {
       id: newUuid(),
       name,
@@ -121,14 +124,25 @@ async function insert(
 }
 
 /** Prepares a locked database that has no resource for being created again. */
-export function reuseDatabase(
+export async function reuseDatabase(
   client: Queryable,
   { id }: DatabaseRecord,
   spec: DatabaseSpec,
   bytes: number,
   deletionProtection: boolean,
-): Promise<DatabaseRow | null> {
-  return queryOne(client, reuseStatement, id, toStrictJson(spec), bytes, deletionProtection);
+): Promise<DatabaseRow> {
+  // A worker may still hold a lease of the deleted database. Increasing `leases` stops it from
+  // writing back what it has read. `leased_until` stays, so that other workers wait until the lease
+  // expires: the first one may still delete the resource. /
+  const [row] = await client.$queryRaw<[DatabaseRow]>`
+    UPDATE databases d
+       SET spec = ${toStrictJson(spec)}::jsonb, storage_bytes = ${bytes},
+           deletion_protection = ${deletionProtection}, status = 'present',
+           health = 'provisioning', health_reason = '', health_message = '', version = version + 1,
+           updated_at = now(), leases = leases + 1
+     WHERE id = ${id}
+    RETURNING ${databaseColumns}`;
+  return row;
 }
 
 /** Owned by the caller or a team. An admin doesn't get a user's data by choosing the same name. */
@@ -161,25 +175,3 @@ function toRequestedChange(spec: DatabaseSpec, requested: SpecChange): SpecChang
   const fields = new Set<string>(['halted', ...Object.keys(requested)]);
   return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.has(field)));
 }
-
-/** A namespace can't have both `orders` and `orders.shop`. If two rows match, its own comes first. */
-const holderStatement = `
-SELECT ${databaseColumns}
-  FROM databases d
- WHERE (d.name = $1 OR (${selectShortName('d.name')} = $2 AND d.namespace = $3)) AND d.status <> 'gone'
- ORDER BY d.namespace = $3 DESC
- LIMIT 1
-   FOR UPDATE`;
-
-/**
- * A worker may still hold a lease of the deleted database. Increasing `leases` stops it from
- * writing back what it has read. `leased_until` stays, so that other workers wait until the lease
- * expires: the first one may still delete the resource.
- */
-const reuseStatement = `
-UPDATE databases d
-   SET spec = $2::jsonb, storage_bytes = $3, deletion_protection = $4, status = 'present',
-       health = 'provisioning', health_reason = '', health_message = '', version = version + 1,
-       updated_at = now(), leases = leases + 1
- WHERE id = $1
-RETURNING ${databaseColumns}`;

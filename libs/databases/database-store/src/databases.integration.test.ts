@@ -1,4 +1,5 @@
 /** Tests what PostgreSQL itself guarantees: leases, terms, one operation at a time. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type DatabaseHealth,
@@ -12,9 +13,9 @@ import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { enqueueOperation, lockDatabase, readQueue } from './accept-operation.ts';
 import { writeSettings } from './change-settings.ts';
-import type { DatabaseLease, DatabaseRecord, DatabaseStore, DatabaseUpdate } from './contract.ts';
+import type { DatabaseLease, DatabaseRecord, DatabaseUpdate } from './contract.ts';
 import { createReconcilerStore, type ReconcilerStore } from './leadership.ts';
-import { createDatabaseStore } from './store.ts';
+import { createDatabaseStore, type DatabaseStore } from './store.ts';
 
 let db: TestDatabase;
 let databases: DatabaseStore;

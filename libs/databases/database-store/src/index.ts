@@ -11,4 +11,4 @@ export {
 } from './leadership.ts';
 export { createByPut, hasBeenCreated, lockDatabaseName, updateByPut } from './put-database.ts';
 export type { LastBackup } from './record-backups.ts';
-export { createDatabaseStore } from './store.ts';
+export { createDatabaseStore, type DatabaseStore } from './store.ts';

@@ -3,13 +3,13 @@
  * fencing token: a leader that was paused and replaced can't write any more, however it was
  * elected.
  */
-import { required } from '@windlass/base';
-import type { Operator, SpecChange } from '@windlass/database-model';
+
+import type { SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { createBinder, getSqlState, queryOne, toSanitizedJson } from '@windlass/postgres/sql';
+import { bindAll, getSqlState, sql, toInterval, toSanitizedJson } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
-import { type LastBackup, recordBackups } from './record-backups.ts';
+import { recordBackups } from './record-backups.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
 /** A database, as the reconciler sees it. */
@@ -22,148 +22,98 @@ export type ReconciledDatabase = {
   readonly lastOperation: string;
 };
 
-export type ReconcilerStore = {
-  readonly leader: () => Promise<Leader>;
-  /** Becomes the leader for this time, unless there is another one. Returns the term, or null. */
-  readonly elect: (instanceId: string, leaseMs: number) => Promise<string | null>;
-  /** Like `elect`, but replaces any other leader: the lock manager has elected this one. */
-  readonly begin: (instanceId: string, leaseMs: number) => Promise<string>;
-  /** False if the term is over. */
-  readonly renew: (term: string, leaseMs: number) => Promise<boolean>;
-  readonly resign: (term: string) => Promise<void>;
-  /** Ends the current term, regardless of who leads. */
-  readonly depose: () => Promise<void>;
-  /** Databases without open operations, ordered by ID. */
-  readonly listSettled: (
-    afterId: string | null,
-    limit: number,
-  ) => Promise<readonly ReconciledDatabase[]>;
-  /** Null if the term is over, or another operation was added first. */
-  readonly startFix: (
-    term: string,
-    database: DatabaseRecord,
-    planned: PlannedOperation,
-    deadlineMs: number,
-  ) => Promise<DatabaseOperation | null>;
-  /** Adopts a change from the cluster. False if the term is over, or the database has changed. */
-  readonly adopt: (
-    term: string,
-    database: DatabaseRecord,
-    change: SpecChange,
-    reason: string,
-  ) => Promise<boolean>;
-  /** Covers all databases of these operators: any that aren't in `backups` have no backup. */
-  readonly recordBackups: (
-    term: string,
-    operators: readonly Operator[],
-    backups: readonly LastBackup[],
-    stores: readonly string[] | null,
-  ) => Promise<void>;
-};
+export type ReconcilerStore = ReturnType<typeof createReconcilerStore>;
 
 /** The user in the audit trail for actions of the system. */
 const system = { userId: 'windlass', role: 'admin', remoteAddress: null } as const;
 const noLeader = { instanceId: null, leasedUntil: null };
 const uniqueViolation = '23505';
 
-export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
-  const bound = createBinder(postgres);
-  return {
-    leader: bound(readLeader),
-    elect: bound(elect),
-    begin: bound(begin),
-    renew: bound(renew),
-    resign: bound(async ({ prisma }, term: string) => {
-      await prisma.reconcilerLeadership.updateMany({
-        where: { term: BigInt(term) },
-        data: noLeader,
-      });
-    }),
-    depose: bound(async ({ prisma }) => {
-      await prisma.reconcilerLeadership.updateMany({
-        data: { ...noLeader, term: { increment: 1 } },
-      });
-    }),
-    listSettled: bound(listSettled),
-    startFix: bound(startRepair),
-    adopt: bound(adopt),
-    recordBackups: bound(recordBackups),
-  };
+export function createReconcilerStore(postgres: Postgres) {
+  const election = { leader: readLeader, elect, begin, renew, resign, depose };
+  return bindAll(postgres, { ...election, listSettled, startFix, adopt, recordBackups });
 }
 
 type TermRow = { readonly term: string };
 
+const startTerm = (instanceId: string, leaseMs: number) => sql`
+  UPDATE reconciler_leadership
+     SET term = term + 1, instance_id = ${instanceId},
+         leased_until = clock_timestamp() + ${toInterval(leaseMs)}`;
+
+/** Becomes the leader for this time, unless there is another one. Returns the term, or null. */
 async function elect({ prisma }: Postgres, instanceId: string, leaseMs: number) {
-  return (await queryOne<TermRow>(prisma, electStatement, instanceId, leaseMs))?.term ?? null;
+  const [row] = await prisma.$queryRaw<TermRow[]>`
+    ${startTerm(instanceId, leaseMs)}
+     WHERE instance_id IS NULL OR leased_until <= clock_timestamp()
+    RETURNING term::text`;
+  return row?.term ?? null;
 }
 
+/** Like `elect`, but replaces any other leader: the lock manager has elected this one. */
 async function begin({ prisma }: Postgres, instanceId: string, leaseMs: number) {
-  const row = await queryOne<TermRow>(prisma, beginStatement, instanceId, leaseMs);
-  return required(row, 'the row of the leadership').term;
+  const [{ term }] = await prisma.$queryRaw<[TermRow]>`
+    ${startTerm(instanceId, leaseMs)} RETURNING term::text`;
+  return term;
 }
 
+/** False if the term is over. */
 async function renew({ prisma }: Postgres, term: string, leaseMs: number) {
-  return (await queryOne(prisma, renewStatement, term, leaseMs)) !== null;
+  const count = await prisma.$executeRaw`
+    UPDATE reconciler_leadership
+       SET leased_until = clock_timestamp() + ${toInterval(leaseMs)}
+     WHERE term = ${term}::bigint AND instance_id IS NOT NULL`;
+  return count > 0;
+}
+
+async function resign({ prisma }: Postgres, term: string) {
+  await prisma.reconcilerLeadership.updateMany({ where: { term: BigInt(term) }, data: noLeader });
+}
+
+/** Ends the current term, regardless of who leads. */
+async function depose({ prisma }: Postgres) {
+  await prisma.reconcilerLeadership.updateMany({ data: { ...noLeader, term: { increment: 1 } } });
 }
 
 export async function readLeader({ prisma }: Postgres): Promise<Leader> {
-  return required(await queryOne<Leader>(prisma, leaderStatement), 'the row of the leadership');
+  const [leader] = await prisma.$queryRaw<[Leader]>`
+    SELECT term::text, CASE WHEN leased_until > clock_timestamp() THEN instance_id END AS "instanceId",
+           leased_until AS "leasedUntil"
+      FROM reconciler_leadership`;
+  return leader;
 }
 
-const leaderStatement = `
-SELECT term::text, CASE WHEN leased_until > clock_timestamp() THEN instance_id END AS "instanceId",
-       leased_until AS "leasedUntil"
-  FROM reconciler_leadership`;
-
-const newTerm = `
-UPDATE reconciler_leadership
-   SET term = term + 1, instance_id = $1,
-       leased_until = clock_timestamp() + $2 * interval '1 millisecond'`;
-
-const electStatement = `${newTerm}
- WHERE instance_id IS NULL OR leased_until <= clock_timestamp()
-RETURNING term::text`;
-
-const beginStatement = `${newTerm}
-RETURNING term::text`;
-
-const renewStatement = `
-UPDATE reconciler_leadership
-   SET leased_until = clock_timestamp() + $2 * interval '1 millisecond'
- WHERE term = $1::bigint AND instance_id IS NOT NULL
-RETURNING term::text`;
-
+/** Databases without open operations, ordered by ID. */
 async function listSettled(
   { prisma }: Postgres,
   afterId: string | null,
   limit: number,
 ): Promise<readonly ReconciledDatabase[]> {
   type Row = DatabaseRow & Omit<ReconciledDatabase, 'database'>;
-  const rows = await prisma.$queryRawUnsafe<Row[]>(settledStatement, afterId, limit);
-  return rows.map((row) => ({
+  const rows = await prisma.$queryRaw<Row[]>`
+    SELECT ${databaseColumns}, f.fixes, f."lastFixAt",
+           (SELECT o.id FROM database_operations o
+             WHERE o.database_id = d.id ORDER BY o.id DESC LIMIT 1) AS "lastOperation"
+      FROM databases d
+      CROSS JOIN LATERAL (
+        SELECT count(*)::int AS fixes, max(o.ended_at) AS "lastFixAt"
+          FROM database_operations o
+         WHERE o.database_id = d.id AND o.origin = 'drift' AND o.created_at > now() - interval '1 hour'
+      ) f
+     WHERE d.status = 'present' AND (${afterId}::uuid IS NULL OR d.id > ${afterId})
+       AND NOT EXISTS (SELECT FROM database_operations x WHERE x.database_id = d.id AND NOT x.settled)
+     ORDER BY d.id
+     LIMIT ${limit}`;
+  return rows.map(({ fixes, lastFixAt, lastOperation, ...row }) => ({
     database: toDatabaseRecord(row),
-    fixes: row.fixes,
-    lastFixAt: row.lastFixAt,
-    lastOperation: row.lastOperation,
+    fixes,
+    lastFixAt,
+    lastOperation,
   }));
 }
 
-const settledStatement = `
-SELECT ${databaseColumns}, f.fixes, f."lastFixAt",
-       (SELECT o.id FROM database_operations o
-         WHERE o.database_id = d.id ORDER BY o.id DESC LIMIT 1) AS "lastOperation"
-  FROM databases d
-  CROSS JOIN LATERAL (
-    SELECT count(*)::int AS fixes, max(o.ended_at) AS "lastFixAt"
-      FROM database_operations o
-     WHERE o.database_id = d.id AND o.origin = 'drift' AND o.created_at > now() - interval '1 hour'
-  ) f
- WHERE d.status = 'present' AND ($1::uuid IS NULL OR d.id > $1)
-   AND NOT EXISTS (SELECT FROM database_operations x WHERE x.database_id = d.id AND NOT x.settled)
- ORDER BY d.id
- LIMIT $2`;
-
-async function startRepair(
+/** Null if the term is over, or another operation was added first. */
+async function startFix(
   { prisma }: Postgres,
   term: string,
   database: DatabaseRecord,
@@ -189,6 +139,7 @@ async function startRepair(
   }
 }
 
+/** Adopts a change from the cluster. False if the term is over, or the database has changed. */
 async function adopt(
   { prisma }: Postgres,
   term: string,
@@ -196,21 +147,20 @@ async function adopt(
   change: SpecChange,
   reason: string,
 ): Promise<boolean> {
-  const values = [term, id, version, toSanitizedJson({ ...spec, ...change }), reason];
-  return (await queryOne(prisma, adoptStatement, ...values)) !== null;
+  const count = await prisma.$executeRaw`
+    WITH led AS MATERIALIZED (
+      SELECT term FROM reconciler_leadership WHERE term = ${term}::bigint FOR SHARE
+    ), d AS (
+      UPDATE databases SET spec = ${toSanitizedJson({ ...spec, ...change })}::jsonb,
+             version = version + 1, updated_at = now()
+       WHERE id = ${id} AND version = ${version} AND EXISTS (SELECT FROM led)
+      RETURNING *
+    ), announced AS (
+      INSERT INTO activity (kind, user_id, namespace, identifier, type, data)
+      SELECT 'database', user_id, namespace, name, 'database.changed',
+             jsonb_build_object('status', status, 'health', health, 'reason', ${reason}::text)
+        FROM d
+    )
+    SELECT id FROM d`;
+  return count > 0;
 }
-
-const adoptStatement = `
-WITH led AS MATERIALIZED (
-  SELECT term FROM reconciler_leadership WHERE term = $1::bigint FOR SHARE
-), d AS (
-  UPDATE databases SET spec = $4::jsonb, version = version + 1, updated_at = now()
-   WHERE id = $2 AND version = $3 AND EXISTS (SELECT FROM led)
-  RETURNING *
-), announced AS (
-  INSERT INTO activity (kind, user_id, namespace, identifier, type, data)
-  SELECT 'database', user_id, namespace, name, 'database.changed',
-         jsonb_build_object('status', status, 'health', health, 'reason', $5::text)
-    FROM d
-)
-SELECT id FROM d`;

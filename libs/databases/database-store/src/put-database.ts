@@ -2,10 +2,10 @@
  * The steps of a PUT: create a database, or accept all operations and settings that make an
  * existing one match the request. All checks come before the first write.
  */
-import { required } from '@windlass/base';
+
 import { type DatabaseSpec, type PutPlan, storageBytes } from '@windlass/database-model';
 import type { Scope } from '@windlass/postgres';
-import { type Queryable, queryOne } from '@windlass/postgres/sql';
+import { lockName, type Queryable } from '@windlass/postgres/sql';
 import { holdStorage, lockDatabase, type OperationQueue } from './accept-operation.ts';
 import { writeSettings } from './change-settings.ts';
 import type {
@@ -30,11 +30,9 @@ export async function lockDatabaseName(
   scope: Scope,
   name: string,
 ): Promise<DatabaseRecord | null> {
-  await tx.$executeRawUnsafe(lockNameStatement, name);
+  await lockName(tx, `database ${name}`);
   return lockDatabase(tx, scope, name);
 }
-
-const lockNameStatement = `SELECT pg_advisory_xact_lock(hashtextextended('database ' || $1::text, 0))`;
 
 /** Neither this nor `updateByPut` saves the idempotency key: call `recordPutKey`. */
 export async function createByPut(
@@ -95,8 +93,7 @@ function listSpecsAfter(
 }
 
 export async function hasBeenCreated(tx: Queryable, { id }: DatabaseRecord): Promise<boolean> {
-  const row = await queryOne<{ readonly created: boolean }>(tx, createdStatement, id);
-  return required(row, 'a locked database').created;
+  const [row] = await tx.$queryRaw<[{ readonly created: boolean }]>`
+    SELECT ${wasCreated} AS created FROM databases d WHERE d.id = ${id}`;
+  return row.created;
 }
-
-const createdStatement = `SELECT ${wasCreated} AS created FROM databases d WHERE d.id = $1`;

@@ -1,4 +1,5 @@
 /** Reads databases and operations. Rows outside the scope are never found. */
+
 import { isUuid, required, splitIdentifier } from '@windlass/base';
 import {
   isInScope,
@@ -10,13 +11,14 @@ import {
 import {
   afterUuid,
   byShortName,
+  contains,
   inScope,
   listInScope,
   type Queryable,
-  queryOne,
   type ScopedList,
-  scopeValues,
+  type Sql,
   selectShortName,
+  sql,
   toPage,
 } from '@windlass/postgres/sql';
 import type {
@@ -34,29 +36,35 @@ import {
   withDatabase,
 } from './records.ts';
 
-/** @param statement gets the scope, then the name as $4, the ID as $5, and the further values */
-export async function queryDatabase(
-  client: Queryable,
-  statement: string,
-  scope: Scope,
-  target: string,
-  ...more: readonly unknown[]
-): Promise<DatabaseRecord | null> {
-  const id = isUuid(target) ? target : null;
-  const values = [...scopeValues(scope), target, id, ...more];
-  const row = await queryOne<DatabaseRow>(client, statement, ...values);
-  return row === null ? null : toDatabaseRecord(row);
+/** @param rest the SQL after WHERE, on databases as d */
+export async function queryDatabase(client: Queryable, rest: Sql): Promise<DatabaseRecord | null> {
+  const [row] = await client.$queryRaw<DatabaseRow[]>`
+    SELECT ${databaseColumns} FROM databases d WHERE ${rest}`;
+  return row === undefined ? null : toDatabaseRecord(row);
 }
 
+/** SQL: by ID or name. Names are shorter than IDs, so a name can't be the ID of another database. */
+export function isTarget(target: string): Sql {
+  return isUuid(target) ? sql`d.id = ${target}` : sql`d.name = ${target} AND d.status <> 'gone'`;
+}
+
+/** By ID or name. By ID, it also finds databases whose data is deleted. */
 export function getDatabase({ prisma }: Postgres, scope: Scope, target: string) {
-  return queryDatabase(prisma, databaseStatement, scope, target);
+  return queryDatabase(prisma, sql`${isTarget(target)} AND ${inScope('d', scope)}`);
 }
 
+/** Like `resolveDatabase`, but also by ID, and even if the data is deleted. Finds the newest. */
 export function getLastDatabase({ prisma }: Postgres, scope: Scope, target: string, from?: string) {
-  const namespace = splitIdentifier(target).namespace ?? from ?? null;
-  return queryDatabase(prisma, buildResolveStatement('true'), scope, target, namespace);
+  const match = isUuid(target) ? isTarget(target) : matchName(target, from);
+  return queryDatabase(prisma, sql`${inScope('d', scope)} AND ${match}`);
 }
 
+/**
+ * Resolves a name: prefers the database in the namespace `from`, then the one with this exact
+ * name.
+ *
+ * @param transaction another store's transaction, if the caller is inside one
+ */
 export function resolveDatabase(
   { prisma }: Postgres,
   scope: Scope,
@@ -64,33 +72,23 @@ export function resolveDatabase(
   from: string,
   transaction: Queryable = prisma,
 ) {
-  const namespace = splitIdentifier(name).namespace ?? from;
   // Only names count. An ID differs between regions.
-  const statement = buildResolveStatement("d.status <> 'gone' AND $5::uuid IS NULL");
-  return queryDatabase(transaction, statement, scope, name, namespace);
+  const rest = sql`d.status <> 'gone' AND ${inScope('d', scope)} AND ${matchName(name, from)}`;
+  return queryDatabase(transaction, rest);
 }
 
-/** Finds either form of the name in the namespace $6, or else the exact name anywhere. */
-function buildResolveStatement(condition: string): string {
-  return `
-SELECT ${databaseColumns}
-  FROM databases d
- WHERE (d.name = $4 OR d.id = $5
-        OR (${selectShortName('d.name')} = ${selectShortName('$4')} AND d.namespace = $6))
-   AND ${condition} AND ${inScope('d')}
- ORDER BY d.namespace = $6 DESC, d.id DESC
- LIMIT 1`;
+/** SQL: either form of the name in its namespace, or else the exact name anywhere. The newest. */
+export function matchName(name: string, from: string | undefined): Sql {
+  const parts = splitIdentifier(name);
+  const isHere = sql`d.namespace = ${parts.namespace ?? from ?? null}`;
+  return sql`(d.name = ${name} OR (${selectShortName(sql`d.name`)} = ${parts.name} AND ${isHere}))
+    ORDER BY ${isHere} DESC, d.id DESC
+    LIMIT 1`;
 }
 
 export async function getDatabaseById(client: Queryable, id: string): Promise<DatabaseRecord> {
-  const database = await queryDatabase(client, databaseStatement, { userId: null }, id);
-  return required(database, `database ${id}`);
+  return required(await queryDatabase(client, isTarget(id)), `database ${id}`);
 }
-
-const databaseStatement = `
-SELECT ${databaseColumns}
-  FROM databases d
- WHERE ((d.name = $4 AND d.status <> 'gone') OR d.id = $5) AND ${inScope('d')}`;
 
 export async function listDatabases(
   { prisma }: Postgres,
@@ -100,10 +98,13 @@ export async function listDatabases(
 ): Promise<Page<DatabaseRecord>> {
   const { engine, health, search, shortName, user, namespaces } = filter;
   const rows = await listInScope<DatabaseRow>(prisma, databaseList, scope, {
-    equal: { 'd.engine': engine, 'd.user_id': user },
-    anyOf: { [shownHealth]: health },
-    contains: { 'd.name': search },
-    indexed: byShortName('d.name', shortName),
+    where: [
+      engine !== undefined && sql`d.engine = ${engine}`,
+      user !== undefined && sql`d.user_id = ${user}`,
+      health !== undefined && sql`${shownHealth} = ANY(${health})`,
+      search !== undefined && contains(sql`d.name`, search),
+    ],
+    indexed: byShortName(sql`d.name`, shortName),
     namespaces,
     after: afterUuid(page),
     limit: page.limit + 1,
@@ -111,15 +112,15 @@ export async function listDatabases(
   return toPage(rows, page, toDatabaseRecord, ({ id }) => id);
 }
 
-const shownHealth = `CASE WHEN ${unreadSince} IS NULL THEN d.health ELSE 'unknown' END`;
+const shownHealth = sql`CASE WHEN ${unreadSince} IS NULL THEN d.health ELSE 'unknown' END`;
 
 const databaseList: ScopedList = {
-  table: 'databases',
+  table: sql`databases`,
   alias: 'd',
   key: 'id',
   order: 'DESC',
-  where: "d.status <> 'gone'",
-  select: `SELECT ${databaseColumns} FROM databases d`,
+  where: sql`d.status <> 'gone'`,
+  select: sql`SELECT ${databaseColumns} FROM databases d`,
 };
 
 export async function getOperation(
@@ -138,6 +139,7 @@ export async function getOperationById(client: Queryable, id: string): Promise<D
   );
 }
 
+/** Operations of a database, newest first. */
 export async function listOperations(
   { prisma }: Postgres,
   scope: Scope,

@@ -7,13 +7,17 @@ import {
   type RawQueryable,
   withErrorConversion,
 } from '@windlass/postgres/sql';
-import type { DatabaseRecord, DatabaseStore, ResourceOwner } from './contract.ts';
+import type { DatabaseRecord, ResourceOwner } from './contract.ts';
 
 type Call = { readonly namespace: string; readonly names: readonly string[] };
 type Owners = ReadonlyMap<string, ResourceOwner>;
 type Row = ResourceOwner & Pick<DatabaseRecord, 'resourceName' | 'namespace'>;
 
-export function createReadResourceOwners(postgres: Postgres): DatabaseStore['readResourceOwners'] {
+/**
+ * Owners of the databases with these resources in the namespace. Other resources are left out.
+ * @param transaction of another store, if the caller is inside one
+ */
+export function createReadResourceOwners(postgres: Postgres) {
   const batcher = createStatementBatcher<Call, Owners>({
     name: 'owners',
     metrics: postgres.metrics,
@@ -26,7 +30,11 @@ export function createReadResourceOwners(postgres: Postgres): DatabaseStore['rea
     },
   });
   const readTogether = withErrorConversion(batcher.add);
-  return async (namespace, names, transaction) => {
+  return async (
+    namespace: string,
+    names: readonly string[],
+    transaction?: RawQueryable,
+  ): Promise<Owners> => {
     if (names.length === 0) return new Map();
     if (transaction === undefined) return readTogether({ namespace, names });
     return pickOwners({ namespace, names }, await readRows(transaction, names));
@@ -34,15 +42,13 @@ export function createReadResourceOwners(postgres: Postgres): DatabaseStore['rea
 }
 
 function readRows(target: RawQueryable, names: readonly string[]): Promise<Row[]> {
-  return target.$queryRawUnsafe<Row[]>(ownersStatement, names);
+  return target.$queryRaw<Row[]>`
+    SELECT resource_name AS "resourceName", namespace, user_id AS "userId", engine, operator, adopted
+      FROM databases
+     WHERE resource_name = ANY(${names}::text[])`;
 }
 
 function pickOwners({ namespace, names }: Call, rows: readonly Row[]): Owners {
   const own = rows.filter((row) => row.namespace === namespace && names.includes(row.resourceName));
   return new Map(own.map((row) => [row.resourceName, row]));
 }
-
-const ownersStatement = `
-SELECT resource_name AS "resourceName", namespace, user_id AS "userId", engine, operator, adopted
-  FROM databases
- WHERE resource_name = ANY($1::text[])`;

@@ -9,7 +9,11 @@ export type LastBackup = {
   readonly at: Date;
 };
 
-/** @param stores all backup stores, as `namespace/name`; null: unknown */
+/**
+ * Covers all databases of these operators: any that aren't in `backups` have no backup.
+ *
+ * @param stores all backup stores, as `namespace/name`; null: unknown
+ */
 export async function recordBackups(
   { prisma }: Postgres,
   term: string,
@@ -22,22 +26,18 @@ export async function recordBackups(
     .filter(({ resourceName }) => /^[\w.-]+$/.test(resourceName))
     .map(({ namespace, resourceName, at }) => [`${namespace}/${resourceName}`, at]);
   const byResource = JSON.stringify(Object.fromEntries(times));
-  await prisma.$executeRawUnsafe(backupsStatement, term, operators, byResource, stores);
+  // Skips locked rows instead of waiting, because it holds the locks of all other rows. A skipped
+  // row keeps its previous values. The term isn't locked, because its renewal would then wait for
+  // all rows. /
+  await prisma.$executeRaw`
+    UPDATE databases
+       SET last_backup_at = (${byResource}::jsonb ->> (namespace || '/' || resource_name))::timestamptz,
+           backup_store_missing = backup_store IS NOT NULL AND coalesce(
+             namespace || '/' || backup_store <> ALL(${stores}::text[]), backup_store_missing),
+           backups_read_at = now()
+     WHERE id = ANY(ARRAY(
+       SELECT id FROM databases
+        WHERE status <> 'gone' AND operator = ANY(${operators}::text[])
+          AND EXISTS (SELECT FROM reconciler_leadership WHERE term = ${term}::bigint)
+          FOR NO KEY UPDATE SKIP LOCKED))`;
 }
-
-/**
- * Skips locked rows instead of waiting, because it holds the locks of all other rows. A skipped row
- * keeps its previous values. The term isn't locked, because its renewal would then wait for all
- * rows.
- */
-const backupsStatement = `
-UPDATE databases
-   SET last_backup_at = ($3::jsonb ->> (namespace || '/' || resource_name))::timestamptz,
-       backup_store_missing = backup_store IS NOT NULL AND coalesce(
-         namespace || '/' || backup_store <> ALL($4::text[]), backup_store_missing),
-       backups_read_at = now()
- WHERE id = ANY(ARRAY(
-   SELECT id FROM databases
-    WHERE status <> 'gone' AND operator = ANY($2::text[])
-      AND EXISTS (SELECT FROM reconciler_leadership WHERE term = $1::bigint)
-      FOR NO KEY UPDATE SKIP LOCKED))`;

@@ -1,13 +1,7 @@
 /** Converts rows of databases and operations to the records of the contract. */
-import {
-  DatabaseHealth,
-  type DatabaseSpec,
-  defaultSpec,
-  Engine,
-  OperationType,
-  Operator,
-} from '@windlass/database-model';
-import { fromJson, type Model, oneOf } from '@windlass/postgres/sql';
+
+import { DatabaseHealth, Engine, OperationType, Operator } from '@windlass/database-model';
+import { fromJson, type Model, oneOf, sql, toInterval } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
   type DatabaseRecord,
@@ -27,7 +21,7 @@ export type DatabaseRow = Omit<
  * SQL on databases as d: when the cluster was last read, if that is too long ago. Otherwise null,
  * also for a database without a resource in the cluster.
  */
-export const unreadSince = `(
+export const unreadSince = sql`(
   SELECT greatest(r.read_at, d.read_at)
     FROM cluster_readings r
    WHERE r.engine = d.engine AND r.operator = d.operator
@@ -35,13 +29,13 @@ export const unreadSince = `(
      AND greatest(r.read_at, d.read_at) < now() - r.valid_ms * interval '1 millisecond')`;
 
 /** `wasCreated` of a lease, for SQL on databases as d. */
-export const wasCreated = `(d.adopted IS NOT NULL OR EXISTS (
+export const wasCreated = sql`(d.adopted IS NOT NULL OR EXISTS (
   SELECT FROM database_operations o
    WHERE o.database_id = d.id AND o.type IN ('create', 'recreate') AND o.settled
      AND o.status NOT IN ('cancelled', 'failed')))`;
 
 /** The columns of DatabaseRow, for SQL on databases as d. */
-export const databaseColumns = `
+export const databaseColumns = sql`
   d.id, d.name, d.namespace, d.resource_name AS "resourceName", d.user_id AS "userId", d.engine,
   d.adopted, d.operator, d.spec, d.status, d.deletion_protection AS "deletionProtection",
   d.drift_policy AS "driftPolicy", d.health, d.health_reason AS "healthReason",
@@ -55,36 +49,14 @@ export const databaseColumns = `
 
 export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
   return {
-    id: row.id,
-    name: row.name,
-    namespace: row.namespace,
-    resourceName: row.resourceName,
+    ...row,
     adopted: fromJson(row.adopted),
-    userId: row.userId,
     engine: oneOf(Engine, row.engine),
     operator: row.operator === null ? null : oneOf(Operator, row.operator),
-    // Older rows lack the fields that were added later.
-    spec: { ...defaultSpec, ...fromJson<Partial<DatabaseSpec>>(row.spec) },
+    spec: fromJson(row.spec),
     status: oneOf(DatabaseStatus, row.status),
-    deletionProtection: row.deletionProtection,
     driftPolicy: fromJson(row.driftPolicy),
     health: oneOf(DatabaseHealth, row.health),
-    healthReason: row.healthReason,
-    healthMessage: row.healthMessage,
-    healthSince: row.healthSince,
-    lastBackupAt: row.lastBackupAt,
-    backupsReadAt: row.backupsReadAt,
-    backupScheduleSince: row.backupScheduleSince,
-    backupStore: row.backupStore,
-    backupStoreMissing: row.backupStoreMissing,
-    archivingFailsSince: row.archivingFailsSince,
-    lastRestoredAt: row.lastRestoredAt,
-    restoreFailedAt: row.restoreFailedAt,
-    restoreFailure: row.restoreFailure,
-    unreadSince: row.unreadSince,
-    version: row.version,
-    createdAt: row.createdAt,
-    updatedAt: row.updatedAt,
   };
 }
 
@@ -104,7 +76,7 @@ export const withDatabase = {
 
 export type OperationRow = Omit<
   Model.Prisma.DatabaseOperationGetPayload<{ include: typeof withDatabase }>,
-  'traceparent' | 'nextLookAt'
+  'traceparent' | 'recheckAt'
 >;
 
 /**
@@ -112,7 +84,7 @@ export type OperationRow = Omit<
  * Deployments wait as long.
  */
 const waitHoursMax = 24;
-export const waitMax = `interval '${waitHoursMax} hours'`;
+export const waitMax = toInterval(waitHoursMax * 3_600_000);
 
 /** Until an operation starts, its time limit is stored as a deadline after its creation. */
 function getDeadline({ startedAt, createdAt, deadline }: OperationRow): Date {
@@ -120,21 +92,21 @@ function getDeadline({ startedAt, createdAt, deadline }: OperationRow): Date {
 }
 
 /** The same, for SQL on database_operations as o. */
-export const operationDeadline = `CASE WHEN o.started_at IS NULL THEN o.created_at + ${waitMax} ELSE o.deadline END`;
+export const operationDeadline = sql`CASE WHEN o.started_at IS NULL THEN o.created_at + ${waitMax} ELSE o.deadline END`;
 
 /** The columns of OperationRow, for SQL on database_operations as o and databases as d. */
-export const operationColumns = `
+export const operationColumns = sql`
   o.id, o.database_id AS "databaseId", o.type, o.change, o.removes_data AS "removesData", o.origin,
   o.status, o.step, o.reason, o.settled, o.cancelled, o.failures, o.created_by AS "createdBy",
   o.created_at AS "createdAt", o.started_at AS "startedAt", o.ended_at AS "endedAt", o.deadline,
   jsonb_build_object('name', d.name, 'resourceName', d.resource_name, 'engine', d.engine,
                      'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace) AS database`;
 
-export function toOperationRecord(row: OperationRow): DatabaseOperation {
-  const { name, resourceName, engine, operator, userId } = row.database;
+export function toOperationRecord(stored: OperationRow): DatabaseOperation {
+  const { database, settled, cancelled, ...row } = stored;
+  const { name, resourceName, engine, operator, userId } = database;
   return {
-    id: row.id,
-    databaseId: row.databaseId,
+    ...row,
     database: name,
     resourceName,
     engine: oneOf(Engine, engine),
@@ -142,18 +114,11 @@ export function toOperationRecord(row: OperationRow): DatabaseOperation {
     userId,
     type: oneOf(OperationType, row.type),
     change: fromJson(row.change),
-    removesData: row.removesData,
     origin: oneOf(OperationOrigin, row.origin),
     status: oneOf(OperationStatus, row.status),
     step: oneOf(OperationStep, row.step),
-    reason: row.reason,
-    isSettled: row.settled,
-    isCancelled: row.cancelled,
-    failures: row.failures,
-    createdBy: row.createdBy,
-    createdAt: row.createdAt,
-    startedAt: row.startedAt,
-    deadline: getDeadline(row),
-    endedAt: row.endedAt,
+    isSettled: settled,
+    isCancelled: cancelled,
+    deadline: getDeadline(stored),
   };
 }

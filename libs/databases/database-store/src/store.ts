@@ -1,15 +1,9 @@
-/** The store of databases: all methods of its contract, bound to a pool. */
+/** The store of databases: its functions, bound to a pool. */
 
 import type { Postgres } from '@windlass/postgres';
-import {
-  createBinder,
-  createTransactionRunner,
-  recordClusterReading,
-  withErrorConversion,
-} from '@windlass/postgres/sql';
+import { bindAll, createTransactionRunner, recordReading } from '@windlass/postgres/sql';
 import { cancelOperation } from './cancel-operation.ts';
 import { catchUp } from './catch-up.ts';
-import type { DatabaseStore } from './contract.ts';
 import { createDatabase } from './create-database.ts';
 import {
   countOverdue,
@@ -38,37 +32,38 @@ import {
 } from './read-statuses.ts';
 import { recordAndRelease } from './record-and-release.ts';
 
-export function createDatabaseStore(postgres: Postgres): DatabaseStore {
-  const bound = createBinder(postgres);
+export type DatabaseStore = ReturnType<typeof createDatabaseStore>;
+
+export function createDatabaseStore(postgres: Postgres) {
   return {
-    createDatabase: bound(createDatabase),
     transaction: createTransactionRunner(postgres),
-    getDatabase: bound(getDatabase),
-    getLastDatabase: bound(getLastDatabase),
-    resolveDatabase: bound(resolveDatabase),
-    listDatabases: bound(listDatabases),
-    getOperation: bound(getOperation),
-    listOperations: bound(listOperations),
-    countDatabases: bound(countDatabases),
-    listCandidates: bound(listCandidates),
-    withOperations: bound(withOperations),
-    listRecentOperations: bound(listRecentOperations),
-    readLeader: bound(readLeader),
-    cancelOperation: bound(cancelOperation),
-    countArchiveFailures: bound(countArchiveFailures),
-    countOverdue: bound(countOverdue),
-    readStalledOperations: bound(readStalledOperations),
     readResourceOwners: createReadResourceOwners(postgres),
-    leaseDatabase: bound(leaseDatabase),
-    renewLease: bound(renewLease),
-    setDeadlineClock: bound(setDeadlineClock),
-    recordAndRelease: bound(recordAndRelease),
-    catchUp: bound(catchUp),
-    findNamespace: bound(findNamespace),
-    findDue: bound(findDue),
-    recordReading: withErrorConversion((engine, operator, validMs) =>
-      recordClusterReading(postgres, [engine, operator], validMs),
-    ),
-    listKnownResources: bound(listKnownResources),
+    ...bindAll(postgres, {
+      createDatabase,
+      getDatabase,
+      getLastDatabase,
+      resolveDatabase,
+      listDatabases,
+      getOperation,
+      listOperations,
+      countDatabases,
+      listCandidates,
+      withOperations,
+      listRecentOperations,
+      readLeader,
+      cancelOperation,
+      countArchiveFailures,
+      countOverdue,
+      readStalledOperations,
+      leaseDatabase,
+      renewLease,
+      setDeadlineClock,
+      recordAndRelease,
+      catchUp,
+      findNamespace,
+      findDue,
+      recordReading,
+      listKnownResources,
+    }),
   };
 }

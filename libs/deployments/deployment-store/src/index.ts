@@ -24,7 +24,6 @@ export {
 export { findRollbackSpec } from './requests/find-rollback-spec.ts';
 export { lockRequest } from './requests/locked-request.ts';
 export type * from './requests/requests.ts';
-export type { SecretUserStore } from './requests/secret-users.ts';
 export type * from './revisions/revisions.ts';
 export type * from './status/status.ts';
-export { createDeploymentStores, type DeploymentStores } from './stores.ts';
+export * from './stores.ts';

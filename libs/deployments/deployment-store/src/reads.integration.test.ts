@@ -57,7 +57,9 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
   getRequest: async (store, scope) => {
     const all = await store.listRequests(everything, {}, firstPage);
     const byId = all.items.map(({ id }) => store.getRequest(scope, id));
-    const byRequestId = all.items.map(({ requestId }) => store.getRequest(scope, requestId));
+    const byRequestId = all.items.map(({ idempotencyKey }) =>
+      store.getRequest(scope, idempotencyKey),
+    );
     return Promise.all([...byId, ...byRequestId]);
   },
   listRequests: async (store, scope) => [

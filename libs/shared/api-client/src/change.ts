@@ -8,15 +8,18 @@ export type ChangeOptions = {
    * store the ID first. Then the same call after the restart changes nothing.
    * If the resource has been deleted since, the call throws `conflict`.
    */
-  readonly requestId?: string;
+  readonly idempotencyKey?: string;
   readonly signal?: AbortSignal;
 };
 
 const ACCEPTED = 202;
 
 /** The options for openapi-fetch. */
-export function toRequestInit<Params>(params: Params, { requestId, signal }: ChangeOptions = {}) {
-  const header = requestId === undefined ? {} : { 'X-Request-ID': requestId };
+export function toRequestInit<Params>(
+  params: Params,
+  { idempotencyKey, signal }: ChangeOptions = {},
+) {
+  const header = idempotencyKey === undefined ? {} : { 'X-Request-ID': idempotencyKey };
   return { params: { ...params, header }, ...(signal === undefined ? {} : { signal }) };
 }
 

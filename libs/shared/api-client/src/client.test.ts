@@ -118,7 +118,7 @@ describe('createRequest', () => {
     expect(new Set(ids).size).toBe(1);
     expect(ids[0]).toMatch(/^[0-9a-f-]{36}$/);
     for (const { body } of api.requests) expect(JSON.parse(body)).toEqual(web);
-    const again = await client.createRequest(web, { requestId: 'mine' });
+    const again = await client.createRequest(web, { idempotencyKey: 'mine' });
     expect(again).toEqual({ request, created: false });
     expect(api.requests[4]?.headers['x-request-id']).toBe('mine');
   });
@@ -136,7 +136,7 @@ describe('putDeployment', () => {
     const body = { image: 'nginx:1.27' };
     expect(await client.putDeployment('web', body)).toEqual({ request, changed: true });
     expect(await client.putDeployment('web', body)).toEqual({ request, changed: false });
-    const late = client.putDeployment('web', body, { requestId: 'mine' });
+    const late = client.putDeployment('web', body, { idempotencyKey: 'mine' });
     await expect(late).rejects.toMatchObject({ code: 'conflict' });
     const [first, retry, next, own] = api.requests.map(({ headers }) => headers['x-request-id']);
     expect([retry, own]).toEqual([first, 'mine']);
@@ -161,7 +161,7 @@ describe('putDeployment', () => {
 });
 
 describe('adoptDeployment, unadoptDeployment and putDatabase', () => {
-  const own = { requestId: 'mine' };
+  const own = { idempotencyKey: 'mine' };
   type Change = (client: ApiClient, options?: ChangeOptions) => Promise<{ changed: boolean }>;
   it.each<[string, Change]>([
     [
@@ -178,7 +178,7 @@ describe('adoptDeployment, unadoptDeployment and putDatabase', () => {
       expect((await change(client)).changed).toBe(true);
       expect((await change(client, own)).changed).toBe(false);
       const [first, ...later] = api.requests.map(({ headers }) => headers['x-request-id']);
-      expect(later).toEqual([first, own.requestId]);
+      expect(later).toEqual([first, own.idempotencyKey]);
       expect(api.requests[0]?.url).toBe(`/api/v1/${path}`);
     },
   );

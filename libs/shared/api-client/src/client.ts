@@ -47,7 +47,7 @@ export type ApiClient = Calls & {
   readonly me: (options?: { readonly signal?: AbortSignal }) => Promise<Schemas['Me']>;
   /**
    * Requests a deployment. Retries don't create a second request. If your program can crash, pass a
-   * `requestId`, and call this again with the same one.
+   * `idempotencyKey`, and call this again with the same one.
    */
   readonly createRequest: (
     body: Schemas['CreateDeploymentRequest'],

@@ -66,12 +66,12 @@ function toLogFields(
   status: number,
   durationMs: number,
 ): Readonly<Record<string, unknown>> {
-  const requestId = reply.getHeader('x-request-id');
+  const idempotencyKey = reply.getHeader('x-request-id');
   return {
     method: request.method,
     path: getUrlPath(request.url),
     status,
     duration_ms: Math.round(durationMs * 100) / 100,
-    ...(typeof requestId === 'string' && { request_id: requestId }),
+    ...(typeof idempotencyKey === 'string' && { request_id: idempotencyKey }),
   };
 }

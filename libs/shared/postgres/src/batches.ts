@@ -3,12 +3,13 @@
  * never fails because of another one: if PostgreSQL rejects a batch because of its data, each item
  * is retried alone.
  */
+
 import { assert } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Batcher, createBatcher } from '@windlass/lifecycle';
 import type { Metrics } from '@windlass/telemetry';
 import { convertError, getSqlState } from './errors.ts';
-import { retryRaces } from './query.ts';
+import { retryRaces, sql } from './query.ts';
 
 /**
  * Items per statement. Enough to share one commit among all callers of a busy process, and few
@@ -19,11 +20,11 @@ const itemsMax = 128;
 const queueMax = 8_192;
 
 /**
- * SQL to put after the query that reads the items from the JSON array in $1. It removes no row. The
+ * SQL to put after the query that reads the items from a JSON array. It removes no row. The
  * planner would expect 100 items, and scan a table of 10,000 rows for a single one. With a limit
  * that it doesn't know, it expects 10.
  */
-export const fewItems = 'LIMIT (SELECT jsonb_array_length($1::jsonb))';
+export const limitItems = (count: number) => sql`LIMIT (SELECT ${count}::int)`;
 
 type Settled<Out> =
   | { readonly ok: true; readonly value: Out }

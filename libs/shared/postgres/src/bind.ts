@@ -5,11 +5,24 @@ import { type Queryable, retryRaces } from './query.ts';
 
 type Method<Arguments extends readonly unknown[], Value> = (...values: Arguments) => Promise<Value>;
 
-/** Binds an operation to the pool, and converts its errors. */
-export function createBinder(postgres: Postgres) {
-  return <Arguments extends readonly unknown[], Value>(
-    operation: (postgres: Postgres, ...values: Arguments) => Promise<Value>,
-  ) => withErrorConversion((...values: Arguments) => operation(postgres, ...values));
+type Operations = Record<string, (postgres: Postgres, ...values: never[]) => Promise<unknown>>;
+
+type Bound<All extends Operations> = {
+  readonly [Name in keyof All]: All[Name] extends (
+    postgres: Postgres,
+    ...values: infer Arguments
+  ) => Promise<infer Value>
+    ? Method<Arguments, Value>
+    : never;
+};
+
+/** Binds the first parameter of each operation to the pool, and converts its errors. */
+export function bindAll<All extends Operations>(postgres: Postgres, operations: All): Bound<All> {
+  const methods = Object.entries(operations).map(([name, run]) => [
+    name,
+    withErrorConversion(run.bind(null, postgres)),
+  ]);
+  return Object.fromEntries(methods);
 }
 
 /** For an operation that already has its pool. */
@@ -30,7 +43,7 @@ export function withErrorConversion<Arguments extends readonly unknown[], Value>
  * `work` runs again, so it must have no other side effects. All of its queries must use `tx`,
  * because the pool may have no second connection.
  */
-export type RunTransaction = <Value>(
+type RunTransaction = <Value>(
   work: (tx: Queryable) => Promise<Value>,
   options?: { readonly rollBack: boolean },
 ) => Promise<Value>;

@@ -2,27 +2,30 @@
  * Records when a worker last read each kind of object from the cluster. The API uses these times to
  * detect stale health, so an outage changes no row of a deployment or database.
  */
+
 import type { Postgres } from './connect.ts';
+import { sql } from './query.ts';
 
-/** What is read together: all databases of an engine and operator, or all deployments. */
-export type ReadingKey = readonly [engine: string, operator: string];
-
-export async function recordClusterReading(
+/** All objects of an engine and operator were read now. After `validMs`, their health is unknown. */
+export async function recordReading(
   { prisma }: Postgres,
-  key: ReadingKey,
+  engine: string,
+  operator: string,
   validMs: number,
 ): Promise<void> {
-  await prisma.$executeRawUnsafe(recordStatement, ...key, validMs);
+  await prisma.$executeRaw`
+    INSERT INTO cluster_readings (engine, operator, read_at, valid_ms) VALUES (${engine},
+      ${operator}, now(), ${validMs})
+        ON CONFLICT (engine, operator) DO UPDATE SET read_at = now(), valid_ms = excluded.valid_ms`;
 }
 
-export const deploymentsReadingKey: ReadingKey = ['deployment', 'kubernetes'];
+/** Like `recordReading`, for all Deployments. */
+export function recordDeploymentsReading(postgres: Postgres, validMs: number): Promise<void> {
+  return recordReading(postgres, 'deployment', 'kubernetes', validMs);
+}
 
 /** SQL: when deployments were last read, if that is too long ago. Otherwise null. */
-export const deploymentsUnreadSince = `(
+export const deploymentsUnreadSince = sql`(
   SELECT read_at FROM cluster_readings
-   WHERE engine = '${deploymentsReadingKey[0]}' AND operator = '${deploymentsReadingKey[1]}'
+   WHERE engine = 'deployment' AND operator = 'kubernetes'
      AND read_at < now() - valid_ms * interval '1 millisecond')`;
-
-const recordStatement = `
-INSERT INTO cluster_readings (engine, operator, read_at, valid_ms) VALUES ($1, $2, now(), $3)
-    ON CONFLICT (engine, operator) DO UPDATE SET read_at = now(), valid_ms = excluded.valid_ms`;

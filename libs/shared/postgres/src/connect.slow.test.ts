@@ -16,6 +16,7 @@ import { connectPostgres, type Postgres } from './connect.ts';
 import type { PostgresTls } from './connection-options.ts';
 import { getSqlState } from './errors.ts';
 import { migrate } from './migrate/index.ts';
+import { raw } from './query.ts';
 import {
   connectForTest,
   openTestDatabase,
@@ -46,7 +47,7 @@ describe('connectPostgres', () => {
   it('disconnects from a server that has become a standby', async () => {
     const other = await connectForTest(db.url, 1);
     const run = (sql: string) =>
-      other.prisma.$transaction((client) => client.$executeRawUnsafe(sql));
+      other.prisma.$transaction((client) => client.$executeRaw(raw(sql)));
     await run('SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY');
     const write = () => run(`INSERT INTO users (id) VALUES ('standby') ON CONFLICT DO NOTHING`);
     expect(await write().catch(getSqlState)).toBe('25006');

@@ -3,10 +3,12 @@
  * are opened on demand and dropped when they fail. A restart of the server therefore only affects
  * the calls in flight.
  */
+
 import { withDeadline } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { Pool } from 'pg';
 import { checkUsable } from './check-usable.ts';
+import { Connection } from './connection.ts';
 import { type PostgresTls, readConnectionOptions } from './connection-options.ts';
 import { convertError } from './errors.ts';
 import { followCredentials } from './follow-credentials.ts';
@@ -31,7 +33,7 @@ export type Postgres = {
   readonly prisma: PrismaClient;
   /** Only for statements that a benchmark needs on `pg`. */
   readonly hotPath: HotPath;
-  /** For tests. Statements that are sent to it directly miss the rules of connection.ts. */
+  /** For tests. */
   readonly pool: Pool;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -63,6 +65,7 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
   const first = await read();
   const pool: Pool = new Pool({
     ...first,
+    Client: Connection,
     max: options.poolMax,
     idleTimeoutMillis: idleMs,
     query_timeout: responseDeadlineMs,
@@ -74,19 +77,23 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
   pool.on('error', (error) => log.warn('postgres_connection_lost', { error }));
   // A connection in use failed: its query reports it. Without a listener, the process would exit.
   pool.on('connect', (client) => client.on('error', () => undefined));
-  const prisma = await createPrisma(pool);
-  await ping(prisma).catch((error: unknown) => {
-    if (error instanceof Error && error.message === problems.statementMode) throw error;
-  });
+  const prisma = createPrisma(pool);
+  const hotPath = createHotPath(pool);
+  // `$connect` loads the query compiler, so that the first request doesn't have to.
+  await ping(hotPath)
+    .then(() => prisma.$connect())
+    .catch((error: unknown) => {
+      if (error instanceof Error && error.message === problems.statementMode) throw error;
+    });
   watchPool(pool, options.poolMax, metrics);
   let closing: Promise<void> | null = null;
   return {
     pool,
     prisma,
-    hotPath: createHotPath(pool),
+    hotPath,
     log,
     metrics,
-    ping: () => ping(prisma),
+    ping: () => ping(hotPath),
     close: () =>
       (closing ??= withDeadline(
         pool.end(),
@@ -96,9 +103,10 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
   };
 }
 
-async function ping(prisma: PrismaClient): Promise<void> {
+/** Not through Prisma, which drops the reasons of TLS errors. */
+async function ping(hotPath: HotPath): Promise<void> {
   try {
-    await withDeadline(checkUsable(prisma), pingDeadlineMs, 'the PostgreSQL ping');
+    await withDeadline(checkUsable(hotPath), pingDeadlineMs, 'the PostgreSQL ping');
   } catch (error) {
     throw convertError(error);
   }

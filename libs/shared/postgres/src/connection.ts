@@ -1,42 +1,40 @@
 /**
- * A connection from the pool, for one statement or one transaction. Everything that Prisma and the
- * hot paths send passes through here, so both follow the rules of ADR 0051.
+ * The pool's class of connections. It applies the rules of ADR 0051 to everything that Prisma and
+ * the hot paths send. With `pg`'s own class, session.slow.test.ts (settings behind PgBouncer) and
+ * connect.slow.test.ts (a server that hangs, or has become a standby) fail.
  */
 import { hash } from 'node:crypto';
-import type { Pool, QueryConfig, QueryResult } from 'pg';
+import { Client, type QueryConfig, type QueryResult } from 'pg';
 import { convertError, getSqlState } from './errors.ts';
 import { discardOldPlans, getBegin, isDirect } from './session.ts';
 
-export type Connection = {
-  readonly query: (config: QueryConfig) => Promise<QueryResult>;
-  /** Returns it to the pool. If its last statement has failed, it is closed instead. */
-  readonly release: () => void;
-};
+export class Connection extends Client {
+  #isInTransaction = false;
 
-export async function checkOut(pool: Pool): Promise<Connection & { readonly isDirect: boolean }> {
-  const client = await pool.connect();
-  let failure: { readonly error: unknown } | null = null;
-  let isFirst = true;
-  return {
-    isDirect: isDirect(client),
-    query: async (config) => {
-      if (failure !== null && isFatal(failure.error)) throw failure.error;
-      const text = config.text === 'BEGIN' ? getBegin(client) : config.text;
-      // Each text is prepared once per connection, so the number of texts must be limited.
-      const name = isDirect(client) && config.values?.length ? hash('sha1', text) : '';
-      try {
-        if (isFirst) await discardOldPlans(client);
-        isFirst = false;
-        const result = await client.query({ ...config, name, text });
-        failure = null;
-        return result;
-      } catch (error) {
-        failure = { error };
-        throw error;
-      }
-    },
-    release: () => client.release(failure !== null),
-  };
+  /** A plain string, as in the setup of a session, is sent as it is. The pool passes a callback. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- nothing else fits all of pg's overloads
+  override query(config: any, values?: any, callback?: any): any {
+    if (typeof config === 'string') return super.query(config, values, callback);
+    const result = this.#run(config).catch((error: unknown) => {
+      if (['BEGIN', 'ROLLBACK'].includes(config.text) || isFatal(error)) void this.end();
+      throw error;
+    });
+    return callback ? result.then((value) => callback(null, value), callback) : result;
+  }
+
+  async #run(config: QueryConfig): Promise<QueryResult> {
+    const { text, values } = config;
+    if (!this.#isInTransaction) await discardOldPlans(this);
+    if (text === 'BEGIN' || text === 'COMMIT' || text === 'ROLLBACK') {
+      this.#isInTransaction = text === 'BEGIN';
+      return super.query(text === 'BEGIN' ? getBegin(this) : text);
+    }
+    // Each text is prepared once per connection, so the number of texts must be limited.
+    const name = isDirect(this) && values?.length ? hash('sha1', text) : '';
+    if (isDirect(this) || this.#isInTransaction) return super.query({ ...config, name });
+    // Behind a pooler, only a transaction has our timeouts.
+    return runTransaction(this, () => this.query(config));
+  }
 }
 
 /** read_only_sql_transaction: this server is a standby now. A new connection finds the primary. */
@@ -49,27 +47,18 @@ function isFatal(error: unknown): boolean {
   return state === null ? convertError(error) !== error : state === readOnlyState;
 }
 
-export async function runStatement(pool: Pool, config: QueryConfig): Promise<QueryResult> {
-  const connection = await checkOut(pool);
-  // Behind a pooler, only a transaction has our timeouts.
-  if (!connection.isDirect) return runTransaction(connection, () => connection.query(config));
-  return connection.query(config).finally(connection.release);
-}
-
-/** Commits unless the work throws, and releases the connection. */
+/** Commits unless the work throws. */
 export async function runTransaction<Value>(
-  connection: Connection,
+  client: Pick<Client, 'query'>,
   work: () => Promise<Value>,
 ): Promise<Value> {
+  await client.query({ text: 'BEGIN' });
   try {
-    await connection.query({ text: 'BEGIN' });
     const value = await work();
-    await connection.query({ text: 'COMMIT' });
+    await client.query({ text: 'COMMIT' });
     return value;
   } catch (error) {
-    await connection.query({ text: 'ROLLBACK' }).catch(() => undefined);
+    await client.query({ text: 'ROLLBACK' }).catch(() => undefined);
     throw error;
-  } finally {
-    connection.release();
   }
 }

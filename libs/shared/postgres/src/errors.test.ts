@@ -1,11 +1,13 @@
+import { DriverAdapterError } from '@prisma/driver-adapter-utils';
 import { isTransient, WindlassError } from '@windlass/errors';
 import { DatabaseError } from 'pg';
 import { describe, expect, it } from 'vitest';
-import { convertError, DriverError, getSqlState } from './errors.ts';
+import { convertError } from './errors.ts';
 
 function serverError(code: string): DatabaseError {
   const error = new DatabaseError('message', 1, 'error');
   error.code = code;
+  error.severity = 'ERROR';
   return error;
 }
 
@@ -58,9 +60,12 @@ describe('convertError', () => {
   });
 
   it('unwraps errors that went through Prisma', () => {
-    const cause = serverError('57P01');
-    expect(getSqlState(new DriverError(cause))).toBe('57P01');
-    expect(convertError(new DriverError(cause))).toMatchObject({ code: 'unavailable', cause });
+    const driverAdapterError = new DriverAdapterError({ kind: 'ConnectionClosed' });
+    const closed = Object.assign(new Error('prisma'), {
+      code: 'P2010',
+      meta: { driverAdapterError },
+    });
+    expect(convertError(closed)).toMatchObject({ code: 'unavailable' });
     const timedOut = Object.assign(new Error('prisma'), { code: 'P2028' });
     expect(convertError(timedOut)).toMatchObject({ code: 'unavailable' });
   });

@@ -3,6 +3,7 @@
  * original error as the cause. So do the problems that an admin must fix (problems.ts): they are
  * outages too. All others stay as they are.
  */
+import { isDriverAdapterError } from '@prisma/driver-adapter-utils';
 import { isTransient, WindlassError } from '@windlass/errors';
 import { findProblem } from './problems.ts';
 
@@ -39,24 +40,23 @@ const transientMessages: readonly RegExp[] = [
   /^Cannot use a pool after calling end on the pool$/,
 ];
 
-/** Prisma's code for a transaction that has timed out, for example while the process was paused. */
-const transactionTimeoutCode = 'P2028';
+const transientPrismaCodes: ReadonlySet<unknown> = new Set([
+  'P2028', // a transaction has timed out, for example while the process was paused
+  'DatabaseNotReachable',
+  'ConnectionClosed',
+  'SocketTimeout',
+  'TlsConnectionError',
+]);
 
 /** Text that PostgreSQL can't store: an invalid encoding, a NUL, an unpaired surrogate. */
 const unstorableStates: ReadonlySet<string> = new Set(['22021', '22P05']);
 
-/**
- * Carries an error of `pg` through Prisma. Prisma rewrites errors that have a code, and drops what
- * problems.ts needs to explain them.
- */
-export class DriverError extends Error {
-  constructor(cause: unknown) {
-    super(`a call to PostgreSQL failed: ${String(cause)}`, { cause });
-  }
-}
-
+/** Rebuilds the error of `pg` from Prisma's. Without a response, the code is the adapter's kind. */
 function unwrap(error: unknown): unknown {
-  return error instanceof DriverError ? error.cause : error;
+  const inner: unknown = Object(error).meta?.driverAdapterError ?? error;
+  if (!(inner instanceof Error) || !isDriverAdapterError(inner)) return error;
+  const { kind, originalCode = kind, originalMessage = inner.message } = inner.cause;
+  return Object.assign(new Error(originalMessage), inner.cause, { code: originalCode });
 }
 
 /** The SQLSTATE of an error from `pg` or Prisma. Null if there is none. */
@@ -97,9 +97,9 @@ export function createUnstorableTextError(cause?: unknown): WindlassError {
 }
 
 function isTransientError(error: Error, state: string | null): boolean {
-  if (state === notAcceptingState) return 'severity' in error && error.severity === 'FATAL';
+  if (state === notAcceptingState) return !('severity' in error && error.severity === 'ERROR');
   if (state !== null) return transientStates.has(state) || transientStates.has(state.slice(0, 2));
   if (isTransient(error)) return true;
   if (transientMessages.some((form) => form.test(error.message))) return true;
-  return 'code' in error && error.code === transactionTimeoutCode;
+  return 'code' in error && transientPrismaCodes.has(error.code);
 }

@@ -5,12 +5,14 @@
  *
  * The methods are named like Prisma's, so that a statement can run on either.
  */
-import { type Pool, type QueryConfig, type QueryResult, TypeOverrides, types } from 'pg';
-import { checkOut, runStatement, runTransaction } from './connection.ts';
+
+import { type Pool, TypeOverrides, types } from 'pg';
+import { runTransaction } from './connection.ts';
+import { type Sql, sql } from './query.ts';
 
 /** Prisma, the hot path, or a transaction of either. */
 export type RawQueryable = {
-  $queryRawUnsafe<Rows>(text: string, ...values: unknown[]): Promise<Rows>;
+  $queryRaw<Rows>(query: TemplateStringsArray | Sql, ...values: unknown[]): Promise<Rows>;
 };
 
 export type HotPath = RawQueryable & {
@@ -19,10 +21,10 @@ export type HotPath = RawQueryable & {
 
 export function createHotPath(pool: Pool): HotPath {
   return {
-    ...toQueryable((config) => runStatement(pool, config)),
+    ...toQueryable(pool),
     $transaction: async (work) => {
-      const connection = await checkOut(pool);
-      return runTransaction(connection, () => work(toQueryable(connection.query)));
+      const client = await pool.connect();
+      return runTransaction(client, () => work(toQueryable(client))).finally(client.release);
     },
   };
 }
@@ -31,10 +33,12 @@ export function createHotPath(pool: Pool): HotPath {
 const modelTypes = new TypeOverrides();
 modelTypes.setTypeParser(types.builtins.INT8, BigInt);
 
-function toQueryable(run: (config: QueryConfig) => Promise<QueryResult>): RawQueryable {
+function toQueryable(client: Pick<Pool, 'query'>): RawQueryable {
   return {
-    $queryRawUnsafe: async <Rows>(text: string, ...values: unknown[]) =>
+    $queryRaw: async <Rows>(query: TemplateStringsArray | Sql, ...parts: unknown[]) => {
+      const { text, values } = 'text' in query ? query : sql(query, ...parts);
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the caller names the type
-      (await run({ text, values, types: modelTypes })).rows as Rows,
+      return (await client.query({ text, values, types: modelTypes })).rows as Rows;
+    },
   };
 }

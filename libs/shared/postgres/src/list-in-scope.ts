@@ -6,37 +6,33 @@
  *
  * These subqueries only choose the index to scan. Each one checks the whole condition.
  */
+
 import type { Scope } from './contract.ts';
 import type { Queryable } from './query.ts';
-import { inScope, scopeValues } from './scope.ts';
+import { type Alias, join, raw, type Sql, sql } from './query.ts';
+import { inScope } from './scope.ts';
 
 /** The SQL of a list. All parts are constants, and use the same alias for the table. */
 export type ScopedList = {
   /** Has an index on (user_id, key), and one on (namespace, key). */
-  readonly table: string;
+  readonly table: Sql;
   /** The table lacks the second index. For members of teams, it is read until the page is full. */
   readonly lacksNamespaceIndex?: true;
-  readonly alias: string;
+  readonly alias: Alias;
   /** A unique column, which orders the list. */
-  readonly key: string;
+  readonly key: 'id' | 'identifier';
   readonly order: 'ASC' | 'DESC';
   /** Which rows of the table are in the list. Must imply the condition of partial indexes. */
-  readonly where: string;
+  readonly where: Sql;
   /** `SELECT … FROM …` for the rows of the page. */
-  readonly select: string;
+  readonly select: Sql;
 };
 
-/** Values by SQL expression. Undefined values are left out. */
-type Compared<Value> = Readonly<Record<string, Value | undefined>>;
-
 export type ScopedPage = {
-  readonly equal?: Compared<unknown>;
-  readonly anyOf?: Compared<readonly string[]>;
-  /** Matches a case-insensitive substring. No character has a special meaning. */
-  readonly contains?: Compared<string>;
-  readonly atLeast?: Compared<unknown>;
+  /** Further conditions. False stands for a filter that is not used. */
+  readonly where: readonly (Sql | false)[];
   /** Only rows with this value. They are read from the index on (expression, key), in any scope. */
-  readonly indexed?: { readonly expression: string; readonly value: string } | undefined;
+  readonly indexed?: { readonly expression: Sql; readonly value: string } | undefined;
   /** Only rows in these namespaces. */
   readonly namespaces?: readonly string[] | undefined;
   /** The last key of the previous page. */
@@ -45,81 +41,66 @@ export type ScopedPage = {
 };
 
 /** SQL: the short name of an identifier, written as in the indexes. */
-export function selectShortName(identifier: string): string {
-  return `split_part(${identifier}, '.', 1)`;
+export function selectShortName(identifier: Sql): Sql {
+  return sql`split_part(${identifier}, '.', 1)`;
 }
 
 /** For `indexed`: finds both `web` and `web.shop`. @param column with its alias */
-export function byShortName(column: string, name: string | undefined): ScopedPage['indexed'] {
+export function byShortName(column: Sql, name: string | undefined): ScopedPage['indexed'] {
   return name === undefined ? undefined : { expression: selectShortName(column), value: name };
 }
 
+/** SQL: has this text, ignoring case. No character has a special meaning. */
+export function contains(column: Sql, text: string): Sql {
+  return sql`strpos(lower(${column}), lower(${text})) > 0`;
+}
+
+/** Each combination of filters is another statement, so that it gets its own plan. */
 export function listInScope<Row>(
   target: Queryable,
   list: ScopedList,
   scope: Scope,
   page: ScopedPage,
 ): Promise<readonly Row[]> {
-  const { text, values } = buildListStatement(list, scope, page);
-  // A statement for each combination of filters, so that each one gets its own plan.
-  return target.$queryRawUnsafe<Row[]>(text, ...values);
-}
-
-function buildListStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
-  const { table, alias, order } = list;
-  const key = `${alias}.${list.key}`;
-  const values = [...scopeValues(scope)];
-  const parameter = (value: unknown) => `$${values.push(value)}`;
-  // PostgreSQL reuses a plan unless the actual values give a cheaper one. Planning would take as
-  // long as reading the page.
-  const hidden = (value: unknown, type: string) => `(SELECT ${parameter(value)}::${type})`;
-  const limit = hidden(page.limit, 'integer');
   const { indexed, namespaces, after } = page;
-  const compare = (compared: Compared<unknown>, sql: (left: string, right: string) => string) =>
-    Object.entries(compared)
-      .filter(([, value]) => value !== undefined)
-      .map(([expression, value]) => sql(expression, parameter(value)));
+  const [alias, column, order] = [raw(list.alias), raw(list.key), raw(list.order)];
+  const key = sql`${alias}.${column}`;
+  // Subqueries hide values from the planner, so it reuses a plan. Planning would take as long as
+  // reading the page.
+  const limit = sql`(SELECT ${page.limit}::integer)`;
   const conditions = [
     list.where,
     // Hides its selectivity. Almost all rows of a subquery match, but the planner would expect
     // almost none, and sort all rows of the namespace instead of reading the first ones from the
     // index.
-    `coalesce(${inScope(alias)}, false)`,
-    ...compare(page.equal ?? {}, (left, right) => `${left} = ${right}`),
-    ...compare(page.anyOf ?? {}, (left, right) => `${left} = ANY(${right})`),
-    ...compare(page.contains ?? {}, (left, right) => `strpos(lower(${left}), lower(${right})) > 0`),
-    ...compare(page.atLeast ?? {}, (left, right) => `${left} >= ${right}`),
-    ...(namespaces === undefined ? [] : [`${alias}.namespace = ANY(${parameter(namespaces)})`]),
-    ...(after === null ? [] : [`${key} ${order === 'ASC' ? '>' : '<'} ${parameter(after)}`]),
-  ];
-  const keys = `SELECT ${key} FROM ${table} ${alias} WHERE ${conditions.join(' AND ')}`;
+    sql`coalesce(${inScope(list.alias, scope)}, false)`,
+    ...page.where,
+    namespaces !== undefined && sql`${alias}.namespace = ANY(${namespaces})`,
+    after !== null && (list.order === 'ASC' ? sql`${key} > ${after}` : sql`${key} < ${after}`),
+  ].filter((condition) => condition !== false);
+  const keys = sql`SELECT ${key} FROM ${list.table} ${alias} WHERE ${join(conditions, ' AND ')}`;
   // With a plain `=`, the primary key would have the right order too. PostgreSQL then often prefers
   // it, and reads the whole table for a namespace or user with few rows.
-  const keysWith = (expression: string, value: string) => `(
+  const keysWith = (expression: Sql, value: unknown) => sql`(
     ${keys} AND ${expression} = ANY(ARRAY[${value}])
      ORDER BY ${expression} ${order}, ${key} ${order} LIMIT ${limit})`;
-  const sources = findSources(scope, namespaces);
-  const inNamespaces = (names: string) => `
-    SELECT found.* FROM unnest(${names}) AS place,
-           LATERAL ${keysWith(`${alias}.namespace`, 'place')} found`;
-  const scopeSubqueries = () =>
-    sources === null || (list.lacksNamespaceIndex && sources.namespaces.length > 0)
-      ? [`${keys} ORDER BY ${key} ${order} LIMIT ${limit}`]
-      : [
-          ...(sources.ownRows ? [keysWith(`${alias}.user_id`, '$1')] : []),
-          inNamespaces(hidden(sources.namespaces, 'text[]')),
-        ];
-  const subqueries =
-    indexed === undefined
-      ? scopeSubqueries()
-      : [keysWith(indexed.expression, parameter(indexed.value))];
-  const text = `
-${list.select}
- WHERE ${key} = ANY(ARRAY(
-   SELECT DISTINCT ${list.key} FROM (${subqueries.join(' UNION ALL ')}) parts
-    ORDER BY ${list.key} ${order} LIMIT ${limit}))
- ORDER BY ${key} ${order}`;
-  return { text, values };
+  const selectKeys = () => {
+    if (indexed !== undefined) return keysWith(indexed.expression, indexed.value);
+    const sources = findSources(scope, namespaces);
+    if (sources === null || (list.lacksNamespaceIndex && sources.namespaces.length > 0)) {
+      return sql`${keys} ORDER BY ${key} ${order} LIMIT ${limit}`;
+    }
+    const shared = sql`
+      SELECT found.* FROM unnest((SELECT ${sources.namespaces}::text[])) AS place,
+             LATERAL ${keysWith(sql`${alias}.namespace`, sql`place`)} found`;
+    if (!sources.ownRows) return shared;
+    return sql`${keysWith(sql`${alias}.user_id`, scope.userId)} UNION ALL ${shared}`;
+  };
+  return target.$queryRaw<Row[]>`
+    ${list.select}
+     WHERE ${key} = ANY(ARRAY(
+       SELECT DISTINCT ${column} FROM (${selectKeys()}) parts ORDER BY ${column} ${order} LIMIT ${limit}))
+     ORDER BY ${key} ${order}`;
 }
 
 /** Where to find the rows of a scope that are in the `requested` namespaces. Null: anywhere. */

@@ -62,6 +62,8 @@ const patterns: readonly (readonly [RegExp, Problem])[] = [
 /** Null if the error has another cause. */
 export function findProblem(error: unknown): Problem | null {
   if (!(error instanceof Error)) return null;
-  const text = `${'code' in error ? String(error.code) : ''} ${error.message}`;
+  // Prisma puts the name of the call into the first lines.
+  const message = error.message.trim().split('\n').at(-1);
+  const text = `${'code' in error ? String(error.code) : ''} ${message}`;
   return patterns.find(([pattern]) => pattern.test(text))?.[1] ?? null;
 }

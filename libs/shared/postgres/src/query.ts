@@ -1,20 +1,20 @@
 /** Helpers for raw SQL and transactions. The store converts their errors later (bind.ts). */
-import { assert } from '@windlass/base';
 import { getSqlState } from './errors.ts';
-import type { Prisma } from './generated/client.ts';
+import { Prisma } from './generated/client.ts';
 
 /** Prisma's client, or one of its transactions. */
 export type Queryable = Prisma.TransactionClient;
 
-/** The only row of a raw statement, or null. */
-export async function queryOne<Row>(
-  target: Queryable,
-  text: string,
-  ...values: readonly unknown[]
-): Promise<Row | null> {
-  const rows = await target.$queryRawUnsafe<Row[]>(text, ...values);
-  assert(rows.length <= 1, 'the statement returns at most one row');
-  return rows[0] ?? null;
+/** Parts of statements. In a template, a string is always a parameter, and never becomes SQL. */
+export const { sql, raw, join, empty } = Prisma;
+export type Sql = Prisma.Sql;
+
+/** The name of a table in a statement. A union, so that no input can reach `raw`. */
+export type Alias = 'a' | 'd' | 'l' | 'q' | 'r' | 's' | 'w';
+
+/** SQL: a duration, to add to PostgreSQL's clock. */
+export function toInterval(durationMs: number): Sql {
+  return sql`(${durationMs}::float8 * interval '1 millisecond')`;
 }
 
 /** Errors caused by another transaction. PostgreSQL has rolled back ours. */

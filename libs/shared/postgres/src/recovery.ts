@@ -2,11 +2,11 @@
  * Detects that this database may have been restored, and tracks the objects in the cluster that
  * have no record. Read next: docs/design-decisions/0050-the-cluster-wins-after-a-restore.md.
  */
-import { createBinder } from './bind.ts';
+
+import { bindAll } from './bind.ts';
 import type { Postgres } from './connect.ts';
-import type * as Model from './generated/client.ts';
 import type { SubjectKind } from './journal/contract.ts';
-import { queryOne } from './query.ts';
+import { type Sql, sql, toInterval } from './query.ts';
 import { toSanitizedJson } from './text.ts';
 
 /** A Deployment, or the resource of a database, with the labels of Windlass. */
@@ -20,29 +20,7 @@ type MarkedObject = {
   readonly installation: string | null;
 };
 
-export type RecoveryStore = {
-  /**
-   * The epoch changes with each restore, failover and restart of PostgreSQL. Returns the current
-   * one, or null if the records have already been compared with the cluster in it.
-   */
-  readonly findNewEpoch: () => Promise<string | null>;
-  /** Call this after the comparison. */
-  readonly saveEpoch: (epoch: string) => Promise<void>;
-  /** Whether a row from this time may have come from a backup. */
-  readonly predatesEpoch: (time: Date) => Promise<boolean>;
-  /**
-   * Replaces the stored list with the given objects that have no record.
-   *
-   * @param objects each Deployment includes the ID of its request
-   * @returns the number of objects without a record
-   */
-  readonly saveUnknown: (
-    objects: readonly (MarkedObject & { readonly request?: string })[],
-  ) => Promise<number>;
-  readonly listUnknown: () => Promise<readonly MarkedObject[]>;
-  /** The records that were updated from the cluster in this time, newest first. */
-  readonly listCatchUps: (ageMs: number) => Promise<readonly CatchUp[]>;
-};
+export type RecoveryStore = ReturnType<typeof createRecoveryStore>;
 
 type CatchUp = { readonly kind: SubjectKind; readonly name: string; readonly at: Date };
 
@@ -55,38 +33,98 @@ export const catchUpActions = {
 /** About 2 MB. After these are taken over, the next list has the others. */
 const unknownObjectsMax = 10_000;
 
-export function createRecoveryStore(postgres: Postgres): RecoveryStore {
-  const bound = createBinder(postgres);
-  return {
-    findNewEpoch: bound(async ({ prisma }) => {
-      return (
-        (await queryOne<Pick<Model.Recovery, 'epoch'>>(prisma, newEpochStatement))?.epoch ?? null
-      );
-    }),
-    saveEpoch: bound(async ({ prisma }, epoch: string) => {
-      await prisma.$executeRawUnsafe(saveEpochStatement, epoch);
-    }),
-    predatesEpoch: bound(
-      async ({ prisma }, time: Date) => (await queryOne(prisma, predatesStatement, time)) !== null,
-    ),
-    saveUnknown: bound(async ({ prisma }, objects: readonly MarkedObject[]) => {
-      const row = await queryOne<{ count: number }>(
-        prisma,
-        saveStatement,
-        toSanitizedJson(objects),
-      );
-      return row?.count ?? 0;
-    }),
-    listUnknown: bound(({ prisma }) => prisma.$queryRawUnsafe<MarkedObject[]>(unknownStatement)),
-    listCatchUps: bound(({ prisma }, ageMs: number) =>
-      prisma.$queryRawUnsafe<CatchUp[]>(catchUpsStatement, ageMs),
-    ),
-  };
+export function createRecoveryStore(postgres: Postgres) {
+  return bindAll(postgres, {
+    findNewEpoch,
+    saveEpoch,
+    predatesEpoch,
+    saveUnknown,
+    listUnknown,
+    listCatchUps,
+  });
+}
+
+/**
+ * The epoch changes with each restore, failover and restart of PostgreSQL. Returns the current
+ * one, or null if the records have already been compared with the cluster in it.
+ */
+async function findNewEpoch({ prisma }: Postgres): Promise<string | null> {
+  const [row] = await prisma.$queryRaw<{ epoch: string }[]>`
+    SELECT ${currentEpoch} AS epoch FROM recovery WHERE singleton AND epoch <> ${currentEpoch}`;
+  return row?.epoch ?? null;
+}
+
+/** Call this after the comparison. */
+async function saveEpoch({ prisma }: Postgres, epoch: string): Promise<void> {
+  // A dump from another server has transaction IDs that this one hasn't reached yet. The feed would
+  // send those rows as new events when it gets there. /
+  await prisma.$executeRaw`
+    WITH forgotten AS (
+      DELETE FROM activity WHERE txid > pg_snapshot_xmax(pg_current_snapshot())
+    )
+    UPDATE recovery SET epoch = ${epoch}, epoch_since = now() WHERE singleton AND epoch <> ${epoch}`;
+}
+
+/** Whether a row from this time may have come from a backup. */
+async function predatesEpoch({ prisma }: Postgres, time: Date): Promise<boolean> {
+  const count = await prisma.$executeRaw`
+    SELECT FROM recovery WHERE singleton AND (epoch <> ${currentEpoch} OR epoch_since > ${time})`;
+  return count > 0;
+}
+
+/**
+ * Replaces the stored list with the given objects that have no record.
+ *
+ * @param objects each Deployment includes the ID of its request
+ * @returns the number of objects without a record
+ */
+async function saveUnknown(
+  { prisma }: Postgres,
+  objects: readonly (MarkedObject & { readonly request?: string })[],
+): Promise<number> {
+  const [{ count }] = await prisma.$queryRaw<[{ count: number }]>`
+    UPDATE recovery
+       SET listed_at = now(), unknown_objects = (
+         SELECT coalesce(jsonb_agg(unknown), '[]') FROM (
+           SELECT o.kind, o.namespace, o.name, o.identifier, o.installation
+             FROM jsonb_to_recordset(${toSanitizedJson(objects)}::jsonb) AS o(${objectColumns},
+                    request text)
+            WHERE CASE o.kind
+                    WHEN 'deployment' THEN NOT ${isKnownRequest(sql`o.request`)}
+                    ELSE NOT ${isKnownResource} END
+            ORDER BY o.kind, o.namespace, o.name
+            LIMIT ${unknownObjectsMax}) unknown)
+     WHERE singleton
+    RETURNING jsonb_array_length(unknown_objects) AS count`;
+  return count;
+}
+
+function listUnknown({ prisma }: Postgres): Promise<readonly MarkedObject[]> {
+  // Leaves out what was adopted since the list was made.
+  return prisma.$queryRaw`
+    SELECT o.* FROM recovery, jsonb_to_recordset(unknown_objects) AS o(${objectColumns})
+     WHERE singleton AND NOT (o.kind = 'database' AND ${isKnownResource})
+       AND (SELECT r.revision FROM revisions r
+             WHERE o.kind = 'deployment' AND r.identifier = o.identifier AND r.operation = 'ADOPT'
+               AND r.status = 'SUCCESS' AND r.ended_at > listed_at
+             LIMIT 1) IS NULL`;
+}
+
+/** The records that were updated from the cluster in this time, newest first. */
+function listCatchUps({ prisma }: Postgres, ageMs: number): Promise<readonly CatchUp[]> {
+  return prisma.$queryRaw`
+    SELECT CASE action WHEN ${catchUpActions.database} THEN 'database' ELSE 'deployment' END AS kind,
+           target AS name, at
+      FROM audit_log
+     WHERE user_id = 'windlass' AND at > now() - ${toInterval(ageMs)}
+       AND action IN (${catchUpActions.deployment}, ${catchUpActions.database})
+     ORDER BY id DESC
+     LIMIT ${unknownObjectsMax}`;
 }
 
 /** SQL: whether this text is the ID of a request. Annotations can contain anything. */
-export function isKnownRequest(text: string): string {
-  return `((SELECT q.id FROM deployment_requests q
+export function isKnownRequest(text: Sql): Sql {
+  return sql`((SELECT q.id FROM deployment_requests q
              WHERE q.id = CASE WHEN ${text} ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
                                THEN ${text}::uuid END) IS NOT NULL)`;
 }
@@ -95,57 +133,11 @@ export function isKnownRequest(text: string): string {
  * Only pg_restore writes the row of `installation` again, which changes its xmin. After a
  * point-in-time recovery or a failover, another server process responds.
  */
-const currentEpoch = `(
+const currentEpoch = sql`(
   SELECT xmin::text || '/' || extract(epoch FROM pg_postmaster_start_time())::text
     FROM installation WHERE singleton)`;
 
-const newEpochStatement = `SELECT ${currentEpoch} AS epoch FROM recovery WHERE singleton AND epoch <> ${currentEpoch}`;
+const objectColumns = sql`kind text, namespace text, name text, identifier text, installation text`;
 
-/**
- * A dump from another server has transaction IDs that this one hasn't reached yet. The feed would
- * send those rows as new events when it gets there.
- */
-const saveEpochStatement = `
-WITH forgotten AS (
-  DELETE FROM activity WHERE txid > pg_snapshot_xmax(pg_current_snapshot())
-)
-UPDATE recovery SET epoch = $1, epoch_since = now() WHERE singleton AND epoch <> $1`;
-
-const predatesStatement = `SELECT FROM recovery WHERE singleton AND (epoch <> ${currentEpoch} OR epoch_since > $1)`;
-
-const objectColumns = 'kind text, namespace text, name text, identifier text, installation text';
-
-const isKnownResource = `((SELECT d.id FROM databases d
+const isKnownResource = sql`((SELECT d.id FROM databases d
                            WHERE d.resource_name = o.name AND d.namespace = o.namespace) IS NOT NULL)`;
-
-const saveStatement = `
-UPDATE recovery
-   SET listed_at = now(), unknown_objects = (
-     SELECT coalesce(jsonb_agg(unknown), '[]') FROM (
-       SELECT o.kind, o.namespace, o.name, o.identifier, o.installation
-         FROM jsonb_to_recordset($1::jsonb) AS o(${objectColumns}, request text)
-        WHERE CASE o.kind
-                WHEN 'deployment' THEN NOT ${isKnownRequest('o.request')}
-                ELSE NOT ${isKnownResource} END
-        ORDER BY o.kind, o.namespace, o.name
-        LIMIT ${unknownObjectsMax}) unknown)
- WHERE singleton
-RETURNING jsonb_array_length(unknown_objects) AS count`;
-
-/** Leaves out what was adopted since the list was made. */
-const unknownStatement = `
-SELECT o.* FROM recovery, jsonb_to_recordset(unknown_objects) AS o(${objectColumns})
- WHERE singleton AND NOT (o.kind = 'database' AND ${isKnownResource})
-   AND (SELECT r.revision FROM revisions r
-         WHERE o.kind = 'deployment' AND r.identifier = o.identifier AND r.operation = 'ADOPT'
-           AND r.status = 'SUCCESS' AND r.ended_at > listed_at
-         LIMIT 1) IS NULL`;
-
-const catchUpsStatement = `
-SELECT CASE action WHEN '${catchUpActions.database}' THEN 'database' ELSE 'deployment' END AS kind,
-       target AS name, at
-  FROM audit_log
- WHERE user_id = 'windlass' AND at > now() - $1 * interval '1 millisecond'
-   AND action IN ('${catchUpActions.deployment}', '${catchUpActions.database}')
- ORDER BY id DESC
- LIMIT ${unknownObjectsMax}`;

@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Postgres } from './connect.ts';
 import type { RawQueryable } from './hot-path.ts';
 import { migrate } from './migrate/index.ts';
+import { sql } from './query.ts';
 import { connectForTest, quietLog } from './testing/test-database.ts';
 
 type PoolMode = Parameters<typeof startPgBouncer>[0]['poolMode'];
@@ -32,15 +33,15 @@ async function connect(url: string): Promise<Postgres> {
   return postgres;
 }
 
-const settingsText = `
+const settings = sql`
 SELECT current_setting('statement_timeout') AS statement, current_setting('jit') AS jit,
        current_setting('idle_in_transaction_session_timeout') AS idle,
        current_setting('transaction_isolation') AS isolation, to_timestamp(0) AS time,
-       $1::timestamptz = to_timestamp(0) AS "isSameTime"`;
+       ${new Date(0)}::timestamptz = to_timestamp(0) AS "isSameTime"`;
 
 async function expectOurSettings({ prisma, hotPath }: Postgres): Promise<void> {
   const time = new Date(0);
-  const read = (client: RawQueryable) => client.$queryRawUnsafe(settingsText, time);
+  const read = (client: RawQueryable) => client.$queryRaw(settings);
   const ours = { statement: '10s', jit: 'off', idle: '1min', isolation: 'read committed' };
   const expected = [{ ...ours, time, isSameTime: true }];
   expect(await read(prisma)).toEqual(expected);
@@ -50,10 +51,14 @@ async function expectOurSettings({ prisma, hotPath }: Postgres): Promise<void> {
 }
 
 it('a direct connection has our settings, and keeps prepared statements', async () => {
-  const postgres = await connect(await createDatabase());
+  const url = await createDatabase();
+  // As an app that starts before its migrations.
+  const postgres = await connect(url);
+  await expect(postgres.prisma.user.count()).rejects.toThrow('does not exist');
+  await migrate({ databaseUrl: url, log: quietLog });
   await expectOurSettings(postgres);
   const { rows } = await postgres.pool.query('SELECT statement FROM pg_prepared_statements');
-  expect(rows).toContainEqual({ statement: settingsText });
+  expect(rows).toContainEqual({ statement: settings.text });
 });
 
 describe.skipIf(isMissing('pgbouncer'))('behind PgBouncer', () => {

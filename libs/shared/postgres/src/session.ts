@@ -5,7 +5,7 @@
  * statements. Behind a pooler such as PgBouncer, each transaction may get another session, which
  * other programs use too. So we leave nothing in it, whatever the pooler's mode is.
  */
-import type { ClientBase, Pool, PoolClient } from 'pg';
+import type { ClientBase, Pool } from 'pg';
 
 /** PgBouncer rejects these as startup parameters, so they are set with SQL. */
 const settings = [
@@ -72,7 +72,7 @@ export async function setUpSession(pool: Pool, client: ClientBase): Promise<void
 }
 
 /** Makes the server replan each statement at its next use, for the current size of the tables. */
-export async function discardOldPlans(client: PoolClient): Promise<void> {
+export async function discardOldPlans(client: ClientBase): Promise<void> {
   const nowMs = performance.now();
   if (nowMs - (plannedAtMs.get(client) ?? nowMs) < planAgeMsMax) return;
   plannedAtMs.set(client, nowMs);

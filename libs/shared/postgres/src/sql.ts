@@ -1,24 +1,38 @@
 /** Building blocks for the stores of deployments and databases. Apps don't need them. */
-export { createStatementBatcher, fewItems } from './batches.ts';
+export { createStatementBatcher, limitItems } from './batches.ts';
 export {
-  createBinder,
+  bindAll,
   createTransactionRunner,
-  type RunTransaction,
   withErrorConversion,
 } from './bind.ts';
 export {
-  deploymentsReadingKey,
   deploymentsUnreadSince,
-  recordClusterReading,
+  recordDeploymentsReading,
+  recordReading,
 } from './cluster-readings.ts';
 export { fromJson, type OuterJoined, oneOf } from './column-values.ts';
 export { getSqlState } from './errors.ts';
 export type * as Model from './generated/client.ts';
 export type { RawQueryable } from './hot-path.ts';
-export { byShortName, listInScope, type ScopedList, selectShortName } from './list-in-scope.ts';
-export { lockUsers } from './lock-users.ts';
+export {
+  byShortName,
+  contains,
+  listInScope,
+  type ScopedList,
+  selectShortName,
+} from './list-in-scope.ts';
+export { lockName, lockUsers } from './locks.ts';
 export { afterNumber, afterUuid, toPage } from './pages.ts';
-export { type Queryable, queryOne, retryRaces } from './query.ts';
+export {
+  type Alias,
+  empty,
+  type Queryable,
+  raw,
+  retryRaces,
+  type Sql,
+  sql,
+  toInterval,
+} from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
-export { filterValues, inFilter, inScope, scopeValues } from './scope.ts';
+export { inFilter, inScope } from './scope.ts';
 export { toSanitizedJson, toStrictJson, truncateMessage } from './text.ts';

@@ -2,7 +2,7 @@
  * A copy of the namespaces that belong to teams. Workers write it and the API reads it, so the API
  * knows the teams during an outage of the cluster. Read next: docs/teams.md.
  */
-import { createBinder } from './bind.ts';
+import { bindAll } from './bind.ts';
 import type { Postgres } from './connect.ts';
 
 export type TeamNamespace = {
@@ -15,58 +15,56 @@ export type TeamNamespace = {
   readonly hosts: readonly string[];
 };
 
-export type TeamStore = {
-  /** All namespaces that have ever had the label, by name. */
-  readonly listNamespaces: () => Promise<readonly TeamNamespace[]>;
-  /** Read this before you list the cluster's namespaces, and pass it to `saveList`. */
-  readonly listVersion: () => Promise<string>;
-  /**
-   * Saves all namespaces that have the label now. All others lose their team and their members.
-   *
-   * This is a compare-and-swap: it only saves a list that began after the last one was saved. So an
-   * older list never replaces a newer one. Resource versions can't be used for this, because they
-   * are lower after a restore of the cluster.
-   *
-   * @returns the rows that have changed; none if another list was saved since `version` was read
-   */
-  readonly saveList: (
-    version: string,
-    labelled: readonly TeamNamespace[],
-  ) => Promise<readonly TeamNamespace[]>;
-};
+export type TeamStore = ReturnType<typeof createTeamStore>;
 
-export function createTeamStore(postgres: Postgres): TeamStore {
-  const bound = createBinder(postgres);
-  return {
-    listNamespaces: bound(({ prisma }) =>
-      prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } }),
-    ),
-    listVersion: bound(async ({ prisma }) => {
-      return String((await prisma.teamList.findFirstOrThrow()).version);
-    }),
-    saveList: bound(({ prisma }, version: string, labelled: readonly TeamNamespace[]) =>
-      prisma.$queryRawUnsafe<TeamNamespace[]>(saveStatement, version, JSON.stringify(labelled)),
-    ),
-  };
+export function createTeamStore(postgres: Postgres) {
+  return bindAll(postgres, { listNamespaces, listVersion, saveList });
 }
 
-const saveStatement = `
-WITH swapped AS (
-  UPDATE team_list SET version = version + 1 WHERE singleton AND version = $1 RETURNING version
-), labelled AS (
-  SELECT * FROM jsonb_to_recordset($2)
-      AS (namespace text, team text, groups text[], users text[], hosts text[])
-), desired AS (
-  SELECT * FROM labelled
-   UNION ALL
-  SELECT namespace, NULL, '{}', '{}', '{}'
-    FROM (SELECT namespace FROM team_namespaces EXCEPT SELECT namespace FROM labelled) AS lost
-)
-INSERT INTO team_namespaces (namespace, team, groups, users, hosts)
-SELECT * FROM (
-  SELECT * FROM desired EXCEPT SELECT namespace, team, groups, users, hosts FROM team_namespaces
-) AS changed
- WHERE EXISTS (SELECT FROM swapped)
-    ON CONFLICT (namespace) DO UPDATE
-   SET team = excluded.team, groups = excluded.groups, users = excluded.users, hosts = excluded.hosts
-RETURNING namespace, team, groups, users, hosts`;
+/** All namespaces that have ever had the label, by name. */
+function listNamespaces({ prisma }: Postgres): Promise<readonly TeamNamespace[]> {
+  return prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } });
+}
+
+/** Read this before you list the cluster's namespaces, and pass it to `saveList`. */
+async function listVersion({ prisma }: Postgres): Promise<string> {
+  return String((await prisma.teamList.findFirstOrThrow()).version);
+}
+
+/**
+ * Saves all namespaces that have the label now. All others lose their team and their members.
+ *
+ * This is a compare-and-swap: it only saves a list that began after the last one was saved. So an
+ * older list never replaces a newer one. Resource versions can't be used for this, because they
+ * are lower after a restore of the cluster.
+ *
+ * @returns the rows that have changed; none if another list was saved since `version` was read
+ */
+function saveList(
+  { prisma }: Postgres,
+  version: string,
+  labelled: readonly TeamNamespace[],
+): Promise<readonly TeamNamespace[]> {
+  return prisma.$queryRaw`
+    WITH swapped AS (
+      UPDATE team_list SET version = version + 1 WHERE singleton
+         AND version = ${version} RETURNING version
+    ), labelled AS (
+      SELECT * FROM jsonb_to_recordset(${JSON.stringify(labelled)})
+          AS (namespace text, team text, groups text[], users text[], hosts text[])
+    ), desired AS (
+      SELECT * FROM labelled
+       UNION ALL
+      SELECT namespace, NULL, '{}', '{}', '{}'
+        FROM (SELECT namespace FROM team_namespaces EXCEPT SELECT namespace FROM labelled) AS lost
+    )
+    INSERT INTO team_namespaces (namespace, team, groups, users, hosts)
+    SELECT * FROM (
+      SELECT * FROM desired EXCEPT SELECT namespace, team, groups, users, hosts FROM team_namespaces
+    ) AS changed
+     WHERE EXISTS (SELECT FROM swapped)
+        ON CONFLICT (namespace) DO UPDATE
+       SET team = excluded.team, groups = excluded.groups, users = excluded.users,
+           hosts = excluded.hosts
+    RETURNING namespace, team, groups, users, hosts`;
+}

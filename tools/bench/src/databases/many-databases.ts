@@ -72,9 +72,9 @@ async function copyRows(
   );
   await database.query(
     `INSERT INTO database_operations (id, database_id, type, change, status, step, settled, created_by,
-                                      created_at, started_at, deadline, ended_at, next_look_at)
+                                      created_at, started_at, deadline, ended_at, recheck_at)
      SELECT gen_random_uuid(), d.id, o.type, o.change, o.status, o.step, o.settled, o.created_by,
-            o.created_at, o.started_at, o.deadline, o.ended_at, o.next_look_at
+            o.created_at, o.started_at, o.deadline, o.ended_at, o.recheck_at
        FROM database_operations o JOIN databases original ON original.id = o.database_id,
             databases d
       WHERE original.resource_name = $1 AND NOT EXISTS

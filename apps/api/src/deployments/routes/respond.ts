@@ -17,7 +17,7 @@ export function sendResult(reply: FastifyReply, result: ChangeResult): FastifyRe
   reply
     .header('location', toRelativeUrl(reply.request, `${requestsPath}/${record.id}`))
     .header('etag', entityTag(record.version))
-    .header('x-request-id', record.requestId);
+    .header('x-request-id', record.idempotencyKey);
   if (record.status === RequestStatus.Created) reply.header('retry-after', retryAfterSeconds);
   const body = { ...presentRequest(record, reply.request.caller.teams), ...details };
   return (isAccepted ? reply.code(202) : asPlainJson(reply)).send(body);

@@ -1,7 +1,7 @@
 /** Query and path parameters that several endpoints of deployments share. */
 import { Type } from 'typebox';
 import { timeoutSecondsSchema } from '../../http/schemas/parameters.ts';
-import { oneOf, requestId } from '../../http/schemas/primitives.ts';
+import { idempotencyKey, oneOf } from '../../http/schemas/primitives.ts';
 import { identifierSchema } from './request.ts';
 
 const waitProperties = {
@@ -38,7 +38,7 @@ export const changeQuery = Type.Object(
 );
 
 export const requestParams = Type.Object({
-  id: requestId('The ID of a request, or the X-Request-ID that you sent.'),
+  id: idempotencyKey('The ID of a request, or the X-Request-ID that you sent.'),
 });
 
 export const deploymentParams = Type.Object({ id: identifierSchema });

@@ -191,7 +191,7 @@ const requestListSchema = pageSchema<DeploymentRequest>(
 export function presentRequest(record: RequestRecord, teams: CallerTeams): DeploymentRequest {
   return {
     id: record.id,
-    requestId: record.requestId,
+    requestId: record.idempotencyKey,
     userId: record.userId,
     identifier: record.identifier,
     namespace: record.namespace,

@@ -6,7 +6,7 @@ const subdomainPattern = '^[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\\.[a-z0-9](?:[a-z0
 /** Visible ASCII, which is safe in headers and log lines. */
 const visiblePattern = '^[\\x21-\\x7e]+$';
 
-const requestIdLengthMax = 200;
+const idempotencyKeyLengthMax = 200;
 
 /** Any string. The server has already rejected NUL and lone surrogates in the body. */
 export function text(description: string, maxLength: number, minLength = 0) {
@@ -55,11 +55,11 @@ export function subdomain(description: string) {
   });
 }
 
-export function requestId(description: string) {
+export function idempotencyKey(description: string) {
   return Type.String({
     description,
     minLength: 1,
-    maxLength: requestIdLengthMax,
+    maxLength: idempotencyKeyLengthMax,
     pattern: visiblePattern,
     'x-form': 'visible ASCII characters without spaces, such as create-web-1',
   });

@@ -34,11 +34,11 @@ export function toResourceKey({ name = '', namespace = '' }: ClusterObject['meta
 }
 
 /** How many characters of the operation's ID are used. Enough to be unique within a database. */
-const requestIdLength = 12;
+const operationSuffixLength = 12;
 
 /** Name of an operation's request to the operator. It never changes, so a retry finds the existing request. */
 export function toRequestName(resourceName: string, operationId: string): string {
-  return `${resourceName}-${operationId.replaceAll('-', '').slice(-requestIdLength)}`;
+  return `${resourceName}-${operationId.replaceAll('-', '').slice(-operationSuffixLength)}`;
 }
 
 /** Name of the database's resource. @param objectName the resource itself, or one of our requests for it */

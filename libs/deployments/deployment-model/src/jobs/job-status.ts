@@ -6,7 +6,7 @@ import type { JobResult, ObservedJob } from './job-result.ts';
 
 export const scheduleStates = ['scheduled', 'running', 'suspended', 'overdue', 'missing'] as const;
 
-/** Stored in `deployments.job_results`. Times are RFC 3339. */
+/** Stored in `deployments.cron_job_results`. Times are RFC 3339. */
 export type JobStatus = Required<Pick<ScheduledJob, 'name' | 'schedule' | 'timeZone'>> & {
   readonly state: (typeof scheduleStates)[number];
   /** In the past while a run is late. Null if none is scheduled, or if that is unknown. */

@@ -1,18 +1,20 @@
 /** The SQL that reads dead letters, and the conversion of their rows to records. */
+
 import type { Model, ScopedList } from '@windlass/postgres/sql';
+import { sql } from '@windlass/postgres/sql';
 import type { DeadLetterRecord } from './dead-letters.ts';
 
-const requestNamespace = `(
+const requestNamespace = sql`(
   SELECT q.namespace FROM deployment_requests q WHERE q.id = l.request_id)`;
 
 /**
  * A dead letter has the namespace of its request. Without a request, only admins see it. Unlike a
  * join, the sub-select uses the index even if an outage has just filled the table.
  */
-export const lettersWithNamespace = `(SELECT l.*, ${requestNamespace} AS namespace FROM dead_letters l)`;
+export const lettersWithNamespace = sql`(SELECT l.*, ${requestNamespace} AS namespace FROM dead_letters l)`;
 
 /** For SQL on dead_letters as l. A replay or a drop also clears `dead_lettered`. */
-export const canBeReplayed = `coalesce((
+export const canBeReplayed = sql`coalesce((
   SELECT q.revision = l.revision AND q.dead_lettered
     FROM deployment_requests q WHERE q.id = l.request_id), false)`;
 
@@ -21,13 +23,13 @@ export const canBeReplayed = `coalesce((
  * changed successfully after the failure. A change that was already queued doesn't count, because
  * its author didn't know of the failure.
  */
-export const isObsolete = `EXISTS (
+export const isObsolete = sql`EXISTS (
   SELECT FROM revisions r
    WHERE r.identifier = l.identifier AND r.revision > l.revision AND r.status = 'SUCCESS'
      AND (r.created_at > l.created_at OR r.operation IN ('DELETE', 'UNADOPT')))`;
 
 /** The columns of DeadLetterRow, for SQL on dead_letters as l. */
-export const deadLetterColumns = `
+export const deadLetterColumns = sql`
   id, user_id AS "userId", identifier, request_id AS request, revision, subject, reason, attempts,
   payload, created_at AS "createdAt", replayed_revision AS "replayedRevision",
   dropped_at AS "droppedAt", ${canBeReplayed} AS "isReplayable", ${requestNamespace} AS namespace`;
@@ -39,8 +41,8 @@ export const waitingLetters: ScopedList = {
   alias: 'l',
   key: 'id',
   order: 'DESC',
-  where: 'l.replayed_revision IS NULL AND l.dropped_at IS NULL',
-  select: `SELECT ${deadLetterColumns} FROM dead_letters l`,
+  where: sql`l.replayed_revision IS NULL AND l.dropped_at IS NULL`,
+  select: sql`SELECT ${deadLetterColumns} FROM dead_letters l`,
 };
 
 export type DeadLetterRow = Omit<DeadLetterRecord, 'revision' | 'replayedRevision'> &

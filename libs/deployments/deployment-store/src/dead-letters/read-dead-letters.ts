@@ -1,14 +1,15 @@
 /** Reads dead letters. */
+
 import { isUuid } from '@windlass/base';
 import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
 import {
   afterUuid,
+  contains,
   inScope,
   listInScope,
   type Model,
-  queryOne,
   type ScopedList,
-  scopeValues,
+  sql,
   toPage,
 } from '@windlass/postgres/sql';
 import { countDeadLetters } from '../status/count.ts';
@@ -29,12 +30,11 @@ export async function getDeadLetter(
   id: string,
 ): Promise<DeadLetterRecord | null> {
   if (!isUuid(id)) return null;
-  const row = await queryOne<DeadLetterRow>(prisma, letterStatement, ...scopeValues(scope), id);
-  return row === null ? null : toDeadLetterRecord(row);
+  const [row] = await prisma.$queryRaw<DeadLetterRow[]>`
+    SELECT ${deadLetterColumns} FROM ${lettersWithNamespace} l WHERE id = ${id}
+       AND ${inScope('l', scope)}`;
+  return row === undefined ? null : toDeadLetterRecord(row);
 }
-
-const letterStatement = `
-SELECT ${deadLetterColumns} FROM ${lettersWithNamespace} l WHERE id = $4 AND ${inScope('l')}`;
 
 /** Lists the waiting dead letters, newest first: neither replayed nor dropped. */
 export async function listDeadLetters(
@@ -44,8 +44,10 @@ export async function listDeadLetters(
   page: PageInput,
 ): Promise<Page<DeadLetterRecord>> {
   const rows = await listInScope<DeadLetterRow>(prisma, waitingLetters, scope, {
-    equal: { [canBeReplayed]: replayable },
-    contains: { 'l.reason': reason },
+    where: [
+      replayable !== undefined && sql`${canBeReplayed} = ${replayable}`,
+      reason !== undefined && contains(sql`l.reason`, reason),
+    ],
     namespaces,
     after: afterUuid(page),
     limit: page.limit + 1,
@@ -64,7 +66,7 @@ export async function listForReplay(
   limit: number,
 ): Promise<readonly string[]> {
   const listIds = async (isReplayable: boolean, most: number) => {
-    const page = { equal: { [canBeReplayed]: isReplayable }, after: null, limit: most };
+    const page = { where: [sql`${canBeReplayed} = ${isReplayable}`], after: null, limit: most };
     const rows = await listInScope<Pick<Model.DeadLetter, 'id'>>(prisma, waitingIds, scope, page);
     return rows.map(({ id }) => id);
   };
@@ -75,7 +77,7 @@ export async function listForReplay(
 
 const waitingIds: ScopedList = {
   ...waitingLetters,
-  select: 'SELECT id FROM dead_letters l',
+  select: sql`SELECT id FROM dead_letters l`,
 };
 
 /** Counts the dead letters of all users that are neither replayed, dropped nor obsolete. */

@@ -8,7 +8,7 @@ import {
   type SpecChange,
 } from '@windlass/deployment-model';
 import type { Actor, Scope } from '@windlass/postgres';
-import { inScope, type Model, type Queryable, queryOne, scopeValues } from '@windlass/postgres/sql';
+import { inScope, type Model, type Queryable } from '@windlass/postgres/sql';
 import { type LockedRequest, lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
 import type { RequestRecord } from '../requests/requests.ts';
@@ -37,8 +37,15 @@ export async function lockDeadLetter(
   id: string,
 ): Promise<Replay | NoReplay> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  const letter = await queryOne<LetterRow>(tx, lockLetterStatement, ...scopeValues(scope), id);
-  if (letter === null) return { kind: 'not-found' };
+  const [letter] = await tx.$queryRaw<LetterRow[]>`
+    SELECT l.request_id AS "requestId", l.revision,
+           l.replayed_revision IS NULL AND l.dropped_at IS NULL AS waiting, r.operation, r.patch
+      FROM dead_letters l
+      JOIN ${lettersWithNamespace} s ON s.id = l.id
+      LEFT JOIN revisions r ON r.identifier = l.identifier AND r.revision = l.revision
+     WHERE l.id = ${id} AND ${inScope('s', scope)}
+       FOR NO KEY UPDATE OF l`;
+  if (letter === undefined) return { kind: 'not-found' };
   if (!letter.waiting) return { kind: 'closed' };
   if (letter.requestId === null) return { kind: 'not-replayable' };
   const locked = await lockRequest(tx, scope, { request: letter.requestId });
@@ -71,24 +78,15 @@ export async function addReplay(
     traceparent: null,
   });
   const request = required(opened, 'the identifier of a request that failed');
-  await tx.$executeRawUnsafe(copyStatement, record.identifier, record.revision, request.revision);
+  // The replay continues the release, and doesn't start another one.
+  const { identifier, revision } = request;
+  const { release } = await tx.revision.findFirstOrThrow({
+    where: { identifier, revision: record.revision },
+  });
+  if (release) await tx.revision.updateMany({ where: { identifier, revision }, data: { release } });
   await tx.deadLetter.update({ where: { id }, data: { replayedRevision: request.revision } });
   return { kind: 'replayed', request };
 }
 
-/** The replay continues the release, and doesn't start another one. */
-const copyStatement = `
-UPDATE revisions r SET release = failed.release FROM revisions failed
- WHERE r.identifier = $1 AND r.revision = $3 AND failed.identifier = $1 AND failed.revision = $2`;
-
 type LetterRow = Pick<Model.DeadLetter, 'requestId' | 'revision'> &
   Pick<Model.Revision, 'operation'> & { readonly waiting: boolean; readonly patch: object | null };
-
-const lockLetterStatement = `
-SELECT l.request_id AS "requestId", l.revision,
-       l.replayed_revision IS NULL AND l.dropped_at IS NULL AS waiting, r.operation, r.patch
-  FROM dead_letters l
-  JOIN ${lettersWithNamespace} s ON s.id = l.id
-  LEFT JOIN revisions r ON r.identifier = l.identifier AND r.revision = l.revision
- WHERE l.id = $4 AND ${inScope('s')}
-   FOR NO KEY UPDATE OF l`;

@@ -1,7 +1,7 @@
 /** Records and drops dead letters. */
 import { isUuid, newUuid } from '@windlass/base';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope, scopeValues, truncateMessage } from '@windlass/postgres/sql';
+import { inScope, truncateMessage } from '@windlass/postgres/sql';
 import { lettersWithNamespace } from './dead-letter-record.ts';
 import type { DeadLetterInput } from './dead-letters.ts';
 
@@ -27,35 +27,27 @@ export async function dropDeadLetter(
   actor: Actor,
 ): Promise<boolean> {
   if (!isUuid(id)) return false;
-  const rows = await prisma.$queryRawUnsafe<unknown[]>(
-    dropStatement,
-    ...scopeValues(scope),
-    id,
-    actor.userId,
-    actor.role,
-    actor.remoteAddress,
-  );
+  // The request is then an ordinary FAILURE (event dead-letter-dropped of the state machine).
+  const rows = await prisma.$queryRaw<unknown[]>`
+    WITH dropped AS (
+      UPDATE dead_letters l SET dropped_at = now()
+        FROM ${lettersWithNamespace} s
+       WHERE l.id = ${id} AND s.id = l.id AND ${inScope('s', scope)}
+         AND l.replayed_revision IS NULL AND l.dropped_at IS NULL
+      RETURNING l.id, l.identifier, l.request_id, l.revision, s.namespace
+    ), requests AS (
+      UPDATE deployment_requests q
+         SET dead_lettered = false, version = q.version + 1, updated_at = now()
+        FROM dropped d
+       WHERE q.id = d.request_id AND q.revision = d.revision AND q.dead_lettered
+    ), audited AS (
+      INSERT INTO audit_log
+             (user_id, role, action, target, namespace, revision, outcome, remote_address)
+      SELECT ${actor.userId}, ${actor.role}, 'dead-letter.drop', coalesce(identifier, id::text),
+             namespace, revision,
+             'accepted', ${actor.remoteAddress}
+        FROM dropped
+    )
+    SELECT id FROM dropped`;
   return rows.length > 0;
 }
-
-/** The request is then an ordinary FAILURE (event dead-letter-dropped of the state machine). */
-const dropStatement = `
-WITH dropped AS (
-  UPDATE dead_letters l SET dropped_at = now()
-    FROM ${lettersWithNamespace} s
-   WHERE l.id = $4 AND s.id = l.id AND ${inScope('s')}
-     AND l.replayed_revision IS NULL AND l.dropped_at IS NULL
-  RETURNING l.id, l.identifier, l.request_id, l.revision, s.namespace
-), requests AS (
-  UPDATE deployment_requests q
-     SET dead_lettered = false, version = q.version + 1, updated_at = now()
-    FROM dropped d
-   WHERE q.id = d.request_id AND q.revision = d.revision AND q.dead_lettered
-), audited AS (
-  INSERT INTO audit_log
-         (user_id, role, action, target, namespace, revision, outcome, remote_address)
-  SELECT $5, $6, 'dead-letter.drop', coalesce(identifier, id::text), namespace, revision,
-         'accepted', $7
-    FROM dropped
-)
-SELECT id FROM dropped`;

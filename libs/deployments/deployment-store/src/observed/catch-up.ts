@@ -13,6 +13,9 @@ import { openRevision } from '../requests/open-revision.ts';
 import type { NewerObject } from './observed.ts';
 import { system } from './reopen-revision.ts';
 
+/**
+ * Saves the live state as a new revision. False if the records are current, or the claim is lost.
+ */
 export function catchUp({ prisma }: Postgres, newer: NewerObject): Promise<boolean> {
   return retryRaces(() => prisma.$transaction((client) => adoptNewer(client, newer)));
 }
@@ -33,7 +36,26 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
   // The Ingress already exists, so ignore it if the records assign its address to another
   // deployment.
   await claimAddresses(client, everything, record.id, spec);
-  await client.$executeRawUnsafe(skipStatement, identifier, revision);
+  await client.$executeRaw`
+    WITH failed AS (
+      UPDATE revisions
+         SET status = 'FAILURE', ended_at = now(), claimed_by = NULL, claimed_until = NULL,
+             not_before = NULL, error_code = 'records-outdated',
+             error_message = 'Windlass was restored from a backup, and the cluster is newer. ' ||
+               'The live state was kept. If this change is missing there, send it again.'
+       WHERE identifier = ${identifier} AND status = 'OPEN'
+      RETURNING *
+    ), announced AS (
+      INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
+      SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',
+             jsonb_build_object('operation', f.operation, 'status', f.status, 'revision', f.revision,
+                                'newest', false, 'deadLettered', false,
+                                'error', jsonb_build_object('code', f.error_code, 'message',
+                                  f.error_message))
+        FROM failed f JOIN identifiers x ON x.identifier = ${identifier}
+    )
+    UPDATE identifiers SET last_revision = greatest(last_revision, ${revision})
+     WHERE identifier = ${identifier}`;
   if (adopted !== null) await replaceAdopted(client, identifier, { ...adopted, uid, podHash });
   await openRevision(client, {
     request: record,
@@ -62,22 +84,3 @@ async function holdsClaim(
   const where = { identifier, revision, claims: attempt, status: 'OPEN' };
   return (await client.revision.count({ where })) > 0;
 }
-
-const skipStatement = `
-WITH failed AS (
-  UPDATE revisions
-     SET status = 'FAILURE', ended_at = now(), claimed_by = NULL, claimed_until = NULL,
-         not_before = NULL, error_code = 'records-outdated',
-         error_message = 'Windlass was restored from a backup, and the cluster is newer. ' ||
-           'The live state was kept. If this change is missing there, send it again.'
-   WHERE identifier = $1 AND status = 'OPEN'
-  RETURNING *
-), announced AS (
-  INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
-  SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',
-         jsonb_build_object('operation', f.operation, 'status', f.status, 'revision', f.revision,
-                            'newest', false, 'deadLettered', false,
-                            'error', jsonb_build_object('code', f.error_code, 'message', f.error_message))
-    FROM failed f JOIN identifiers x ON x.identifier = $1
-)
-UPDATE identifiers SET last_revision = greatest(last_revision, $2) WHERE identifier = $1`;

@@ -1,6 +1,7 @@
 /**
  * The columns of the `deployments` table, and the SQL that records an observed or absent object.
  */
+import { raw, sql } from '@windlass/postgres/sql';
 
 /** The columns that users see. If none of them changes, there is no activity to report. */
 const shownColumns = [
@@ -25,7 +26,7 @@ const shownColumns = [
 ] as const;
 
 /** The columns that an observation sets, in the order of the two INSERTs that write them. */
-export const readingColumns = [
+const readingColumns = [
   'identifier',
   ...shownColumns,
   'running',
@@ -36,11 +37,18 @@ export const readingColumns = [
   'created_at',
 ] as const;
 
+const listColumns = (columns: readonly string[], prefix: string) =>
+  raw(columns.map((column) => prefix + column).join(', '));
+
+/** SQL: the columns that an observation sets. */
+export const listReadingColumns = (prefix: '' | 'i.' | 'excluded.' = '') =>
+  listColumns(readingColumns, prefix);
+
 /**
  * The remaining columns: the owner and its first revision, whether the row is a tombstone, the last
  * visible change, and when to read the deployment again.
  */
-export const holderColumns = 'user_id, first_revision, tombstone, shown_txid, look_again_at';
+export const holderColumns = sql`user_id, first_revision, tombstone, shown_txid, recheck_at`;
 
 /**
  * The conflict clause of INSERT INTO deployments AS d (readingColumns, holderColumns).
@@ -50,33 +58,30 @@ export const holderColumns = 'user_id, first_revision, tombstone, shown_txid, lo
  * revision's first observation once a later one differs. An unsettled health can change over time,
  * so it is updated even without a newer resource version.
  */
-export const writeNewer = `
+export const writeNewer = sql`
   ON CONFLICT (identifier) DO UPDATE
-     SET ${readingColumns.map((column) => `${column} = excluded.${column}`).join(', ')},
+     SET (${listReadingColumns()}) = (${listReadingColumns('excluded.')}),
          user_id = excluded.user_id, first_revision = excluded.first_revision,
          tombstone = excluded.tombstone, synced_at = now(),
          running_before_edits = CASE
            WHEN d.revision <> excluded.revision THEN NULL
-           -- Earlier versions read fewer fields, which is no edit.
-           WHEN d.running -> 'containers' IS NULL AND d.generation = excluded.generation
-           THEN d.running_before_edits
            WHEN d.running <> excluded.running THEN coalesce(d.running_before_edits, d.running)
            ELSE d.running_before_edits END,
-         looks = CASE WHEN d.resource_version = excluded.resource_version THEN d.looks ELSE 0 END,
-         look_again_at = excluded.look_again_at,
-         job_results = CASE WHEN d.request_id = excluded.request_id THEN d.job_results END,
+         rechecks = CASE WHEN d.resource_version = excluded.resource_version THEN d.rechecks ELSE 0 END,
+         recheck_at = excluded.recheck_at,
+         cron_job_results = CASE WHEN d.request_id = excluded.request_id THEN d.cron_job_results END,
          shown_txid = CASE
            WHEN d.tombstone AND excluded.tombstone THEN d.shown_txid
            WHEN d.tombstone <> excluded.tombstone
-             OR (${shownColumns.map((column) => `d.${column}`).join(', ')})
+             OR (${listColumns(shownColumns, 'd.')})
                 IS DISTINCT FROM
-                (${shownColumns.map((column) => `excluded.${column}`).join(', ')})
+                (${listColumns(shownColumns, 'excluded.')})
            THEN pg_current_xact_id() ELSE d.shown_txid END
    WHERE ((d.resource_version, d.health_version)
             < (excluded.resource_version, excluded.health_version)
           OR ((d.resource_version, d.health_version)
                 = (excluded.resource_version, excluded.health_version)
-              AND d.look_again_at IS NOT NULL
-              AND (excluded.look_again_at IS NULL
+              AND d.recheck_at IS NOT NULL
+              AND (excluded.recheck_at IS NULL
                    OR (d.health, d.health_reason) <> (excluded.health, excluded.health_reason))))
      AND d.first_revision <= excluded.first_revision`;

@@ -18,35 +18,33 @@ export function takeDueRechecks(
   { prisma }: Postgres,
   limit: number,
 ): Promise<readonly DueRecheck[]> {
-  return prisma.$queryRawUnsafe<DueRecheck[]>(takeStatement, limit);
+  return prisma.$queryRaw<DueRecheck[]>`
+    UPDATE deployments d
+       SET rechecks = d.rechecks + 1,
+           recheck_at = now() + interval '1 second'
+             * least(CASE WHEN d.cron_job_results IS NULL THEN ${recheckSecondsMax}
+               ELSE ${jobsRecheckSecondsMax}::int END,
+                     ${firstRecheckSeconds} * power(2, least(d.rechecks + 1, 16)))
+      FROM (SELECT identifier FROM deployments
+             WHERE recheck_at <= now()
+             ORDER BY recheck_at
+             LIMIT ${limit}
+               FOR NO KEY UPDATE SKIP LOCKED) due
+     WHERE d.identifier = due.identifier
+    RETURNING d.namespace, d.identifier, d.request_id AS "requestId", d.cron_job_results AS "cronJobResults",
+              ${selectApplied('jobs')} AS jobs,
+              (SELECT x.adopted FROM identifiers x WHERE x.identifier = d.identifier) AS adopted`;
 }
 
-const takeStatement = `
-UPDATE deployments d
-   SET looks = d.looks + 1,
-       look_again_at = now() + interval '1 second'
-         * least(CASE WHEN d.job_results IS NULL THEN ${recheckSecondsMax} ELSE ${jobsRecheckSecondsMax} END,
-                 ${firstRecheckSeconds} * power(2, least(d.looks + 1, 16)))
-  FROM (SELECT identifier FROM deployments
-         WHERE look_again_at <= now()
-         ORDER BY look_again_at
-         LIMIT $1
-           FOR NO KEY UPDATE SKIP LOCKED) due
- WHERE d.identifier = due.identifier
-RETURNING d.namespace, d.identifier, d.request_id AS "requestId", d.job_results AS "jobResults",
-          ${selectApplied('jobs')} AS jobs,
-          (SELECT x.adopted FROM identifiers x WHERE x.identifier = d.identifier) AS adopted`;
-
-export async function recordJobResults(
+/** Null: it has no jobs any more. */
+export async function recordCronJobResults(
   { prisma }: Postgres,
   { identifier, requestId }: DueRecheck,
   results: readonly JobStatus[] | null,
 ): Promise<void> {
-  await prisma.$executeRawUnsafe(
-    `UPDATE deployments SET job_results = $3::jsonb
-      WHERE identifier = $1 AND request_id = $2 AND job_results IS DISTINCT FROM $3::jsonb`,
-    identifier,
-    requestId,
-    results && toSanitizedJson(results),
-  );
+  const json = results && toSanitizedJson(results);
+  await prisma.$executeRaw`
+    UPDATE deployments SET cron_job_results = ${json}::jsonb
+     WHERE identifier = ${identifier} AND request_id = ${requestId}
+       AND cron_job_results IS DISTINCT FROM ${json}::jsonb`;
 }

@@ -40,7 +40,9 @@ export async function newestObservedVersion({ prisma }: Postgres): Promise<strin
   return _max.resourceVersion?.toFixed() ?? '0';
 }
 
-/** After this, any observation counts as newer. */
+/**
+ * Lets any observation replace rows above this resource version, which the cluster no longer has.
+ */
 export async function forgetObservedVersions(
   { prisma }: Postgres,
   aboveVersion: string,

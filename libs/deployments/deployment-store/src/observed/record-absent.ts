@@ -1,12 +1,13 @@
 /** Records that the cluster doesn't have an object any more. */
 import { assert, namespaceDeletedReason } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
-import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
+import { holderColumns, listReadingColumns, writeNewer } from './deployment-row.ts';
 
 /**
- * A list at this resource version didn't contain the object. The row becomes a tombstone, or shows
- * Missing if the deployment should still exist. Its values come from the newest revision, so that
- * the result doesn't depend on earlier observations.
+ * Records that a list at this resource version didn't contain the object. Leaves a tombstone with
+ * that version, so that an older observation can't restore the row. If the deployment should
+ * still exist, the row stays, as Missing. True if it changed. Its values come from the newest
+ * revision, so that the result doesn't depend on earlier observations.
  */
 export async function recordAbsent(
   { prisma }: Postgres,
@@ -16,41 +17,36 @@ export async function recordAbsent(
   isNamespaceDeleted = false,
 ): Promise<boolean> {
   assert(/^\d{1,20}$/.test(resourceVersion), 'a resource version is a whole number');
-  const rows = await prisma.$queryRawUnsafe<unknown[]>(
-    absentStatement,
-    namespace,
-    identifier,
-    resourceVersion,
-    isNamespaceDeleted ? namespaceDeletedReason : 'NotFound',
-  );
+  const reason = isNamespaceDeleted ? namespaceDeletedReason : 'NotFound';
+  const rows = await prisma.$queryRaw<unknown[]>`
+    WITH written AS (
+      INSERT INTO deployments AS d (${listReadingColumns()}, ${holderColumns})
+      SELECT x.identifier, x.namespace, x.request_id::text, '', 0, 0, 0, r.spec ->> 'image',
+             x.replicas, 0, 0, 0, coalesce((r.spec ->> 'paused')::boolean, false), 'Missing',
+             ${reason}::text,
+             'The cluster has no Deployment with this name and the labels of Windlass.', '[]', '{}',
+             '[]',
+             NULL, NULL, NULL, ${resourceVersion}::numeric(20, 0),
+             ${resourceVersion}::numeric(20, 0), q.created_at,
+             x.user_id, x.first_revision, q.type = 'DELETE',
+             CASE WHEN q.type = 'DELETE' THEN '0' ELSE pg_current_xact_id() END, NULL
+        FROM identifiers x
+        JOIN deployment_requests q ON q.id = x.request_id
+        JOIN revisions r ON r.identifier = x.identifier AND r.revision = x.last_revision
+       WHERE x.identifier = ${identifier} AND x.namespace = ${namespace} AND x.released_at IS NULL
+      ${writeNewer}
+      RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.tombstone,
+                d.shown_txid = pg_current_xact_id() AS shown
+    ), announced AS (
+      INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
+      SELECT w.user_id, w.namespace, w.identifier, x.request_id,
+             CASE WHEN w.tombstone THEN 'deployment.deleted' ELSE 'deployment.changed' END,
+             CASE WHEN w.tombstone THEN '{}' ELSE
+               jsonb_build_object('health', 'Missing', 'reason', ${reason}::text, 'revision', 0,
+                                  'replicas', w.replicas, 'readyReplicas', 0) END
+        FROM written w JOIN identifiers x ON x.identifier = w.identifier
+       WHERE w.shown
+    )
+    SELECT identifier FROM written`;
   return rows.length > 0;
 }
-
-const absentStatement = `
-WITH written AS (
-  INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
-  SELECT x.identifier, x.namespace, x.request_id::text, '', 0, 0, 0, r.spec ->> 'image',
-         x.replicas, 0, 0, 0, coalesce((r.spec ->> 'paused')::boolean, false), 'Missing', $4::text,
-         'The cluster has no Deployment with this name and the labels of Windlass.', '[]', '{}', '[]',
-         NULL, NULL, NULL, $3::numeric(20, 0),
-         $3::numeric(20, 0), q.created_at,
-         x.user_id, x.first_revision, q.type = 'DELETE',
-         CASE WHEN q.type = 'DELETE' THEN '0' ELSE pg_current_xact_id() END, NULL
-    FROM identifiers x
-    JOIN deployment_requests q ON q.id = x.request_id
-    JOIN revisions r ON r.identifier = x.identifier AND r.revision = x.last_revision
-   WHERE x.identifier = $2 AND x.namespace = $1 AND x.released_at IS NULL
-  ${writeNewer}
-  RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.tombstone,
-            d.shown_txid = pg_current_xact_id() AS shown
-), announced AS (
-  INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
-  SELECT w.user_id, w.namespace, w.identifier, x.request_id,
-         CASE WHEN w.tombstone THEN 'deployment.deleted' ELSE 'deployment.changed' END,
-         CASE WHEN w.tombstone THEN '{}' ELSE
-           jsonb_build_object('health', 'Missing', 'reason', $4::text, 'revision', 0,
-                              'replicas', w.replicas, 'readyReplicas', 0) END
-    FROM written w JOIN identifiers x ON x.identifier = w.identifier
-   WHERE w.shown
-)
-SELECT identifier FROM written`;

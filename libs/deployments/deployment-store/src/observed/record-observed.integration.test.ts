@@ -221,17 +221,17 @@ describe('recordObserved', () => {
 describe('takeDueRechecks', () => {
   const dueIn = async (identifier: string) => {
     const [row] = await db.rows<{ readonly seconds: number | null }>(
-      `SELECT round(extract(epoch FROM look_again_at - now()))::int AS seconds
+      `SELECT round(extract(epoch FROM recheck_at - now()))::int AS seconds
          FROM deployments WHERE identifier = $1`,
       [identifier],
     );
     return row?.seconds ?? null;
   };
   const makeDue = (identifier: string) =>
-    db.rows(`UPDATE deployments SET look_again_at = now() WHERE identifier = $1`, [identifier]);
+    db.rows(`UPDATE deployments SET recheck_at = now() WHERE identifier = $1`, [identifier]);
 
   it('returns unsettled deployments to one caller, with growing delays, until they change or settle', async () => {
-    await db.rows('UPDATE deployments SET look_again_at = NULL');
+    await db.rows('UPDATE deployments SET recheck_at = NULL');
     await created('unsettled');
     await db.store.recordObserved(observing('unsettled', 10));
     expect(await dueIn('unsettled')).toBe(2);
@@ -256,15 +256,15 @@ describe('takeDueRechecks', () => {
   it('returns a settled deployment every minute while it has results of jobs', async () => {
     await created('cron');
     await db.store.recordObserved(observing('cron', 10));
-    await db.rows(`UPDATE deployments SET job_results = '[]' WHERE identifier = 'cron'`);
+    await db.rows(`UPDATE deployments SET cron_job_results = '[]' WHERE identifier = 'cron'`);
     const settled = observing('cron', 11, { isSettled: true });
     await db.store.recordObserved(settled);
     await db.rows(
-      `UPDATE deployments SET looks = 9, look_again_at = now() WHERE identifier = 'cron'`,
+      `UPDATE deployments SET rechecks = 9, recheck_at = now() WHERE identifier = 'cron'`,
     );
     const due = await db.store.takeDueRechecks(10);
     expect(await dueIn('cron')).toBeOneOf([59, 60]);
-    for (const each of due) await db.store.recordJobResults(each, null);
+    for (const each of due) await db.store.recordCronJobResults(each, null);
     await db.store.recordObserved(settled);
     expect(await dueIn('cron')).toBeNull();
   });

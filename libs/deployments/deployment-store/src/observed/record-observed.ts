@@ -2,16 +2,18 @@
  * Records the state of deployments in the cluster. Observations may be late, repeated and in any
  * order. Only a newer resource version changes a row. Concurrent calls share one statement.
  */
+
 import { assert } from '@windlass/base';
 import { isCrash } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { createStatementBatcher, fewItems, toSanitizedJson } from '@windlass/postgres/sql';
-import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
+import { createStatementBatcher, limitItems, sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { holderColumns, listReadingColumns, writeNewer } from './deployment-row.ts';
 import { firstRecheckSeconds } from './due-rechecks.ts';
 import { isOurs } from './installation.ts';
 import type { ObservedDeployment } from './observed.ts';
 import { recordWorkingSpecs } from './working-specs.ts';
 
+/** Writes the row, unless it has the same or a newer resource version. True if it changed. */
 export function createRecordObserved(postgres: Postgres) {
   const batcher = createStatementBatcher<ObservedDeployment, boolean>({
     name: 'observed',
@@ -29,10 +31,7 @@ async function recordItems(
   items: readonly ObservedDeployment[],
 ): Promise<readonly boolean[]> {
   const newest = keepNewest(items);
-  const rows = await hotPath.$queryRawUnsafe<ObjectName[]>(
-    observedStatement,
-    toSanitizedJson([...newest.values()].map(toInputRow)),
-  );
+  const rows = await hotPath.$queryRaw<ObjectName[]>(upsertObserved([...newest.values()]));
   const written = new Set(rows.map(toObjectKey));
   return items.map(
     (item) => newest.get(toObjectKey(item)) === item && written.has(toObjectKey(item)),
@@ -99,14 +98,14 @@ function toInputRow(observed: ObservedDeployment) {
 }
 
 /** After the last job was removed, one more recheck deletes the results. */
-const hasJobs = `(
+const hasJobs = sql`(
   (SELECT r.spec -> 'jobs' -> 0 FROM revisions r
     WHERE r.identifier = i.identifier AND r.revision = i.revision) IS NOT NULL
-  OR (SELECT o.job_results FROM deployments o WHERE o.identifier = i.identifier) IS NOT NULL)`;
+  OR (SELECT o.cron_job_results FROM deployments o WHERE o.identifier = i.identifier) IS NOT NULL)`;
 
-const observedStatement = `
+const upsertObserved = (rows: readonly ObservedDeployment[]) => sql`
 WITH input AS MATERIALIZED (
-  SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
+  SELECT * FROM jsonb_to_recordset(${toSanitizedJson(rows.map(toInputRow))}::jsonb) AS i(
     identifier text, namespace text, request_id text, uid text, installation text, resource_version numeric(20, 0),
     health_version numeric(20, 0),
     generation bigint, observed_generation bigint, revision bigint, image text, replicas integer,
@@ -114,14 +113,14 @@ WITH input AS MATERIALIZED (
     health text, health_reason text, health_message text, conditions jsonb, labels jsonb,
     outside_changes jsonb, running jsonb, pod_hash text, settled boolean, recheck_in_ms float8,
     crashed boolean, exit_code integer, created_at timestamptz)
-  ${fewItems}
+  ${limitItems(rows.length)}
 ), written AS (
-  INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
-  SELECT ${readingColumns.map((column) => `i.${column}`).join(', ')},
+  INSERT INTO deployments AS d (${listReadingColumns()}, ${holderColumns})
+  SELECT ${listReadingColumns('i.')},
          x.user_id, x.first_revision, false, pg_current_xact_id(),
          CASE WHEN NOT i.settled OR ${hasJobs} THEN least(
            now() + i.recheck_in_ms * interval '1 millisecond',
-           coalesce((SELECT o.look_again_at FROM deployments o
+           coalesce((SELECT o.recheck_at FROM deployments o
                       WHERE o.identifier = i.identifier AND o.resource_version = i.resource_version),
                     now() + ${firstRecheckSeconds} * interval '1 second')) END
     FROM input i
@@ -132,7 +131,7 @@ WITH input AS MATERIALIZED (
          AND (i.revision = 0 OR i.revision >= x.first_revision)
        LIMIT 1
     ) x ON true
-   WHERE ${isOurs('i.installation')}
+   WHERE ${isOurs(sql`i.installation`)}
    ORDER BY i.identifier
   ${writeNewer}
   RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.ready_replicas, d.health, d.health_reason,

@@ -11,6 +11,11 @@ import { openRevision, replayOperation } from '../requests/open-revision.ts';
 /** The user in the audit trail for actions of the system. */
 export const system: Actor = { userId: 'windlass', role: 'admin', remoteAddress: null };
 
+/**
+ * For a finished revision, when the cluster shows an older one. Creates a new revision (operation
+ * REPLAY, or DELETE for a deletion) with the same spec, and its outbox row. Also works for a
+ * released identifier, unless it was taken again. False if the revision is no longer the newest.
+ */
 export function reopenRevision(
   { prisma }: Postgres,
   identifier: string,

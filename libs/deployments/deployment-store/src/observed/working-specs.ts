@@ -11,32 +11,33 @@
  *
  * Rows with the same pods share their state.
  */
+import { type Alias, raw, sql } from '@windlass/postgres/sql';
 
 /** Maximum working specs kept per request. A rollback can restore any of them. */
-export const workingSpecsMax = 50;
+const workingSpecsMax = 50;
 
 /** After a run of this length, the kubelet also forgets a container's crashes. */
-const provenAfterMinutes = 10;
+const provenAfter = sql`interval '10 minutes'`;
 
 /** Specs that differ only in these fields have the same pods, so they are the same version. */
-const nonVersionFields = `'{replicas,restartedAt,paused}'::text[]`;
+const nonVersionFields = sql`'{replicas,restartedAt,paused}'::text[]`;
 
 /** A healthy deployment isn't rechecked, so `state` only reflects this after its next change. */
-const hasRunLong = `coalesce(s.ready_since <= now() - interval '${provenAfterMinutes} minutes', false)`;
+const hasRunLong = sql`coalesce(s.ready_since <= now() - ${provenAfter}, false)`;
 
 /** SQL: whether the row `s` of `working_specs` doesn't count as having worked. */
-export const hasCrashed = `(s.state = 'crashed' AND NOT ${hasRunLong})`;
+export const hasCrashed = sql`(s.state = 'crashed' AND NOT ${hasRunLong})`;
 
 /**
  * SQL: the spec of the revision `r`, with the image, labels and annotations of the deployment's row. Other changes with
  * kubectl stay out of specs, or the next PUT would remove them. The replica set has them.
  */
-export const selectVersionSpec = (row: string) => `jsonb_strip_nulls(r.spec || jsonb_build_object(
-  'image', ${row}.running -> 'image', 'labels', ${row}.running -> 'labels',
-  'annotations', ${row}.running -> 'annotations'))`;
+export const selectVersionSpec = (row: Alias) => sql`jsonb_strip_nulls(r.spec || jsonb_build_object(
+  'image', ${raw(row)}.running -> 'image', 'labels', ${raw(row)}.running -> 'labels',
+  'annotations', ${raw(row)}.running -> 'annotations'))`;
 
 /** The hash doesn't cover the metadata of the pods. */
-const hasSamePods = `(
+const hasSamePods = sql`(
   (s.pod_hash, s.spec -> 'labels', s.spec -> 'annotations')
   IS NOT DISTINCT FROM (w.pod_hash, w.spec -> 'labels', w.spec -> 'annotations'))`;
 
@@ -44,7 +45,7 @@ const hasSamePods = `(
  * Parts of a WITH clause. They read `input`, and the new rows of `deployments` in `written`.
  * `confirmed` has the revision if this observation is the first in which it works.
  */
-export const recordWorkingSpecs = `
+export const recordWorkingSpecs = sql`
 seen AS MATERIALIZED (
   SELECT w.identifier, r.request_id, ${selectVersionSpec('w')} AS spec, w.pod_hash,
          w.ready_replicas, i.crashed, h.works,

@@ -27,7 +27,7 @@ describe('acceptRequest', () => {
       kind: 'accepted',
       request: {
         id: input.id,
-        requestId: 'request-all',
+        idempotencyKey: 'request-all',
         userId: 'alice',
         identifier: 'all',
         namespace: 'default',
@@ -84,19 +84,19 @@ describe('acceptRequest', () => {
   it('rejects a key that was used for a change', async () => {
     await accept(db.store, 'keyed');
     await change(db.store, changing('keyed', { key: 'change-key' }));
-    const input = accepting('keyed-2', { requestId: 'change-key' });
+    const input = accepting('keyed-2', { idempotencyKey: 'change-key' });
     expect(await db.store.acceptRequest(input)).toEqual({ kind: 'payload-mismatch' });
   });
 
   it('keeps the request ids of users separate', async () => {
-    await accept(db.store, 'mine', { requestId: 'shared-id' });
-    const his = await accept(db.store, 'his', { requestId: 'shared-id', actor: bob });
+    await accept(db.store, 'mine', { idempotencyKey: 'shared-id' });
+    const his = await accept(db.store, 'his', { idempotencyKey: 'shared-id', actor: bob });
     expect(his.userId).toBe('bob');
   });
 
   it('rejects an identifier that is in use, and shows the request only to its owner', async () => {
     const held = await accept(db.store, 'held');
-    const mine = accepting('held', { requestId: 'another' });
+    const mine = accepting('held', { idempotencyKey: 'another' });
     expect(await db.store.acceptRequest(mine)).toEqual({
       kind: 'identifier-taken',
       ownRequest: held.id,
@@ -113,7 +113,7 @@ describe('acceptRequest', () => {
     await accept(db.store, 'passed-on');
     await finish(db.store, 'passed-on');
     await change(db.store, changing('passed-on', { operation: 'DELETE' }));
-    const early = accepting('passed-on', { actor: bob, requestId: 'too-early' });
+    const early = accepting('passed-on', { actor: bob, idempotencyKey: 'too-early' });
     expect(await db.store.acceptRequest(early)).toMatchObject({ kind: 'identifier-taken' });
     await finish(db.store, 'passed-on');
     const taken = await accept(db.store, 'passed-on', { actor: bob, namespace: 'other' });
@@ -159,15 +159,15 @@ describe('acceptRequest', () => {
 
   it('decides each item of a mixed batch separately', async () => {
     await accept(db.store, 'mixed-taken', { actor: bob });
-    await accept(db.store, 'mixed-known', { requestId: 'mixed-key' });
+    await accept(db.store, 'mixed-known', { idempotencyKey: 'mixed-key' });
     const inputs = [
       accepting('mixed-1'),
-      accepting('mixed-taken', { requestId: 'x1' }),
-      accepting('mixed-known', { requestId: 'mixed-key' }),
-      accepting('mixed-2', { requestId: 'mixed-key', payloadHash: 'd'.repeat(64) }),
-      accepting('mixed-3', { requestId: 'twice' }),
-      accepting('mixed-3', { requestId: 'twice' }),
-      accepting('mixed-3', { requestId: 'third' }),
+      accepting('mixed-taken', { idempotencyKey: 'x1' }),
+      accepting('mixed-known', { idempotencyKey: 'mixed-key' }),
+      accepting('mixed-2', { idempotencyKey: 'mixed-key', payloadHash: 'd'.repeat(64) }),
+      accepting('mixed-3', { idempotencyKey: 'twice' }),
+      accepting('mixed-3', { idempotencyKey: 'twice' }),
+      accepting('mixed-3', { idempotencyKey: 'third' }),
       accepting('mixed-4', { quota: { deploymentsMax: 1, replicasMax: 0 } }),
       accepting('mixed-5', { spec: { image: 'a', replicas: 5 } }),
       accepting('mixed-6', {

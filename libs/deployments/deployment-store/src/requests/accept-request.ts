@@ -6,6 +6,7 @@
  * For the others, `explainRejection` finds the reason. If there is none any more, because the
  * winner of a race was rolled back, the request is retried.
  */
+
 import { newUuid, shortName } from '@windlass/base';
 import {
   countReplicasMax,
@@ -17,17 +18,18 @@ import { WindlassError } from '@windlass/errors';
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
-  fewItems,
+  limitItems,
   lockUsers,
   type Model,
   type RawQueryable,
   retryRaces,
+  sql,
   toStrictJson,
 } from '@windlass/postgres/sql';
 import { claimAddresses } from './addresses.ts';
 import { selectManaging } from './adopted.ts';
 import { explainRejection, firstOperation } from './explain-rejection.ts';
-import { type QuotaColumns, quotaColumns, quotaWithin } from './quotas.ts';
+import { quotaWithin } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome, RequestRecord } from './requests.ts';
 
 /** The stored row, or null if there was a conflict. */
@@ -69,12 +71,10 @@ async function acceptItems(
   items: readonly Item[],
 ): Promise<readonly Accepted[]> {
   const firsts = withoutDuplicates(items);
-  const json = `[${firsts.map((item) => item.json).join(',')}]`;
   const limitedUsers = firsts
     .filter(({ input }) => input.quota.deploymentsMax > 0 || input.quota.replicasMax > 0)
     .map(({ input }) => input.actor.userId);
-  const insert = (target: RawQueryable) =>
-    target.$queryRawUnsafe<AcceptedRow[]>(acceptStatement, json);
+  const insert = (target: RawQueryable) => target.$queryRaw<AcceptedRow[]>(insertRequests(firsts));
   const rows =
     limitedUsers.length === 0
       ? await insert(postgres.hotPath)
@@ -97,7 +97,7 @@ function acceptWithIngress({ prisma }: Postgres, { input, json }: Item): Promise
     // Also for a rejection: `explainRejection` needs the user's row.
     await lockUsers(client, [input.actor.userId]);
     if (taken !== null) return null;
-    const [row] = await client.$queryRawUnsafe<AcceptedRow[]>(acceptStatement, `[${json}]`);
+    const [row] = await client.$queryRaw<AcceptedRow[]>(insertRequests([{ input, json }]));
     return row === undefined ? null : { revision: Number(row.revision), createdAt: row.createdAt };
   });
 }
@@ -107,7 +107,7 @@ function withoutDuplicates(items: readonly Item[]): readonly Item[] {
   const taken = new Set<string>();
   return items.filter(({ input }) => {
     const names = [
-      JSON.stringify(['key', input.actor.userId, input.requestId]),
+      JSON.stringify(['key', input.actor.userId, input.idempotencyKey]),
       JSON.stringify(['identifier', input.identifier]),
       JSON.stringify(['object', input.namespace, objectName(input)]),
       JSON.stringify(['name', input.namespace, shortName(input.identifier)]),
@@ -119,12 +119,10 @@ function withoutDuplicates(items: readonly Item[]): readonly Item[] {
   });
 }
 
-type InputRow = QuotaColumns & Readonly<Record<string, unknown>>;
-
-function toInputRow(input: AcceptInput): InputRow {
+function toInputRow(input: AcceptInput) {
   return {
     id: input.id,
-    key: input.requestId,
+    key: input.idempotencyKey,
     user_id: input.ownerId ?? input.actor.userId,
     actor_id: input.actor.userId,
     role: input.actor.role,
@@ -150,7 +148,7 @@ function toAcceptedRecord(
 ): RequestRecord {
   return {
     id: input.id,
-    requestId: input.requestId,
+    idempotencyKey: input.idempotencyKey,
     userId: input.ownerId ?? input.actor.userId,
     identifier: input.identifier,
     namespace: input.namespace,
@@ -169,6 +167,10 @@ function toAcceptedRecord(
   };
 }
 
+function toJsonArray(items: readonly Item[]): string {
+  return `[${items.map(({ json }) => json).join(',')}]`;
+}
+
 type AcceptedRow = Pick<Model.DeploymentRequest, 'id' | 'revision' | 'createdAt'>;
 
 /**
@@ -177,13 +179,14 @@ type AcceptedRow = Pick<Model.DeploymentRequest, 'id' | 'revision' | 'createdAt'
  * the same key in between, the unique index fails the statement, and the next attempt skips that
  * item.
  */
-const acceptStatement = `
+const insertRequests = (rows: readonly Item[]) => sql`
 WITH input AS MATERIALIZED (
-  SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
+  SELECT * FROM jsonb_to_recordset(${toJsonArray(rows)}::jsonb) AS i(
     id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
     namespace text, payload_hash text, spec jsonb, replicas integer, outbox_id uuid,
-    operation text, adopted jsonb, object_name text, traceparent text, ${quotaColumns})
-  ${fewItems}
+    operation text, adopted jsonb, object_name text, traceparent text, deployments_max integer,
+    replicas_max integer)
+  ${limitItems(rows.length)}
 ), free AS MATERIALIZED (
   SELECT i.* FROM input i
    WHERE (SELECT k.revision FROM idempotency_keys k
@@ -191,9 +194,9 @@ WITH input AS MATERIALIZED (
              AND k.kind = 'deployment') IS NULL
      AND coalesce((SELECT x.released_at IS NOT NULL FROM identifiers x
                     WHERE x.identifier = i.identifier), true)
-     AND ${selectManaging('i.namespace', 'i.object_name', 'i.identifier')} IS NULL
+     AND ${selectManaging(sql`i.namespace`, sql`i.object_name`, sql`i.identifier`)} IS NULL
    ORDER BY i.identifier
-), ${quotaWithin('free', 'within')}, held AS (
+), ${quotaWithin}, held AS (
   INSERT INTO identifiers AS x
          (identifier, namespace, user_id, request_id, first_revision, last_revision, replicas,
           adopted)
@@ -218,7 +221,7 @@ WITH input AS MATERIALIZED (
   SELECT user_id, key, id, revision, operation, payload_hash FROM accepted ORDER BY user_id, key
 ), requests AS (
   INSERT INTO deployment_requests
-         (id, request_id, user_id, identifier, namespace, type, status, revision)
+         (id, idempotency_key, user_id, identifier, namespace, type, status, revision)
   SELECT id, key, user_id, identifier, namespace, 'CREATE', 'CREATED', revision FROM accepted
   RETURNING id, revision, created_at
 ), opened AS (

@@ -37,7 +37,9 @@ it('rejects a second deployment, and names the first one only within the scope',
   const quota = { deploymentsMax: 1, replicasMax: 0 };
   expect(await again('second', { actor, quota })).toEqual({ ...taken, identifier: null });
   expect(await again('first')).toMatchObject({ kind: 'replayed' });
-  expect(await again('first', { requestId: 'new' })).toMatchObject({ kind: 'identifier-taken' });
+  expect(await again('first', { idempotencyKey: 'new' })).toMatchObject({
+    kind: 'identifier-taken',
+  });
   await accept(db.store, 'second', at('shop', '/cart/api'));
 });
 

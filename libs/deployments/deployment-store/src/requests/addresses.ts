@@ -7,7 +7,7 @@
  */
 import { type DeploymentSpec, type IngressSpec, listAddresses } from '@windlass/deployment-model';
 import { isInScope, type Scope } from '@windlass/postgres';
-import { type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
+import { type Model, type Queryable } from '@windlass/postgres/sql';
 import type { AddressTaken } from './requests.ts';
 
 /**
@@ -25,12 +25,11 @@ export async function claimAddresses(
   const sorted = listAddresses(ingress).toSorted((a, b) => (a.address < b.address ? -1 : 1));
   for (const wanted of sorted) {
     const { address } = wanted;
-    const last = await queryOne<Pick<Model.IngressAddress, 'requestId'>>(
-      transaction,
-      lockStatement,
-      address,
-      requestId,
-    );
+    // The update changes nothing. It locks the row, and returns it.
+    const [last] = await transaction.$queryRaw<Pick<Model.IngressAddress, 'requestId'>[]>`
+      INSERT INTO ingress_addresses AS a (address, request_id) VALUES (${address}, ${requestId})
+      ON CONFLICT (address) DO UPDATE SET request_id = a.request_id
+      RETURNING request_id AS "requestId"`;
     if (last?.requestId === requestId) continue;
     const taken = await findHolder(transaction, scope, requestId, wanted);
     if (taken === null) {
@@ -41,7 +40,7 @@ export async function claimAddresses(
   return first;
 }
 
-/** Like `claimAddresses`, but without the claims. */
+/** For dry runs. Null if no other request uses the address of the spec's ingress. */
 export async function checkAddresses(
   target: Queryable,
   scope: Scope,
@@ -61,7 +60,25 @@ async function findHolder(
   requestId: string,
   { address, field }: Pick<AddressTaken, 'address' | 'field'>,
 ): Promise<AddressTaken | null> {
-  const uses = await target.$queryRawUnsafe<UseRow[]>(usesStatement, address, requestId);
+  // The ingresses that the other request has or may still get: those of its last applied revision,
+  // its open revisions and its dead letter. /
+  const uses = await target.$queryRaw<UseRow[]>`
+    SELECT q.identifier, q.user_id AS "userId", q.namespace, r.spec -> 'ingress' AS ingress
+      FROM ingress_addresses a
+      JOIN deployment_requests q ON q.id = a.request_id
+      JOIN identifiers x ON x.identifier = q.identifier AND x.request_id = q.id
+      JOIN LATERAL (
+        (SELECT spec FROM revisions
+          WHERE identifier = q.identifier AND request_id = q.id AND status = 'SUCCESS'
+          ORDER BY revision DESC
+          LIMIT 1)
+        UNION ALL
+        SELECT spec FROM revisions WHERE identifier = q.identifier AND status = 'OPEN'
+        UNION ALL
+        SELECT spec FROM revisions
+         WHERE identifier = q.identifier AND revision = q.revision AND q.dead_lettered
+      ) r ON r.spec ? 'ingress'
+     WHERE a.address = ${address} AND a.request_id <> ${requestId} AND x.released_at IS NULL`;
   const holder = uses.find((use) =>
     listAddresses(use.ingress).some((each) => each.address === address),
   );
@@ -70,34 +87,6 @@ async function findHolder(
   return { kind: 'address-taken', address, field, identifier };
 }
 
-/** The update changes nothing. It locks the row, and returns it. */
-const lockStatement = `
-INSERT INTO ingress_addresses AS a (address, request_id) VALUES ($1, $2)
-ON CONFLICT (address) DO UPDATE SET request_id = a.request_id
-RETURNING request_id AS "requestId"`;
-
 type UseRow = Pick<Model.DeploymentRequest, 'identifier' | 'userId' | 'namespace'> & {
   readonly ingress: IngressSpec;
 };
-
-/**
- * The ingresses that the other request has or may still get: those of its last applied revision,
- * its open revisions and its dead letter.
- */
-const usesStatement = `
-SELECT q.identifier, q.user_id AS "userId", q.namespace, r.spec -> 'ingress' AS ingress
-  FROM ingress_addresses a
-  JOIN deployment_requests q ON q.id = a.request_id
-  JOIN identifiers x ON x.identifier = q.identifier AND x.request_id = q.id
-  JOIN LATERAL (
-    (SELECT spec FROM revisions
-      WHERE identifier = q.identifier AND request_id = q.id AND status = 'SUCCESS'
-      ORDER BY revision DESC
-      LIMIT 1)
-    UNION ALL
-    SELECT spec FROM revisions WHERE identifier = q.identifier AND status = 'OPEN'
-    UNION ALL
-    SELECT spec FROM revisions
-     WHERE identifier = q.identifier AND revision = q.revision AND q.dead_lettered
-  ) r ON r.spec ? 'ingress'
- WHERE a.address = $1 AND a.request_id <> $2 AND x.released_at IS NULL`;

@@ -1,19 +1,27 @@
 /**
  * Which object belongs to which identifier. Releasing an identifier clears `identifiers.adopted`.
  */
+
 import { shortName } from '@windlass/base';
 import { type Adopted, type DeploymentNames, objectName } from '@windlass/deployment-model';
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import {
+  type Alias,
   fromJson,
   type Model,
   type Queryable,
-  queryOne,
+  raw,
+  type Sql,
   selectShortName,
+  sql,
   toStrictJson,
 } from '@windlass/postgres/sql';
 import type { ObjectHolder } from './requests.ts';
 
+/**
+ * Null if Windlass created the Deployment. The caller must have found the identifier in its
+ * scope.
+ */
 export async function getAdopted(
   { prisma }: Postgres,
   identifier: string,
@@ -25,6 +33,7 @@ export async function getAdopted(
   return fromJson(row?.adopted ?? null);
 }
 
+/** The request that holds the Deployment's name, or the identifier's other form. Null if both are free. */
 export async function findManaging(
   target: Queryable,
   scope: Scope,
@@ -32,9 +41,10 @@ export async function findManaging(
   names: DeploymentNames,
 ): Promise<ObjectHolder | null> {
   type Row = Pick<Model.Identifier, 'identifier' | 'requestId' | 'userId'>;
-  const values = [namespace, objectName(names), names.identifier];
-  const row = await queryOne<Row>(target, managingStatement, ...values);
-  if (row === null) return null;
+  const [row] = await target.$queryRaw<Row[]>`
+    SELECT identifier, request_id AS "requestId", user_id AS "userId" FROM identifiers
+     WHERE identifier = ${selectManagingByName(namespace, names)}`;
+  if (row === undefined) return null;
   const { identifier, requestId: request, userId } = row;
   const isOtherForm =
     identifier !== names.identifier && shortName(identifier) === shortName(names.identifier);
@@ -52,31 +62,31 @@ export async function replaceAdopted(
 }
 
 /** SQL: the identifier that has adopted this Deployment, or null. */
-export function selectAdopter(namespace: string, name: string): string {
-  return `(SELECT y.identifier FROM identifiers y
+export function selectAdopter(namespace: Sql, name: Sql): Sql {
+  return sql`(SELECT y.identifier FROM identifiers y
             WHERE y.namespace = ${namespace} AND y.adopted ->> 'name' = ${name}
               AND y.adopted IS NOT NULL)`;
 }
 
 /** SQL: the key of the index `identifiers_short_name_key`. */
-const heldName = `CASE WHEN y.released_at IS NULL
-                       THEN ${selectShortName('y.identifier')} || '.' || y.namespace END`;
+const heldName = sql`CASE WHEN y.released_at IS NULL
+                       THEN ${selectShortName(sql`y.identifier`)} || '.' || y.namespace END`;
 
 /** SQL: the identifier that has created this Deployment, or will create it. Otherwise null. */
-function selectCreator(namespace: string, name: string): string {
-  return `(SELECT CASE WHEN y.adopted IS NULL THEN y.identifier END
+function selectCreator(namespace: Sql, name: Sql): Sql {
+  return sql`(SELECT CASE WHEN y.adopted IS NULL THEN y.identifier END
              FROM identifiers y WHERE ${heldName} = ${name} || '.' || ${namespace})`;
 }
 
 /** SQL: the other form of this identifier, if it is in use in the namespace. Otherwise null. */
-export function selectOtherForm(namespace: string, identifier: string): string {
-  return `(SELECT nullif(y.identifier, ${identifier}) FROM identifiers y
+export function selectOtherForm(namespace: Sql, identifier: Sql): Sql {
+  return sql`(SELECT nullif(y.identifier, ${identifier}) FROM identifiers y
             WHERE ${heldName} = ${selectShortName(identifier)} || '.' || ${namespace})`;
 }
 
 /** SQL: the identifier that has this Deployment, or else the other form of `identifier`. */
-export function selectManaging(namespace: string, name: string, identifier: string): string {
-  return `coalesce(${selectAdopter(namespace, name)}, ${selectCreator(namespace, name)},
+export function selectManaging(namespace: Sql, name: Sql, identifier: Sql): Sql {
+  return sql`coalesce(${selectAdopter(namespace, name)}, ${selectCreator(namespace, name)},
                    ${selectOtherForm(namespace, identifier)})`;
 }
 
@@ -84,12 +94,13 @@ export function selectManaging(namespace: string, name: string, identifier: stri
  * SQL: whether an adoption follows this row of `revisions`. An adoption replaces the object as soon
  * as it is accepted. So the row doesn't describe the current object, even if the adoption fails.
  */
-export function isAdoptedLater(row: string): string {
-  return `EXISTS (SELECT FROM revisions later
-                   WHERE later.identifier = ${row}.identifier AND later.revision > ${row}.revision
-                     AND later.request_id = ${row}.request_id AND later.operation = 'ADOPT')`;
+export function isAdoptedLater(row: Alias): Sql {
+  return sql`EXISTS (SELECT FROM revisions later
+                   WHERE later.identifier = ${raw(row)}.identifier AND later.revision > ${raw(row)}.revision
+                     AND later.request_id = ${raw(row)}.request_id AND later.operation = 'ADOPT')`;
 }
 
-const managingStatement = `
-SELECT identifier, request_id AS "requestId", user_id AS "userId" FROM identifiers
- WHERE identifier = ${selectManaging('$1', '$2', '$3')}`;
+/** `selectManaging` for values instead of columns. */
+export function selectManagingByName(namespace: string, names: DeploymentNames): Sql {
+  return selectManaging(sql`${namespace}`, sql`${objectName(names)}`, sql`${names.identifier}`);
+}

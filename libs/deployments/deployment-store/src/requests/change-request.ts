@@ -14,7 +14,7 @@ import {
   RevisionStatus,
   type SpecChange,
 } from '@windlass/deployment-model';
-import { fromJson, lockUsers, type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
+import { fromJson, lockUsers, type Model, type Queryable } from '@windlass/postgres/sql';
 import { checkAddresses, claimAddresses } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';
@@ -80,7 +80,15 @@ export async function recordPutKey(
 export async function readPutState(tx: Queryable, { current }: LockedRequest): Promise<PutState> {
   type Row = SpecChange & Pick<Model.Revision, 'revision' | 'status'>;
   const { identifier, id } = current;
-  const revisions = await tx.$queryRawUnsafe<Row[]>(revisionsStatement, identifier, id);
+  // The revision that was applied last, and the open ones.
+  const revisions = await tx.$queryRaw<Row[]>`
+    (SELECT revision, status, spec, patch FROM revisions
+      WHERE identifier = ${identifier} AND request_id = ${id} AND status = 'SUCCESS'
+      ORDER BY revision DESC
+      LIMIT 1)
+    UNION ALL
+    SELECT revision, status, spec, patch FROM revisions
+     WHERE identifier = ${identifier} AND request_id = ${id} AND status = 'OPEN'`;
   const applied = revisions.find(({ status }) => status === RevisionStatus.Success);
   return {
     last: current.spec,
@@ -90,16 +98,6 @@ export async function readPutState(tx: Queryable, { current }: LockedRequest): P
     seen: applied === undefined ? null : await readObservedState(tx, current, applied.revision, 0),
   };
 }
-
-/** The revision that was applied last, and the open ones. */
-const revisionsStatement = `
-(SELECT revision, status, spec, patch FROM revisions
-  WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'
-  ORDER BY revision DESC
-  LIMIT 1)
-UNION ALL
-SELECT revision, status, spec, patch FROM revisions
- WHERE identifier = $1 AND request_id = $2 AND status = 'OPEN'`;
 
 /** Null if the request's state allows another revision. */
 export function checkRequestState(
@@ -175,13 +173,12 @@ async function findApplied(
   { identifier, id }: RequestRecord,
 ): Promise<AppliedRevision | null> {
   type Row = Pick<Model.Revision, 'revision' | 'spec'>;
-  const row = await queryOne<Row>(tx, appliedStatement, identifier, id);
-  return row === null ? null : { revision: Number(row.revision), spec: fromJson(row.spec) };
+  const [row] = await tx.$queryRaw<Row[]>`
+    SELECT revision, spec FROM revisions r
+     WHERE identifier = ${identifier} AND request_id = ${id} AND status = 'SUCCESS'
+       AND operation <> 'DELETE'
+       AND NOT ${isAdoptedLater('r')}
+     ORDER BY revision DESC
+     LIMIT 1`;
+  return row === undefined ? null : { revision: Number(row.revision), spec: fromJson(row.spec) };
 }
-
-const appliedStatement = `
-SELECT revision, spec FROM revisions r
- WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS' AND operation <> 'DELETE'
-   AND NOT ${isAdoptedLater('r')}
- ORDER BY revision DESC
- LIMIT 1`;

@@ -1,14 +1,14 @@
 /** Converts rows of deployments to records. */
+
 import {
   Health,
   type IngressSpec,
   ingressUrl,
   type JobStatus,
   type ScheduledJob,
-  ShownHealth,
   toInitialStatus,
 } from '@windlass/deployment-model';
-import { deploymentsUnreadSince, fromJson, type Model, oneOf } from '@windlass/postgres/sql';
+import { deploymentsUnreadSince, fromJson, type Model, oneOf, sql } from '@windlass/postgres/sql';
 import type { DeploymentRecord } from './requests.ts';
 
 export type DeploymentRow = Omit<
@@ -19,25 +19,25 @@ export type DeploymentRow = Omit<
   | 'runningBeforeEdits'
   | 'podHash'
   | 'exitCode'
-  | 'lookAgainAt'
-  | 'looks'
+  | 'recheckAt'
+  | 'rechecks'
 > &
   Pick<DeploymentRecord, 'changedBy' | 'changedAt' | 'failedRevision' | 'unreadSince'> & {
     readonly ingress: IngressSpec | null;
     readonly jobs: readonly ScheduledJob[] | null;
   };
 
-const ofRevision = 'FROM revisions r WHERE r.identifier = d.identifier AND r.revision = d.revision';
+const ofRevision = sql`FROM revisions r WHERE r.identifier = d.identifier AND r.revision = d.revision`;
 
 /** SQL on deployments as d: a field of the spec that was applied last. */
-export const selectApplied = (field: 'ingress' | 'jobs') => `
-  (SELECT r.spec -> '${field}' FROM revisions r
+export const selectApplied = (field: 'ingress' | 'jobs') => sql`
+  (SELECT r.spec -> ${field}::text FROM revisions r
     WHERE r.identifier = d.identifier AND r.request_id::text = d.request_id AND r.status = 'SUCCESS'
     ORDER BY r.revision DESC
     LIMIT 1)`;
 
 /** The columns of DeploymentRow, for SQL on deployments as d. */
-export const deploymentColumns = `
+export const deploymentColumns = sql`
   d.identifier, d.namespace, d.uid, d.resource_version AS "resourceVersion", d.generation,
   d.observed_generation AS "observedGeneration", d.revision, d.user_id AS "userId",
   d.request_id AS "requestId", d.image, d.replicas, d.ready_replicas AS "readyReplicas",
@@ -50,17 +50,17 @@ export const deploymentColumns = `
   (SELECT r.created_at ${ofRevision}) AS "changedAt",
   (SELECT CASE WHEN r.status = 'FAILURE' THEN r.revision::int END FROM revisions r
     WHERE r.identifier = d.identifier ORDER BY r.revision DESC LIMIT 1) AS "failedRevision",
-  ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.job_results AS "jobResults"`;
+  ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.cron_job_results AS "cronJobResults"`;
 
 /** SQL on deployments as d: the health that users see, as in `getShownHealth`. */
-export const shownHealth = `
-  CASE WHEN ${deploymentsUnreadSince} IS NOT NULL THEN '${ShownHealth.Unknown}'
-       WHEN d.health = '${Health.Healthy}' AND d.replicas = 0 THEN '${ShownHealth.Stopped}'
+export const shownHealth = sql`
+  CASE WHEN ${deploymentsUnreadSince} IS NOT NULL THEN 'Unknown'
+       WHEN d.health = 'Healthy' AND d.replicas = 0 THEN 'Stopped'
        ELSE d.health END`;
 
 export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
-  const { ingress, jobs, jobResults, ...row } = selected;
-  const results: readonly JobStatus[] = fromJson(jobResults ?? []);
+  const { ingress, jobs, cronJobResults, ...row } = selected;
+  const results: readonly JobStatus[] = fromJson(cronJobResults ?? []);
   return {
     ...row,
     resourceVersion: row.resourceVersion.toFixed(),

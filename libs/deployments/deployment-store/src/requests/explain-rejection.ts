@@ -1,9 +1,9 @@
 /** Finds the reason why a new request wasn't accepted. */
-import { countReplicasMax, isDeleted, Operation, objectName } from '@windlass/deployment-model';
+import { countReplicasMax, isDeleted, Operation } from '@windlass/deployment-model';
 import { isInScope } from '@windlass/postgres';
-import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
+import { type Model, type OuterJoined, type Queryable } from '@windlass/postgres/sql';
 import { checkAddresses } from './addresses.ts';
-import { findManaging, selectManaging } from './adopted.ts';
+import { findManaging, selectManagingByName } from './adopted.ts';
 import { findExceededQuota } from './quotas.ts';
 import { requestById } from './read-requests.ts';
 import type { AcceptInput, AcceptOutcome } from './requests.ts';
@@ -17,10 +17,15 @@ export async function explainRejection(
   target: Queryable,
   input: AcceptInput,
 ): Promise<Exclude<AcceptOutcome, { readonly kind: 'accepted' }> | null> {
-  const name = objectName(input);
-  const values = [input.actor.userId, input.requestId, input.identifier, input.namespace, name];
-  const found = await queryOne<RejectionRow>(target, rejectionStatement, ...values);
-  if (found !== null && found.keyRequest !== null) {
+  const [found] = await target.$queryRaw<[RejectionRow]>`
+    SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
+           ${selectManagingByName(input.namespace, input)} AS managing,
+           x.user_id AS "userId", x.namespace, x.request_id AS "requestId"
+      FROM (VALUES (true)) AS one(present)
+      LEFT JOIN idempotency_keys k ON k.user_id = ${input.actor.userId}
+            AND k.key = ${input.idempotencyKey} AND k.kind = 'deployment'
+      LEFT JOIN identifiers x ON x.identifier = ${input.identifier} AND x.released_at IS NULL`;
+  if (found.keyRequest !== null) {
     // Compare only the hash, not the operation: the first attempt of a PUT may have been an update.
     if (found.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
     const request = await requestById(target, found.keyRequest);
@@ -29,12 +34,12 @@ export async function explainRejection(
     if (isDeleted(request)) return { kind: 'deleted-since', oldRequest: request.id };
     return { kind: 'replayed', request };
   }
-  const managing = found?.managing ?? null;
+  const { managing } = found;
   if (managing !== null && (input.adopted !== undefined || managing !== input.identifier)) {
     const holder = await findManaging(target, input.scope, input.namespace, input);
     return holder === null ? null : { kind: 'object-taken', holder };
   }
-  if (found !== null && found.userId !== null) {
+  if (found.userId !== null) {
     const own = isInScope(input.scope, { userId: found.userId, namespace: found.namespace });
     return { kind: 'identifier-taken', ownRequest: own ? found.requestId : null };
   }
@@ -54,11 +59,3 @@ type RejectionRow = OuterJoined<
       readonly managing: string;
     }
 >;
-
-const rejectionStatement = `
-SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
-       ${selectManaging('$4', '$5', '$3')} AS managing,
-       x.user_id AS "userId", x.namespace, x.request_id AS "requestId"
-  FROM (VALUES (true)) AS one(present)
-  LEFT JOIN idempotency_keys k ON k.user_id = $1 AND k.key = $2 AND k.kind = 'deployment'
-  LEFT JOIN identifiers x ON x.identifier = $3 AND x.released_at IS NULL`;

@@ -10,11 +10,9 @@ import {
   type ReleaseRecord,
   type Restored,
   type RunningSpec,
-  restoreDatabases,
-  type VariableUser,
 } from '@windlass/deployment-model';
-import { fromJson, type Queryable, queryOne } from '@windlass/postgres/sql';
-import { hasCrashed, selectVersionSpec, workingSpecsMax } from '../observed/working-specs.ts';
+import { fromJson, type Queryable } from '@windlass/postgres/sql';
+import { hasCrashed, selectVersionSpec } from '../observed/working-specs.ts';
 import type { RequestRecord } from './requests.ts';
 
 /**
@@ -28,7 +26,11 @@ export async function findRollbackSpec(
   { identifier, id }: RequestRecord,
   revision: number | null,
 ): Promise<(Restored & { readonly spec: DeploymentSpec }) | 'unreleased' | null> {
-  const versions = await tx.$queryRawUnsafe<Version[]>(workingSpecsStatement, id);
+  const versions = await tx.$queryRaw<Version[]>`
+    SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrashed} AS "hasCrashed"
+      FROM working_specs s
+     WHERE request_id = ${id}
+     ORDER BY number DESC`;
   if (revision !== null) {
     const row = await tx.revision.findUnique({
       where: {
@@ -45,17 +47,41 @@ export async function findRollbackSpec(
       return 'unreleased';
     return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision };
   }
-  const newest = await queryOne<NewestRevision>(tx, newestStatement, identifier, id);
-  if (newest === null) return null;
+  // `running` includes changes made outside of Windlass if the cluster shows this revision, or an
+  // earlier one that was restored with kubectl. A running release doesn't count: the rollback stops
+  // it. /
+  const [newest] = await tx.$queryRaw<NewestRevision[]>`
+    WITH releasing AS (
+      SELECT revision FROM revisions WHERE identifier = ${identifier} AND status = 'OPEN'
+         AND release IS NOT NULL
+    )
+    SELECT r.operation,
+           (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",
+           EXISTS (SELECT FROM releasing) OR
+           (SELECT status = 'FAILURE' AND spec ? 'release' AND NOT patch ? 'restores' FROM revisions
+             WHERE identifier = ${identifier}
+               AND operation NOT IN ('SCALE', 'RESTART', 'PAUSE', 'RESUME')
+             ORDER BY revision DESC LIMIT 1) AS "isReleaseBlocked",
+           jsonb_build_object('spec', CASE WHEN d.running IS NULL THEN r.spec
+             ELSE ${selectVersionSpec('d')} END,
+                              'podHash', d.pod_hash) AS running
+      FROM revisions r
+      LEFT JOIN deployments d
+        ON d.identifier = r.identifier AND NOT d.tombstone
+       AND (d.revision = r.revision
+          OR (r.status = 'SUCCESS' AND d.outside_changes @> ${kubectlUndoEntry}::jsonb))
+     WHERE r.identifier = ${identifier} AND r.request_id = ${id} AND r.status <> 'FAILURE'
+       AND r.operation <> 'DELETE' AND r.revision < ALL (SELECT revision FROM releasing)
+     ORDER BY r.revision DESC
+     LIMIT 1`;
+  if (newest === undefined) return null;
   const target = findRollbackTarget(
     newest,
     versions.filter((each) => !each.hasCrashed),
   );
   if (target === null) return null;
-  const earlier = await tx.$queryRawUnsafe<VariableUser[]>(variablesStatement, identifier, id);
-  const spec = restoreDatabases(target.spec, earlier);
   const restored = findRevision(target, versions);
-  return { spec, podHash: target.podHash, isNamed: false, revision: restored };
+  return { spec: target.spec, podHash: target.podHash, isNamed: false, revision: restored };
 }
 
 /** A version that was made with kubectl has no revision, so it gets that of an older one, or 0. */
@@ -73,47 +99,3 @@ type Version = RunningSpec & { readonly revisions: number[]; readonly hasCrashed
 const kubectlUndoEntry = JSON.stringify([
   { fields: [`metadata.annotations.${annotationNames.revision}`] },
 ]);
-
-/**
- * `running` includes changes made outside of Windlass if the cluster shows this revision, or an
- * earlier one that was restored with kubectl. A running release doesn't count: the rollback stops it.
- */
-const newestStatement = `
-WITH releasing AS (
-  SELECT revision FROM revisions WHERE identifier = $1 AND status = 'OPEN' AND release IS NOT NULL
-)
-SELECT r.operation,
-       (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",
-       EXISTS (SELECT FROM releasing) OR
-       (SELECT status = 'FAILURE' AND spec ? 'release' AND NOT patch ? 'restores' FROM revisions
-         WHERE identifier = $1 AND operation NOT IN ('SCALE', 'RESTART', 'PAUSE', 'RESUME')
-         ORDER BY revision DESC LIMIT 1) AS "isReleaseBlocked",
-       jsonb_build_object('spec', CASE WHEN d.running IS NULL THEN r.spec ELSE ${selectVersionSpec('d')} END,
-                          'podHash', d.pod_hash) AS running
-  FROM revisions r
-  LEFT JOIN deployments d
-    ON d.identifier = r.identifier AND NOT d.tombstone
-   AND (d.revision = r.revision OR (r.status = 'SUCCESS' AND d.outside_changes @> '${kubectlUndoEntry}'))
- WHERE r.identifier = $1 AND r.request_id = $2 AND r.status <> 'FAILURE'
-   AND r.operation <> 'DELETE' AND r.revision < ALL (SELECT revision FROM releasing)
- ORDER BY r.revision DESC
- LIMIT 1`;
-
-const workingSpecsStatement = `
-SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrashed} AS "hasCrashed"
-  FROM working_specs s
- WHERE request_id = $1
- ORDER BY number DESC`;
-
-/**
- * Older Windlass versions stored working specs without the `database` field of variables. This
- * finds the earlier specs to restore it from.
- */
-const variablesStatement = `
-SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers",
-       spec -> 'containers' AS containers
-  FROM revisions
- WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'
- GROUP BY 1, 2, 3
- ORDER BY max(revision) DESC
- LIMIT ${workingSpecsMax}`;

@@ -1,28 +1,35 @@
 /** Reads what `?wait` needs to check whether its revision is still in effect. */
+import { type AwaitedRevision, type PutState } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson, queryOne } from '@windlass/postgres/sql';
+import { fromJson } from '@windlass/postgres/sql';
 import { getAdopted } from './adopted.ts';
 import { findKey } from './change-request.ts';
 import { readObservedState } from './read-seen.ts';
 import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
-import type { ChangeInput, RequestRecord, RequestStore } from './requests.ts';
+import type { ChangeInput, ListedRevision, RequestRecord } from './requests.ts';
 
 /** An observation from before a repair can be recorded just after it. That must not fail a wait. */
 const lateReadingMs = 2_000;
 
+/**
+ * A revision of the request, and the Deployment as last observed. Null if there is no such
+ * revision.
+ */
 export async function getAwaited(
   postgres: Postgres,
   request: RequestRecord,
   revision: number,
-): ReturnType<RequestStore['getAwaited']> {
+): Promise<(ListedRevision & AwaitedRevision & Pick<PutState, 'seen'>) | null> {
   const { prisma } = postgres;
   const { id, identifier } = request;
   type Row = ListedRevisionRow & { readonly patch: unknown };
-  const [row, adopted] = await Promise.all([
-    queryOne<Row>(prisma, revisionStatement, identifier, revision, id),
+  const [[row], adopted] = await Promise.all([
+    prisma.$queryRaw<Row[]>`
+      SELECT ${listedRevisionColumns}, r.patch FROM revisions r
+       WHERE r.identifier = ${identifier} AND r.revision = ${revision} AND r.request_id = ${id}`,
     getAdopted(postgres, identifier),
   ]);
-  if (row === null) return null;
+  if (row === undefined) return null;
   const seen = await readObservedState(
     prisma,
     { identifier, adopted },
@@ -32,10 +39,7 @@ export async function getAwaited(
   return { ...toListedRevision(row), patch: fromJson(row.patch), seen };
 }
 
-const revisionStatement = `
-SELECT ${listedRevisionColumns}, r.patch FROM revisions r
- WHERE r.identifier = $1 AND r.revision = $2 AND r.request_id = $3`;
-
+/** The revision of the first attempt with this idempotency key. Null if there was none. */
 export async function findRevisionByKey(
   { prisma }: Postgres,
   request: RequestRecord,

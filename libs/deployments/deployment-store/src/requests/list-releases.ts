@@ -3,30 +3,33 @@ import { qualifyName, shortName } from '@windlass/base';
 import { databaseNames } from '@windlass/deployment-model';
 import type { ReleaseHistory } from '@windlass/deployment-model/diagnosis';
 import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, scopeValues } from '@windlass/postgres/sql';
+import { inScope } from '@windlass/postgres/sql';
 import { restoredRevisionColumn } from './records.ts';
 import type { DatabaseRelease, RequestRecord } from './requests.ts';
 
 /** A rollback past more than these only names the newest releases. */
 const revisionsMax = 500;
 
+/** The request's changes, and others' releases on the databases of its `spec`. Newest first. */
 export function listReleases({ prisma }: Postgres, scope: Scope, request: RequestRecord) {
-  const values = [request.id, request.namespace, databaseNames(request.spec)];
-  return prisma.$queryRawUnsafe<ReleaseHistory>(statement, ...scopeValues(scope), ...values);
+  const { id, namespace } = request;
+  const databases = databaseNames(request.spec);
+  return prisma.$queryRaw<ReleaseHistory>`
+    SELECT r.identifier, r.revision::int, r.status, r.release, r.created_at AS "createdAt",
+           ${restoredRevisionColumn}, jsonb_build_object('image', r.spec -> 'image') AS spec
+      FROM deployment_requests q JOIN revisions r ON r.identifier = q.identifier AND r.request_id = q.id
+     WHERE (q.id = ${id} OR (cardinality(${databases}::text[]) > 0 AND q.namespace = ${namespace}))
+       AND ${inScope('q', scope)}
+       AND (r.release -> 'databases' ?| ${databases}
+          OR (q.id = ${id} AND (r.release IS NOT NULL OR r.operation <> 'SCALE')))
+     ORDER BY r.created_at DESC, r.revision DESC
+     LIMIT ${revisionsMax}`;
 }
-
-const statement = `
-SELECT r.identifier, r.revision::int, r.status, r.release, r.created_at AS "createdAt",
-       ${restoredRevisionColumn}, jsonb_build_object('image', r.spec -> 'image') AS spec
-  FROM deployment_requests q JOIN revisions r ON r.identifier = q.identifier AND r.request_id = q.id
- WHERE (q.id = $4 OR (cardinality($6::text[]) > 0 AND q.namespace = $5)) AND ${inScope('q')}
-   AND (r.release -> 'databases' ?| $6 OR (q.id = $4 AND (r.release IS NOT NULL OR r.operation <> 'SCALE')))
- ORDER BY r.created_at DESC, r.revision DESC
- LIMIT ${revisionsMax}`;
 
 /** As many as a time line can show. */
 const releasesMax = 100;
 
+/** The releases in the database's namespace whose variables name it. Newest first. */
 export function listDatabaseReleases(
   { prisma }: Postgres,
   scope: Scope,
@@ -35,17 +38,14 @@ export function listDatabaseReleases(
 ) {
   // A variable can use either form of a name.
   const names = [shortName(name), qualifyName(shortName(name), namespace)];
-  const values = [...scopeValues(scope), namespace, names, since];
-  return prisma.$queryRawUnsafe<DatabaseRelease[]>(databaseStatement, ...values);
+  // A replay has a copy of the record, with the final result. Without a UID, nothing has run.
+  return prisma.$queryRaw<DatabaseRelease[]>`
+    SELECT DISTINCT ON ("startedAt", r.identifier)
+           r.identifier AS deployment, r.revision::int, r.release ->> 'status' AS status,
+           (r.release ->> 'startedAt')::timestamptz AS "startedAt"
+      FROM deployment_requests q JOIN revisions r ON r.identifier = q.identifier AND r.request_id = q.id
+     WHERE q.namespace = ${namespace} AND ${inScope('q', scope)} AND r.created_at >= ${since}
+       AND r.release -> 'databases' ?| ${names} AND r.release ->> 'uid' IS NOT NULL
+     ORDER BY "startedAt" DESC, r.identifier, r.revision DESC
+     LIMIT ${releasesMax}`;
 }
-
-/** A replay has a copy of the record, with the final result. Without a UID, nothing has run. */
-const databaseStatement = `
-SELECT DISTINCT ON ("startedAt", r.identifier)
-       r.identifier AS deployment, r.revision::int, r.release ->> 'status' AS status,
-       (r.release ->> 'startedAt')::timestamptz AS "startedAt"
-  FROM deployment_requests q JOIN revisions r ON r.identifier = q.identifier AND r.request_id = q.id
- WHERE q.namespace = $4 AND ${inScope('q')} AND r.created_at >= $6
-   AND r.release -> 'databases' ?| $5 AND r.release ->> 'uid' IS NOT NULL
- ORDER BY "startedAt" DESC, r.identifier, r.revision DESC
- LIMIT ${releasesMax}`;

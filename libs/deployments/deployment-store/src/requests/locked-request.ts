@@ -2,7 +2,8 @@
  * Locks a request, so that only one transaction at a time can change it, and then reads it. Changes
  * always take locks in this order: request, address, user, identifier.
  */
-import { isUuid, required } from '@windlass/base';
+
+import { isUuid } from '@windlass/base';
 import type { DeploymentSpec, RequestState } from '@windlass/deployment-model';
 import type { Scope } from '@windlass/postgres';
 import {
@@ -10,8 +11,8 @@ import {
   type Model,
   type OuterJoined,
   type Queryable,
-  queryOne,
-  scopeValues,
+  type Sql,
+  sql,
 } from '@windlass/postgres/sql';
 import { requestById } from './read-requests.ts';
 import type { CurrentRequest, RequestRecord, RequestTarget } from './requests.ts';
@@ -36,10 +37,27 @@ export async function lockRequest(
   const id = await lockTarget(client, scope, target);
   if (id === null) return null;
   const record = await requestById(client, id);
-  const held = required(
-    await queryOne<HeldRow>(client, heldStatement, record.identifier, id),
-    'counts of a locked request',
-  );
+  const { identifier } = record;
+  const [held] = await client.$queryRaw<[HeldRow]>`
+    SELECT (SELECT count(*)::int FROM revisions r
+             WHERE r.identifier = ${identifier} AND r.status = 'OPEN' AND r.request_id = ${id}) AS open,
+           (SELECT r.spec FROM revisions r
+             WHERE r.identifier = ${identifier} AND r.request_id = ${id} AND r.status <> 'FAILURE'
+               AND r.operation <> 'DELETE'
+             ORDER BY r.revision DESC
+             LIMIT 1) AS base,
+           (SELECT r.spec FROM revisions r
+             WHERE r.identifier = ${identifier} AND r.request_id = ${id} AND r.status = 'SUCCESS'
+               AND r.operation <> 'DELETE'
+             ORDER BY r.revision DESC
+             LIMIT 1) AS "fallbackSpec",
+           jsonb_strip_nulls(d.running) AS running, (d.health = 'Missing') IS TRUE AS "isMissing",
+           d.replicas AS "liveReplicas", x.replicas, x.counted, x.adopted
+      FROM (VALUES (true)) AS one(present)
+      LEFT JOIN deployments d
+        ON d.identifier = ${identifier} AND d.request_id = ${id}::uuid::text AND NOT d.tombstone
+      LEFT JOIN identifiers x
+        ON x.identifier = ${identifier} AND x.request_id = ${id} AND x.released_at IS NULL`;
   const { type, status, deadLettered } = record;
   const { adopted } = held;
   const isCounted = held.counted ?? false;
@@ -72,54 +90,22 @@ async function lockTarget(
   scope: Scope,
   target: RequestTarget,
 ): Promise<string | null> {
-  const lock = async (statement: string, name: string) => {
-    const values = [...scopeValues(scope), name];
-    const row = await queryOne<Pick<Model.DeploymentRequest, 'id'>>(client, statement, ...values);
+  const lock = async (condition: Sql) => {
+    const [row] = await client.$queryRaw<{ id: string }[]>`
+      SELECT id FROM deployment_requests q
+       WHERE ${condition} AND ${inScope('q', scope)} FOR NO KEY UPDATE`;
     return row?.id ?? null;
   };
-  if ('identifier' in target) return lock(lockByIdentifierStatement, target.identifier);
+  if ('identifier' in target) {
+    // Also finds the last request of a released identifier, so its owner learns of the deletion.
+    return lock(
+      sql`id = (SELECT request_id FROM identifiers WHERE identifier = ${target.identifier})`,
+    );
+  }
   if (isUuid(target.request)) {
-    const byId = await lock(lockByIdStatement, target.request);
+    const byId = await lock(sql`id = ${target.request}`);
     if (byId !== null) return byId;
   }
-  return scope.userId === null ? null : lock(lockByRequestIdStatement, target.request);
+  if (scope.userId === null) return null;
+  return lock(sql`user_id = ${scope.userId} AND idempotency_key = ${target.request}`);
 }
-
-const lockByIdStatement = `
-SELECT id FROM deployment_requests q
- WHERE id = $4 AND ${inScope('q')} FOR NO KEY UPDATE`;
-
-const lockByRequestIdStatement = `
-SELECT id FROM deployment_requests q
- WHERE user_id = $1 AND request_id = $4 AND ${inScope('q')} FOR NO KEY UPDATE`;
-
-/**
- * Also finds the last request of a released identifier, so that its owner learns of the deletion.
- */
-const lockByIdentifierStatement = `
-SELECT q.id
-  FROM identifiers x
-  JOIN deployment_requests q ON q.id = x.request_id
- WHERE x.identifier = $4 AND ${inScope('q')}
-   FOR NO KEY UPDATE OF q`;
-
-const heldStatement = `
-SELECT (SELECT count(*)::int FROM revisions r
-         WHERE r.identifier = $1 AND r.status = 'OPEN' AND r.request_id = $2) AS open,
-       (SELECT r.spec FROM revisions r
-         WHERE r.identifier = $1 AND r.request_id = $2 AND r.status <> 'FAILURE'
-           AND r.operation <> 'DELETE'
-         ORDER BY r.revision DESC
-         LIMIT 1) AS base,
-       (SELECT r.spec FROM revisions r
-         WHERE r.identifier = $1 AND r.request_id = $2 AND r.status = 'SUCCESS'
-           AND r.operation <> 'DELETE'
-         ORDER BY r.revision DESC
-         LIMIT 1) AS "fallbackSpec",
-       jsonb_strip_nulls(d.running) AS running, (d.health = 'Missing') IS TRUE AS "isMissing",
-       d.replicas AS "liveReplicas", x.replicas, x.counted, x.adopted
-  FROM (VALUES (true)) AS one(present)
-  LEFT JOIN deployments d
-    ON d.identifier = $1 AND d.request_id = $2::uuid::text AND NOT d.tombstone
-  LEFT JOIN identifiers x
-    ON x.identifier = $1 AND x.request_id = $2 AND x.released_at IS NULL`;

@@ -3,15 +3,11 @@
  * writes the outbox row that wakes a worker, audit, activity, and the idempotency key if there is
  * one.
  */
+
 import { newUuid } from '@windlass/base';
-import {
-  countReplicasMax,
-  Operation,
-  RequestStatus,
-  type RequestType,
-} from '@windlass/deployment-model';
+import { countReplicasMax, Operation, type RequestType } from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
-import { type Model, type Queryable, queryOne, toStrictJson } from '@windlass/postgres/sql';
+import { type Queryable, sql, toStrictJson } from '@windlass/postgres/sql';
 import { selectOtherForm } from './adopted.ts';
 import { requestById } from './read-requests.ts';
 import type { RequestRecord } from './requests.ts';
@@ -43,81 +39,66 @@ export async function openRevision(
   client: Queryable,
   revision: NewRevision,
 ): Promise<RequestRecord | null> {
-  const { request, actor } = revision;
-  const opened = await queryOne<Pick<Model.DeploymentRequest, 'id'>>(
-    client,
-    openStatement,
-    request.id,
-    request.identifier,
-    revision.type,
-    revision.operation,
-    toStrictJson(revision.spec),
-    countReplicasMax(revision.spec),
-    newUuid(),
-    revision.traceparent,
-    actor.userId,
-    actor.role,
-    actor.remoteAddress,
-    revision.action,
-    revision.outcome,
-    revision.key?.key ?? null,
-    revision.key?.payloadHash ?? null,
-    RequestStatus.Created,
-    revision.patch === null ? null : toStrictJson(revision.patch),
-  );
-  return opened === null ? null : requestById(client, opened.id);
+  const { request, type, operation, spec, patch, actor, action, outcome, traceparent } = revision;
+  const { key = null, payloadHash = null } = revision.key ?? {};
+  const { id, identifier } = request;
+  const replicas = countReplicasMax(spec);
+  // Takes back a released identifier, which only happens when a deletion is repeated. `before` is
+  // the identifier's row. While the identifier is in use, its row only changes under the request's
+  // lock. /
+  const opened = await client.$executeRaw`
+    WITH before AS MATERIALIZED (
+      SELECT replicas, released_at IS NOT NULL AS released,
+             released_at IS NOT NULL OR NOT counted AS uncounted
+        FROM identifiers WHERE identifier = ${identifier}
+    ), held AS (
+      UPDATE identifiers x
+         SET last_revision = last_revision + 1, replicas = ${replicas}, released_at = NULL,
+             counted = true
+       WHERE identifier = ${identifier} AND request_id = ${id}
+         AND (released_at IS NULL OR ${selectOtherForm(sql`x.namespace`, sql`${identifier}`)} IS NULL)
+      RETURNING identifier, last_revision AS revision
+    ), changed AS (
+      UPDATE deployment_requests q
+         SET type = ${type}, status = 'CREATED', revision = h.revision, dead_lettered = false,
+             version = q.version + 1, updated_at = now()
+        FROM held h
+       WHERE q.id = ${id}
+      RETURNING q.id, q.user_id, q.namespace, q.identifier, q.revision
+    ), users_used AS (
+      UPDATE users u
+         SET deployments = u.deployments + CASE WHEN b.uncounted THEN 1 ELSE 0 END,
+             replicas = u.replicas + ${replicas} - CASE WHEN b.released THEN 0 ELSE b.replicas END
+        FROM changed c, before b
+       WHERE u.id = c.user_id AND (b.uncounted OR b.replicas <> ${replicas})
+    ), opened AS (
+      INSERT INTO revisions
+             (identifier, revision, request_id, operation, spec, patch, traceparent, created_by)
+      SELECT identifier, revision, id, ${operation}, ${toStrictJson(spec)}::jsonb,
+             ${patch && toStrictJson(patch)}::jsonb, ${traceparent}, ${actor.userId} FROM changed
+    ), keys AS (
+      INSERT INTO idempotency_keys (user_id, key, request_id, revision, operation, payload_hash)
+      SELECT ${actor.userId}, ${key}, id, revision, ${operation}, ${payloadHash} FROM changed
+       WHERE ${key}::text IS NOT NULL
+    ), wakes AS (
+      INSERT INTO outbox (id, identifier, request_id, revision, traceparent)
+      SELECT ${newUuid()}::uuid, identifier, id, revision, ${traceparent} FROM changed
+    ), audited AS (
+      INSERT INTO audit_log
+             (user_id, role, action, target, namespace, revision, outcome, remote_address)
+      SELECT ${actor.userId}, ${actor.role}, ${action}, identifier, namespace, revision, ${outcome},
+             ${actor.remoteAddress} FROM changed
+    ), announced AS (
+      INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
+      SELECT user_id, namespace, identifier, id, 'request.changed',
+             jsonb_build_object('type', ${type}::text, 'operation', ${operation}::text, 'status',
+               'CREATED',
+                                'revision', revision)
+        FROM changed
+    )
+    SELECT id FROM changed`;
+  return opened === 0 ? null : requestById(client, id);
 }
-
-/**
- * Takes back a released identifier, which only happens when a deletion is repeated. `before` is the
- * identifier's row. While the identifier is in use, its row only changes under the request's lock.
- */
-const openStatement = `
-WITH before AS MATERIALIZED (
-  SELECT replicas, released_at IS NOT NULL AS released,
-         released_at IS NOT NULL OR NOT counted AS uncounted
-    FROM identifiers WHERE identifier = $2
-), held AS (
-  UPDATE identifiers x
-     SET last_revision = last_revision + 1, replicas = $6, released_at = NULL, counted = true
-   WHERE identifier = $2 AND request_id = $1
-     AND (released_at IS NULL OR ${selectOtherForm('x.namespace', '$2')} IS NULL)
-  RETURNING identifier, last_revision AS revision
-), changed AS (
-  UPDATE deployment_requests q
-     SET type = $3, status = $16, revision = h.revision, dead_lettered = false,
-         version = q.version + 1, updated_at = now()
-    FROM held h
-   WHERE q.id = $1
-  RETURNING q.id, q.user_id, q.namespace, q.identifier, q.revision
-), users_used AS (
-  UPDATE users u
-     SET deployments = u.deployments + CASE WHEN b.uncounted THEN 1 ELSE 0 END,
-         replicas = u.replicas + $6 - CASE WHEN b.released THEN 0 ELSE b.replicas END
-    FROM changed c, before b
-   WHERE u.id = c.user_id AND (b.uncounted OR b.replicas <> $6)
-), opened AS (
-  INSERT INTO revisions
-         (identifier, revision, request_id, operation, spec, patch, traceparent, created_by)
-  SELECT identifier, revision, id, $4, $5::jsonb, $17::jsonb, $8, $9 FROM changed
-), keys AS (
-  INSERT INTO idempotency_keys (user_id, key, request_id, revision, operation, payload_hash)
-  SELECT $9, $14, id, revision, $4, $15 FROM changed WHERE $14::text IS NOT NULL
-), wakes AS (
-  INSERT INTO outbox (id, identifier, request_id, revision, traceparent)
-  SELECT $7::uuid, identifier, id, revision, $8 FROM changed
-), audited AS (
-  INSERT INTO audit_log
-         (user_id, role, action, target, namespace, revision, outcome, remote_address)
-  SELECT $9, $10, $12, identifier, namespace, revision, $13, $11 FROM changed
-), announced AS (
-  INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
-  SELECT user_id, namespace, identifier, id, 'request.changed',
-         jsonb_build_object('type', $3::text, 'operation', $4::text, 'status', $16::text,
-                            'revision', revision)
-    FROM changed
-)
-SELECT id FROM changed`;
 
 /** These operations keep their type when they are replayed, because the worker dispatches on it. */
 const repeatedAsItself: readonly Operation[] = [

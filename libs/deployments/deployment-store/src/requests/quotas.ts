@@ -3,28 +3,22 @@
  * statement that changes the usage also updates this row. To add something under a quota, first
  * lock the row, then read it.
  */
+
 import { assert } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
+import { sql } from '@windlass/postgres/sql';
 import type { Quota } from './requests.ts';
 
-export type QuotaColumns = {
-  readonly deployments_max: number;
-  readonly replicas_max: number;
-};
-
-export const quotaColumns = 'deployments_max integer, replicas_max integer';
-
 /**
- * CTEs that select the rows of `from` within the quotas of their users, as `to`. Each row counts
+ * CTEs that select the rows of `free` within the quotas of their users, as `within`. Each row counts
  * for the rows after it, in the order of identifiers, so that a batch never exceeds a quota.
  */
-export function quotaWithin(from: string, to: string): string {
-  return `counted AS (
+export const quotaWithin = sql`counted AS (
   SELECT f.*, count(*) OVER so_far AS more_deployments, sum(f.replicas) OVER so_far AS more_replicas
-    FROM ${from} f
+    FROM free f
   WINDOW so_far AS (PARTITION BY f.user_id ORDER BY f.identifier)
-), ${to} AS MATERIALIZED (
+), within AS MATERIALIZED (
   SELECT c.* FROM counted c
    WHERE (c.deployments_max = 0 AND c.replicas_max = 0)
       OR (SELECT (c.deployments_max = 0 OR u.deployments + c.more_deployments <= c.deployments_max)
@@ -32,9 +26,8 @@ export function quotaWithin(from: string, to: string): string {
                   OR u.replicas + c.more_replicas <= c.replicas_max)
             FROM users u WHERE u.id = c.user_id)
 )`;
-}
 
-/** Current usage of a user. */
+/** The user's current usage, for quotas. */
 export async function countUsage(
   { prisma }: Postgres,
   userId: string,

@@ -1,4 +1,5 @@
 /** Reads deployments, as they were last observed in the cluster. */
+
 import {
   isInScope,
   type Page,
@@ -8,9 +9,10 @@ import {
 } from '@windlass/postgres';
 import {
   byShortName,
+  contains,
   listInScope,
-  queryOne,
   type ScopedList,
+  sql,
   toPage,
 } from '@windlass/postgres/sql';
 import {
@@ -22,30 +24,32 @@ import {
 import type { DeploymentFilter, DeploymentRecord } from './requests.ts';
 
 export async function getDeployment(
-  postgres: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   identifier: string,
 ): Promise<DeploymentRecord | null> {
-  const row = await queryOne<DeploymentRow>(postgres.prisma, deploymentStatement, identifier);
-  if (row === null || !isInScope(scope, row)) return null;
+  const [row] = await prisma.$queryRaw<DeploymentRow[]>`
+    SELECT ${deploymentColumns} FROM deployments d WHERE d.identifier = ${identifier}
+       AND NOT d.tombstone`;
+  if (row === undefined || !isInScope(scope, row)) return null;
   return toDeploymentRecord(row);
 }
 
-const deploymentStatement = `SELECT ${deploymentColumns} FROM deployments d WHERE d.identifier = $1 AND NOT d.tombstone`;
-
 /** Lists deployments as they are in the cluster, by name. */
 export async function listDeployments(
-  postgres: Postgres,
+  { prisma }: Postgres,
   scope: Scope,
   filter: DeploymentFilter,
   page: PageInput,
 ): Promise<Page<DeploymentRecord>> {
   const { user, health, search, namespaces } = filter;
-  const rows = await listInScope<DeploymentRow>(postgres.prisma, deploymentList, scope, {
-    equal: { 'd.user_id': user },
-    anyOf: { [shownHealth]: health },
-    contains: { 'd.identifier': search },
-    indexed: byShortName('d.identifier', filter.shortName),
+  const rows = await listInScope<DeploymentRow>(prisma, deploymentList, scope, {
+    where: [
+      user !== undefined && sql`d.user_id = ${user}`,
+      health !== undefined && sql`${shownHealth} = ANY(${health})`,
+      search !== undefined && contains(sql`d.identifier`, search),
+    ],
+    indexed: byShortName(sql`d.identifier`, filter.shortName),
     namespaces,
     after: page.after?.id ?? null,
     limit: page.limit + 1,
@@ -54,10 +58,10 @@ export async function listDeployments(
 }
 
 const deploymentList: ScopedList = {
-  table: 'deployments',
+  table: sql`deployments`,
   alias: 'd',
   key: 'identifier',
   order: 'ASC',
-  where: 'NOT d.tombstone',
-  select: `SELECT ${deploymentColumns} FROM deployments d`,
+  where: sql`NOT d.tombstone`,
+  select: sql`SELECT ${deploymentColumns} FROM deployments d`,
 };

@@ -1,4 +1,5 @@
 /** Reads requests and their revisions. */
+
 import { isUuid, shortName } from '@windlass/base';
 import {
   isInScope,
@@ -16,7 +17,7 @@ import {
   type Model,
   type Queryable,
   type ScopedList,
-  scopeValues,
+  sql,
   toPage,
 } from '@windlass/postgres/sql';
 import {
@@ -29,21 +30,21 @@ import {
 import type { ListedRevision, RequestFilter, RequestRecord } from './requests.ts';
 
 /**
- * Finds a request by its ID, or else by the caller's own request ID. Request IDs are per user, also
+ * Finds a request by its ID, or else by the caller's own idempotency key. Keys are per user, also
  * in a team, so those of other users find nothing.
  */
 export async function getRequest(
   { prisma }: Postgres,
   scope: Scope,
-  idOrRequestId: string,
+  idOrKey: string,
 ): Promise<RequestRecord | null> {
-  if (isUuid(idOrRequestId)) {
-    const byId = await prisma.requestRow.findFirst({ where: { id: idOrRequestId } });
+  if (isUuid(idOrKey)) {
+    const byId = await prisma.requestRow.findFirst({ where: { id: idOrKey } });
     if (byId !== null && isInScope(scope, byId)) return toRequestRecord(byId);
   }
   const { userId } = scope;
   if (userId === null) return null;
-  const own = await prisma.requestRow.findFirst({ where: { userId, requestId: idOrRequestId } });
+  const own = await prisma.requestRow.findFirst({ where: { userId, idempotencyKey: idOrKey } });
   return own !== null && isInScope(scope, own) ? toRequestRecord(own) : null;
 }
 
@@ -62,8 +63,13 @@ export async function listRequests(
   const { status, type, identifier, user, namespaces } = filter;
   const name = filter.shortName ?? (identifier && shortName(identifier));
   const rows = await listInScope<Model.RequestRow>(prisma, requestList, scope, {
-    equal: { 'q.status': status, 'q.type': type, 'q.identifier': identifier, 'q.user_id': user },
-    indexed: byShortName('q.identifier', name),
+    where: [
+      status !== undefined && sql`q.status = ${status}`,
+      type !== undefined && sql`q.type = ${type}`,
+      identifier !== undefined && sql`q.identifier = ${identifier}`,
+      user !== undefined && sql`q.user_id = ${user}`,
+    ],
+    indexed: byShortName(sql`q.identifier`, name),
     namespaces,
     after: afterUuid(page),
     limit: page.limit + 1,
@@ -72,12 +78,12 @@ export async function listRequests(
 }
 
 const requestList: ScopedList = {
-  table: 'deployment_requests',
+  table: sql`deployment_requests`,
   alias: 'q',
   key: 'id',
   order: 'DESC',
-  where: 'true',
-  select: `SELECT ${requestColumns} FROM request_records q`,
+  where: sql`true`,
+  select: sql`SELECT ${requestColumns} FROM request_records q`,
 };
 
 /** Only the revisions of requests in the scope, even if others had the identifier before. */
@@ -87,21 +93,14 @@ export async function listRevisions(
   identifier: string,
   page: PageInput,
 ): Promise<Page<ListedRevision>> {
-  const rows = await prisma.$queryRawUnsafe<ListedRevisionRow[]>(
-    revisionsStatement,
-    ...scopeValues(scope),
-    identifier,
-    afterNumber(page),
-    page.limit + 1,
-  );
+  const after = afterNumber(page);
+  const rows = await prisma.$queryRaw<ListedRevisionRow[]>`
+    SELECT ${listedRevisionColumns}
+      FROM revisions r
+      JOIN deployment_requests q ON q.id = r.request_id
+     WHERE r.identifier = ${identifier} AND ${inScope('q', scope)}
+       AND (${after}::bigint IS NULL OR r.revision < ${after})
+     ORDER BY r.revision DESC
+     LIMIT ${page.limit + 1}`;
   return toPage(rows, page, toListedRevision, ({ revision }) => String(revision));
 }
-
-const revisionsStatement = `
-SELECT ${listedRevisionColumns}
-  FROM revisions r
-  JOIN deployment_requests q ON q.id = r.request_id
- WHERE r.identifier = $4 AND ${inScope('q')}
-   AND ($5::bigint IS NULL OR r.revision < $5)
- ORDER BY r.revision DESC
- LIMIT $6`;

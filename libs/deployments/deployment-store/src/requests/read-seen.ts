@@ -1,4 +1,5 @@
 /** Reads the last observed state of a Deployment, to compare it with a revision. */
+
 import {
   containerName,
   type DeploymentNames,
@@ -6,7 +7,7 @@ import {
   Health,
   type PutState,
 } from '@windlass/deployment-model';
-import { type Queryable, queryOne } from '@windlass/postgres/sql';
+import { type Queryable, toInterval } from '@windlass/postgres/sql';
 import type { DeploymentRecord } from './requests.ts';
 
 /**
@@ -20,14 +21,19 @@ export async function readObservedState(
   revision: number | bigint,
   graceMs: number,
 ): Promise<PutState['seen']> {
-  const seen = await queryOne<ObservedStateRow>(
-    client,
-    seenStatement,
-    names.identifier,
-    revision,
-    graceMs,
-  );
-  if (seen === null) return null;
+  // A revision can finish just before its result is observed, and the row then still has the old
+  // state. So the row only counts if it has that revision, or was written after the revision
+  // finished. /
+  const [seen] = await client.$queryRaw<ObservedStateRow[]>`
+    SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,
+           d.outside_changes AS "outsideChanges"
+      FROM deployments d
+      JOIN revisions r ON r.identifier = d.identifier AND r.revision = ${revision}
+     WHERE d.identifier = ${names.identifier} AND NOT d.tombstone
+       AND (d.revision >= r.revision
+            OR (d.synced_at > r.ended_at
+                AND clock_timestamp() >= r.ended_at + ${toInterval(graceMs)}))`;
+  if (seen === undefined) return null;
   return {
     isMissing: seen.health === Health.Missing,
     container: containerName(names),
@@ -40,18 +46,3 @@ export async function readObservedState(
 
 type ObservedStateRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
   Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
-
-/**
- * A revision can finish just before its result is observed, and the row then still has the old
- * state. So the row only counts if it has that revision, or was written after the revision
- * finished.
- */
-const seenStatement = `
-SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,
-       d.outside_changes AS "outsideChanges"
-  FROM deployments d
-  JOIN revisions r ON r.identifier = d.identifier AND r.revision = $2
- WHERE d.identifier = $1 AND NOT d.tombstone
-   AND (d.revision >= r.revision
-        OR (d.synced_at > r.ended_at
-            AND clock_timestamp() >= r.ended_at + $3::int * interval '1 millisecond'))`;

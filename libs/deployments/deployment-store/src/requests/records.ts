@@ -8,14 +8,14 @@ import {
   readRestartCause,
 } from '@windlass/deployment-model';
 import type { Failure } from '@windlass/postgres';
-import { fromJson, type Model, oneOf } from '@windlass/postgres/sql';
+import { fromJson, type Model, oneOf, sql } from '@windlass/postgres/sql';
 import { hasCrashed } from '../observed/working-specs.ts';
 import type { ListedRevision, RequestRecord } from './requests.ts';
 
 /** The columns of RequestRow, for SQL on request_records. */
-export const requestColumns = `
-  id, request_id AS "requestId", user_id AS "userId", identifier, namespace, type, operation, status,
-  revision, spec, error_code AS "errorCode", error_message AS "errorMessage",
+export const requestColumns = sql`
+  id, idempotency_key AS "idempotencyKey", user_id AS "userId", identifier, namespace, type,
+  operation, status, revision, spec, error_code AS "errorCode", error_message AS "errorMessage",
   dead_lettered AS "deadLettered", attempts, version, created_at AS "createdAt",
   updated_at AS "updatedAt", completed_at AS "completedAt"`;
 
@@ -42,10 +42,10 @@ export type ListedRevisionRow = Omit<
     readonly restartPatch: object | null;
   };
 
-export const restoredRevisionColumn = `(r.patch #>> '{restores,revision}')::int AS "restoredRevision"`;
+export const restoredRevisionColumn = sql`(r.patch #>> '{restores,revision}')::int AS "restoredRevision"`;
 
 /** The columns of ListedRevisionRow, for SQL on revisions as r. */
-export const listedRevisionColumns = `
+export const listedRevisionColumns = sql`
   r.identifier, r.revision, r.request_id AS "requestId", r.operation, r.status, r.spec,
   r.healthy AND NOT EXISTS (
     SELECT FROM working_specs s

@@ -11,24 +11,11 @@ import {
   secretNames,
 } from '@windlass/deployment-model';
 import type { Actor, Postgres } from '@windlass/postgres';
-import { type Queryable, queryOne, retryRaces } from '@windlass/postgres/sql';
+import { type Queryable, retryRaces } from '@windlass/postgres/sql';
 import { system } from '../observed/reopen-revision.ts';
 import { findKey } from './change-request.ts';
 import { type LockedRequest, lockRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
-
-export type SecretUserStore = {
-  /** PostgreSQL's clock, which also dates the revisions. */
-  readonly readTime: () => Promise<Date>;
-  readonly find: (namespace: string, secret: string) => Promise<readonly SecretUser[]>;
-  /** The identifiers of the users of each secret. For display: it takes one query, and no lock. */
-  readonly list: (
-    namespace: string,
-    secrets: readonly string[],
-  ) => Promise<ReadonlyMap<string, readonly string[]>>;
-  /** One transaction per deployment. After a crash, the same call restarts the remaining ones. */
-  readonly restart: (input: RestartInput) => Promise<readonly Restart[]>;
-};
 
 type SecretUser = {
   readonly identifier: string;
@@ -59,17 +46,24 @@ type Restart = {
   readonly revision: number | null;
 };
 
+/** PostgreSQL's clock, which also dates the revisions. */
 export async function readTime({ prisma }: Postgres): Promise<Date> {
-  return required(await queryOne<{ now: Date }>(prisma, 'SELECT now()'), 'the time').now;
+  const [{ now }] = await prisma.$queryRaw<[{ now: Date }]>`SELECT now()`;
+  return now;
 }
 
-export function findSecretUsers(postgres: Postgres, namespace: string, secret: string) {
+export function findSecretUsers(
+  postgres: Postgres,
+  namespace: string,
+  secret: string,
+): Promise<readonly SecretUser[]> {
   return visitUsers(postgres, namespace, [secret], async (_tx, { current }) => ({
     identifier: current.identifier,
     requiredKeys: [current.spec, current.running].flatMap((each) => listRequiredKeys(each, secret)),
   }));
 }
 
+/** The identifiers of the users of each secret. For display: it takes one query, and no lock. */
 export async function listSecretUsers(
   postgres: Postgres,
   namespace: string,
@@ -84,6 +78,7 @@ export async function listSecretUsers(
   return users;
 }
 
+/** One transaction per deployment. After a crash, the same call restarts the remaining ones. */
 export function restartSecretUsers(postgres: Postgres, input: RestartInput) {
   return visitUsers(postgres, input.namespace, input.secrets, async (tx, locked) => {
     // A revision would create the Deployment, and must therefore pass the policy.
@@ -158,21 +153,20 @@ function readCandidates({ prisma }: Postgres, namespace: string, secrets: readon
     running: object | null;
   };
   const patterns = secrets.map((name) => `%"${name}"%`);
-  return prisma.$queryRawUnsafe<Row[]>(candidates, namespace, patterns);
+  // Only searches the text. `secretNames` decides whether a match is a reference to a Secret.
+  return prisma.$queryRaw<Row[]>`
+    SELECT q.id, q.identifier, q.type::text, q.status::text, newest.spec,
+           jsonb_strip_nulls(d.running) AS running
+      FROM deployment_requests q
+      JOIN identifiers x ON x.identifier = q.identifier AND x.request_id = q.id
+      LEFT JOIN deployments d ON d.identifier = q.identifier
+      LEFT JOIN LATERAL (SELECT r.spec FROM revisions r
+                          WHERE r.identifier = q.identifier AND r.request_id = q.id
+                            AND r.status <> 'FAILURE'
+                          ORDER BY r.revision DESC
+                          LIMIT 1) newest ON true
+     WHERE q.namespace = ${namespace} AND x.released_at IS NULL
+       AND (d.running::text LIKE ANY(${patterns}::text[])
+          OR newest.spec::text LIKE ANY(${patterns}::text[]))
+     ORDER BY q.identifier`;
 }
-
-/** Only searches the text. `secretNames` decides whether a match is a reference to a Secret. */
-const candidates = `
-SELECT q.id, q.identifier, q.type::text, q.status::text, newest.spec,
-       jsonb_strip_nulls(d.running) AS running
-  FROM deployment_requests q
-  JOIN identifiers x ON x.identifier = q.identifier AND x.request_id = q.id
-  LEFT JOIN deployments d ON d.identifier = q.identifier
-  LEFT JOIN LATERAL (SELECT r.spec FROM revisions r
-                      WHERE r.identifier = q.identifier AND r.request_id = q.id
-                        AND r.status <> 'FAILURE'
-                      ORDER BY r.revision DESC
-                      LIMIT 1) newest ON true
- WHERE q.namespace = $1 AND x.released_at IS NULL
-   AND (d.running::text LIKE ANY($2::text[]) OR newest.spec::text LIKE ANY($2::text[]))
- ORDER BY q.identifier`;

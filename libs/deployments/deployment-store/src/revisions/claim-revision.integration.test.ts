@@ -430,7 +430,7 @@ describe('reopenRevision', () => {
       `SELECT 1 FROM identifiers WHERE identifier = 'back' AND released_at IS NOT NULL`,
     );
     expect(released).toHaveLength(1);
-    await accept(db.store, 'taken', { requestId: 'taken-again' });
+    await accept(db.store, 'taken', { idempotencyKey: 'taken-again' });
     expect(await reopen(db.store, 'default', 'taken', 1)).toBe(false);
     expect(await reopen(db.store, 'default', 'unknown', 1)).toBe(false);
   });

@@ -2,14 +2,16 @@
  * Leases the oldest open revision of an identifier to one worker. Concurrent calls share one
  * statement. Leases use PostgreSQL's clock, so the clocks of the workers don't matter.
  */
+
 import { required, unreachable } from '@windlass/base';
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
-  fewItems,
+  limitItems,
   type Model,
   type OuterJoined,
+  sql,
 } from '@windlass/postgres/sql';
 import { isAdoptedLater } from '../requests/adopted.ts';
 import { toFailure } from '../requests/records.ts';
@@ -45,24 +47,8 @@ async function claimItems(
   for (const [index, { identifier }] of items.entries()) {
     if (!firstIndex.has(identifier)) firstIndex.set(identifier, index);
   }
-  const rows = await hotPath.$queryRawUnsafe<ClaimRow[]>(
-    claimStatement,
-    JSON.stringify(
-      [...firstIndex.values()].map((index) => {
-        const { identifier, workerId, leaseMs, attemptsMax, givenUpAfterMs } = required(
-          items[index],
-          'item',
-        );
-        return {
-          identifier,
-          worker_id: workerId,
-          lease_ms: leaseMs,
-          attempts_max: attemptsMax,
-          given_up_after_ms: givenUpAfterMs,
-        };
-      }),
-    ),
-  );
+  const firsts = items.filter(({ identifier }, index) => firstIndex.get(identifier) === index);
+  const rows = await hotPath.$queryRaw<ClaimRow[]>(claimOldest(firsts));
   const byIdentifier = new Map(rows.map((row) => [row.identifier, row]));
   return items.map(({ identifier }, index) => {
     if (firstIndex.get(identifier) !== index) return { kind: 'raced' };
@@ -140,21 +126,21 @@ type ClaimRow = Pick<ClaimedRevision, 'identifier' | 'patch' | 'uid' | 'adopted'
 
 /**
  * `claims` counts all claims, and is the fencing token of the newest one. `attempts` counts only
- * attempts, up to attempts_max. A revision that was never claimed has only waited for a worker, so
+ * attempts, up to `attemptsMax`. A revision that was never claimed has only waited for a worker, so
  * it never expires. A claim only succeeds if `claims` and the status are unchanged, so the data
  * that was read before is still valid.
  */
-const claimStatement = `
+const claimOldest = (rows: readonly ClaimInput[]) => sql`
 WITH input AS MATERIALIZED (
-  SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
-    identifier text, worker_id text, lease_ms double precision, attempts_max integer,
-    given_up_after_ms double precision)
-  ${fewItems}
+  SELECT * FROM jsonb_to_recordset(${JSON.stringify(rows)}::jsonb) AS i(
+    identifier text, "workerId" text, "leaseMs" double precision, "attemptsMax" integer,
+    "givenUpAfterMs" double precision)
+  ${limitItems(rows.length)}
 ), oldest AS MATERIALIZED (
   SELECT i.*, o.revision, o.claims,
-         o.attempts >= i.attempts_max
+         o.attempts >= i."attemptsMax"
            OR (o.claims > 0 AND
-               o.created_at < now() - i.given_up_after_ms * interval '1 millisecond') AS exhausted,
+               o.created_at < now() - i."givenUpAfterMs" * interval '1 millisecond') AS exhausted,
          extract(epoch FROM greatest(o.claimed_until, o.not_before) - now()) * 1000 AS delay_ms
     FROM input i
     LEFT JOIN LATERAL (
@@ -168,8 +154,8 @@ WITH input AS MATERIALIZED (
   UPDATE revisions r
      SET claims = r.claims + 1,
          attempts = r.attempts + CASE WHEN o.exhausted THEN 0 ELSE 1 END,
-         claimed_by = o.worker_id,
-         claimed_until = now() + o.lease_ms * interval '1 millisecond',
+         claimed_by = o."workerId",
+         claimed_until = now() + o."leaseMs" * interval '1 millisecond',
          not_before = NULL
     FROM oldest o
    WHERE r.identifier = o.identifier AND r.revision = o.revision

@@ -8,12 +8,14 @@
  * if that row has another revision, it is newer and still open. A test compares the SQL with the
  * state machine for every state and event.
  */
+
 import { newUuid } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
-  fewItems,
+  limitItems,
   type RawQueryable,
+  sql,
   toSanitizedJson,
   truncateMessage,
 } from '@windlass/postgres/sql';
@@ -48,7 +50,9 @@ async function finishItems(
 
 function finishFailed(prisma: Postgres['prisma'], item: FinishInput): Promise<FinishOutcome> {
   return prisma.$transaction(async (client) => {
-    await client.$executeRawUnsafe(lockStatement, item.claim.request);
+    // Takes the locks in the same order as a change.
+    await client.$executeRaw`
+      SELECT id FROM deployment_requests WHERE id = ${item.claim.request} FOR NO KEY UPDATE`;
     const [outcome = { kind: 'lost' }] = await finishTogether(client, [item]);
     if (outcome.kind === 'finished') await rebaseOpen(client, item.claim);
     return outcome;
@@ -59,10 +63,7 @@ async function finishTogether(
   target: RawQueryable,
   items: readonly FinishInput[],
 ): Promise<readonly FinishOutcome[]> {
-  const rows = await target.$queryRawUnsafe<FinishedRow[]>(
-    finishStatement,
-    toSanitizedJson(items.map(toInputRow)),
-  );
+  const rows = await target.$queryRaw<FinishedRow[]>(finishRevisions(items));
   const byOrdinal = new Map(rows.map((row) => [row.ordinal, row]));
   return items.map((_item, ordinal) => {
     const row = byOrdinal.get(ordinal);
@@ -91,9 +92,6 @@ function toInputRow({ claim, outcome }: FinishInput, ordinal: number) {
   };
 }
 
-/** Takes the locks in the same order as a change. */
-const lockStatement = 'SELECT id FROM deployment_requests WHERE id = $1 FOR NO KEY UPDATE';
-
 type FinishedRow = { readonly ordinal: number; readonly more: boolean };
 
 /**
@@ -101,14 +99,14 @@ type FinishedRow = { readonly ordinal: number; readonly more: boolean };
  * is the first revision of its owner. After a release it is the next owner's first revision, so
  * that late observations of the deleted deployment are ignored.
  */
-const finishStatement = `
+const finishRevisions = (rows: readonly FinishInput[]) => sql`
 WITH input AS MATERIALIZED (
-  SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
+  SELECT * FROM jsonb_to_recordset(${toSanitizedJson(rows.map(toInputRow))}::jsonb) AS i(
     ordinal integer, identifier text, revision bigint, claims integer, status text,
     error_code text, error_message text, letter_id uuid, deduplication_id text, stream text,
     subject text, payload text, reason text, attempts integer)
   ORDER BY identifier
-  ${fewItems}
+  ${limitItems(rows.length)}
 ), finished AS (
   UPDATE revisions r
      SET status = i.status, ended_at = now(), claimed_by = NULL, claimed_until = NULL,

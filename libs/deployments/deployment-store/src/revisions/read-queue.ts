@@ -1,7 +1,8 @@
 /** Reads the queue of revisions without claiming one. */
+
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson, type Model } from '@windlass/postgres/sql';
+import { fromJson, type Model, toInterval } from '@windlass/postgres/sql';
 
 /**
  * Identifiers whose oldest open revision hasn't been touched for this time, longest first. Touched
@@ -13,27 +14,21 @@ export async function findStalled(
   idleMs: number,
   limit: number,
 ): Promise<readonly string[]> {
-  const rows = await prisma.$queryRawUnsafe<Pick<Model.Revision, 'identifier'>[]>(
-    stalledStatement,
-    idleMs,
-    limit,
-  );
+  const rows = await prisma.$queryRaw<Pick<Model.Revision, 'identifier'>[]>`
+    WITH oldest AS (
+      SELECT DISTINCT ON (identifier)
+             identifier, created_at, greatest(claimed_until, not_before) AS due_at
+        FROM revisions
+       WHERE status = 'OPEN'
+       ORDER BY identifier, revision
+    )
+    SELECT identifier FROM oldest
+     WHERE coalesce(due_at, created_at) < now() - ${toInterval(idleMs)}
+        OR due_at < now() - interval '1 second'
+     ORDER BY coalesce(due_at, created_at), identifier
+     LIMIT ${limit}`;
   return rows.map(({ identifier }) => identifier);
 }
-
-const stalledStatement = `
-WITH oldest AS (
-  SELECT DISTINCT ON (identifier)
-         identifier, created_at, greatest(claimed_until, not_before) AS due_at
-    FROM revisions
-   WHERE status = 'OPEN'
-   ORDER BY identifier, revision
-)
-SELECT identifier FROM oldest
- WHERE coalesce(due_at, created_at) < now() - $1::double precision * interval '1 millisecond'
-    OR due_at < now() - interval '1 second'
- ORDER BY coalesce(due_at, created_at), identifier
- LIMIT $2`;
 
 /** Finds the namespace of a deployment without claiming a revision. */
 export async function findNamespace(
@@ -47,6 +42,7 @@ export async function findNamespace(
   return row?.namespace ?? null;
 }
 
+/** Null if there is no such revision. */
 export async function findSpec(
   { prisma }: Postgres,
   identifier: string,

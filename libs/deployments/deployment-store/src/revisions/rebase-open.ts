@@ -13,7 +13,19 @@ export async function rebaseOpen(
   client: Queryable,
   { identifier, request }: ClaimedRevision,
 ): Promise<void> {
-  const rows = await client.$queryRawUnsafe<Row[]>(remainingStatement, identifier, request);
+  // The last applied revision, the open ones, and a dead letter that may have been applied.
+  const rows = await client.$queryRaw<Row[]>`
+    SELECT r.revision, r.operation, r.status, r.spec, r.patch
+      FROM revisions r
+     WHERE r.identifier = ${identifier} AND r.request_id = ${request}
+       AND (r.status = 'OPEN'
+            OR r.revision = (SELECT max(s.revision) FROM revisions s
+                              WHERE s.identifier = ${identifier} AND s.request_id = ${request}
+                                AND s.status = 'SUCCESS'
+                                AND s.operation <> 'DELETE')
+            OR EXISTS (SELECT 1 FROM deployment_requests q
+                        WHERE q.id = ${request} AND q.dead_lettered AND q.revision = r.revision))
+     ORDER BY r.revision`;
   // If nothing was ever applied, open revisions keep their full spec, with the failed change.
   const isApplied = rows.some(({ status }) => status === RevisionStatus.Success);
   const rebased: { readonly revision: number; readonly spec: DeploymentSpec }[] = [];
@@ -28,48 +40,26 @@ export async function rebaseOpen(
   const replicas = isUncertain
     ? Math.max(...rows.map(({ spec }) => countReplicasMax(spec)))
     : newest && countReplicasMax(newest);
-  await client.$executeRawUnsafe(
-    rebaseStatement,
-    identifier,
-    request,
-    JSON.stringify(rebased),
-    replicas ?? 0,
-    newest !== null,
-  );
+  // The quota counts what exists, and what may still be created.
+  await client.$executeRaw`
+    WITH rebased AS (
+      UPDATE revisions r SET spec = i.spec
+        FROM jsonb_to_recordset(${JSON.stringify(rebased)}::jsonb) AS i(revision bigint, spec jsonb)
+       WHERE r.identifier = ${identifier} AND r.revision = i.revision
+    ), before AS MATERIALIZED (
+      SELECT user_id, replicas, counted FROM identifiers
+       WHERE identifier = ${identifier} AND request_id = ${request} AND released_at IS NULL
+    ), held AS (
+      UPDATE identifiers SET replicas = ${replicas ?? 0}, counted = ${newest !== null}
+       WHERE identifier = ${identifier} AND request_id = ${request} AND released_at IS NULL
+      RETURNING identifier
+    )
+    UPDATE users u
+       SET deployments = u.deployments + ${newest !== null}::boolean::int - b.counted::int,
+           replicas = u.replicas + ${replicas ?? 0}::int - b.replicas
+      FROM before b, held
+     WHERE u.id = b.user_id`;
 }
 
 type Row = Pick<Model.Revision, 'revision' | 'status'> &
   Pick<ClaimedRevision, 'operation' | 'spec' | 'patch'>;
-
-/** The last applied revision, the open ones, and a dead letter that may have been applied. */
-const remainingStatement = `
-SELECT r.revision, r.operation, r.status, r.spec, r.patch
-  FROM revisions r
- WHERE r.identifier = $1 AND r.request_id = $2
-   AND (r.status = 'OPEN'
-        OR r.revision = (SELECT max(s.revision) FROM revisions s
-                          WHERE s.identifier = $1 AND s.request_id = $2 AND s.status = 'SUCCESS'
-                            AND s.operation <> 'DELETE')
-        OR EXISTS (SELECT 1 FROM deployment_requests q
-                    WHERE q.id = $2 AND q.dead_lettered AND q.revision = r.revision))
- ORDER BY r.revision`;
-
-/** The quota counts what exists, and what may still be created. */
-const rebaseStatement = `
-WITH rebased AS (
-  UPDATE revisions r SET spec = i.spec
-    FROM jsonb_to_recordset($3::jsonb) AS i(revision bigint, spec jsonb)
-   WHERE r.identifier = $1 AND r.revision = i.revision
-), before AS MATERIALIZED (
-  SELECT user_id, replicas, counted FROM identifiers
-   WHERE identifier = $1 AND request_id = $2 AND released_at IS NULL
-), held AS (
-  UPDATE identifiers SET replicas = $4, counted = $5
-   WHERE identifier = $1 AND request_id = $2 AND released_at IS NULL
-  RETURNING identifier
-)
-UPDATE users u
-   SET deployments = u.deployments + $5::boolean::int - b.counted::int,
-       replicas = u.replicas + $4::int - b.replicas
-  FROM before b, held
- WHERE u.id = b.user_id`;

@@ -2,42 +2,10 @@
  * The workers' queue. A worker claims the oldest open revision of a deployment, renews the claim
  * while it works, and then finishes the revision, or releases it for a retry.
  */
-import type {
-  Adopted,
-  DeploymentSpec,
-  Operation,
-  ReleaseRecord,
-  ReleaseState,
-} from '@windlass/deployment-model';
+import type { Adopted, DeploymentSpec, Operation } from '@windlass/deployment-model';
 import type { Failure } from '@windlass/postgres';
 import type { DeadLetterInput } from '../dead-letters/dead-letters.ts';
 import type { AppliedRevision } from '../requests/requests.ts';
-
-export type RevisionQueue = {
-  readonly claimRevision: (input: ClaimInput) => Promise<ClaimOutcome>;
-  /** Extends the lease. False if the claim is lost. */
-  readonly renewClaim: (claim: ClaimedRevision, leaseMs: number) => Promise<boolean>;
-  readonly finishRevision: (input: FinishInput) => Promise<FinishOutcome>;
-  /**
-   * Opens the revision again with this delay, after a transient error or to wait. `counts`: whether it
-   * counts as an attempt. False if the claim is lost.
-   */
-  readonly releaseRevision: (
-    claim: ClaimedRevision,
-    error: Failure | null,
-    delayMs: number,
-    counts: boolean,
-  ) => Promise<boolean>;
-  readonly readRelease: (claim: ClaimedRevision) => Promise<ReleaseState & { isOpen: boolean }>;
-  /** False if the claim is lost. */
-  readonly recordRelease: (claim: ClaimedRevision, record: ReleaseRecord) => Promise<boolean>;
-  /** Null if the identifier is unknown. */
-  readonly findNamespace: (identifier: string) => Promise<string | null>;
-  /** Null if there is no such revision. */
-  readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
-  /** Identifiers whose oldest open revision is due, or hasn't been touched for this time. */
-  readonly findStalled: (idleMs: number, limit: number) => Promise<readonly string[]>;
-};
 
 export type ClaimInput = {
   readonly identifier: string;

@@ -4,7 +4,7 @@
  */
 import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
 import type { FilteredScope, Postgres } from '@windlass/postgres';
-import { filterValues, inFilter } from '@windlass/postgres/sql';
+import { inFilter } from '@windlass/postgres/sql';
 
 type Observed = NonNullable<DeploymentFacts['deployment']>;
 type Row = DeploymentFacts['request'] &
@@ -12,11 +12,42 @@ type Row = DeploymentFacts['request'] &
   (Observed | { readonly health: null }) &
   (Omit<DeploymentFacts['revisions'][number], 'status'> | { readonly createdAt: null });
 
+/** Deployments that may have a problem, with the few fields that the model needs to decide. */
 export async function listCandidates(
   { prisma }: Postgres,
   scope: FilteredScope,
 ): Promise<readonly DeploymentFacts[]> {
-  const rows = await prisma.$queryRawUnsafe<Row[]>(statement, ...filterValues(scope));
+  const rows = await prisma.$queryRaw<Row[]>`
+    WITH oldest_open AS (
+      SELECT DISTINCT ON (identifier) identifier, operation, created_at, release,
+             CASE WHEN release IS NOT NULL THEN spec -> 'release' END AS command
+        FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
+    ), candidates AS (
+      SELECT identifier FROM deployments d
+       WHERE NOT tombstone AND ${inFilter('d', scope)}
+         AND (health <> 'Healthy' OR cron_job_results @> '[{"lastRun": {"state": "failed"}}]'
+              OR cron_job_results @> '[{"state": "overdue"}]' OR cron_job_results @> '[{"state": "missing"}]')
+      UNION
+      SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inFilter('q', scope)}
+      UNION
+      SELECT identifier FROM oldest_open
+    )
+    SELECT DISTINCT ON (q.identifier)
+           q.identifier, q.type, q.status, q.dead_lettered AS "deadLettered",
+           q.updated_at AS "updatedAt",
+           d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
+           d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
+           o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
+           coalesce(d.cron_job_results, '[]') AS jobs, l.id AS "deadLetter"
+      FROM candidates c
+      JOIN identifiers x ON x.identifier = c.identifier AND x.released_at IS NULL
+      JOIN deployment_requests q ON q.id = x.request_id
+      LEFT JOIN deployments d
+             ON d.identifier = c.identifier AND d.request_id = q.id::text AND NOT d.tombstone
+      LEFT JOIN oldest_open o ON o.identifier = c.identifier
+      LEFT JOIN dead_letters l
+             ON q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
+     WHERE ${inFilter('q', scope)}`;
   return rows.map((row) => ({
     request: row,
     deployment: row.health === null ? null : row,
@@ -24,34 +55,3 @@ export async function listCandidates(
     deadLetter: row.deadLetter,
   }));
 }
-
-const statement = `
-WITH oldest_open AS (
-  SELECT DISTINCT ON (identifier) identifier, operation, created_at, release,
-         CASE WHEN release IS NOT NULL THEN spec -> 'release' END AS command
-    FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
-), candidates AS (
-  SELECT identifier FROM deployments d
-   WHERE NOT tombstone AND ${inFilter('d')}
-     AND (health <> 'Healthy' OR job_results @> '[{"lastRun": {"state": "failed"}}]'
-          OR job_results @> '[{"state": "overdue"}]' OR job_results @> '[{"state": "missing"}]')
-  UNION
-  SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inFilter('q')}
-  UNION
-  SELECT identifier FROM oldest_open
-)
-SELECT DISTINCT ON (q.identifier)
-       q.identifier, q.type, q.status, q.dead_lettered AS "deadLettered", q.updated_at AS "updatedAt",
-       d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
-       d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
-       o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
-       coalesce(d.job_results, '[]') AS jobs, l.id AS "deadLetter"
-  FROM candidates c
-  JOIN identifiers x ON x.identifier = c.identifier AND x.released_at IS NULL
-  JOIN deployment_requests q ON q.id = x.request_id
-  LEFT JOIN deployments d
-         ON d.identifier = c.identifier AND d.request_id = q.id::text AND NOT d.tombstone
-  LEFT JOIN oldest_open o ON o.identifier = c.identifier
-  LEFT JOIN dead_letters l
-         ON q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
- WHERE ${inFilter('q')}`;

@@ -1,6 +1,7 @@
 /** Reads the details of selected deployments, and the recent revisions. */
+
 import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
-import { filterValues, inFilter, inScope, type Model, scopeValues } from '@windlass/postgres/sql';
+import { inFilter, inScope, type Model, toInterval } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -18,6 +19,7 @@ import type { DeploymentStatus } from './status.ts';
 /** Enough to find the last one that worked, even after several attempts to fix it. */
 const revisionsMax = 20;
 
+/** Omits identifiers that are free, or outside the scope. */
 export async function readStatuses(
   { prisma }: Postgres,
   scope: Scope,
@@ -25,15 +27,31 @@ export async function readStatuses(
 ): Promise<readonly DeploymentStatus[]> {
   if (identifiers.length === 0) return [];
   type Row = Model.RequestRow & Pick<DeploymentStatus, 'deadLetter' | 'adopted'>;
-  const requests = await prisma.$queryRawUnsafe<Row[]>(
-    requestsStatement,
-    ...scopeValues(scope),
-    identifiers,
-  );
-  const keys = [requests.map(({ identifier }) => identifier), requests.map(({ id }) => id)];
+  const requests = await prisma.$queryRaw<Row[]>`
+    SELECT ${requestColumns},
+           (SELECT l.id FROM dead_letters l
+             WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
+             LIMIT 1) AS "deadLetter",
+           (SELECT x.adopted FROM identifiers x WHERE x.identifier = q.identifier) AS adopted
+      FROM request_records q
+     WHERE q.id = ANY(ARRAY(
+             SELECT x.request_id FROM identifiers x
+              WHERE x.identifier = ANY(${identifiers}) AND x.released_at IS NULL))
+       AND ${inScope('q', scope)}`;
+  const names = requests.map(({ identifier }) => identifier);
+  const ids = requests.map(({ id }) => id);
   type ObservedRow = DeploymentRow & Pick<DeploymentStatus, 'exitCode'>;
-  const deployments = await prisma.$queryRawUnsafe<ObservedRow[]>(deploymentsStatement, ...keys);
-  const revisions = await prisma.$queryRawUnsafe<ListedRevisionRow[]>(revisionsStatement, ...keys);
+  const deployments = await prisma.$queryRaw<ObservedRow[]>`
+    SELECT ${deploymentColumns}, d.exit_code AS "exitCode" FROM deployments d
+     WHERE d.identifier = ANY(${names}) AND d.request_id = ANY(${ids}) AND NOT d.tombstone`;
+  const revisions = await prisma.$queryRaw<ListedRevisionRow[]>`
+    SELECT newest.*
+      FROM unnest(${names}::text[], ${ids}::uuid[]) AS selected (identifier, request_id),
+           LATERAL (SELECT ${listedRevisionColumns} FROM revisions r
+                     WHERE r.identifier = selected.identifier AND r.request_id = selected.request_id
+                     ORDER BY r.revision DESC
+                     LIMIT ${revisionsMax}) newest
+     ORDER BY newest.revision DESC`;
   return requests.map(({ deadLetter, adopted, ...request }) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
     const observed = deployments
@@ -49,50 +67,23 @@ export async function readStatuses(
   });
 }
 
-const requestsStatement = `
-SELECT ${requestColumns},
-       (SELECT l.id FROM dead_letters l
-         WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
-         LIMIT 1) AS "deadLetter",
-       (SELECT x.adopted FROM identifiers x WHERE x.identifier = q.identifier) AS adopted
-  FROM request_records q
- WHERE q.id = ANY(ARRAY(
-         SELECT x.request_id FROM identifiers x
-          WHERE x.identifier = ANY($4) AND x.released_at IS NULL))
-   AND ${inScope('q')}`;
-
-const deploymentsStatement = `
-SELECT ${deploymentColumns}, d.exit_code AS "exitCode" FROM deployments d
- WHERE d.identifier = ANY($1) AND d.request_id = ANY($2) AND NOT d.tombstone`;
-
-const revisionsStatement = `
-SELECT newest.*
-  FROM unnest($1::text[], $2::uuid[]) AS selected (identifier, request_id),
-       LATERAL (SELECT ${listedRevisionColumns} FROM revisions r
-                 WHERE r.identifier = selected.identifier AND r.request_id = selected.request_id
-                 ORDER BY r.revision DESC
-                 LIMIT ${revisionsMax}) newest
- ORDER BY newest.revision DESC`;
-
+/** The revisions that were accepted in the last `ageMs`, newest first. */
 export async function listRecentRevisions(
   { prisma }: Postgres,
   scope: FilteredScope,
   ageMs: number,
   limit: number,
 ) {
-  const values = [...filterValues(scope), ageMs, limit];
   type Row = ListedRevisionRow & { readonly rolling_out: boolean };
-  const rows = await prisma.$queryRawUnsafe<Row[]>(recentStatement, ...values);
+  const rows = await prisma.$queryRaw<Row[]>`
+    SELECT ${listedRevisionColumns},
+           EXISTS (SELECT FROM deployments d
+                    WHERE d.identifier = r.identifier AND d.revision = r.revision
+                      AND d.health = 'Progressing' AND NOT d.tombstone) AS rolling_out
+      FROM (SELECT r.* FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
+             WHERE r.created_at > now() - ${toInterval(ageMs)} AND ${inFilter('q', scope)}
+             ORDER BY r.created_at DESC
+             LIMIT ${limit}) r
+     ORDER BY r.created_at DESC, r.revision DESC`;
   return rows.map((row) => ({ ...toListedRevision(row), isRollingOut: row.rolling_out }));
 }
-
-const recentStatement = `
-SELECT ${listedRevisionColumns},
-       EXISTS (SELECT FROM deployments d
-                WHERE d.identifier = r.identifier AND d.revision = r.revision
-                  AND d.health = 'Progressing' AND NOT d.tombstone) AS rolling_out
-  FROM (SELECT r.* FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
-         WHERE r.created_at > now() - $5 * interval '1 millisecond' AND ${inFilter('q')}
-         ORDER BY r.created_at DESC
-         LIMIT $6) r
- ORDER BY r.created_at DESC, r.revision DESC`;

@@ -1,29 +1,8 @@
 /** The read-only queries for /overview and /why. */
 
 import type { ShownHealth } from '@windlass/deployment-model';
-import type { DeploymentDetails, DeploymentFacts } from '@windlass/deployment-model/diagnosis';
-import type { FilteredScope, Scope } from '@windlass/postgres';
+import type { DeploymentDetails } from '@windlass/deployment-model/diagnosis';
 import type { DeploymentRecord, ListedRevision, RequestRecord } from '../requests/requests.ts';
-
-export type StatusStore = {
-  readonly countDeployments: (scope: FilteredScope) => Promise<DeploymentCounts>;
-  /** Deployments that may have a problem, with the few fields that the model needs to decide. */
-  readonly listCandidates: (scope: FilteredScope) => Promise<readonly DeploymentFacts[]>;
-  /** Omits identifiers that are free, or outside the scope. */
-  readonly readStatuses: (
-    scope: Scope,
-    identifiers: readonly string[],
-  ) => Promise<readonly DeploymentStatus[]>;
-  /** The revisions that were accepted in the last `ageMs`, newest first. */
-  readonly listRecentRevisions: (
-    scope: FilteredScope,
-    ageMs: number,
-    limit: number,
-  ) => Promise<readonly (ListedRevision & { readonly isRollingOut: boolean })[]>;
-  readonly countDeadLetters: (scope: FilteredScope) => Promise<DeadLetterCounts>;
-  /** Revisions of all users that are due, but that no worker has claimed. One per deployment. */
-  readonly readStalledRevisions: () => Promise<{ count: number; oldestMs: number }>;
-};
 
 export type DeploymentCounts = {
   readonly byHealth: Readonly<Partial<Record<ShownHealth, number>>>;

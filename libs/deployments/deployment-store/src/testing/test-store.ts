@@ -96,7 +96,7 @@ HAVING (u.deployments, u.replicas) <> (count(x.identifier), coalesce(sum(x.repli
 export function accepting(identifier: string, more: Partial<AcceptInput> = {}): AcceptInput {
   return {
     id: newUuid(),
-    requestId: `request-${identifier}`,
+    idempotencyKey: `request-${identifier}`,
     scope: { userId: (more.actor ?? alice).userId },
     actor: alice,
     payloadHash: 'a'.repeat(64),

@@ -5,7 +5,7 @@
  *
  * The statements of the other stores write these rows, in the same transaction as the change.
  */
-import type { Page, PageInput, Role, Scope } from '../contract.ts';
+import type { Role } from '../contract.ts';
 
 export const SubjectKind = { Deployment: 'deployment', Database: 'database' } as const;
 export type SubjectKind = (typeof SubjectKind)[keyof typeof SubjectKind];
@@ -18,7 +18,7 @@ export type AuditRecord = {
   /** The action and the kind of its target, such as `request.create` or `database.delete`. */
   readonly action: string;
   readonly target: string;
-  /** The target's namespace. Null for denials and old entries, which only their user sees. */
+  /** The target's namespace. Null for denials, which only their user sees. */
   readonly namespace: string | null;
   readonly revision: number | null;
   readonly outcome: string;
@@ -37,8 +37,7 @@ export type ActivityRecord = {
   readonly id: string;
   /** Who created the deployment or database. */
   readonly userId: string;
-  /** Null in old entries, which only their user sees. */
-  readonly namespace: string | null;
+  readonly namespace: string;
   readonly kind: SubjectKind;
   /** Name of the deployment or database. */
   readonly identifier: string;
@@ -90,49 +89,3 @@ export type AuditFilter = {
 };
 
 export type IsWanted = (details: readonly string[]) => boolean;
-
-export type Journal = {
-  /** Resolves if changes can be saved. Otherwise, its error has the reason. */
-  readonly ping: () => Promise<void>;
-  readonly listAudit: (
-    scope: Scope,
-    filter: AuditFilter,
-    page: PageInput,
-  ) => Promise<Page<AuditRecord>>;
-  /** Adds actions that changed no row here, such as denials and reads of logs. */
-  readonly audit: (entry: NewAuditEntry) => Promise<void>;
-  /**
-   * Adds the entry if `isWanted` agrees, which gets the details of the accepted entries with the same
-   * action and target. Such calls take turns, so each one sees those before it.
-   */
-  readonly auditIf: (entry: NewAuditEntry, since: Date, isWanted: IsWanted) => Promise<void>;
-  /** The feed after an ID, oldest first. Null = from now on: this only returns the newest ID. */
-  readonly readActivity: (
-    scope: Scope,
-    filter: ActivityFilter,
-    afterId: string | null,
-    limit: number,
-  ) => Promise<{
-    readonly items: readonly ActivityRecord[];
-    readonly lastId: string;
-    readonly gap: boolean;
-  }>;
-  /**
-   * Locks up to `limit` unsent rows (SKIP LOCKED), passes them to `publish`, and marks those whose
-   * IDs it returns as sent. Returns how many rows were locked and sent.
-   *
-   * @param afterId skips the rows up to this one
-   */
-  readonly relayOutbox: (
-    limit: number,
-    publish: (rows: readonly OutboxRow[]) => Promise<readonly string[]>,
-    afterId?: string,
-  ) => Promise<{ readonly locked: number; readonly sent: number }>;
-  /** Age of the oldest unsent row in milliseconds (0 = none), and the number of unsent rows. */
-  readonly outboxLag: () => Promise<{ readonly oldestMs: number; readonly unsent: number }>;
-  /** Deletes sent outbox rows and activity older than these ages, in limited batches. */
-  readonly prune: (ages: {
-    readonly outboxMs: number;
-    readonly activityMs: number;
-  }) => Promise<number>;
-};

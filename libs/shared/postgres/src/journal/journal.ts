@@ -1,28 +1,23 @@
-/** The journal: all methods of its contract, bound to a pool. */
+/** The journal: its functions, bound to a pool. */
 
-import { createBinder } from '../bind.ts';
+import { bindAll } from '../bind.ts';
 import type { Postgres } from '../connect.ts';
-import { type Queryable, queryOne } from '../query.ts';
-import type { IsWanted, Journal, NewAuditEntry } from './contract.ts';
+import { lockName } from '../locks.ts';
+import { type Queryable } from '../query.ts';
+import type { IsWanted, NewAuditEntry } from './contract.ts';
 import { listAudit } from './list-audit.ts';
 import { prune } from './prune.ts';
 import { readActivity } from './read-activity.ts';
 import { relayOutbox } from './relay-outbox.ts';
 
-export function createJournal(postgres: Postgres): Journal {
-  const bound = createBinder(postgres);
-  return {
-    ping: postgres.ping,
-    listAudit: bound(listAudit),
-    audit: bound(audit),
-    auditIf: bound(auditIf),
-    readActivity: bound(readActivity),
-    relayOutbox: bound(relayOutbox),
-    outboxLag: bound(readOutboxLag),
-    prune: bound(prune),
-  };
+export type Journal = ReturnType<typeof createJournal>;
+
+export function createJournal(postgres: Postgres) {
+  const methods = { listAudit, audit, auditIf, readActivity, relayOutbox, outboxLag, prune };
+  return { ping: postgres.ping, ...bindAll(postgres, methods) };
 }
 
+/** Adds actions that changed no row here, such as denials and reads of logs. */
 async function audit(
   { prisma }: { readonly prisma: Queryable },
   entry: NewAuditEntry,
@@ -32,27 +27,28 @@ async function audit(
   await prisma.auditLog.createMany({ data: { ...data, detail: entry.detail ?? null } });
 }
 
+/**
+ * Adds the entry if `isWanted` agrees, which gets the details of the accepted entries with the same
+ * action and target. Such calls take turns, so each one sees those before it.
+ */
 function auditIf({ prisma }: Postgres, entry: NewAuditEntry, since: Date, isWanted: IsWanted) {
   const { action, target } = entry;
   const where = { action, target, outcome: 'accepted', at: { gte: since } };
   return prisma.$transaction(async (tx) => {
-    const lock = 'SELECT pg_advisory_xact_lock(hashtextextended($1, 0))';
-    await tx.$executeRawUnsafe(lock, `${action} ${target}`);
+    await lockName(tx, `${action} ${target}`);
     const recent = await tx.auditLog.findMany({ where });
     if (isWanted(recent.map(({ detail }) => detail ?? ''))) await audit({ prisma: tx }, entry);
   });
 }
 
-async function readOutboxLag({ prisma }: Postgres): ReturnType<Journal['outboxLag']> {
-  const row = await queryOne<{ readonly oldestMs: number | null; readonly unsent: number }>(
-    prisma,
-    lagStatement,
-  );
-  return { oldestMs: Math.max(0, Math.round(row?.oldestMs ?? 0)), unsent: row?.unsent ?? 0 };
+/** Age of the oldest unsent row in milliseconds (0 = none), and the number of unsent rows. */
+async function outboxLag({ prisma }: Postgres) {
+  const [row] = await prisma.$queryRaw<
+    [{ readonly oldestMs: number | null; readonly unsent: number }]
+  >`
+    SELECT (extract(epoch FROM now() - min(created_at)) * 1000)::double precision AS "oldestMs",
+           count(*)::int AS unsent
+      FROM outbox
+     WHERE sent_at IS NULL`;
+  return { oldestMs: Math.max(0, Math.round(row.oldestMs ?? 0)), unsent: row.unsent };
 }
-
-const lagStatement = `
-SELECT (extract(epoch FROM now() - min(created_at)) * 1000)::double precision AS "oldestMs",
-       count(*)::int AS unsent
-  FROM outbox
- WHERE sent_at IS NULL`;

@@ -6,7 +6,7 @@ import type { Page, PageInput, Role, Scope } from '../contract.ts';
 import type * as Model from '../generated/client.ts';
 import { listInScope, type ScopedList } from '../list-in-scope.ts';
 import { afterNumber, toPage } from '../pages.ts';
-import { queryOne } from '../query.ts';
+import { sql } from '../query.ts';
 import type { AuditFilter, AuditRecord } from './contract.ts';
 
 const roles = { user: 'user', admin: 'admin' } as const satisfies Record<Role, Role>;
@@ -21,14 +21,17 @@ export async function listAudit(
   // Prisma can't send years before 1, and no entry is older than 1970.
   const since = filter.since && new Date(Math.max(0, filter.since.getTime()));
   const after = afterNumber(page);
-  const first =
-    since && (await queryOne<{ readonly id: bigint | null }>(prisma, firstIdStatement, since));
+  const [first] = since
+    ? await prisma.$queryRaw<[{ id: bigint | null }]>(selectFirstId(since))
+    : [];
   if (first?.id === null) return { items: [], next: null };
   const rows = await listInScope<Model.AuditLog>(prisma, auditList, scope, {
     // coalesce() keeps the planner off other indexes, which would have to read and sort all
     // matches.
-    equal: { 'coalesce(a.user_id)': user },
-    atLeast: { 'a.id': first?.id, 'coalesce(a.at)': since },
+    where: [
+      user !== undefined && sql`coalesce(a.user_id) = ${user}`,
+      first !== undefined && sql`a.id >= ${first.id} AND coalesce(a.at) >= ${since}`,
+    ],
     indexed: chooseIndex(filter),
     namespaces: filter.namespaces,
     after,
@@ -49,8 +52,8 @@ export async function listAudit(
 
 /** A target usually has fewer entries than a user. */
 function chooseIndex({ user, target }: AuditFilter) {
-  if (target !== undefined) return { expression: 'a.target', value: target };
-  return user === undefined ? undefined : { expression: 'a.user_id', value: user };
+  if (target !== undefined) return { expression: sql`a.target`, value: target };
+  return user === undefined ? undefined : { expression: sql`a.user_id`, value: user };
 }
 
 /** Far more entries than are ever written at the same moment. */
@@ -61,17 +64,17 @@ const unorderedEntriesMax = 10_000;
  * `at` is the start of a transaction, so concurrent entries can have their IDs out of order. The
  * LIMIT is a subquery, because with a constant the planner would scan a small table in full.
  */
-const firstIdStatement = `
+const selectFirstId = (since: Date) => sql`
 SELECT min(id) AS id
-  FROM (SELECT id FROM audit_log WHERE at >= $1 ORDER BY at LIMIT (SELECT ${unorderedEntriesMax})) earliest`;
+  FROM (SELECT id FROM audit_log WHERE at >= ${since} ORDER BY at LIMIT (SELECT ${unorderedEntriesMax}::int)) earliest`;
 
 const auditList: ScopedList = {
-  table: 'audit_log',
+  table: sql`audit_log`,
   alias: 'a',
   key: 'id',
   order: 'DESC',
-  where: 'true',
-  select: `
+  where: sql`true`,
+  select: sql`
 SELECT id, at, user_id AS "userId", role, action, target, namespace, revision, outcome,
        remote_address AS "remoteAddress", detail
   FROM audit_log a`,

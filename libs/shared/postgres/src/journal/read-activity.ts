@@ -9,12 +9,19 @@
 import { required } from '@windlass/base';
 import type { Postgres } from '../connect.ts';
 import type { Scope } from '../contract.ts';
-import { inScope, scopeValues } from '../scope.ts';
-import type { ActivityFilter, ActivityRecord, Journal } from './contract.ts';
+import { inScope } from '../scope.ts';
+import type { ActivityFilter, ActivityRecord } from './contract.ts';
 
-type Feed = Awaited<ReturnType<Journal['readActivity']>>;
+type Feed = {
+  readonly items: readonly ActivityRecord[];
+  readonly lastId: string;
+  readonly gap: boolean;
+};
 
-/** gap: rows after `afterId` were pruned, or the ID doesn't belong to this database's feed. */
+/**
+ * The feed after an ID, oldest first. Null means from now on, and only returns the newest ID.
+ * `gap`: rows after `afterId` were pruned, or the ID doesn't belong to this database's feed.
+ */
 export async function readActivity(
   { prisma }: Postgres,
   scope: Scope,
@@ -23,16 +30,35 @@ export async function readActivity(
   limit: number,
 ): Promise<Feed> {
   const after = afterId === null ? null : parseId(afterId);
-  const rows = await prisma.$queryRawUnsafe<FeedRow[]>(
-    feedStatement,
-    ...scopeValues(scope),
-    after?.txid ?? null,
-    after?.id ?? null,
-    filter.request?.toLowerCase() ?? null,
-    filter.kind ?? null,
-    filter.identifier ?? null,
-    limit,
-  );
+  const { txid = null, id = null } = after ?? {};
+  const { kind = null, identifier = null } = filter;
+  const request = filter.request?.toLowerCase() ?? null;
+  // Reads the bounds and the rows in one snapshot. Always returns a row. Its txid is null if there
+  // is nothing new. A horizon in the future comes from the server where a dump was made, and is
+  // ignored. /
+  const rows = await prisma.$queryRaw<FeedRow[]>`
+    SELECT b."end"::text, b.pruned, b.future, a.txid::text, a.id, a."userId", a.namespace, a.kind,
+           a.identifier, a.request, a.type, a.data, a.at
+      FROM (SELECT pg_snapshot_xmin(pg_current_snapshot()) AS "end",
+                   coalesce((${txid}::xid8, ${id}::bigint) < (h.txid, h.id)
+                              AND h.txid < pg_snapshot_xmax(pg_current_snapshot()), false) AS pruned,
+                   coalesce(${txid}::xid8 > pg_snapshot_xmax(pg_current_snapshot()), false) AS future
+              FROM activity_horizon h) b
+      LEFT JOIN LATERAL (
+        SELECT a.txid, a.id, a.user_id AS "userId", a.namespace, a.kind, a.identifier,
+               a.request_id AS request, a.type, a.data, a.at
+          FROM activity a
+         WHERE (a.txid, a.id) > (${txid}::xid8, ${id}::bigint)
+           AND a.txid < b."end"
+           -- Without coalesce, the planner expects almost no rows to pass, and sorts all newer ones.
+           AND coalesce(${inScope('a', scope)}
+                 AND (${request}::text IS NULL OR a.request_id::text = ${request})
+                 AND (${kind}::text IS NULL OR a.kind = ${kind})
+                 AND (${identifier}::text IS NULL OR a.identifier = ${identifier}), false)
+         ORDER BY a.txid, a.id
+         LIMIT ${limit}
+      ) a ON true
+     ORDER BY a.txid, a.id`;
   const { end, pruned, future } = required(rows[0], "the feed's bounds");
   if (after === null) return { items: [], lastId: `${end}-0`, gap: afterId !== null };
   if (future) return { items: [], lastId: `${end}-0`, gap: true };
@@ -69,31 +95,3 @@ function toActivityRecord(row: FeedRow): ActivityRecord {
     at: row.at,
   };
 }
-
-/**
- * Reads the bounds and the rows in one snapshot. Always returns a row. Its txid is null if there is
- * nothing new. A horizon in the future comes from the server where a dump was made, and is ignored.
- */
-const feedStatement = `
-SELECT b."end"::text, b.pruned, b.future, a.txid::text, a.id, a."userId", a.namespace, a.kind,
-       a.identifier, a.request, a.type, a.data, a.at
-  FROM (SELECT pg_snapshot_xmin(pg_current_snapshot()) AS "end",
-               coalesce(($4::xid8, $5::bigint) < (h.txid, h.id)
-                          AND h.txid < pg_snapshot_xmax(pg_current_snapshot()), false) AS pruned,
-               coalesce($4::xid8 > pg_snapshot_xmax(pg_current_snapshot()), false) AS future
-          FROM activity_horizon h) b
-  LEFT JOIN LATERAL (
-    SELECT a.txid, a.id, a.user_id AS "userId", a.namespace, a.kind, a.identifier,
-           a.request_id AS request, a.type, a.data, a.at
-      FROM activity a
-     WHERE (a.txid, a.id) > ($4::xid8, $5::bigint)
-       AND a.txid < b."end"
-       -- Without coalesce, the planner expects almost no rows to pass, and sorts all newer ones.
-       AND coalesce(${inScope('a')}
-             AND ($6::text IS NULL OR a.request_id::text = $6)
-             AND ($7::text IS NULL OR a.kind = $7)
-             AND ($8::text IS NULL OR a.identifier = $8), false)
-     ORDER BY a.txid, a.id
-     LIMIT $9
-  ) a ON true
- ORDER BY a.txid, a.id`;

@@ -169,7 +169,7 @@ $$;
     const file = join(path, '20260101000000_first', 'migration.sql');
     await writeFile(file, `${await readFile(file, 'utf8')}SELECT 1;\n`);
     await expect(run({ directory: path })).rejects.toMatchObject({
-      message: expect.stringMatching(/first was changed after it had been applied/),
+      message: expect.stringMatching(/another baseline/),
     });
     const late = await directory({ ...first, '20250101000000_late': 'SELECT 1;\n' });
     await expect(run({ directory: late })).rejects.toMatchObject({

@@ -32,14 +32,25 @@ describe('planMigrations', () => {
     });
   });
 
+  it.each([one.name, '20250101000000_former'])(
+    'rejects tables from another baseline: %s',
+    (name) => {
+      const plan = planMigrations([one], [{ name, checksum: 'other', finished: true }], false);
+      expect(plan).toEqual({
+        ok: false,
+        error: [expect.stringContaining('make clean DATA=delete')],
+      });
+    },
+  );
+
   it('returns all problems at once', () => {
     const unmarked = file('20260103000000_unmarked', 'DROP TABLE a;\n');
     const marked = file('20260104000000_marked', '-- destructive: old\nDROP TABLE b;\n');
     const late = file('20250101000000_late');
-    const history = [{ ...applied(one), checksum: 'other' }, applied(two)];
+    const history = [applied(one), { ...applied(two), checksum: 'other' }];
     const plan = planMigrations([late, one, two, unmarked, marked], history, false);
     expect(plan.ok ? [] : plan.error).toEqual([
-      '20260101000000_one was changed after it had been applied',
+      '20260102000000_two was changed after it had been applied',
       '20250101000000_late is older than 20260102000000_two, which is already applied',
       '20260103000000_unmarked contains "DROP TABLE", so its first line must be "-- destructive: <reason>"',
       '20260104000000_marked is destructive (old): run it with --allow-destructive',

@@ -18,6 +18,9 @@ export type MigrationPlan = {
   readonly unknown: readonly string[];
 };
 
+const otherBaseline =
+  "The tables come from a development version with another baseline migration, and can't be upgraded. Nothing was changed. Use an empty database. To delete the data of `make deploy`, run `make clean DATA=delete`.";
+
 /** @returns the plan, or a message for each problem */
 export function planMigrations(
   files: readonly MigrationFile[],
@@ -27,6 +30,9 @@ export function planMigrations(
   const applied = new Map(history.map((migration) => [migration.name, migration]));
   const known = new Set(files.map(({ name }) => name));
   const pending = files.filter(({ name }) => !applied.has(name));
+  const [first] = history;
+  if (first !== undefined && !files.some(({ checksum }) => checksum === first.checksum))
+    return fail([otherBaseline]);
   const newestApplied = history.filter(({ name }) => known.has(name)).at(-1)?.name ?? '';
   const problems = [
     ...files

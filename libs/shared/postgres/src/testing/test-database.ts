@@ -5,8 +5,7 @@ import type { QueryResultRow } from 'pg';
 import { expect } from 'vitest';
 import { connectPostgres, type Postgres } from '../connect.ts';
 import type { Actor } from '../contract.ts';
-import type { Journal } from '../journal/contract.ts';
-import { createJournal } from '../journal/journal.ts';
+import { createJournal, type Journal } from '../journal/journal.ts';
 
 export const quietLog = createLog({
   app: 'test',
