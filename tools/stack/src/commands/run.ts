@@ -1,4 +1,5 @@
 /** `make run`: starts the stack, waits for it, and shows the tour and the addresses. */
+
 import { execFile, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -45,6 +46,7 @@ import { supervisorName } from '../supervisor/log-files.ts';
 import { errorMessage } from '../system-errors.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
+import { claimBaseline } from './baseline.ts';
 import { CommandFailure } from './failure.ts';
 import { cleanUp } from './stop.ts';
 import { waitForStart } from './wait-for-start.ts';
@@ -132,6 +134,7 @@ async function startStack(
   settings: StackSettings,
   what: 'everything' | 'infrastructure',
 ): Promise<void> {
+  claimBaseline(folder);
   const last = readKnownState(folder.stateFile);
   const { survivors } = await cleanUp(folder, 'background');
   if (survivors > 0)
