@@ -1,13 +1,10 @@
 /** Concurrent snapshots, and unreachable peers. */
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
+import { create, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import { required } from '@windlass/base';
 import { LockCode } from '@windlass/lock-wire';
-import {
-  InstallSnapshotRequestSchema,
-  RaftMessageSchema,
-} from '@windlass/proto/lock/internal/v1/raft';
-import { encodeMessage, type Message, MessageKind, type SnapshotDescription } from '@windlass/raft';
+import { InstallSnapshotRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
+import { type Message, MessageKind, type SnapshotDescription, toRaftMessage } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
@@ -38,7 +35,7 @@ async function* snapshotAt(index: number, term: number): AsyncGenerator<Buffer> 
     );
   yield request({
     clusterId: BigInt(clusterId),
-    message: fromBinary(RaftMessageSchema, encodeMessage(message)),
+    message: toRaftMessage(message),
   });
   for await (const chunk of streamSnapshot(machine)) yield request({ chunk });
 }

@@ -6,7 +6,7 @@
 
 import { once } from 'node:events';
 import { create, fromBinary, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
-import { raceDeadline } from '@windlass/base';
+import { raceDeadline, tryDecode } from '@windlass/base';
 import { asBuffer, getMethodPath } from '@windlass/grpc';
 import { LockMachine, UnknownVersionError } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
@@ -14,10 +14,9 @@ import {
   type InstallSnapshotRequest,
   InstallSnapshotRequestSchema,
   InstallSnapshotResponseSchema,
-  RaftMessageSchema,
   RaftService,
 } from '@windlass/proto/lock/internal/v1/raft';
-import { decodeMessage, encodeMessage, type Message } from '@windlass/raft';
+import { fromRaftMessage, type Message, toRaftMessage } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import type { SavedSnapshot } from '@windlass/wal';
 import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
@@ -57,7 +56,7 @@ export async function sendSnapshot(
   stream.on('error', reject);
   const description = { ...message, snapshot: snapshot.description };
   try {
-    const header = fromBinary(RaftMessageSchema, encodeMessage(description));
+    const header = toRaftMessage(description);
     stream.write(encodeRequest({ clusterId: BigInt(clusterId), message: header }));
     for await (const chunk of snapshot.chunks) {
       const hasRoom = stream.write(encodeRequest({ chunk }));
@@ -161,8 +160,9 @@ function decodeHeader(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Mess
   if (Number(request.clusterId) !== clusterId) {
     throw invalidArgument(`cluster_id: this node belongs to cluster ${clusterId}`);
   }
-  if (request.message === undefined) throw invalidArgument('message: is missing');
-  const decoded = decodeMessage(toBinary(RaftMessageSchema, request.message));
+  const { message } = request;
+  if (message === undefined) throw invalidArgument('message: is missing');
+  const decoded = tryDecode(() => fromRaftMessage(message));
   if (!decoded.ok) throw invalidArgument(`message: ${decoded.error.message}`);
   if (decoded.value.to !== nodeId) throw invalidArgument('to: the snapshot is for another node');
   return decoded.value;

@@ -117,8 +117,7 @@ export function serveSession(
     if (!isOpen) return;
     const decoded = decodeSessionRequest(bytes);
     if (!decoded.ok) {
-      const { message, offset } = decoded.error;
-      reject(invalidArgument(`frame: ${message} at byte ${offset}`));
+      reject(invalidArgument(`frame: ${decoded.error.message}`));
       return;
     }
     const problem = checks.frame(decoded.value);

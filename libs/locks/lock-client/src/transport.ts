@@ -243,8 +243,7 @@ function openSession(
       return;
     }
     call.cancel();
-    const { message, offset } = decoded.error;
-    end({ ...brokenEnd, message: `frame: ${message} at byte ${offset}` });
+    end({ ...brokenEnd, message: `frame: ${decoded.error.message}` });
   });
   call.on('error', (error: ServiceError) => {
     const { cause, code, leaderAddress, message } = toCallFailure(error);

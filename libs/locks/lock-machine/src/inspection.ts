@@ -2,7 +2,9 @@
  * Checks whether a snapshot is complete, and counts what it contains. It doesn't restore the state,
  * because that would need as much memory as the lock manager.
  */
-import { BytesError, fail, ok, type Result } from '@windlass/base';
+
+import { fail, ok, type Result } from '@windlass/base';
+import { BytesError } from './byte-reader.ts';
 import { RecordKind, readHeader, type Totals } from './snapshot-format.ts';
 import { SnapshotRecords } from './snapshot-records.ts';
 

@@ -2,8 +2,10 @@
  * Restores the state from a snapshot, in chunks of any size. Damaged snapshots are rejected: their
  * structure, counts or CRC are wrong.
  */
-import { type ByteReader, BytesError, fail, ok, type Result } from '@windlass/base';
+
+import { fail, ok, type Result } from '@windlass/base';
 import { LockMode } from '@windlass/lock-wire';
+import { type ByteReader, BytesError } from './byte-reader.ts';
 import { byTicket } from './lists.ts';
 import { ensureDetails, Hold, Lock, type Session, Waiter } from './records.ts';
 import {

@@ -8,8 +8,10 @@
  *
  * Lists and counts aren't written: they follow from the rest.
  */
-import { type ByteReader, type ByteWriter } from '@windlass/base';
+
 import type { LockLimits, LockMode } from '@windlass/lock-wire';
+import { type ByteReader } from './byte-reader.ts';
+import { type ByteWriter } from './byte-writer.ts';
 import { getLastExclusiveToken, type Hold, Session, type Waiter } from './records.ts';
 
 const formatVersion = 4;

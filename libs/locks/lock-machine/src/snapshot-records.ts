@@ -2,8 +2,10 @@
  * Splits a snapshot into its records, and checks their order, the checksum and the counts. The
  * chunks can have any size. restore.ts and inspection.ts interpret the records.
  */
-import { ByteReader, BytesError, required } from '@windlass/base';
-import { crc32 } from './crc32.ts';
+
+import { crc32 } from 'node:zlib';
+import { required } from '@windlass/base';
+import { ByteReader, BytesError } from './byte-reader.ts';
 import { RecordKind, readEnd, recordBytesMax, type Totals } from './snapshot-format.ts';
 
 export class SnapshotRecords {

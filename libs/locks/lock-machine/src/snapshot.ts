@@ -6,8 +6,10 @@
  * records with its own epoch. The work for a piece, or before a change, is limited by bytes and by
  * one part of the table.
  */
-import { assert, ByteWriter } from '@windlass/base';
-import { crc32 } from './crc32.ts';
+
+import { crc32 } from 'node:zlib';
+import { assert } from '@windlass/base';
+import { ByteWriter } from './byte-writer.ts';
 import { findFirstWaiter, type Hold, type Session, type Waiter } from './records.ts';
 import {
   type Totals,

@@ -1,21 +1,13 @@
-import {
-  create,
-  type DescMessage,
-  equals,
-  fromBinary,
-  type MessageInitShape,
-  toBinary,
-} from '@bufbuild/protobuf';
-import { type BytesError, type Result, seededRandom } from '@windlass/base';
-import { CommandBatchSchema } from '@windlass/proto/lock/internal/v1/log';
-import { SessionRequestSchema, SessionResponseSchema } from '@windlass/proto/lock/v1';
+import { type Result, seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { decodeCommands } from './command-reader.ts';
-import { encodeCommands } from './command-writer.ts';
+import { decodeCommands, encodeCommands } from './commands.ts';
+import {
+  decodeSessionRequest,
+  decodeSessionResponse,
+  encodeSessionRequest,
+  encodeSessionResponse,
+} from './frames.ts';
 import { isOperationKind } from './known-numbers.ts';
-import { decodeSessionRequest, encodeSessionRequest } from './session-request.ts';
-import { decodeSessionResponse, encodeSessionResponse } from './session-response.ts';
-import { generatedBatch, generatedRequest, generatedResponse } from './testing/generated.ts';
 import { anyBytes, anyCommands, anyRequest, anyResponse } from './testing/random-frames.ts';
 import type { SessionRequestFrame } from './types.ts';
 
@@ -23,8 +15,6 @@ const request = {
   any: anyRequest,
   encode: encodeSessionRequest,
   decode: decodeSessionRequest,
-  schema: SessionRequestSchema,
-  generated: generatedRequest,
   // Operations of an unknown kind can be decoded, so that only they are rejected.
   isWritable: (frame: SessionRequestFrame) =>
     frame.operations.every(({ kind }) => isOperationKind(kind)),
@@ -33,15 +23,11 @@ const response = {
   any: anyResponse,
   encode: encodeSessionResponse,
   decode: decodeSessionResponse,
-  schema: SessionResponseSchema,
-  generated: generatedResponse,
 };
 const commands = {
   any: anyCommands,
   encode: encodeCommands,
   decode: decodeCommands,
-  schema: CommandBatchSchema,
-  generated: generatedBatch,
 };
 
 describe('SessionRequest', () => {
@@ -54,62 +40,41 @@ describe('CommandBatch', () => {
   suite('commands', commands);
 });
 
-type Codec<Frame, Schema extends DescMessage> = {
+type Codec<Frame> = {
   readonly any: (random: ReturnType<typeof seededRandom>) => Frame;
   readonly encode: (frame: Frame) => Uint8Array;
-  readonly decode: (bytes: Uint8Array) => Result<Frame, BytesError>;
-  readonly schema: Schema;
-  readonly generated: (frame: Frame) => MessageInitShape<Schema>;
+  readonly decode: (bytes: Uint8Array) => Result<Frame, Error>;
   readonly isWritable?: (frame: Frame) => boolean;
 };
 
-function suite<Frame, Schema extends DescMessage>(name: string, codec: Codec<Frame, Schema>): void {
-  const { any, encode, decode, schema, generated } = codec;
+function suite<Frame>(name: string, codec: Codec<Frame>): void {
+  const { any, encode, decode } = codec;
   const random = seededRandom(name);
 
-  it('can be decoded by the generated code', () => {
+  it('decodes what it has encoded', () => {
     for (let round = 0; round < 500; round += 1) {
       const frame = any(random);
-      const read = fromBinary(schema, encode(frame));
-      expect(equals(schema, read, create(schema, generated(frame)))).toBe(true);
-    }
-  });
-
-  it('decodes the bytes of the generated code', () => {
-    for (let round = 0; round < 500; round += 1) {
-      const frame = any(random);
-      const bytes = toBinary(schema, create(schema, generated(frame)));
+      const bytes = encode(frame);
       expect(decode(bytes)).toEqual({ ok: true, value: frame });
     }
   });
 
   it('never throws for incomplete, changed or random bytes', () => {
     const rejected: number[] = [];
-    const read: Result<Frame, BytesError>[] = [];
-    const readAgain: Result<Frame, BytesError>[] = [];
+    const read: Result<Frame, Error>[] = [];
+    const readAgain: Result<Frame, Error>[] = [];
     for (let round = 0; round < 2000; round += 1) {
       const bytes = corrupt(encode(any(random)), random);
       const decoded = decode(bytes);
       if (!decoded.ok) {
-        rejected.push(bytes.length - decoded.error.offset);
+        rejected.push(round);
       } else if (codec.isWritable?.(decoded.value) !== false) {
         read.push(decoded);
         readAgain.push(decode(encode(decoded.value)));
       }
     }
-    expect(Math.min(...rejected)).toBeGreaterThanOrEqual(0);
     expect(readAgain).toEqual(read);
     expect(Math.min(rejected.length, read.length)).toBeGreaterThan(200);
-  });
-
-  it('rejects an incomplete message, unless it ends between two fields of the frame', () => {
-    const bytes = encode(any(seededRandom(`${name}/cut`)));
-    // If the cut is between two fields, both parts are valid messages.
-    const torn = Array.from({ length: bytes.length }, (_, length) => length).filter(
-      (length) => decode(bytes.subarray(0, length)).ok && !decode(bytes.subarray(length)).ok,
-    );
-    expect(bytes.length).toBeGreaterThan(20);
-    expect(torn).toEqual([]);
   });
 
   it('skips unknown fields of newer versions', () => {

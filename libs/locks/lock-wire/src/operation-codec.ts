@@ -1,202 +1,65 @@
-/** Encodes and decodes windlass.lock.v1.Operation, in frames and in commands. */
-import { type ByteReader, type ByteWriter, unreachable } from '@windlass/base';
+/** Converts operations to and from windlass.lock.v1.Operation, for frames and for commands. */
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import { toSafeNumber } from '@windlass/base';
+import type { Operation as Message, OperationSchema } from '@windlass/proto/lock/v1';
+import { acquire, cancel, close, noMetadata, release, setMetadata } from './operations.ts';
 import { LockMode, LockScope, type Operation, OperationKind } from './types.ts';
 
-const fieldMax = 6;
-const acquireFieldMax = 7;
-const releaseFieldMax = 3;
-const cancelFieldMax = 1;
-const setMetadataFieldMax = 3;
-
-const noMetadata = new Uint8Array(0);
-
-/** An operation while it is being read. Its enum values may be unknown to this version. */
-export type OperationDraft = {
-  kind: number;
-  sequence: number;
-  key: string;
-  mode: number;
-  permits: number;
-  limit: number;
-  waitMs: number;
-  token: number;
-  metadata: Uint8Array;
-  scope: number;
-};
-
-/** @param tag of the field that contains the operation */
-export function writeOperation(writer: ByteWriter, tag: number, operation: Operation): void {
-  const start = writer.begin(tag);
-  writer.integer(0x08, operation.sequence);
-  const kindStart = writer.begin((operation.kind << 3) | 2);
+/** The operation must be valid: see `validateOperation`. */
+export function toOperationMessage(operation: Operation): MessageInitShape<typeof OperationSchema> {
+  const { key, scope, metadata } = operation;
+  const sequence = BigInt(operation.sequence);
+  const token = BigInt(operation.token);
   switch (operation.kind) {
     case OperationKind.Acquire:
-      writeAcquire(writer, operation);
-      break;
+      return { sequence, kind: { case: 'acquire', value: operation } };
     case OperationKind.Release:
-      writer.text(0x0a, operation.key);
-      writer.integer(0x10, operation.token);
-      writer.uint32(0x18, operation.scope);
-      break;
+      return { sequence, kind: { case: 'release', value: { key, token, scope } } };
     case OperationKind.Cancel:
-      writer.integer(0x08, operation.token);
-      break;
+      return { sequence, kind: { case: 'cancel', value: { acquireSequence: token } } };
     case OperationKind.SetMetadata:
-      writer.text(0x0a, operation.key);
-      writer.integer(0x10, operation.token);
-      writer.blob(0x1a, operation.metadata);
-      break;
+      return { sequence, kind: { case: 'setMetadata', value: { key, token, metadata } } };
     case OperationKind.Close:
-      break;
+      return { sequence, kind: { case: 'close', value: {} } };
     default:
-      unreachable(operation.kind);
+      return operation.kind satisfies never;
   }
-  writer.end(kindStart);
-  writer.end(start);
 }
 
-function writeAcquire(writer: ByteWriter, operation: Operation): void {
-  writer.text(0x0a, operation.key);
-  writer.uint32(0x10, operation.mode);
-  writer.uint32(0x18, operation.permits);
-  writer.uint32(0x20, operation.limit);
-  writer.uint32(0x28, operation.waitMs);
-  writer.blob(0x32, operation.metadata);
-  writer.uint32(0x38, operation.scope);
-}
-
-export function newOperationDraft(): OperationDraft {
-  return {
-    kind: 0,
-    sequence: 0,
-    key: '',
-    mode: LockMode.Exclusive,
-    permits: 0,
-    limit: 0,
-    waitMs: 0,
-    token: 0,
-    metadata: noMetadata,
-    scope: LockScope.Regional,
-  };
-}
-
-/**
- * Reads an operation into the draft. If a field has several operations, protobuf merges their
- * fields. An operation of another kind replaces the previous one.
- */
-export function readOperation(reader: ByteReader, draft: OperationDraft): void {
-  const outer = reader.enter();
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 0x08:
-        draft.sequence = reader.integer();
-        break;
-      case 0x12:
-        setKind(draft, OperationKind.Acquire);
-        readAcquire(reader, draft);
-        break;
-      case 0x1a:
-        setKind(draft, OperationKind.Release);
-        readRelease(reader, draft);
-        break;
-      case 0x22:
-        setKind(draft, OperationKind.Cancel);
-        readCancel(reader, draft);
-        break;
-      case 0x2a:
-        setKind(draft, OperationKind.SetMetadata);
-        readSetMetadata(reader, draft);
-        break;
-      case 0x32:
-        setKind(draft, OperationKind.Close);
-        readClose(reader);
-        break;
-      default:
-        reader.skip(tag, fieldMax);
+/** Keeps a kind, mode or scope that this version doesn't know, for `validateOperation` to reject. */
+export function fromOperationMessage(message: Message): Operation {
+  const sequence = toSafeNumber(message.sequence);
+  const { case: kind, value } = message.kind;
+  switch (kind) {
+    case 'acquire': {
+      const { key, limit, waitMs } = value;
+      const [mode, scope] = [toMode(value.mode), toScope(value.scope)];
+      const permits = value.permits || Number(mode === LockMode.Semaphore);
+      const metadata = copy(value.metadata);
+      return acquire({ sequence, key, mode, permits, limit, waitMs, metadata, scope });
     }
-  }
-  reader.leave(outer);
-  // 0 permits mean 1. Setting this here means that no other code needs to know it.
-  if (draft.mode === LockMode.Semaphore && draft.permits === 0) draft.permits = 1;
-}
-
-function setKind(draft: OperationDraft, kind: OperationKind): void {
-  if (draft.kind === kind) return;
-  const { sequence } = draft;
-  if (draft.kind !== 0) Object.assign(draft, newOperationDraft(), { sequence });
-  draft.kind = kind;
-}
-
-function readAcquire(reader: ByteReader, draft: OperationDraft): void {
-  const outer = reader.enter();
-  while (reader.more()) {
-    const tag = reader.tag();
-    switch (tag) {
-      case 0x0a:
-        draft.key = reader.text();
-        break;
-      case 0x10:
-        draft.mode = reader.uint32() || LockMode.Exclusive;
-        break;
-      case 0x18:
-        draft.permits = reader.uint32();
-        break;
-      case 0x20:
-        draft.limit = reader.uint32();
-        break;
-      case 0x28:
-        draft.waitMs = reader.uint32();
-        break;
-      case 0x32:
-        draft.metadata = reader.blob();
-        break;
-      case 0x38:
-        draft.scope = reader.uint32() || LockScope.Regional;
-        break;
-      default:
-        reader.skip(tag, acquireFieldMax);
+    case 'release': {
+      const token = toSafeNumber(value.token);
+      return release({ sequence, key: value.key, token, scope: toScope(value.scope) });
     }
+    case 'cancel':
+      return cancel({ sequence, acquireSequence: toSafeNumber(value.acquireSequence) });
+    case 'setMetadata': {
+      const token = toSafeNumber(value.token);
+      return setMetadata({ sequence, key: value.key, token, metadata: copy(value.metadata) });
+    }
+    case 'close':
+      return close({ sequence });
+    default:
+      return Object.assign(close({ sequence }), { kind: 0 });
   }
-  reader.leave(outer);
 }
 
-function readRelease(reader: ByteReader, draft: OperationDraft): void {
-  const outer = reader.enter();
-  while (reader.more()) {
-    const tag = reader.tag();
-    if (tag === 0x0a) draft.key = reader.text();
-    else if (tag === 0x10) draft.token = reader.integer();
-    else if (tag === 0x18) draft.scope = reader.uint32() || LockScope.Regional;
-    else reader.skip(tag, releaseFieldMax);
-  }
-  reader.leave(outer);
-}
+// oxlint-disable typescript/no-unsafe-type-assertion -- validateOperation is the guard
+const toMode = (mode: number) => (mode || LockMode.Exclusive) as LockMode;
+const toScope = (scope: number) => (scope || LockScope.Regional) as LockScope;
 
-function readCancel(reader: ByteReader, draft: OperationDraft): void {
-  const outer = reader.enter();
-  while (reader.more()) {
-    const tag = reader.tag();
-    if (tag === 0x08) draft.token = reader.integer();
-    else reader.skip(tag, cancelFieldMax);
-  }
-  reader.leave(outer);
-}
-
-function readSetMetadata(reader: ByteReader, draft: OperationDraft): void {
-  const outer = reader.enter();
-  while (reader.more()) {
-    const tag = reader.tag();
-    if (tag === 0x0a) draft.key = reader.text();
-    else if (tag === 0x10) draft.token = reader.integer();
-    else if (tag === 0x1a) draft.metadata = reader.blob();
-    else reader.skip(tag, setMetadataFieldMax);
-  }
-  reader.leave(outer);
-}
-
-function readClose(reader: ByteReader): void {
-  const outer = reader.enter();
-  while (reader.more()) reader.skip(reader.tag(), 0);
-  reader.leave(outer);
+/** A view would keep the whole frame in memory for as long as the lock is held. */
+function copy(bytes: Uint8Array): Uint8Array {
+  return bytes.length === 0 ? noMetadata : new Uint8Array(bytes);
 }

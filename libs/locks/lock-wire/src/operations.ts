@@ -1,7 +1,7 @@
 /** Creates operations. Fields that a kind doesn't use are 0, '' or empty. */
 import { LockMode, LockScope, type Operation, OperationKind } from './types.ts';
 
-const noMetadata = new Uint8Array(0);
+export const noMetadata = new Uint8Array(0);
 
 /** A semaphore needs a `limit`. Its `permits` default to 1. */
 export function acquire(fields: {
@@ -45,8 +45,7 @@ export function cancel(fields: {
   readonly acquireSequence: number;
 }): Operation {
   const { sequence, acquireSequence } = fields;
-  const { Regional } = LockScope;
-  return createOperation(OperationKind.Cancel, sequence, '', acquireSequence, noMetadata, Regional);
+  return createOperation(OperationKind.Cancel, sequence, '', acquireSequence);
 }
 
 export function setMetadata(fields: {
@@ -56,28 +55,20 @@ export function setMetadata(fields: {
   readonly metadata: Uint8Array;
 }): Operation {
   const { sequence, key, token, metadata } = fields;
-  const { Regional } = LockScope;
-  return createOperation(OperationKind.SetMetadata, sequence, key, token, metadata, Regional);
+  return createOperation(OperationKind.SetMetadata, sequence, key, token, metadata);
 }
 
 export function close(fields: { readonly sequence: number }): Operation {
-  return createOperation(
-    OperationKind.Close,
-    fields.sequence,
-    '',
-    0,
-    noMetadata,
-    LockScope.Regional,
-  );
+  return createOperation(OperationKind.Close, fields.sequence);
 }
 
 function createOperation(
   kind: OperationKind,
   sequence: number,
-  key: string,
-  token: number,
-  metadata: Uint8Array,
-  scope: LockScope,
+  key = '',
+  token = 0,
+  metadata: Uint8Array = noMetadata,
+  scope: LockScope = LockScope.Regional,
 ): Operation {
   return {
     kind,

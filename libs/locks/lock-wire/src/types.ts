@@ -107,7 +107,7 @@ export type Welcome = {
   readonly ttlMs: number;
   readonly lastSequence: number;
   readonly region: string;
-  /** Below 2^53. 0 if the node doesn't send it. */
+  /** Below 2^53. */
   readonly clusterId: number;
 };
 

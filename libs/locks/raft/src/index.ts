@@ -8,8 +8,8 @@ export { Raft, type Ready } from './raft.ts';
 export * from './types.ts';
 export { decodeConfiguration, encodeConfiguration } from './wire-configuration.ts';
 export {
-  decodeMessage,
   decodeMessages,
-  encodeMessage,
   encodeMessages,
+  fromRaftMessage,
+  toRaftMessage,
 } from './wire-message.ts';

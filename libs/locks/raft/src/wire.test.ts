@@ -3,11 +3,9 @@ import { describe, expect, it } from 'vitest';
 import {
   type Configuration,
   decodeConfiguration,
-  decodeMessage,
   decodeMessages,
   EntryKind,
   encodeConfiguration,
-  encodeMessage,
   encodeMessages,
   MessageKind,
 } from './index.ts';
@@ -37,37 +35,19 @@ describe('encoding and decoding', () => {
       value: configuration,
     });
   });
-
-  it('skips unknown fields of all types', () => {
-    const message = newMessage(MessageKind.TimeoutNow, 1, 2, 3);
-    const unknown = [
-      [0x98, 0x06, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01],
-      [0x99, 0x06, 1, 2, 3, 4, 5, 6, 7, 8],
-      [0x9a, 0x06, 2, 9, 9],
-      [0x9d, 0x06, 1, 2, 3, 4],
-    ].flat();
-    const bytes = Uint8Array.from([...encodeMessage(message), ...unknown]);
-    expect(decodeMessage(bytes)).toEqual({ ok: true, value: message });
-  });
 });
 
 describe('malformed bytes', () => {
   it.each([
-    ['a number that is cut off', [0x08, 0x80], 'a number is incomplete'],
-    ['bytes that are cut off', [0x42, 0x05, 1], 'incomplete field: 5 bytes expected, 1 left'],
     [
       'a number beyond 2^53',
-      [0x20, ...Array(7).fill(0xff), 0x7f],
+      [0x08, 1, 0x20, ...Array(7).fill(0xff), 0x7f],
       'a number is larger than 2^53 - 1',
     ],
-    ['a number as bytes', [0x0a, 1, 1], 'field 1 has the wrong wire type 2'],
-    ['bytes as a number', [0x40, 1], 'field 8 has the wrong wire type 0'],
-    ['a group', [0x9b, 0x06], 'unknown wire type 3'],
-    ['field 0', [0x00], 'a field number is 0'],
     ['no kind', [0x10, 1, 0x18, 1], 'unknown message kind 0'],
     ['no sender', [0x08, 1, 0x18, 1], 'a message has no sender or no receiver'],
   ])('%s', (_name, bytes: readonly number[], error) => {
-    expect(decodeMessage(Uint8Array.from(bytes))).toMatchObject({
+    expect(decodeMessages(Uint8Array.of(0x12, bytes.length, ...bytes))).toMatchObject({
       ok: false,
       error: { message: error },
     });
@@ -78,7 +58,7 @@ describe('malformed bytes', () => {
     const entryAt = (index: number, term: number) => ({ index, term, kind: EntryKind.Empty, data });
     const base = { ...newMessage(MessageKind.Append, 1, 2, 5), index: 3, logTerm: 4 };
     const getDecodeError = (entries: readonly ReturnType<typeof entryAt>[]) => {
-      const decoded = decodeMessage(encodeMessage({ ...base, entries }));
+      const decoded = decodeMessages(encodeMessages(1, [{ ...base, entries }]));
       return decoded.ok ? null : decoded.error.message;
     };
     expect(getDecodeError([entryAt(4, 4), entryAt(5, 5)])).toBeNull();
@@ -99,7 +79,7 @@ describe('malformed bytes', () => {
       const data = encodeConfiguration(configuration);
       const entry = { index: 1, term: 1, kind: EntryKind.Configuration, data };
       const message = { ...newMessage(MessageKind.Append, 1, 2, 1), entries: [entry] };
-      return [decodeConfiguration(data).ok, decodeMessage(encodeMessage(message)).ok];
+      return [decodeConfiguration(data).ok, decodeMessages(encodeMessages(1, [message])).ok];
     };
     expect(isRead(sound)).toEqual([true, true]);
     for (const configuration of broken) expect(isRead(configuration)).toEqual([false, false]);
@@ -118,9 +98,6 @@ describe('malformed bytes', () => {
       }
       const decoded = decodeMessages(broken);
       outcomes[decoded.ok ? 'ok' : 'rejected'] += 1;
-      for (const decode of [decodeMessage, decodeConfiguration]) {
-        decode(broken.subarray(random.integer(0, 3)));
-      }
     }
     expect(outcomes.ok).toBeGreaterThan(fuzzRounds / 10);
     expect(outcomes.rejected).toBeGreaterThan(fuzzRounds / 10);

@@ -1,11 +1,10 @@
 /** Basics for all packages: results, assertions, bytes, IDs, time and random numbers. */
 export { AssertionError, assert, required, unreachable } from './assert.ts';
 export { type BackoffPolicy, backoffDelayMs, fullJitterMs } from './backoff.ts';
-export { ByteReader, BytesError, readBytes } from './byte-reader.ts';
-export { ByteWriter } from './byte-writer.ts';
 export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
 export { describeSchedule, isTimeZone, nextRun } from './cron.ts';
+export { toNumbers, toSafeNumber, tryDecode } from './decode.ts';
 export { decodeText } from './decode-text.ts';
 export { parseEnvFile } from './env-file.ts';
 export {

@@ -24,7 +24,7 @@ const libraries = [Kind.Base, Kind.Pure, Kind.Library, Kind.Proto] as const;
 /** Only the single pod imports apps, and nothing that runs in production imports the testkit. */
 const allowedKinds: Readonly<Record<Kind, readonly Kind[]>> = {
   [Kind.Base]: [],
-  [Kind.Pure]: [Kind.Base, Kind.Pure],
+  [Kind.Pure]: [Kind.Base, Kind.Pure, Kind.Proto],
   [Kind.Library]: libraries,
   [Kind.Proto]: [],
   [Kind.App]: libraries,
@@ -32,9 +32,6 @@ const allowedKinds: Readonly<Record<Kind, readonly Kind[]>> = {
   [Kind.Testkit]: [...libraries, Kind.Tool],
   [Kind.Tool]: [...libraries, Kind.Testkit, Kind.Tool],
 };
-
-/** Any test may use the testkit, and compare handwritten code with the generated code. */
-const allowedInTests: readonly Kind[] = [Kind.Testkit, Kind.Proto];
 
 /** Null unless the project has exactly one tag, and it is known. */
 export function getKind({ tags }: Project): Kind | null {
@@ -54,7 +51,7 @@ export function getImportRules(projects: readonly Project[]): Rule[] {
       .map((target) =>
         forbid(
           `${kind} may not import ${target}`,
-          { path: inside(kind), ...(allowedInTests.includes(target) && { pathNot: tests }) },
+          { path: inside(kind), ...(target === Kind.Testkit && { pathNot: tests }) },
           { path: inside(target), pathNot: '^$1/' },
         ),
       ),
@@ -68,9 +65,12 @@ export function getImportRules(projects: readonly Project[]): Rule[] {
       { path: '^libs/', pathNot: '^($1|libs/shared)/' },
     ),
     forbid(
-      'a pure package may only import types from Node.js and npm',
+      'a pure package may only import types from Node.js and npm, except for zlib and protobuf',
       { path: inside(Kind.Pure), pathNot: tests },
-      { pathNot: ours, dependencyTypesNot: ['type-only'] },
+      {
+        pathNot: [ours, '^(node:)?zlib$', '@bufbuild/protobuf/'],
+        dependencyTypesNot: ['type-only'],
+      },
     ),
     forbid(
       'the console runs in browsers: it may only import api-client and pure packages',

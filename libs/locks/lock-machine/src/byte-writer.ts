@@ -1,15 +1,7 @@
-/**
- * Writes numbers, strings, byte arrays and protobuf fields into one growing buffer ("Encoding",
- * Protocol Buffers' guide). A tag is field number × 8 + wire type, below 128. Fields with the value
- * 0 or '' are left out, as in proto3. If a number doesn't fit into its field, this is a bug of the
- * caller, and throws.
- */
-import { assert } from './assert.ts';
+/** Writes the values of a snapshot's records into one growing buffer. Numbers are varints. */
+import { assert } from '@windlass/base';
 
 const initialBytes = 4 * 1024;
-
-/** Size of the buffer that is reused between messages. Larger ones are released. */
-const retainedBytesMax = 1024 * 1024;
 
 /** Shorter strings and arrays are copied byte by byte. This is faster than a native call. */
 const shortStringCharsMax = 64;
@@ -17,7 +9,6 @@ const shortArrayBytesMax = 128;
 
 const varintBytesMax = 8;
 const integerMax = Number.MAX_SAFE_INTEGER;
-const uint32Max = 0xffff_ffff;
 const textEncoder = new TextEncoder();
 
 export class ByteWriter {
@@ -28,81 +19,30 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** Empties the writer. Call this first if an earlier message may have thrown. */
-  reset(): void {
-    this.#length = 0;
-    if (this.#bytes.length > retainedBytesMax) this.#bytes = new Uint8Array(initialBytes);
-  }
-
   /** Returns a copy of everything, and empties the writer. */
   finish(): Uint8Array {
     const written = this.#bytes.slice(0, this.#length);
-    this.reset();
+    this.#length = 0;
     return written;
   }
 
-  /** A uint64 field, below 2^53. */
-  integer(tag: number, value: number): void {
-    if (value === 0) return;
-    this.#reserve(1 + varintBytesMax);
-    this.#bytes[this.#length++] = tag;
-    this.#varint(value);
-  }
-
-  /** A uint32 or enum field. */
-  uint32(tag: number, value: number): void {
-    // The message omits the value: formatting it on each call would cost more than the write.
-    assert(value <= uint32Max, 'a uint32 is below 2^32');
-    this.integer(tag, value);
-  }
-
-  text(tag: number, value: string): void {
-    const { length } = value;
-    if (length === 0) return;
-    this.#reserve(2 + length);
-    this.#bytes[this.#length++] = tag;
-    if (length > shortStringCharsMax || !this.#ascii(value)) this.#utf8(value);
-  }
-
-  blob(tag: number, value: Uint8Array): void {
-    if (value.length === 0) return;
-    this.byte(tag);
-    this.bytes(value);
-  }
-
-  /**
-   * Starts a nested message. Pass the result to end().
-   *
-   * @param lengthHint approximate length; without it, end() moves messages of 128 bytes or more
-   */
-  begin(tag: number, lengthHint = 0): number {
-    const lengthBytes = lengthHint < 0x80 ? 1 : varintSize(lengthHint);
-    this.#reserve(1 + lengthBytes);
-    this.#bytes[this.#length] = tag;
-    this.#length += 1 + lengthBytes;
-    return this.#length;
-  }
-
-  /** Starts content without a tag, after its length. */
+  /** Starts content that follows its length. Pass the result to end(). */
   beginRecord(): number {
     this.#reserve(1);
     this.#length += 1;
     return this.#length;
   }
 
-  /** @param lengthHint the same as for begin() */
-  end(start: number, lengthHint = 0): void {
+  end(start: number): void {
     const length = this.#length - start;
-    if (length < 0x80 && lengthHint < 0x80) {
+    if (length < 0x80) {
       this.#bytes[start - 1] = length;
       return;
     }
-    const head = start - varintSize(lengthHint);
+    const head = start - 1;
     const moved = head + varintSize(length);
-    if (moved !== start) {
-      this.#reserve(varintBytesMax);
-      this.#bytes.copyWithin(moved, start, this.#length);
-    }
+    this.#reserve(varintBytesMax);
+    this.#bytes.copyWithin(moved, start, this.#length);
     this.#length = head;
     this.#varint(length);
     this.#length = moved + length;
@@ -113,20 +53,20 @@ export class ByteWriter {
     this.#bytes[this.#length++] = value;
   }
 
-  /** A number without a tag, below 2^53. */
+  /** A number, below 2^53. */
   varint(value: number): void {
     this.#reserve(varintBytesMax);
     this.#varint(value);
   }
 
-  /** A string without a tag, after its length. */
+  /** A string, after its length. */
   string(value: string): void {
     const { length } = value;
     this.#reserve(1 + length);
     if (length > shortStringCharsMax || !this.#ascii(value)) this.#utf8(value);
   }
 
-  /** Bytes without a tag, after their length. */
+  /** Bytes, after their length. */
   bytes(value: Uint8Array): void {
     this.varint(value.length);
     this.raw(value);

@@ -1,0 +1,109 @@
+/** Encodes and decodes the frames of a session: windlass.lock.v1.SessionRequest and SessionResponse. */
+import { create, fromBinary, mergeFromBinary, toBinary } from '@bufbuild/protobuf';
+import { type Result, toNumbers, toSafeNumber, tryDecode } from '@windlass/base';
+import {
+  type Hello as HelloMessage,
+  SessionRequestSchema,
+  SessionResponseSchema,
+} from '@windlass/proto/lock/v1';
+import { frameBytesMax, heldPerFrameMax, operationsPerFrameMax } from './bounds.ts';
+import { isLockCode, isLockScope } from './known-numbers.ts';
+import { fromOperationMessage, toOperationMessage } from './operation-codec.ts';
+import {
+  type Hello,
+  LockCode,
+  type SessionRequestFrame,
+  type SessionResponseFrame,
+} from './types.ts';
+
+export function encodeSessionRequest(request: SessionRequestFrame): Uint8Array {
+  const { hello, operations, frame, held = [] } = request;
+  const message = create(SessionRequestSchema, {
+    hello: hello ? { ...hello, sessionId: BigInt(hello.sessionId) } : undefined,
+    operations: operations.map(toOperationMessage),
+    frame: BigInt(frame),
+    held: held.map(({ key, token }) => ({ key, token: BigInt(token) })),
+  });
+  return toBinary(SessionRequestSchema, message);
+}
+
+/**
+ * Operations can have an unknown kind (0), mode or scope. So call validateOperation before you use
+ * them. Then only this operation of a newer client is rejected, and not its whole stream.
+ */
+export function decodeSessionRequest(bytes: Uint8Array): Result<SessionRequestFrame, Error> {
+  return tryDecode(() => {
+    if (bytes.length > frameBytesMax) throw new Error(`a frame has at most ${frameBytesMax} bytes`);
+    const message = create(SessionRequestSchema);
+    limitList(message.operations, bytes, operationsPerFrameMax, 'operations');
+    limitList(message.held, bytes, heldPerFrameMax, 'holds');
+    mergeFromBinary(SessionRequestSchema, message, bytes, { readUnknownFields: false });
+    const request = {
+      hello: message.hello ? fromHello(message.hello) : null,
+      operations: message.operations.map(fromOperationMessage),
+      frame: toSafeNumber(message.frame),
+    };
+    return message.held.length === 0 ? request : { ...request, held: message.held.map(toNumbers) };
+  });
+}
+
+/** Stops the decoder at the limit. A check afterwards would come after millions of objects. */
+function limitList(list: unknown[], frame: Uint8Array, max: number, what: string): void {
+  if (frame.length <= max) return;
+  list.push = (item) => {
+    if (list.length === max) throw new Error(`a frame has at most ${max} ${what}`);
+    return Array.prototype.push.call(list, item);
+  };
+}
+
+/** An unknown scope is ignored. The requested operations are checked separately. */
+function fromHello(message: HelloMessage): Hello {
+  const { scope, ...hello } = toNumbers(message);
+  return isLockScope(scope) ? { ...hello, scope } : hello;
+}
+
+export function encodeSessionResponse(frame: SessionResponseFrame): Uint8Array {
+  const { welcome, redirect } = frame;
+  const message = create(SessionResponseSchema, {
+    welcome: welcome
+      ? {
+          ...welcome,
+          sessionId: BigInt(welcome.sessionId),
+          lastSequence: BigInt(welcome.lastSequence),
+          clusterId: BigInt(welcome.clusterId),
+        }
+      : undefined,
+    results: frame.results.map((result) => ({
+      ...result,
+      sequence: BigInt(result.sequence),
+      token: BigInt(result.token),
+      lastExclusiveToken: BigInt(result.lastExclusiveToken),
+    })),
+    renewedFrame: BigInt(frame.renewedFrame),
+    revocations: frame.revocations.map((each) => ({ ...each, token: BigInt(each.token) })),
+    redirect: redirect === null ? undefined : { leaderAddress: redirect },
+  });
+  return toBinary(SessionResponseSchema, message);
+}
+
+/**
+ * An unknown code from a newer node becomes Unimplemented. The result of the operation is then
+ * unknown, but the caller hasn't got a lock that it could rely on.
+ */
+export function decodeSessionResponse(bytes: Uint8Array): Result<SessionResponseFrame, Error> {
+  return tryDecode(() => {
+    const message = fromBinary(SessionResponseSchema, bytes);
+    return {
+      welcome: message.welcome ? toNumbers(message.welcome) : null,
+      results: message.results.map(withKnownCode),
+      renewedFrame: toSafeNumber(message.renewedFrame),
+      revocations: message.revocations.map(withKnownCode),
+      redirect: message.redirect?.leaderAddress ?? null,
+    };
+  });
+}
+
+function withKnownCode<Message extends { readonly code: number }>(message: Message) {
+  const code: LockCode = isLockCode(message.code) ? message.code : LockCode.Unimplemented;
+  return { ...toNumbers(message), code };
+}
