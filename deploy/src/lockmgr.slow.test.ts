@@ -139,9 +139,6 @@ describe('the chart', () => {
   it('turns clientAuth into settings, a token for the API server, and egress to the issuers', async () => {
     const clientAuth = {
       enabled: true,
-      // Absent after `helm upgrade --reuse-values` from an earlier chart.
-      mode: null,
-      readers: null,
       sharedPrefixes: { 'invoices/': ['shop', 'billing'], 'all/': ['*'] },
       shares: { shop: 30, '*': 5 },
       globalTenants: ['us-west/shop', '*/billing'],
@@ -166,10 +163,10 @@ describe('the chart', () => {
     expect(egress.match(/\d*443/g)).toEqual(['443', '6443', '8443']);
   });
 
-  it('has no trace of clientAuth by default, or with the values of an earlier chart', async () => {
-    const earlier = await render('lockmgr', { set: ['clientAuth=null'] });
-    expect(await render('lockmgr')).toEqual(earlier);
-    expect(JSON.stringify(earlier)).not.toMatch(/CLIENT_AUTH|lockmgr-kubernetes|kube-root-ca/);
+  it('has no trace of clientAuth by default', async () => {
+    expect(JSON.stringify(await render('lockmgr'))).not.toMatch(
+      /CLIENT_AUTH|lockmgr-kubernetes|kube-root-ca/,
+    );
   });
 
   it('names the port after its protocol, for service meshes', async () => {
@@ -304,8 +301,6 @@ describe('a release', () => {
 
       expect(await upgrade()).toEqual([3, names(3)]);
       await change('scale', 'sts/lockmgr', '--replicas=5');
-      // As if an earlier version of the chart had created it.
-      await change('annotate', 'sts/lockmgr', 'windlass.dev/replicas-');
       expect(await upgrade()).toEqual([5, names(5)]);
       expect(await upgrade('--set=raft.electionTimeoutMs=300')).toEqual([5, names(5)]);
       expect(await upgrade('--set=replicaCount=5')).toEqual([5, names(5)]);

@@ -122,16 +122,6 @@ it.each([
   expect(result).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(text) });
 });
 
-it("detects a superseded revision with an older API, which can't compare revisions", async () => {
-  const api = await standIn([
-    [202, request],
-    [400, { code: 'validation-failed' }],
-    [200, { ...healthy, revision: 3 }],
-  ]);
-  expect(await api.run('restart web')).toMatchObject({ code: 3 });
-  expect(api.calls.map(({ url }) => url?.includes('revision=2'))).toEqual([false, true, false]);
-});
-
 it('does not succeed with a database that is unchanged, but unhealthy', async () => {
   const api = await standIn([
     [200, { valid: true, problems: [], operations: [], settings: {} }],
@@ -181,26 +171,6 @@ it('deletes nothing if the cluster would reject one deletion', async () => {
   expect(stderr).toContain('item 1 (deployment a): The change would be rejected');
   const deletions = api.calls.filter(({ method }) => method === 'DELETE');
   expect(deletions.map(({ url }) => url?.endsWith('?dryRun=server'))).toEqual([true, true]);
-});
-
-it("stays in the namespace with an older API, which can't look up names", async () => {
-  const items = [{ ...request, namespace: 'prod' }];
-  const old: StubResponse = [400, { code: 'validation-failed' }];
-  for (const [namespace, identifier] of [
-    ['prod', 'web'],
-    ['staging', 'web.staging'],
-  ]) {
-    const api = await standIn(
-      [
-        [200, { items }],
-        [202, request],
-      ],
-      undefined,
-      old,
-    );
-    await api.run(`delete web -n ${namespace} --yes --no-wait`);
-    expect(api.calls[1]?.url).toBe(`/api/v1/deployments/${identifier}`);
-  }
 });
 
 it("requires the namespace before an admin changes a team's deployment", async () => {

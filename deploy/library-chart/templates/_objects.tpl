@@ -301,7 +301,7 @@ roleRef:
 {{- end }}
 {{- end -}}
 
-{{/* For NOTES.txt. Earlier charts gave all permissions if the list was empty. */}}
+{{/* For NOTES.txt. */}}
 {{- define "windlass.bindingNotes" -}}
 {{- if and .Values.rbac.create (not .Values.rbac.namespaces) }}
 

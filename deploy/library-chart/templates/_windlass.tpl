@@ -188,14 +188,14 @@ unless the user has set them. So nothing has to change here when the lock manage
 
 {{/*
 An upgrade keeps the number of replicas that was set with `kubectl scale`, unless the chart's value has changed. The
-annotation contains the last value. `last` replaces it for releases from before the annotation.
+annotation contains the last value.
 
 With an autoscaler, the result is empty, but only if no earlier release has set `replicas`. If Helm removed the field,
 Kubernetes would scale to 1. So these releases repeat the current number.
 */}}
 {{- define "windlass.replicas" -}}
 {{- $live := lookup "apps/v1" .kind (include "windlass.namespace" .root) (include "windlass.fullname" .root) -}}
-{{- $last := dig "metadata" "annotations" "windlass.dev/replicas" (default "" .last) $live -}}
+{{- $last := dig "metadata" "annotations" "windlass.dev/replicas" "" $live -}}
 {{- if .autoscaled -}}
 {{- if not (has $last (list "" "autoscaler")) -}}
 {{- $live.spec.replicas -}}

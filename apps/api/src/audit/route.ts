@@ -77,7 +77,7 @@ const auditEntrySchema = Type.Object(
     role: oneOf('The role of the user. Viewers are recorded as `user`.', ['user', 'admin']),
     action: Type.String({ description: 'The action.' }),
     target: Type.String({ description: 'The target of the action.' }),
-    namespace: nullableText('The namespace of the target; null for rejections and old entries.'),
+    namespace: nullableText('The namespace of the target; null for rejections.'),
     revision: nullableInteger('The revision that the action created.'),
     outcome: Type.String({ description: '`accepted`, or the error code of the rejection.' }),
     remoteAddress: nullableText('The address of the client.'),

@@ -1,6 +1,7 @@
 /** PUT, with a stand-in for the worker. apps/single-pod tests it with real workers and kubectl. */
+
 import { newUuid } from '@windlass/base';
-import { readRunningFields } from '@windlass/deployment-model';
+import { readPod } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
@@ -193,7 +194,7 @@ describe('PUT /deployments/:id', () => {
     const { body } = await put('stripped', spec);
     const runs = (container: object) => {
       const pods = { spec: { containers: [{ name: 'app', image: web.image, ...container }] } };
-      return showDeployment(api, body, { running: readRunningFields(pods, '') });
+      return showDeployment(api, body, { running: readPod(pods, '') });
     };
     await finishOldestRevision(api, 'stripped');
     await runs({ args: spec.args });
@@ -238,7 +239,7 @@ describe('PUT /deployments/:id', () => {
         spec: { containers: [{ name: 'app', image }] },
       };
       const outsideChanges = [{ manager: 'helm', at: null, fields }];
-      const shown = { labels: { app: 'own' }, running: readRunningFields(pods, 'app') };
+      const shown = { labels: { app: 'own' }, running: readPod(pods, 'app') };
       return showDeployment(api, { id }, { ...shown, outsideChanges });
     };
     await runs(web.image);
@@ -346,7 +347,7 @@ describe('a wait for a revision', () => {
   it('notices edits and deletions with kubectl', async () => {
     const edited = await changed('then-edited');
     const containers = [{ name: 'app', image: 'nginx:1.26' }];
-    const running = readRunningFields({ spec: { containers } }, '');
+    const running = readPod({ spec: { containers } }, '');
     await showDeployment(api, edited.request, { running });
     expect(await edited.wait()).toMatchObject({ outcome: 'superseded' });
     const deleted = await changed('then-deleted');

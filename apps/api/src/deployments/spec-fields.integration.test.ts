@@ -2,7 +2,7 @@
  * The rules for envFrom, init containers, tolerations, ingress and databases in env, on every
  * endpoint that sets a spec.
  */
-import { readRunningFields, toPod } from '@windlass/deployment-model';
+import { readPod, toPod } from '@windlass/deployment-model';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 import {
@@ -76,7 +76,7 @@ it("rejects replacing the volume of an operator's privileged sidecar", async () 
   const containers = [
     { name: 'agent', image, volumeMounts, securityContext: { privileged: true } },
   ];
-  const running = readRunningFields(toPod({ ...made.spec, containers }, ''), '');
+  const running = readPod(toPod({ ...made.spec, containers }, ''), '');
   await showDeployment(api, made, { running });
   const replaced = [{ name: 'scripts', configMap: { name: 'mine' } }];
   expect(rejectedFields(await patch(made.id, { volumes: replaced }))).toEqual(['volumes[0]']);
@@ -204,7 +204,7 @@ describe('a variable that names a database', () => {
     const made = await create({ identifier: 'undone', env });
     await finishOldestRevision(api, 'undone');
     const template = toPod(made.body.spec, '');
-    await showDeployment(api, made.body, { running: readRunningFields(template, '') });
+    await showDeployment(api, made.body, { running: readPod(template, '') });
     await patch(made.body.id, { env: null });
     await finishOldestRevision(api, 'undone');
     const back = await api.call('mallory', 'POST', `${deployments}/undone/rollback`);

@@ -200,10 +200,7 @@ async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Prom
   }
   const readAtMs = systemClock.nowMs();
   return {
-    // Nodes of older versions don't filter.
-    items: locks
-      .filter(({ waiterCount }) => !waitedOnly || waiterCount > 0)
-      .map((lock) => presentLock(toLockState(lock), readAtMs)),
+    items: locks.map((lock) => presentLock(toLockState(lock), readAtMs)),
     nextCursor,
     readAt: new Date(readAtMs).toISOString(),
   };

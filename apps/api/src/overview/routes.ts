@@ -71,7 +71,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
   });
 }
 
-/** RFC 7240. Unlike a query parameter, an older API ignores it. */
+/** RFC 7240. */
 function parseWaitMs({ prefer }: Readonly<Record<string, unknown>>): number {
   const [, seconds = 0] = /\bwait=(\d+)/.exec(String(prefer)) ?? [];
   return Math.max(waitMsDefault, 1_000 * Math.min(Number(seconds), waitSecondsMax));

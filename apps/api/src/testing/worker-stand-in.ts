@@ -1,8 +1,9 @@
 /** Stands in for the worker: finishes revisions and operations, and records the cluster's state. */
+
 import { required } from '@windlass/base';
 import { Operator } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
-import { readRunningFields } from '@windlass/deployment-model';
+import { readPod } from '@windlass/deployment-model';
 import type { DeploymentStores, ObservedDeployment } from '@windlass/deployment-store';
 
 const claimDefaults = {
@@ -103,10 +104,7 @@ export async function showDeployment(
     conditions: [],
     labels: {},
     outsideChanges: [],
-    running: readRunningFields(
-      { spec: { containers: [{ name: 'app', image: record.spec.image }] } },
-      '',
-    ),
+    running: readPod({ spec: { containers: [{ name: 'app', image: record.spec.image }] } }, ''),
     podHash: record.spec.image,
     isSettled: true,
     createdAt: new Date('2026-01-05T10:00:00Z'),

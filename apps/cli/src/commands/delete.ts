@@ -61,8 +61,7 @@ async function planDeletion(
   }
   if (options.deleteData) return deletion;
   const kept = `The data of database ${formatIdentifier(name)} is kept. To delete it, run: ${suggest('delete', '--delete-data')}`;
-  // oxlint-disable-next-line typescript/no-unnecessary-boolean-literal-compare -- older APIs omit it
-  if (database.canKeepData !== false || database.status !== 'present')
+  if (database.canKeepData || database.status !== 'present')
     return { document, deletes: database.status === 'present', notes: [kept] };
   const left = `Database ${formatIdentifier(name)} was not deleted, because ${database.operator} would delete its data too.`;
   const halt = database.spec.halted ? '' : ` To stop its pods, run: ${suggest('halt')}`;

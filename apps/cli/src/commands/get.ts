@@ -167,8 +167,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
         ? api.list('/api/v1/deployments', { query })
         : [await bodyOf(api.GET('/api/v1/deployments/{id}', withId(name)))];
     async function* listJobs() {
-      // An older API has no jobs.
-      for await (const { jobs = [], identifier: deployment, namespace: where } of found)
+      for await (const { jobs, identifier: deployment, namespace: where } of found)
         yield* jobs.map((job) => ({ deployment, namespace: where, ...job }));
     }
     return toListView(tables.jobs, listJobs());
@@ -284,7 +283,6 @@ function deploymentDetails({ url, outsideChanges }: Schemas['Deployment']): stri
 
 function recoveryWindowLines(list: Schemas['BackupList']): readonly Line[] {
   const { archive, earliestRestoreAt: from, latestRestoreAt: to } = list;
-  // Older APIs don't send it.
   if (!archive) return [];
   const lines = aligned([
     ['archive', archive],

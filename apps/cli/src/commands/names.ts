@@ -1,7 +1,7 @@
 /** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNames, isUuid, qualifyName, splitIdentifier } from '@windlass/base';
-import { Failure, isProblem, orNull } from '../failure.ts';
+import { Failure, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
 
 /** `name` is the identifier. */
@@ -97,17 +97,9 @@ export async function findMatch(session: Session, kind: Owner['kind'], text: str
   if (written !== null) assertNamespace(session, written);
   const namespace = written ?? session.namespace ?? undefined;
   const all: Match[] = [];
-  try {
-    const filter = { shortName: name, ...defined({ namespace }) };
-    for await (const each of listMatches(session, kind, filter))
-      if (all.push(each) === MATCHES_MAX) break;
-  } catch (error) {
-    // An older API doesn't have the filter, and only has plain identifiers.
-    if (!isProblem(error, 'validation-failed')) throw error;
-    const found = await (kind === 'database' ? fetchDatabase : fetchRequest)(session, name);
-    if (found === null || found.namespace !== (namespace ?? found.namespace)) return null;
-    return { ...found, name, isDeleted: false };
-  }
+  const filter = { shortName: name, ...defined({ namespace }) };
+  for await (const each of listMatches(session, kind, filter))
+    if (all.push(each) === MATCHES_MAX) break;
   const live = all.filter((each) => !each.isDeleted);
   const namespaces = [...new Set(live.map((each) => each.namespace))].sort();
   if (namespaces.length > 1) {

@@ -1,7 +1,6 @@
 /** The tables of `windlass get`. In each table, the longest text goes in the last column. */
 import type { Schemas } from '@windlass/api-client';
 import { formatAge, formatIdentifier, shortName } from '@windlass/base';
-import { getTitle } from './diagnosis.ts';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
 
 export type Table<Item> = {
@@ -262,7 +261,7 @@ export const streams: Table<Application> = {
     STREAM: (it) => it.stream,
     SHARDS: (it) => it.shardCount,
     WORKERS: (it) => it.workerCount,
-    STATE: (it) => getTitle(it.diagnosis),
+    STATE: (it) => it.diagnosis.title,
   },
 };
 

@@ -25,11 +25,3 @@ it('prints the title, followed by the details', () => {
     '  next: windlass logs web -n shop',
   ]);
 });
-
-it('uses the summary as the title if an older API sends none', () => {
-  const older = JSON.parse(JSON.stringify({ ...diagnosis, title: undefined }));
-  expect(diagnosisLines(older, endpoint)).toEqual([
-    toned('deployment web: Degraded for 14 min (NotReady)', 'critical'),
-    '  next: windlass logs web -n shop',
-  ]);
-});

@@ -24,19 +24,13 @@ function formatSubject(kind: string, name: string): string {
   return `${kind} ${kind === 'deployment' || kind === 'database' ? formatIdentifier(name) : name}`;
 }
 
-/** Older APIs send no title. */
-export function getTitle({ title, summary }: { title?: string; summary: string }): string {
-  return title ?? summary;
-}
-
 /** @param prefix precedes the headline */
 export function diagnosisLines(diagnosis: Diagnosis, region: Endpoint, prefix = ''): Line[] {
   const endpoint = { ...region, namespace: diagnosis.namespace };
-  const { kind, name, summary, severity } = diagnosis;
+  const { kind, name, title, summary, severity } = diagnosis;
   const subject = ['deployment', 'database', 'stream'].includes(kind)
     ? formatSubject(kind, name)
     : name;
-  const title = getTitle(diagnosis);
   const details = summary === title ? [] : [addContext(summary, endpoint)];
   const indent = ' '.repeat(prefix.length + 2);
   return [

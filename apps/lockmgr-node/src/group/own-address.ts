@@ -23,7 +23,7 @@ const changedMarker = '';
  * passed to AddMember. That address is kept until the configured one changes. From then on, the log
  * follows the settings.
  *
- * @param stored the stored value; undefined if an older version wrote the identity
+ * @param stored the stored value; undefined at the first start
  */
 export function getStoredAddress(stored: string | undefined, address: string): string {
   return stored === undefined || stored === address ? address : changedMarker;

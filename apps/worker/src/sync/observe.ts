@@ -8,8 +8,8 @@ import {
   containerName,
   type DeploymentNames,
   readOwnership,
+  readPod,
   readRolloutFields,
-  readRunningFields,
 } from '@windlass/deployment-model';
 import { hashPodSpec, type ObservedDeployment } from '@windlass/deployment-store';
 import { type Deployment, fieldManager, listOutsideChanges } from '@windlass/kube';
@@ -22,7 +22,7 @@ export function toObservedDeployment(
 ): ObservedDeployment {
   const { metadata, spec, status } = object;
   const ownership = readOwnership(metadata);
-  const running = readRunningFields(spec?.template ?? {}, containerName(names));
+  const running = readPod(spec?.template ?? {}, containerName(names));
   return {
     identifier: names.identifier,
     namespace: required(metadata.namespace, 'metadata.namespace'),

@@ -1,5 +1,5 @@
 import { required } from '@windlass/base';
-import { readRunningFields } from '@windlass/deployment-model';
+import { readPod } from '@windlass/deployment-model';
 import type { DeploymentRecord } from '@windlass/deployment-store';
 import { deployments } from '@windlass/kube';
 import { encodeMessage, publish, subjects } from '@windlass/nats';
@@ -160,7 +160,7 @@ describe('a cluster that was created again or restored from a backup', () => {
     await fixture.observed.recordObserved({
       ...row,
       installation: null,
-      running: readRunningFields({ spec: { containers: [{ name: 'app', image: row.image }] } }, ''),
+      running: readPod({ spec: { containers: [{ name: 'app', image: row.image }] } }, ''),
       podHash: row.image,
       isSettled: true,
       resourceVersion: former,

@@ -5,20 +5,10 @@
 {{- end -}}
 
 {{/*
-An upgrade keeps the number of nodes that was set with `kubectl scale`: fewer could lose the majority. Earlier releases
-have no annotation with the last `replicaCount`, but an address for each node.
+An upgrade keeps the number of nodes that was set with `kubectl scale`: fewer could lose the majority.
 */}}
 {{- define "lockmgr.replicas" -}}
-{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "windlass.fullname" .) -}}
-{{- $last := "" -}}
-{{- range dig "spec" "template" "spec" "containers" list $live -}}
-{{- range .env -}}
-{{- if eq .name "LOCKMGR_PEERS" -}}
-{{- $last = splitList "," .value | len | toString -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- include "windlass.replicas" (dict "root" . "kind" "StatefulSet" "desired" .Values.replicaCount "last" $last) -}}
+{{- include "windlass.replicas" (dict "root" . "kind" "StatefulSet" "desired" .Values.replicaCount) -}}
 {{- end -}}
 
 {{/*
@@ -68,10 +58,7 @@ true
 {{- and .Values.peerToken.create (not .Values.secrets.PEER_TOKEN) -}}
 {{- end -}}
 
-{{/*
-The variables of `clientAuth`. It repeats the defaults, because `helm upgrade --reuse-values` from an earlier chart
-doesn't have them.
-*/}}
+{{/* The variables of `clientAuth`. */}}
 {{- define "lockmgr.clientAuthEnv" -}}
 {{- $prefixes := list -}}
 {{- range $prefix, $tenants := .sharedPrefixes -}}
@@ -82,15 +69,15 @@ doesn't have them.
 {{- $shares = append $shares (printf "%s=%d" $tenant (int $percent)) -}}
 {{- end -}}
 {{- range $name, $value := dict
-  "MODE" (default "enforce" .mode)
+  "MODE" .mode
   "KUBERNETES_URL" "https://kubernetes.default.svc"
   "KUBERNETES_CA_FILE" "/etc/lockmgr-kubernetes/ca.crt"
   "KUBERNETES_TOKEN_FILE" "/etc/lockmgr-kubernetes/token"
-  "OIDC_ISSUER" (.oidc).issuer
-  "OIDC_AUDIENCE" (.oidc).audience
-  "OIDC_TENANT_CLAIM" (.oidc).tenantClaim
+  "OIDC_ISSUER" .oidc.issuer
+  "OIDC_AUDIENCE" .oidc.audience
+  "OIDC_TENANT_CLAIM" .oidc.tenantClaim
   "SHARED_PREFIXES" $prefixes
-  "READERS" (dig "readers" (list "windlass") .)
+  "READERS" .readers
   "SHARES" $shares
   "GLOBAL_TENANTS" .globalTenants
 }}

@@ -48,7 +48,7 @@ spec:
         {{- range .Values.networkPolicy.egressPorts }}
         - {port: {{ . }}, protocol: TCP}
         {{- end }}
-        {{- if (.Values.clientAuth).enabled }}
+        {{- if .Values.clientAuth.enabled }}
         - {port: 443, protocol: TCP}
         - {port: 6443, protocol: TCP}
         {{- with (.Values.clientAuth.oidc).issuer }}

@@ -106,7 +106,7 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ include "lockmgr.regionSecret" . }}, key: token, optional: true}
             {{- end }}
-            {{- if (.Values.clientAuth).enabled }}
+            {{- if .Values.clientAuth.enabled }}
             {{- include "lockmgr.clientAuthEnv" .Values.clientAuth | trim | nindent 12 }}
             {{- end }}
             {{- with include "windlass.env" . | trim }}
@@ -156,7 +156,7 @@ spec:
               mountPath: /etc/lockmgr-peers
               readOnly: true
             {{- end }}
-            {{- if (.Values.clientAuth).enabled }}
+            {{- if .Values.clientAuth.enabled }}
             - name: kubernetes
               mountPath: /etc/lockmgr-kubernetes
               readOnly: true
@@ -178,7 +178,7 @@ spec:
             defaultMode: 288
             items: [{key: token, path: token}]
         {{- end }}
-        {{- if (.Values.clientAuth).enabled }}
+        {{- if .Values.clientAuth.enabled }}
         {{- /* To read the API server's public keys. By default, all service accounts may do that. */}}
         - name: kubernetes
           projected:

@@ -77,7 +77,7 @@ export function isConclusive(scope: ScopeName, status: NodeStatus): boolean {
 /** @param statuses at least one */
 export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[]): ClusterView {
   const { region, tenants: listed } = required(statuses[0], 'a status');
-  // During a rollout, the nodes can disagree. Older versions send false.
+  // During a rollout, the nodes can disagree.
   const enforcesTenants = statuses.every(
     (each) => each.enforcesTenants && (each.leader ?? each).enforcesTenants,
   );

@@ -84,7 +84,6 @@ function formatExactAge(minMs: number, maxMs: number): string {
   return minMs < 2 * minuteMs ? '1 min' : formatAge(minMs);
 }
 
-/** Nodes of older versions send 0. */
 function formatMinimumAge(minMs: number): string | null {
   return minMs < 1_000 ? null : `at least ${formatAge(minMs)}`;
 }

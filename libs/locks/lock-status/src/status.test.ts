@@ -107,18 +107,6 @@ describe('the cluster', () => {
     expect(render(toClusterView('REGIONAL', [empty]))).toContain('lockmgr-2: catching up');
   });
 
-  it('needs the status of all nodes if they run an older version', () => {
-    const leader = status(nodes, 1, asLeader, [[9_000], [9_000], [8_000]]);
-    expect(isConclusive('REGIONAL', leader)).toBe(false);
-    expect(render(toClusterView('REGIONAL', [status(nodes, 0, asFollower), leader]))).toEqual([
-      '2 of 3 nodes are up. One more failure would lose the quorum.',
-      'lockmgr-1: leader',
-      'lockmgr-0: up to date',
-      'lockmgr-2: unreachable',
-      'warning lockmgr-2: Lock node has not responded for at least 14 min /runbooks/lock-node-lost',
-    ]);
-  });
-
   it('remembers when it last saw each node, also without a leader', () => {
     const degraded = toClusterView('REGIONAL', [withThird([9_000, false])]);
     const down = toClusterView('REGIONAL', [status(nodes, 0, isolated)]);

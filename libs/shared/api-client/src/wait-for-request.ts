@@ -2,7 +2,6 @@
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
 import type { Deps } from './deps.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
-import { ApiProblem } from './problem.ts';
 
 export type WaitForRequestOptions = WaitOptions & {
   /**
@@ -36,20 +35,9 @@ export function waitForRequest(
 ): Promise<WaitedRequest> {
   return longPoll<WaitedRequest>(deps, options, {
     read: async (timeoutSeconds, signal) => {
-      const get = (more: { readonly revision?: number }) => {
-        const params = { path: { id }, query: { wait: until, timeoutSeconds, ...more } };
-        return bodyOf(calls.GET('/api/v1/deployments/requests/{id}', { params, signal }));
-      };
-      const request = await get(revision === undefined ? {} : { revision }).catch(
-        async (error: unknown) => {
-          if (!(error instanceof ApiProblem) || error.code !== 'validation-failed') throw error;
-          // An older API rejects `revision`, and can't compare revisions.
-          const newest = await get({});
-          return newest.revision === revision
-            ? newest
-            : { ...newest, waited: { outcome: 'superseded' as const } };
-        },
-      );
+      const query = { wait: until, timeoutSeconds, ...(revision !== undefined && { revision }) };
+      const init = { params: { path: { id }, query }, signal };
+      const request = await bodyOf(calls.GET('/api/v1/deployments/requests/{id}', init));
       return { ...request, waited: request.waited ?? { outcome: 'timeout' } };
     },
     isOpen: ({ waited }) => waited.outcome === 'timeout' || waited.outcome === 'interrupted',

@@ -50,7 +50,7 @@ export class ClientTransport implements Transport {
     this.#random = random;
   }
 
-  /** Like older nodes, these don't forward a session. */
+  /** Simulated nodes redirect a session, and never forward it. */
   open({ address }: Parameters<Transport['open']>[0], listener: StreamListener): SessionStream {
     const { connections, endpoint } = this.#deps;
     const id = connections.open(this.#resolve(address), {

@@ -9,7 +9,6 @@ import {
   RevisionStatus,
   ShownHealth,
   scheduleStates,
-  stoppedMessage,
   summarizeRevision,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
@@ -175,8 +174,7 @@ export function presentHealth(
   const health = getShownHealth(record);
   if (unreadSince !== null)
     return { health: ShownHealth.Unknown, ...toUnknownHealth(unreadSince, health) };
-  // Rows written by older workers have a different message.
-  const healthMessage = health === ShownHealth.Stopped ? stoppedMessage : record.healthMessage;
+  const { healthMessage } = record;
   return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };
 }
 

@@ -23,7 +23,7 @@ const running: PutTarget = {
 const deleted = { isDeleted: true, isMissing: true };
 const notCreated = { wasCreated: false, isMissing: true };
 const creating = { wasCreated: false, open: [{ type: 'create', change: {} }] } as const;
-const restoredFrom = { namespace: 'shop', repository: 'old', name: 'monday' };
+const restoredFrom = { namespace: 'shop', repository: 'old', database: 'old', name: 'monday' };
 const having = (change: SpecChange) => ({ spec: { ...spec, ...change } });
 
 type Case = Partial<PutTarget> & {

@@ -52,10 +52,5 @@ export function isSameRestore(request: RestoreRequest, source: RestoreSource | n
   const { database, backup, store, archive, time } = request;
   if (source === null || backup !== source.name || time !== source.time) return false;
   if (database === undefined) return store === source.store && archive === source.archive;
-  // Older specs only have the backup's name.
-  return (
-    backup !== undefined ||
-    database === source.databaseId ||
-    shortName(database) === shortName(source.database ?? '')
-  );
+  return database === source.databaseId || shortName(database) === shortName(source.database ?? '');
 }

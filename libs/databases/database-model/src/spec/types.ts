@@ -38,7 +38,7 @@ export type DatabaseSpec = {
  * the backup `backupId`, up to `time`, or else all of it.
  */
 export type RestoreSource = Partial<BackupReference> & {
-  /** The original's name and ID. Missing if the user named a store, and in older specs. */
+  /** The original's name and ID. Missing if the user named a store. */
   readonly database?: string;
   readonly databaseId?: string;
   readonly store?: string;

@@ -1,4 +1,4 @@
-/** Adopted pods have details that the specs of earlier versions lack, and a past that nobody has checked. */
+/** Adopted pods have details that others have added, and a past that nobody has checked. */
 import { expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { formerTemplate } from './former-template.ts';
@@ -62,46 +62,6 @@ it.each([
   expect(changed.volumes).toEqual([{ name: 'logs', emptyDir: {} }]);
   expect(changed.containers[0].volumeMounts).toBeUndefined();
   expect(Reflect.get(changed, list)).toContainEqual(sidecar);
-});
-
-it("a change of the security context doesn't give the container's user to the whole pod", () => {
-  const own = { runAsUser: 1000, seccompProfile: { type: 'RuntimeDefault' } } as const;
-  const pod = { containers: [{ ...web, securityContext: own }], securityContext: {} };
-  const securityContext = { ...own, fsGroup: 5, readOnlyRootFilesystem: true };
-  const changed = podAfter(pod, { securityContext: own }, { securityContext });
-  expect(changed.securityContext).toEqual({ fsGroup: 5 });
-  expect(changed.containers[0].securityContext).toEqual({ ...own, readOnlyRootFilesystem: true });
-});
-
-it('setting the fields of an earlier adoption again changes nothing', () => {
-  const podIp = { name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
-  const [a, claim, b] = ['a', 'claim', 'b'].map((name) => ({ name, mountPath: `/${name}` }));
-  const port = { containerPort: 80, protocol: 'TCP' };
-  const pod = {
-    containers: [
-      {
-        ...web,
-        env: [podIp, { name: 'EMPTY' }],
-        ports: [{ ...port, hostIP: '::1' }],
-        volumeMounts: [a, claim, b],
-      },
-    ],
-    volumes: [
-      { name: 'b', emptyDir: {} },
-      { name: 'claim', persistentVolumeClaim: { claimName: 'c' } },
-      { name: 'a', emptyDir: {} },
-    ],
-    tolerations: [{ key: 'gpu', operator: 'Equal' }],
-  };
-  const fields = {
-    env: [{ name: 'EMPTY', value: '' }],
-    ports: [port],
-    volumes: ['a', 'b'].map((name) => ({ name, mountPath: `/${name}`, emptyDir: {} })),
-    tolerations: [{ key: 'gpu' }],
-    securityContext: { capabilities: {} },
-    enableServiceLinks: true,
-  };
-  expect(podAfter({ ...pod, enableServiceLinks: null }, fields, fields)).toEqual(pod);
 });
 
 it('a rollback only restores pods that have run since the adoption', () => {

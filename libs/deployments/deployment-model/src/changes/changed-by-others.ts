@@ -14,7 +14,6 @@ import { readPod, toPod } from '../pod/index.ts';
 import { findFilesName, listFilesMounts } from '../spec/files.ts';
 import {
   annotationNames,
-  type DeploymentSpec,
   readRolloutFields,
   specDefaults,
   toDeploymentSpec,
@@ -26,7 +25,7 @@ export type ObservedState = {
   readonly isMissing: boolean;
   /** Name of the main container. */
   readonly container: string;
-  /** See `readRunningFields`. Empty if it is unknown. */
+  /** See `readPod`. Empty if it is unknown. */
   readonly running: object;
   /** `running` right after the last revision. Empty if it hasn't changed since. */
   readonly beforeEdits: object;
@@ -41,15 +40,11 @@ export function wasDeletedOrReverted({ isMissing, outsideFields }: ObservedState
   return isMissing || outsideFields.includes(`metadata.annotations.${annotationNames.revision}`);
 }
 
-/**
- * Whether one of these fields was changed or removed in the cluster since the last revision.
- *
- * @param last supplies the fields that older Windlass versions didn't record
- */
-export function wasEdited(fields: Fields, last: DeploymentSpec, seen: ObservedState): boolean {
+/** Whether one of these fields was changed or removed in the cluster since the last revision. */
+export function wasEdited(fields: Fields, seen: ObservedState): boolean {
   if (Object.keys(seen.beforeEdits).length === 0) return false;
   if ('files' in fields && toFilesKey(seen.running) !== toFilesKey(seen.beforeEdits)) return true;
-  const [now, next] = predict(fields, last, seen).map((spec) => ({
+  const [now, next] = predict(fields, seen).map((spec) => ({
     ...readPod(toFields(spec['template']), seen.container),
     ...readRolloutFields(spec),
   }));
@@ -72,14 +67,10 @@ function differsFromBoth(desired: unknown, before: unknown, now: unknown): boole
 }
 
 /** Whether setting these fields would overwrite a value that another manager owns. */
-export function isChangedByOthers(
-  fields: Fields,
-  last: DeploymentSpec,
-  seen: ObservedState,
-): boolean {
+export function isChangedByOthers(fields: Fields, seen: ObservedState): boolean {
   const { labels, outsideFields } = seen;
   if (outsideFields.length === 0) return false;
-  const [now, next] = predict(fields, last, seen);
+  const [now, next] = predict(fields, seen);
   const nextLabels = Object.entries(labels).map(([name, old]) => [
     name,
     getMember(fields['labels'], name) ?? old,
@@ -94,10 +85,8 @@ export function isChangedByOthers(
 }
 
 /** Returns the Deployment's current `spec`, and its `spec` after applying the fields. */
-function predict(fields: Fields, last: DeploymentSpec, { container, running }: ObservedState) {
-  const all = 'containers' in running ? running : { ...last, ...running };
-  const known = Object.entries(all).filter(([, value]) => value !== null);
-  const now = toDeploymentSpec({ ...specDefaults, ...Object.fromEntries(known) }, container);
+function predict(fields: Fields, { container, running }: ObservedState) {
+  const now = toDeploymentSpec({ ...specDefaults, ...running }, container);
   return [now, reapply(now, fields, container)];
 }
 

@@ -37,11 +37,6 @@ export function merge(
     const items = mergeList(toItems(live), sides, isMerged, name);
     return items.length === 0 ? undefined : items;
   }
-  if (name === 'ports' && isUnchanged) {
-    // Specs that older Windlass versions adopted have no `hostIP`.
-    const ports = toItems(live).map(({ hostIP: _hostIP, ...port }) => port);
-    if (Array.isArray(after) && isEquivalent(ports, after, name)) return live;
-  }
   const isReplaced = named === null || indivisible.test(name) || getKind(live) !== getKind(after);
   if (!isObject(live) || isReplaced) return after;
   const names = [live, before, after, named].flatMap((each) => Object.keys(toFields(each)));

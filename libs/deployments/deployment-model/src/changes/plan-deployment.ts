@@ -1,5 +1,3 @@
-/** Plans the call for a Deployment that exists, and decides which fields a change sets. */
-import { canonicalJson } from '@windlass/base';
 import type { Deployment, PodTemplate } from '@windlass/kube-types';
 import { type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
 import { isUserName } from '../pod/user-names.ts';
@@ -68,11 +66,11 @@ export function planDeployment(
     after: toDeployment(spec, identity, podSelector(live)),
     named: {
       metadata: withOwnMetadata(identity, describesPods ? {} : named),
-      spec: toNamedSpec(named, live.spec, main),
+      spec: toNamedSpec(named, main),
     },
   };
-  // Adopted containers are merged, because older Windlass versions left many of their fields out of
-  // the spec. This is safe because only team members and admins can adopt.
+  // Adopted containers keep the fields that other tools set. This is safe because only team members
+  // and admins can adopt.
   const isMerged = (list: string, { name }: Fields) =>
     isContainerList(list) && (Boolean(identity.adopted) || name === main);
   const merged = toFields(merge(live, sides, isMerged));
@@ -92,29 +90,17 @@ export function planDeployment(
 /** Returns a Deployment's `spec` after these unchanged fields have been applied again. */
 export function reapply(live: Fields, fields: Fields, main: string): Fields {
   const after = toDeploymentSpec({ ...specDefaults, ...fields }, main);
-  const sides = { before: after, after, named: toNamedSpec(fields, live, main) };
+  const sides = { before: after, after, named: toNamedSpec(fields, main) };
   return toFields(merge(live, sides, isContainerList, 'spec'));
 }
 
-function toNamedSpec(named: Fields, live: unknown, main: string): Fields {
+function toNamedSpec(named: Fields, main: string): Fields {
   // An empty list removes a field, like null.
   const fields = Object.entries(named).map(([name, value]) => [
     name,
     Array.isArray(value) && value.length === 0 ? null : value,
   ]);
-  // Older Windlass versions stored an adopted container's user and profile in `securityContext`.
-  // Don't copy them to the pod's security context.
-  const containers = toItems(getPod(getMember(live, 'template'))['containers']);
-  const own = containers.find(({ name }) => name === main)?.['securityContext'];
-  const isOwn = ([name, value]: [string, unknown]) =>
-    value !== null &&
-    !named['containerSecurityContext'] &&
-    canonicalJson(value) === canonicalJson(getMember(own, name));
-  const shared = Object.entries(toFields(named['securityContext'])).filter((each) => !isOwn(each));
-  return toDeploymentSpec(
-    { ...Object.fromEntries(fields), securityContext: Object.fromEntries(shared) },
-    main,
-  );
+  return toDeploymentSpec(Object.fromEntries(fields), main);
 }
 
 /** Only reserved labels that the pods still have come back. With others, they could get a database's connections. */

@@ -1,6 +1,7 @@
 import type { Deployment } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
-import { checkSpec, readRunningFields, toDeployment } from '../spec/index.ts';
+import { readPod } from '../pod/index.ts';
+import { checkSpec, toDeployment } from '../spec/index.ts';
 import type { ClusterState } from './objects.ts';
 import { toMergedDeployment } from './plan-dependents.ts';
 import { planPut } from './plan-put.ts';
@@ -74,7 +75,7 @@ describe('files', () => {
     const last = toSpec('now');
     const put = ({ template = {} }: typeof now) => {
       const [running = {}, beforeEdits = {}] = [template, now.template ?? {}].map((each) =>
-        readRunningFields(each, 'web'),
+        readPod(each, 'web'),
       );
       const seen = {
         isMissing: false,

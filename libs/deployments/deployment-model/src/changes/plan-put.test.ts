@@ -1,11 +1,11 @@
 import { required } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
+import { readPod } from '../pod/index.ts';
 import {
   applyMergePatch,
   type DeploymentSpec,
   operationChange,
   readRolloutFields,
-  readRunningFields,
   rebaseSpec,
   toDeployment,
 } from '../spec/index.ts';
@@ -24,7 +24,7 @@ function put(body: PutSpec, last: DeploymentSpec = spec, state: Partial<PutState
 /** The cluster runs this spec, and other managers own these fields. */
 function seen(runs: DeploymentSpec, ...outsideFields: readonly string[]): ObservedState {
   const { metadata, spec: shown } = toDeployment(runs, identity);
-  const running = { ...readRunningFields(shown.template, 'web'), ...readRolloutFields(shown) };
+  const running = { ...readPod(shown.template, 'web'), ...readRolloutFields(shown) };
   const { labels } = metadata;
   return { isMissing: false, container: 'web', running, beforeEdits: {}, labels, outsideFields };
 }
@@ -254,31 +254,6 @@ describe('a PUT, compared with the cluster', () => {
     const cluster = seen(runs, ...paths);
     const running = { ...cluster.running, replicas: 7 };
     expect(put(body, body, { seen: { ...cluster, running } })).toBeNull();
-  });
-
-  it('ignores fields that an older worker has not recorded', () => {
-    const cluster = { ...seen(body, 'spec.minReadySeconds'), running: {} };
-    expect(put(body, body, { seen: cluster })).toBeNull();
-  });
-
-  it('finds no edit if the reading after an upgrade has more fields than the spec and the one before', () => {
-    const podIp = { name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
-    const own = { runAsUser: 1000 };
-    const last = { ...spec, securityContext: own };
-    const runs = {
-      ...spec,
-      env: [podIp, mode],
-      containerSecurityContext: own,
-      containers: [{ name: 'a', image: 'a:1' }],
-    };
-    const cluster = seen(
-      runs,
-      `${container}.env[name=IP].name`,
-      `${container}.securityContext.runAsUser`,
-    );
-    expect(
-      put(last, last, { seen: { ...cluster, beforeEdits: { ...last, args: null } } }),
-    ).toBeNull();
   });
 
   it('undoes a change once, while the cluster still shows it', () => {

@@ -64,7 +64,7 @@ function differsInCluster(fields: object, { last, open, seen }: PutState): boole
     open.every(({ patch }) => patch !== null && !(name in patch)),
   );
   const compared = Object.fromEntries(unclaimed);
-  return wasEdited(compared, last, seen) || isChangedByOthers(compared, last, seen);
+  return wasEdited(compared, seen) || isChangedByOthers(compared, seen);
 }
 
 /** The JSON Merge Patch that turns each of the earlier values into the desired one. */

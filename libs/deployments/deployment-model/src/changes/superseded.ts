@@ -44,7 +44,7 @@ export function isOverwritten({ spec, patch }: AwaitedRevision, seen: ObservedSt
   const written = Object.entries(fields).filter(([name]) => name in (patch ?? spec));
   return (
     wasDeletedOrReverted(seen) ||
-    wasEdited(fields, spec, seen) ||
-    isChangedByOthers(Object.fromEntries(written), spec, seen)
+    wasEdited(fields, seen) ||
+    isChangedByOthers(Object.fromEntries(written), seen)
   );
 }

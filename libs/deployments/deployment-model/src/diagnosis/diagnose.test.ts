@@ -104,7 +104,7 @@ it('has the suspected change as data, without the values of variables', () => {
   ]);
 });
 
-it('has a title without the exit code, which older workers do not record', () => {
+it('has a title if the exit code is unknown', () => {
   const [title] = render({ ...createDetails([broke]), exitCode: null });
   expect(title).toBe('critical: New pods crash on startup');
 });

@@ -14,7 +14,7 @@ import {
   toDiagnosis,
   toTile,
 } from '@windlass/diagnosis';
-import { getShownHealth, ShownHealth, stoppedMessage } from '../health/index.ts';
+import { getShownHealth, ShownHealth } from '../health/index.ts';
 import { addDataWarning } from './data-warning.ts';
 import {
   describeLastChange,
@@ -171,7 +171,7 @@ function explainLastKnownHealth(
   const hasOnlyJobs = health === ShownHealth.Stopped && observed.jobs.length > 0;
   return {
     title: hasOnlyJobs ? 'Only runs jobs' : `${health} for ${age}`,
-    summary: health === ShownHealth.Stopped ? stoppedMessage : observed.healthMessage,
+    summary: observed.healthMessage,
     causes: [
       ...revisions.slice(0, 1).map((each) => describeLastChange(each, nowMs)),
       ...observed.jobs.map((job) => describeJob(job, nowMs)),

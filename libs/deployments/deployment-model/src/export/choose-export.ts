@@ -6,8 +6,7 @@ import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index
 
 /**
  * Exports the stored spec if it matches the Deployment, because it keeps the user's notation.
- * Otherwise exports the live spec: after a kubectl edit, a failed change, or an adoption by an
- * older Windlass version.
+ * Otherwise exports the live spec: after a kubectl edit or a failed change.
  */
 export function chooseExport(
   stored: DeploymentSpec,
@@ -18,7 +17,7 @@ export function chooseExport(
   const creates =
     stored.createServiceAccount && stored.serviceAccountName === live.serviceAccountName;
   const spec = {
-    ...restoreDatabases(live, [stored]),
+    ...restoreDatabases(live, stored),
     ...(creates && { createServiceAccount: true }),
   };
   const [before, after] = [toComparable(stored), toComparable(live)];

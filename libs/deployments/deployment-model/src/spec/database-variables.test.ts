@@ -78,7 +78,7 @@ it('names the field of each problem', () => {
   expect(databaseProblems(many, connections, 'shop').at(-1)?.message).toContain('at most 20');
 });
 
-it('restores the databases from the closest earlier spec', () => {
+it('restores the databases from the stored spec', () => {
   const using = (name: string) =>
     fillFromDatabases({ env: [from(name, 'host'), from(name, 'port')] }, connections);
   const read = {
@@ -88,6 +88,6 @@ it('restores the databases from the closest earlier spec', () => {
     ],
   };
   // Both databases have the same port.
-  expect(restoreDatabases(read, [{}, using('cache'), using('orders')])).toEqual(using('orders'));
-  expect(restoreDatabases(read, [read, using('orders')])).toEqual(read);
+  expect(restoreDatabases(read, using('orders'))).toEqual(using('orders'));
+  expect(restoreDatabases(read, read)).toEqual(read);
 });

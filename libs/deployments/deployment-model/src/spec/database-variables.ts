@@ -101,29 +101,16 @@ export function databaseProblems(
   });
 }
 
-/**
- * Restores `database` in a spec that was read from the cluster, such as a rollback target. Copies
- * it from the earlier spec with the most matching variables.
- *
- * @param earlier newest first
- */
+/** Restores `database` in a spec that was read from the cluster, from the same stored variables. */
 export function restoreDatabases<Spec extends VariableUser>(
   spec: Spec,
-  earlier: readonly VariableUser[],
+  stored: VariableUser,
 ): Spec {
-  const own = new Set(
-    listVariables(spec).map(({ variable, container }) => toKey(variable, container)),
+  const known = new Map(
+    listVariables(stored).map((it) => [toKey(it.variable, it.container), it.variable.database]),
   );
-  const [closest] = earlier
-    .map((each) =>
-      listVariables(each).map(
-        ({ variable, container }) => [toKey(variable, container), variable] as const,
-      ),
-    )
-    .map((variables) => new Map(variables.filter(([key]) => own.has(key))))
-    .toSorted((left, right) => right.size - left.size);
   return mapVariables(spec, (variable, container) => {
-    const database = closest?.get(toKey(variable, container))?.database;
+    const database = known.get(toKey(variable, container));
     return database === undefined ? variable : { ...variable, database };
   });
 }

@@ -49,7 +49,7 @@ export {
   type NewestRevision,
   type RunningSpec,
 } from './rollback-target.ts';
-export { readRolloutFields, readRunningFields } from './running-fields.ts';
+export { readRolloutFields } from './running-fields.ts';
 export { hasSamePodFields, isEquivalent, isSameSpec, toNormalForm } from './same-spec.ts';
 export {
   type IngressSettings,

@@ -24,7 +24,7 @@ describe('ownership', () => {
     });
   });
 
-  it('belongs to one installation; an older object is recognised by its UID', () => {
+  it('belongs to one installation; without the annotation, it is recognised by its UID', () => {
     const metadata = { uid: 'u-1', labels: ownLabels(identity) };
     const marked = { ...metadata, annotations: ownAnnotations(identity) };
     expect(isOurs(marked, { identifier: 'web', installation: 'i-1', uid: null })).toBe(true);

@@ -50,7 +50,7 @@ export function belongsTo(metadata: ObjectMeta, { identifier, adopted }: Deploym
 
 /**
  * Whether the object belongs to this deployment of this installation. Several installations can use one cluster, and other tools overwrite
- * the managed-by label. Old objects have no installation ID: they are ours if we know their UID.
+ * the managed-by label. If someone has removed the installation ID, the UID decides.
  */
 export function isOurs(
   metadata: ObjectMeta,
@@ -80,7 +80,7 @@ export type Ownership = {
   readonly userId: string;
   /** Empty if the annotation is missing. */
   readonly requestId: string;
-  /** Null if the annotation is missing, as on objects of older versions. */
+  /** Null if the annotation is missing. */
   readonly installation: string | null;
 };
 

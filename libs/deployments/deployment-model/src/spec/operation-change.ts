@@ -21,13 +21,13 @@ export type Restored = {
   readonly podHash: string | null;
   /** Whether the user has named the revision. */
   readonly isNamed: boolean;
-  /** The revision that introduced the pods, or the named one. Older versions don't store it. */
+  /** The revision that introduced the pods, or the named one. */
   readonly revision?: number;
 };
 
 /**
  * A restart's patch has its cause as a key with the value null. That removes a field that doesn't
- * exist, so no version of Windlass merges it into a spec.
+ * exist, so it never becomes part of a spec.
  */
 const causePrefix = 'cause:';
 
@@ -85,7 +85,7 @@ export function rebaseSpec(
   // The number of replicas after the removal of an autoscaler isn't in the patch.
   const isRemoved = base.autoscale && getMember(patch, 'autoscale') === null;
   const last = isRemoved ? { ...base, replicas: spec.replicas } : base;
-  if (operation === 'ROLLBACK' || readRestored(patch)) return applyRollback(last, patch);
+  if (readRestored(patch)) return applyRollback(last, patch);
   const rebased = toPatchChange(last, patch).spec;
   // A new image keeps the release that it was accepted with, even if the failed change added it.
   const { release } = spec;
@@ -139,7 +139,7 @@ export function readRestartCause(patch: SpecChange['patch']): string | null {
   return key?.slice(causePrefix.length) ?? null;
 }
 
-/** Undefined for other operations, and for rollbacks that an older Windlass version accepted. */
+/** Undefined for other operations. */
 export function readRestored(patch: SpecChange['patch']): Restored | undefined {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only operationChange sets it
   return getMember(patch, 'restores') as Restored | undefined;

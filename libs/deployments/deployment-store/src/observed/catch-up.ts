@@ -32,7 +32,7 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
       ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')
       : await holdsClaim(client, identifier, claim);
   if (!isBehind) return false;
-  const spec = restoreDatabases(newer.spec, [base]);
+  const spec = restoreDatabases(newer.spec, base);
   // The Ingress already exists, so ignore it if the records assign its address to another
   // deployment.
   await claimAddresses(client, everything, record.id, spec);

@@ -1,4 +1,4 @@
-import { type DeploymentSpec, readRunningFields } from '@windlass/deployment-model';
+import { type DeploymentSpec, readPod } from '@windlass/deployment-model';
 import { firstPage } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ObservedDeployment } from '../observed/observed.ts';
@@ -29,7 +29,7 @@ const rollingBack = (rollbackTo: number | null, identifier = 'rollback') =>
 
 const running = ({ image }: { readonly image: string }) => ({
   image,
-  running: readRunningFields({ spec: { containers: [{ name: 'app', image }] } }, ''),
+  running: readPod({ spec: { containers: [{ name: 'app', image }] } }, ''),
   podHash: image,
 });
 

@@ -1,9 +1,10 @@
 /** For the integration tests here: a store with its own database, and functions to fill it. */
+
 import { newUuid, required } from '@windlass/base';
 import {
   type DeploymentSpec,
   operationChange,
-  readRunningFields,
+  readPod,
   type SpecChange,
 } from '@windlass/deployment-model';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
@@ -232,10 +233,7 @@ export function observing(
     conditions: [],
     labels: {},
     outsideChanges: [],
-    running: readRunningFields(
-      { spec: { containers: [{ name: 'app', image: 'nginx:1.27' }] } },
-      '',
-    ),
+    running: readPod({ spec: { containers: [{ name: 'app', image: 'nginx:1.27' }] } }, ''),
     podHash: 'nginx:1.27',
     isSettled: false,
     createdAt: new Date('2026-01-01T00:00:00Z'),

@@ -4,13 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  identify,
-  isAlive,
-  isIdentity,
-  ownIdentity,
-  type ProcessIdentity,
-} from './process-identity.ts';
+import { identify, isAlive, ownIdentity, type ProcessIdentity } from './process-identity.ts';
 import { signalTree } from './process-tree.ts';
 import { waitUntilGone } from './stop-process.ts';
 
@@ -62,7 +56,5 @@ function readPidFile(file: string): PidFile | null {
   const text = readFileSync(file, 'utf8');
   // Incomplete, because the keeper crashed while it wrote the file. The server wasn't in use yet.
   if (!text.endsWith('\n')) return null;
-  const record: PidFile = JSON.parse(text);
-  // Older versions wrote another format.
-  return isIdentity(record.server) ? record : null;
+  return JSON.parse(text);
 }

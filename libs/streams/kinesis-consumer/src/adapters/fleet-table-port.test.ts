@@ -70,7 +70,7 @@ async function saveAndChange(change: Partial<WorkerRow>) {
 }
 
 describe('a worker’s row', () => {
-  it('has the attributes that older consumers write, and those that identify the worker', async () => {
+  it('has the attributes that the original consumers write, and those that identify the worker', async () => {
     const { fleet, rows } = port();
     expect(await fleet.saveWorker(row)).toEqual({ ok: true, value: 'saved' });
     expect(rows.get('consumer-3')).toEqual({

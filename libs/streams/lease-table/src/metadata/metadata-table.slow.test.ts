@@ -99,7 +99,7 @@ describe('the coordinator row', () => {
     expect(created).toMatchObject({ kind: 'done', coordinator: { createdAt: earlier } });
   });
 
-  it('has the same names and types as older consumers use', async () => {
+  it('has the same names and types as the original consumers use', async () => {
     await table.createCoordinator(coordinator(300, 3));
     const row = await rawRow(server.dynamodb(), table.tableName, 'coordinator', 'worker_id');
     expect(row).toEqual({
@@ -159,7 +159,7 @@ describe('worker rows', () => {
     expect(kept).toMatchObject({ kind: 'conflict', current: { heartbeat: 2 } });
   });
 
-  it('can be read as older consumers write them, even next to a damaged row', async () => {
+  it('can be read as the original consumers write them, even next to a damaged row', async () => {
     const seed = {
       worker_id: { S: 'old' },
       shard_count: { N: '30' },

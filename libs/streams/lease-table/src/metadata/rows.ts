@@ -54,7 +54,7 @@ export function decodeCoordinator(row: DynamodbRow): Result<CoordinatorRow, RowP
   }));
 }
 
-/** A row without a heartbeat, as written by older consumers, counts as heartbeat 0. */
+/** A row without a heartbeat, as written by the original consumers, counts as heartbeat 0. */
 export function decodeWorker(row: DynamodbRow): Result<WorkerRow, RowProblem> {
   return decodeRow(row[workerIdName]?.S ?? '(without worker_id)', () => ({
     ...counts(row),

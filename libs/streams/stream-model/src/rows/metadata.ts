@@ -33,7 +33,7 @@ export type WorkerStatus = FleetCounts & {
   readonly leasesHeld: number;
   /**
    * `leaving`: the worker is stopping, and gets no more leases. `unable`: it can't reach the
-   * stream or the output, and other workers read its shards. Older versions treat this as `live`.
+   * stream or the output, and other workers read its shards.
    */
   readonly state: (typeof workerStates)[number];
 };

@@ -56,8 +56,7 @@ export type Member = Message<"windlass.lock.v1.Member"> & {
   matchIndex: bigint;
 
   /**
-   * True while the member responds to the leader. Only set by the leader, and not by older
-   * versions.
+   * True while the member responds to the leader. Only set by the leader.
    *
    * @generated from field: optional bool active = 6;
    */

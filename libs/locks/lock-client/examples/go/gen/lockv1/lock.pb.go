@@ -3654,19 +3654,19 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\tLockError\x12.\n" +
 	"\x04code\x18\x01 \x01(\x0e2\x1a.windlass.lock.v1.LockCodeR\x04code\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x12%\n" +
-	"\x0eleader_address\x18\x03 \x01(\tR\rleaderAddress\"\x97\x01\n" +
+	"\x0eleader_address\x18\x03 \x01(\tR\rleaderAddress\"\x91\x01\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\x120\n" +
 	"\x14last_exclusive_token\x18\x03 \x01(\x04R\x12lastExclusiveToken\x12.\n" +
-	"\x04mode\x18\x05 \x01(\x0e2\x1a.windlass.lock.v1.LockModeR\x04modeJ\x04\b\x04\x10\x05\"\xc4\x01\n" +
+	"\x04mode\x18\x05 \x01(\x0e2\x1a.windlass.lock.v1.LockModeR\x04mode\"\xbe\x01\n" +
 	"\x0eSessionRequest\x12-\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.windlass.lock.v1.HelloR\x05hello\x12;\n" +
 	"\n" +
 	"operations\x18\x02 \x03(\v2\x1b.windlass.lock.v1.OperationR\n" +
 	"operations\x12\x14\n" +
 	"\x05frame\x18\x04 \x01(\x04R\x05frame\x12*\n" +
-	"\x04held\x18\x05 \x03(\v2\x16.windlass.lock.v1.HoldR\x04heldJ\x04\b\x03\x10\x04\".\n" +
+	"\x04held\x18\x05 \x03(\v2\x16.windlass.lock.v1.HoldR\x04held\".\n" +
 	"\x04Hold\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\"\x91\x01\n" +
@@ -3717,14 +3717,14 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\rlast_sequence\x18\x03 \x01(\x04R\flastSequence\x12\x16\n" +
 	"\x06region\x18\x04 \x01(\tR\x06region\x12\x1d\n" +
 	"\n" +
-	"cluster_id\x18\x05 \x01(\x04R\tclusterId\"\xe1\x01\n" +
+	"cluster_id\x18\x05 \x01(\x04R\tclusterId\"\xdb\x01\n" +
 	"\x0fOperationResult\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12.\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x1a.windlass.lock.v1.LockCodeR\x04code\x12\x14\n" +
 	"\x05token\x18\x03 \x01(\x04R\x05token\x120\n" +
 	"\x14last_exclusive_token\x18\x04 \x01(\x04R\x12lastExclusiveToken\x12\x1a\n" +
 	"\bposition\x18\x06 \x01(\rR\bposition\x12\x18\n" +
-	"\amessage\x18\a \x01(\tR\amessageJ\x04\b\x05\x10\x06\"d\n" +
+	"\amessage\x18\a \x01(\tR\amessage\"d\n" +
 	"\n" +
 	"Revocation\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
@@ -3768,11 +3768,11 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\aacquire\x18\x03 \x01(\v2\x19.windlass.lock.v1.AcquireR\aacquire\"_\n" +
 	"\x12TryAcquireResponse\x12\x1a\n" +
 	"\bacquired\x18\x01 \x01(\bR\bacquired\x12-\n" +
-	"\x05grant\x18\x02 \x01(\v2\x17.windlass.lock.v1.GrantR\x05grant\"j\n" +
+	"\x05grant\x18\x02 \x01(\v2\x17.windlass.lock.v1.GrantR\x05grant\"d\n" +
 	"\x0eReleaseRequest\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x123\n" +
-	"\arelease\x18\x03 \x01(\v2\x19.windlass.lock.v1.ReleaseR\areleaseJ\x04\b\x02\x10\x03\"\x11\n" +
+	"\arelease\x18\x03 \x01(\v2\x19.windlass.lock.v1.ReleaseR\arelease\"\x11\n" +
 	"\x0fReleaseResponse\"l\n" +
 	"\x0fValidateRequest\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
@@ -3780,7 +3780,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x05scope\x18\x03 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"Z\n" +
 	"\x10ValidateResponse\x12\x14\n" +
 	"\x05valid\x18\x01 \x01(\bR\x05valid\x120\n" +
-	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\xf6\x01\n" +
+	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\xf0\x01\n" +
 	"\x06Holder\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x14\n" +
@@ -3791,7 +3791,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\bmetadata\x18\x06 \x01(\fR\bmetadata\x12\x1e\n" +
 	"\vheld_min_ms\x18\a \x01(\x04R\theldMinMs\x12\x1e\n" +
 	"\vheld_max_ms\x18\b \x01(\x04R\theldMaxMs\x12\x1a\n" +
-	"\bidentity\x18\t \x01(\tR\bidentityJ\x04\b\x03\x10\x04\"\xe0\x01\n" +
+	"\bidentity\x18\t \x01(\tR\bidentity\"\xe0\x01\n" +
 	"\x06Waiter\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1a\n" +
@@ -3878,13 +3878,13 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x02 \x01(\x04R\tsessionId\x12\x14\n" +
-	"\x05value\x18\x03 \x01(\fR\x05value\"\x97\x01\n" +
+	"\x05value\x18\x03 \x01(\fR\x05value\"\x91\x01\n" +
 	"\rResignRequest\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1a\n" +
 	"\belection\x18\x03 \x01(\tR\belection\x12\x12\n" +
 	"\x04term\x18\x04 \x01(\x04R\x04term\x121\n" +
-	"\x05scope\x18\x05 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scopeJ\x04\b\x02\x10\x03\"\x10\n" +
+	"\x05scope\x18\x05 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"\x10\n" +
 	"\x0eResignResponse*m\n" +
 	"\bLockMode\x12\x19\n" +
 	"\x15LOCK_MODE_UNSPECIFIED\x10\x00\x12\x17\n" +
@@ -3894,7 +3894,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\tLockScope\x12\x1a\n" +
 	"\x16LOCK_SCOPE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13LOCK_SCOPE_REGIONAL\x10\x01\x12\x15\n" +
-	"\x11LOCK_SCOPE_GLOBAL\x10\x02*\xc8\x03\n" +
+	"\x11LOCK_SCOPE_GLOBAL\x10\x02*\xbc\x03\n" +
 	"\bLockCode\x12\x19\n" +
 	"\x15LOCK_CODE_UNSPECIFIED\x10\x00\x12\x14\n" +
 	"\x10LOCK_CODE_QUEUED\x10\x01\x12\x12\n" +
@@ -3912,7 +3912,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x13LOCK_CODE_NOT_FOUND\x10\x0e\x12\x1f\n" +
 	"\x1bLOCK_CODE_PERMISSION_DENIED\x10\x0f\x12\x1b\n" +
 	"\x17LOCK_CODE_UNIMPLEMENTED\x10\x10\x12\x1c\n" +
-	"\x18LOCK_CODE_FORCE_RELEASED\x10\x11\"\x04\b\a\x10\a\"\x04\b\b\x10\b*\xca\x01\n" +
+	"\x18LOCK_CODE_FORCE_RELEASED\x10\x11*\xca\x01\n" +
 	"\rLockEventKind\x12\x1f\n" +
 	"\x1bLOCK_EVENT_KIND_UNSPECIFIED\x10\x00\x12\x1b\n" +
 	"\x17LOCK_EVENT_KIND_GRANTED\x10\x01\x12\x1c\n" +
