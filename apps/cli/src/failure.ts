@@ -16,22 +16,22 @@ type FailureDetails = {
   readonly errors?: readonly ProblemField[];
   /** Further lines, such as what to do next. */
   readonly notes?: readonly string[];
-  /** The change was applied, but its pods don't work. */
-  readonly isDegraded?: boolean;
+  /** Set if the change was applied, but its pods don't work: the notes that say why. */
+  readonly podCauses?: readonly string[] | null;
 };
 
 export class Failure extends Error {
   readonly code: string;
   readonly errors: readonly ProblemField[];
   readonly notes: readonly string[];
-  readonly isDegraded: boolean;
+  readonly podCauses: readonly string[] | null;
 
   constructor(code: string, detail: string, details: FailureDetails = {}) {
     super(detail);
     this.code = code;
     this.errors = details.errors ?? [];
     this.notes = details.notes ?? [];
-    this.isDegraded = details.isDegraded ?? false;
+    this.podCauses = details.podCauses ?? null;
   }
 
   get exitCode(): ExitCode {

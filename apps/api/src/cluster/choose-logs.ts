@@ -1,4 +1,5 @@
 /** Selects the pods and containers to read logs from. Unhealthy ones come first. */
+import { WindlassError } from '@windlass/errors';
 import type { ContainerStatus, Pod } from '@windlass/kube';
 import { findBlockingInitContainer, getActiveStatuses, isReady } from './pods.ts';
 
@@ -20,7 +21,7 @@ export type LogTarget = {
   /** What to request from the kubelet. */
   readonly previous: boolean;
   /** Why there is no such log; null if there is one. */
-  readonly absence: string | null;
+  readonly absence: WindlassError | null;
 };
 
 /**
@@ -59,14 +60,18 @@ function toTarget(pod: Pod, container: string, previousRequested: boolean): LogT
   const subject = `Container ${container} in pod ${name}`;
   if (running !== undefined) {
     return previous
-      ? { ...target, absence: `${subject} hasn't restarted, so it has no previous log.` }
+      ? {
+          ...target,
+          absence: new WindlassError(
+            'conflict',
+            `${subject} hasn't restarted, so it has no previous log.`,
+          ),
+        }
       : target;
   }
   const reason = waiting?.reason ?? pod.status?.reason ?? 'Pending';
-  return {
-    ...target,
-    absence: `${subject} hasn't started (${reason}), so it has no log. Check its events.`,
-  };
+  const detail = `${subject} hasn't started (${reason}), so it has no log. Check its events.`;
+  return { ...target, absence: new WindlassError('not-started', detail) };
 }
 
 /** Lower values are read first. */

@@ -66,7 +66,7 @@ export const logResponses = {
       ),
     },
   },
-  ...problemResponses('not-found', 'conflict'),
+  ...problemResponses('not-found', 'not-started', 'conflict'),
 };
 
 type LogSource = Pick<Follow, 'isVisible'> & {

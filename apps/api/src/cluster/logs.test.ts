@@ -104,8 +104,11 @@ it.each([
     { state: { running: {} }, lastState: { terminated: { exitCode: 1 } } },
     { previous: true, absence: null },
   ],
-  [{ state: { running: {} } }, { absence: expect.stringContaining("hasn't restarted") }],
-  [waiting('web', 'ErrImagePull'), { absence: expect.stringContaining('started (ErrImagePull)') }],
+  [{ state: { running: {} } }, { absence: { code: 'conflict' } }],
+  [
+    waiting('web', 'ErrImagePull'),
+    { absence: { code: 'not-started', detail: expect.stringContaining('(ErrImagePull)') } },
+  ],
 ])('finds the log before the last crash of %j', (status, expected) => {
   const containerStatuses = [{ ...image, name: 'web', ready: false, restartCount: 1, ...status }];
   const crashed = { ...createPod('web-1', false), status: { containerStatuses } };

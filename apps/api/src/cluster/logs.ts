@@ -51,7 +51,7 @@ async function readLog(read: LogRead, target: LogTarget): Promise<string> {
 }
 
 function requireLog({ absence }: LogTarget): void {
-  if (absence !== null) throw new WindlassError('conflict', absence);
+  if (absence !== null) throw absence;
 }
 
 /** @param rest what follows the last line break of a log */

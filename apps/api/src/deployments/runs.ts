@@ -1,4 +1,5 @@
 /** One-off commands. A run is only a Kubernetes Job: PostgreSQL has nothing but its audit entry. */
+
 import { hash } from 'node:crypto';
 import { canonicalJson, shortName } from '@windlass/base';
 import {
@@ -21,6 +22,7 @@ import {
 import { type RequestRecord, readJobs } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs } from '@windlass/kube';
+import { type AuditData } from '@windlass/postgres';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
@@ -84,11 +86,12 @@ export async function startRun(context: RunContext, key: string, body: RunBody) 
   // Only the program is audited. Arguments can contain passwords, as can a quoted command line.
   const [program = 'a command'] = /^[\w./-]{1,100}$/.exec(body.command?.[0] ?? '') ?? [];
   const detail = `Started ${body.job ? `job ${body.job}` : program} as ${name}`;
+  const entry = { ...toEntry(context, 'run.start', detail), data: { name, job: body.job ?? null } };
   try {
     await fromCluster(kube.create(jobs, object, { ...options, dryRun: true }));
-    await deps.journal.auditIf(toEntry(context, 'run.start', detail), since, (details) => {
-      if (details.includes(detail)) return false;
-      checkLimits(existing.map(presentRun), details, body.job);
+    await deps.journal.auditIf(entry, since, (recent) => {
+      if (recent.some((each) => each['name'] === name)) return false;
+      checkLimits(existing.map(presentRun), recent, body.job);
       return true;
     });
     const job = await fromCluster(kube.create(jobs, object, options));
@@ -101,11 +104,10 @@ export async function startRun(context: RunContext, key: string, body: RunBody) 
   }
 }
 
-/** @param details of recent starts in the audit trail. They count before their Jobs exist */
-function checkLimits(listed: readonly Run[], details: readonly string[], job?: string): void {
-  const starting = details
-    .map((detail) => /^Started (?:job (\S+)|.+) as (\S+)$/.exec(detail) ?? [])
-    .map(([, item, name]) => ({ name, job: item ?? null, type: 'run' }))
+/** @param recent starts in the audit trail. They count before their Jobs exist */
+function checkLimits(listed: readonly Run[], recent: readonly AuditData[], job?: string): void {
+  const starting = recent
+    .map(({ name, job = null }) => ({ name, job, type: 'run' }))
     .filter(({ name }) => !listed.some((run) => run.name === name));
   const active = [...listed.filter((run) => run.active), ...starting];
   const same = active.find((run) => run.job === job);

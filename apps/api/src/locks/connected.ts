@@ -191,7 +191,9 @@ async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Prom
     const page = await nodes
       .call((calls, options) => calls.list(request, options))
       .catch((error: unknown) => {
-        throw toListError(error);
+        // The first page has passed with the same filters.
+        const isInvalid = error instanceof GrpcError && error.codeName === 'INVALID_ARGUMENT';
+        throw isInvalid && pageToken ? invalidCursor() : toListError(error);
       });
     locks.push(...page.locks);
     // A full page always has a token.
@@ -298,7 +300,6 @@ function toListError(cause: unknown): unknown {
     const detail = `The lock manager does not let the API read locks. ${readingAdvice}`;
     return new WindlassError('forbidden', detail, { cause });
   }
-  if (cause.message.startsWith('page_token:')) return invalidCursor();
   const detail = `The lock manager could not list its locks: ${cause.message}`;
   return new WindlassError('unavailable', detail, { cause });
 }

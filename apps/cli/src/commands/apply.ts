@@ -51,7 +51,7 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
     await soak(session, changes, options);
   } catch (error) {
     if (!options.rollbackOnFailure || !(error instanceof Failure)) throw error;
-    if (error.isDegraded) throw await undoChanges(session, changes, error, options);
+    if (error.podCauses) throw await undoChanges(session, changes, error, options);
     if (error.code !== 'change-failed' || changes.length === 0) throw error;
     // For example after a failed release, where a rollback would remove the version that works.
     const note = `Nothing was rolled back, because its rollout never started.${changes.length > 1 ? ' The earlier documents stay applied.' : ''}`;

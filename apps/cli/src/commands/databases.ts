@@ -40,7 +40,7 @@ export async function finishOperation(
   if (last.endedAt === null) throw timedOut(session, owner, options);
   const text = `Operation ${type} on database ${formatIdentifier(name)} did not succeed (${last.status}): ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
-  throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
+  throw new Failure('change-failed', text, await readAdvice(session, owner));
 }
 
 function toView(operation: Operation): View {

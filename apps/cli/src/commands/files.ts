@@ -99,6 +99,6 @@ function suggestSet(failure: Failure, { body }: Document): Failure {
     const [, key] = /\$\{([\w.-]+)\}/.exec(typeof value === 'string' ? value : '') ?? [];
     return key === undefined ? [] : `To replace \${${key}}, add --set ${key}=VALUE.`;
   });
-  const { code, message, errors, notes, isDegraded } = failure;
-  return new Failure(code, message, { errors, isDegraded, notes: [...notes, ...new Set(hints)] });
+  const { code, message, errors, notes, podCauses } = failure;
+  return new Failure(code, message, { errors, podCauses, notes: [...notes, ...new Set(hints)] });
 }

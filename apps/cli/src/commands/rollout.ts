@@ -78,7 +78,7 @@ export async function finish(
   // An unchanged image can come from an earlier revision that was still open.
   if (!changed && last.revision === revision && last.spec.image !== request.spec.image) {
     const text = `${request.spec.image} was not deployed, because an earlier revision has failed.`;
-    throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
+    throw new Failure('change-failed', text, await readAdvice(session, owner));
   }
   const verb = changed ? verbs[operation] : 'unchanged';
   if (outcome === 'healthy') return view(last, `${verb}: revision ${last.revision} is healthy`);
@@ -130,14 +130,14 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
   const { revision } = waited.outcome === 'failed' && waited.message !== undefined ? own : last;
   const reason = [waited.reason, waited.message].filter(Boolean).join(', ') || error?.message;
   // Report the failure even if the logs or the next steps can't be fetched.
-  const [logLines, steps] = await Promise.all([
+  const [logLines, { causes, notes }] = await Promise.all([
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
   const text = `Revision ${revision} of ${formatIdentifier(name)} failed: ${reason}`;
   return new Failure('change-failed', text, {
-    notes: [...logLines, ...steps],
-    isDegraded: waited.outcome === 'degraded',
+    notes: [...logLines, ...notes],
+    podCauses: waited.outcome === 'degraded' ? [...logLines, ...causes] : null,
   });
 }
 

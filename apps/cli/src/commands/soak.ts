@@ -46,7 +46,7 @@ async function checkRestarts({ api, endpoint }: Session, name: string, seen: Map
     if (pod.deletedAt === null && pod.restarts > (seen.get(key) ?? pod.restarts)) {
       const next = commandLine(endpoint, 'logs', { name }, '--pod', pod.name, '--previous');
       const text = `A container of pod ${pod.name} restarted during the soak.`;
-      throw new Failure('change-failed', text, { notes: [`next: ${next}`], isDegraded: true });
+      throw new Failure('change-failed', text, { notes: [`next: ${next}`], podCauses: [] });
     }
     seen.set(key, pod.restarts);
   }

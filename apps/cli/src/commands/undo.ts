@@ -37,9 +37,7 @@ export async function undoChanges(
     }),
   );
   // The next steps and the number of ready pods are out of date.
-  const causes = failure.notes.filter(
-    (note) => !/^(?:next:| {5}) |^\d.* serving traffic$/.test(note),
-  );
+  const causes = failure.podCauses ?? failure.notes;
   return new Failure(failure.code, failure.message, { notes: [...causes, ...results] });
 }
 

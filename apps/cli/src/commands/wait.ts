@@ -17,12 +17,15 @@ function backgroundHint({ endpoint }: Session, owner: Owner): string {
   return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', owner)}`;
 }
 
-/** The causes and next steps after a failed change. Empty if they can't be fetched. */
-export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): Promise<string[]> {
-  return bodyOf(api.GET('/api/v1/why/{name}', { params: { ...preferWait, path: { name } } })).then(
-    ({ items }) => items.flatMap((each) => (each.kind === kind ? explanation(each, endpoint) : [])),
-    () => [],
-  );
+/** The causes after a failed change. `notes` adds the next steps. Empty if they can't be fetched. */
+export async function readAdvice({ api, endpoint }: Session, { kind, name }: Owner) {
+  const params = { ...preferWait, path: { name } };
+  const why = await bodyOf(api.GET('/api/v1/why/{name}', { params })).catch(() => null);
+  const found = why?.items.filter((each) => each.kind === kind) ?? [];
+  return {
+    causes: found.flatMap((each) => explanation({ ...each, stillWorks: null, next: [] }, endpoint)),
+    notes: found.flatMap((each) => explanation(each, endpoint)),
+  };
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {

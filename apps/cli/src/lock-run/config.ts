@@ -66,6 +66,8 @@ export function readConfig(
   // The local stack has neither TLS nor client authentication.
   const tls = isLocal ? ok(null) : readTls(env);
   const tokenFile = isLocal ? null : env['LOCKS_TOKEN_FILE'] || null;
+  const token = tokenFile === null ? null : readText(tokenFile);
+  if (token?.ok === false) problems.push(`LOCKS_TOKEN_FILE: ${token.error}`);
   if (!tls.ok) problems.push(tls.error);
 
   if (!tls.ok || problems.length > 0) return fail(problems);

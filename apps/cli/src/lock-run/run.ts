@@ -127,8 +127,7 @@ function toFailure({ cause, code, message }: LockError, config: LockRunConfig): 
     Unavailable: `. Check LOCKS_ADDRESS${proxy}${tls}`,
     Untrusted: '. Check LOCKS_CA_FILE, and for mutual TLS, LOCKS_CERT_FILE and LOCKS_KEY_FILE',
   };
-  const text = message.replace(/^tokenFile:/, 'LOCKS_TOKEN_FILE:');
-  return new Failure(failureCodes[code] ?? 'unavailable', `${text}${hints[code] ?? ''}`);
+  return new Failure(failureCodes[code] ?? 'unavailable', `${message}${hints[code] ?? ''}`);
 }
 
 function connect(

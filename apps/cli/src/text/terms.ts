@@ -25,9 +25,7 @@ const sources: Readonly<Record<string, readonly string[]>> = {
 
 export function inTermsOfCommand(failure: Failure, terms: Terms, options: CommonOptions): Failure {
   const endpoint = { context: options.context ?? null, namespace: options.namespace ?? null };
-  // Adoption errors tell API clients to `send "from": "helm"`, and have no field to match on.
-  const reword = (text: string) =>
-    addContext(text.replace(/send "from": "(\w+)"/, 'add --from $1'), endpoint);
+  const reword = (text: string) => addContext(text, endpoint);
   return new Failure(failure.code, reword(failure.message), {
     errors: failure.errors.map((each) => ({
       ...each,

@@ -254,6 +254,7 @@ export const riskyRollback: Schemas['DryRun'] = {
         database: 'orders',
         time: ago(4_320),
         acceptedAt: ago(4_315),
+        args: ['db', 'restore', 'orders', 'orders-restored', '-n', 'shop', '--time', ago(4_320)],
         message: `To get orders as it was before, run \`windlass db restore orders orders-restored -n shop --time ${ago(4_320)}\`. It is accepted from ${ago(4_315)}, so you can run it now`,
       },
     ],

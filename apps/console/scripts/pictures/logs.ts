@@ -34,7 +34,7 @@ export const logScenes = {
   'logs-empty': { path, responses: respond(''), shows: 'The log is empty' },
   'logs-failed': {
     path,
-    responses: respond(problem(409, 'conflict', notStarted)),
+    responses: respond(problem(409, 'not-started', notStarted)),
     shows: 'Not available',
   },
 } as const;

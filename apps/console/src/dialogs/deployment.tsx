@@ -1,7 +1,7 @@
 import { Button, Group, Stack, Text, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
-import { assert, formatIdentifier, toNameArguments } from '@windlass/base';
+import { assert, formatIdentifier, shortName, toNameArguments } from '@windlass/base';
 import { useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Failure, Loaded, Note } from '../components/page.tsx';
@@ -167,16 +167,19 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
       {dataWarning && (
         <Warning title="Changes to the data are not rolled back">
           <Text>{dataWarning.message}</Text>
-          {[...dataWarning.releases, ...(dataWarning.restores ?? [])].map(({ message }) => {
-            const [before, command, after] = message.split(/`windlass ([^`]+)`(?:\. )?/);
-            return (
-              <Stack key={message} gap="xs">
-                <Text>{command ? before : `${message}.`}</Text>
-                {command && <Command args={command.split(' ')} />}
-                {after && <Text>{after}.</Text>}
-              </Stack>
-            );
-          })}
+          {dataWarning.releases.map(({ message }) => (
+            <Text key={message}>{message}.</Text>
+          ))}
+          {dataWarning.restores?.map(({ database, time, acceptedAt, args }) => (
+            <Stack key={database} gap="xs">
+              <Text>
+                To get {shortName(database)} as it was before,{' '}
+                {acceptedAt ? `run this from ${acceptedAt} on` : `use a backup from before ${time}`}
+                :
+              </Text>
+              <Command args={args} />
+            </Stack>
+          ))}
         </Warning>
       )}
     </>

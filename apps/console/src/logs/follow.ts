@@ -95,7 +95,7 @@ export class LogFollower {
         if (signal.aborted) return;
         const error = caught instanceof Error ? caught : new Error(String(caught));
         // The pod of a run isn't in the list, so only a retry notices that it has started.
-        if (hasStatus(error, 409) && this.#query.run && error.detail.includes("hasn't started"))
+        if (hasStatus(error, 409) && this.#query.run && error.code === 'not-started')
           this.#report('waiting');
         else {
           const isPermanent = isRejection(error) || hasStatus(error, 409);

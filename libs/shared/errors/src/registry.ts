@@ -121,6 +121,14 @@ export const errorRegistry = {
     transient: true,
     description: 'The client did not send the whole request in time. Nothing was changed.',
   },
+  'not-started': {
+    status: 409,
+    title: 'The container has not started',
+    grpcStatus: 'FAILED_PRECONDITION',
+    exitCode: 'Rejected',
+    transient: false,
+    description: 'It has no log yet. Its events have the reason.',
+  },
   conflict: {
     status: 409,
     title: 'The request conflicts with the current state',

@@ -48,9 +48,9 @@ export function findUnsafeValues(
   return problems;
 }
 
-/** True if the value is nested too deeply for recursive code. */
-export function isTooDeep({ message }: FieldProblem): boolean {
-  return message === tooDeepMessage;
+/** True if the value is nested too deeply for recursive code. Only that problem has a limit. */
+export function isTooDeep({ limit }: FieldProblem): boolean {
+  return limit !== undefined;
 }
 
 /** Rejects names that could change an object's prototype when they are copied. */

@@ -41,6 +41,7 @@ export const dataWarningSchema = Type.Object(
           acceptedAt: nullableTimestamp(
             'From when a restore accepts `time`. Null: it needs a backup.',
           ),
+          args: Type.Array(Type.String(), { description: 'Of the suggested `windlass` command.' }),
           message: Type.String(),
         }),
         { description: 'How to get the earlier data of each database.' },

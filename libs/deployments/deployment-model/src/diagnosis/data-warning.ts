@@ -95,8 +95,9 @@ export function listRestores(
     const name = shortName(database);
     const start = `To get ${name} as it was before`;
     if (delayMs === null) {
-      const message = `${start}, you need a backup from before ${time}: see \`windlass get backups ${name} -n ${namespace}\``;
-      return { database, time, acceptedAt: null, message };
+      const args = ['get', 'backups', name, '-n', namespace];
+      const message = `${start}, you need a backup from before ${time}: see \`windlass ${args.join(' ')}\``;
+      return { database, time, acceptedAt: null, args, message };
     }
     const accepted = new Date(Math.ceil((Date.parse(time) + delayMs) / 1_000) * 1_000);
     const acceptedAt = accepted.toISOString().replace('.000', '');
@@ -105,8 +106,9 @@ export function listRestores(
       accepted.getTime() > nowMs
         ? `will be accepted from ${acceptedAt}, in ${formatSince(new Date(nowMs), accepted.getTime())}`
         : `is accepted from ${acceptedAt}, so you can run it now`;
-    const message = `${start}, run \`windlass db restore ${name} ${copy} -n ${namespace} --time ${time}\`. It ${wait}`;
-    return { database, time, acceptedAt, message };
+    const args = ['db', 'restore', name, copy, '-n', namespace, '--time', time];
+    const message = `${start}, run \`windlass ${args.join(' ')}\`. It ${wait}`;
+    return { database, time, acceptedAt, args, message };
   });
 }
 

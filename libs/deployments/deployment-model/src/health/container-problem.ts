@@ -135,10 +135,12 @@ function toExitProblem(container: Container, exit: ContainerStateTerminated): Po
   ];
   const detail = exit.message === undefined ? guessCause(container, exit) : `: ${exit.message}`;
   const verb = isBackOff ? 'keeps exiting' : 'exited';
+  const redacted = `container ${name} ${verb} (${facts.flat().join(', ')})`;
   const exitReason = isPlainExit ? 'ContainerExited' : reason;
   return {
     reason: isBackOff && !isPermanent ? 'CrashLoopBackOff' : exitReason,
-    message: `container ${name} ${verb} (${facts.flat().join(', ')})${detail}`,
+    message: redacted + detail,
+    ...(exit.message !== undefined && { redacted }),
     exitCode,
     stuck: isPermanent || isRepeated,
   };

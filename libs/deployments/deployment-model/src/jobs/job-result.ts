@@ -180,9 +180,7 @@ function findStartProblem(
   const found = pod ? findPodProblem(pod, events, nowMs) : warning && { ...warning, stuck: true };
   if (found === null) return null;
   const problem: PodProblem = { since: (pod ?? job).metadata.creationTimestamp, ...found };
-  const { reason, message, exitCode, stuck } = problem;
-  // The termination message of another container may be the end of its log.
-  const text = exitCode === undefined ? message : message.replace(/\): .*/s, ')');
+  const { reason, message, redacted: text = message, stuck } = problem;
   const cause = { reason, message: `${stuck ? 'could not start' : 'has not started'}: ${text}` };
   return { cause, isStuck: nowMs >= getGracePeriodEndMs(problem) };
 }

@@ -2566,6 +2566,8 @@ export interface components {
                      * @description From when a restore accepts `time`. Null: it needs a backup.
                      */
                     acceptedAt: string | null;
+                    /** @description Of the suggested `windlass` command. */
+                    args: string[];
                     message: string;
                 }[];
             };
@@ -3031,6 +3033,8 @@ export interface components {
                      * @description From when a restore accepts `time`. Null: it needs a backup.
                      */
                     acceptedAt: string | null;
+                    /** @description Of the suggested `windlass` command. */
+                    args: string[];
                     message: string;
                 }[];
             };
@@ -4276,7 +4280,7 @@ export interface components {
             action: string;
             /** @description The target of the action. */
             target: string;
-            /** @description The namespace of the target; null for rejections and old entries. */
+            /** @description The namespace of the target; null for rejections. */
             namespace: string | null;
             /** @description The revision that the action created. */
             revision: number | null;
@@ -7047,7 +7051,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description not-started: The container has not started. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -11456,7 +11460,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description not-started: The container has not started. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;

@@ -29,6 +29,8 @@ export type AuditRecord = {
 
 export type NewAuditEntry = Omit<AuditRecord, 'id' | 'at' | 'detail'> & {
   readonly detail?: string;
+  /** What `detail` says, for `auditIf`. */
+  readonly data?: AuditData;
 };
 
 /** An entry of the feed for server-sent events. */
@@ -88,4 +90,4 @@ export type AuditFilter = {
   readonly namespaces?: readonly string[];
 };
 
-export type IsWanted = (details: readonly string[]) => boolean;
+export type AuditData = Readonly<Record<string, string | null>>;

@@ -1,10 +1,11 @@
 /** The journal: its functions, bound to a pool. */
 
 import { bindAll } from '../bind.ts';
+import { fromJson } from '../column-values.ts';
 import type { Postgres } from '../connect.ts';
 import { lockName } from '../locks.ts';
 import { type Queryable } from '../query.ts';
-import type { IsWanted, NewAuditEntry } from './contract.ts';
+import type { AuditData, NewAuditEntry } from './contract.ts';
 import { listAudit } from './list-audit.ts';
 import { prune } from './prune.ts';
 import { readActivity } from './read-activity.ts';
@@ -23,21 +24,27 @@ async function audit(
   entry: NewAuditEntry,
 ): Promise<void> {
   const { userId, role, action, target, namespace, revision, outcome, remoteAddress } = entry;
-  const data = { userId, role, action, target, namespace, revision, outcome, remoteAddress };
-  await prisma.auditLog.createMany({ data: { ...data, detail: entry.detail ?? null } });
+  const { detail = null, data } = entry;
+  const row = { userId, role, action, target, namespace, revision, outcome, remoteAddress };
+  await prisma.auditLog.createMany({ data: { ...row, detail, ...(data && { data }) } });
 }
 
 /**
- * Adds the entry if `isWanted` agrees, which gets the details of the accepted entries with the same
+ * Adds the entry if `isWanted` agrees, which gets the `data` of the accepted entries with the same
  * action and target. Such calls take turns, so each one sees those before it.
  */
-function auditIf({ prisma }: Postgres, entry: NewAuditEntry, since: Date, isWanted: IsWanted) {
+function auditIf(
+  { prisma }: Postgres,
+  entry: NewAuditEntry,
+  since: Date,
+  isWanted: (recent: readonly AuditData[]) => boolean,
+) {
   const { action, target } = entry;
   const where = { action, target, outcome: 'accepted', at: { gte: since } };
   return prisma.$transaction(async (tx) => {
     await lockName(tx, `${action} ${target}`);
     const recent = await tx.auditLog.findMany({ where });
-    if (isWanted(recent.map(({ detail }) => detail ?? ''))) await audit({ prisma: tx }, entry);
+    if (isWanted(recent.map(({ data }) => fromJson(data)))) await audit({ prisma: tx }, entry);
   });
 }
 

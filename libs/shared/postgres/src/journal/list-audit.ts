@@ -25,7 +25,7 @@ export async function listAudit(
     ? await prisma.$queryRaw<[{ id: bigint | null }]>(selectFirstId(since))
     : [];
   if (first?.id === null) return { items: [], next: null };
-  const rows = await listInScope<Model.AuditLog>(prisma, auditList, scope, {
+  const rows = await listInScope<Omit<Model.AuditLog, 'data'>>(prisma, auditList, scope, {
     // coalesce() keeps the planner off other indexes, which would have to read and sort all
     // matches.
     where: [

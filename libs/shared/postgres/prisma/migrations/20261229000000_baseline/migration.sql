@@ -196,7 +196,8 @@ CREATE TABLE audit_log (
   outcome        text           NOT NULL,
   remote_address text,
   namespace      text,
-  detail         text
+  detail         text,
+  data           jsonb
 );
 CREATE INDEX audit_log_user_id_id_idx ON audit_log (user_id, id);
 CREATE INDEX audit_log_namespace_id_idx ON audit_log (namespace, id) WHERE namespace IS NOT NULL;
