@@ -4,6 +4,7 @@
  *
  * Read next: server.ts (the routes), outbox/messaging.ts (sends the outbox to NATS).
  */
+
 import { systemClock } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { SafetyPolicy } from '@windlass/deployment-model';
@@ -49,6 +50,7 @@ import { createDeploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
 import { createSlots } from './http/slots.ts';
+import { apiLimits } from './limits.ts';
 import { startLocks } from './locks/start.ts';
 import { startHousekeeping } from './outbox/housekeeping.ts';
 import { startMessaging } from './outbox/messaging.ts';
@@ -64,6 +66,7 @@ import { createWaitSlots } from './use-cases/wait-slots.ts';
 
 export type ApiDeps = {
   readonly settings: ApiSettings;
+  readonly limits?: typeof apiLimits;
   readonly scope: Scope;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -109,7 +112,9 @@ const { nowMs, monotonicMs } = systemClock;
 /** Starts everything and listens. Each component registers its stop function with the scope. */
 export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const { settings, scope, log, metrics, journal, health } = deps;
-  const { natsSubjectPrefix: subjectPrefix, eventHeartbeatMs: heartbeatMs } = settings;
+  const { natsSubjectPrefix: subjectPrefix } = settings;
+  const { limits = apiLimits } = deps;
+  const heartbeatMs = limits.eventHeartbeatMs;
   const rejections = createRejectionAudit({ journal, nowMs, log, metrics });
   scope.onStop('rejection-audit', rejections.stop);
   const feed = createActivityFeed({ journal, log });
@@ -135,8 +140,8 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const events = createEventStreams({
     journal,
     feed,
-    streamsMax: settings.eventStreamsMax,
-    streamsPerUserMax: settings.eventStreamsPerUserMax,
+    streamsMax: limits.eventStreamsMax,
+    streamsPerUserMax: limits.eventStreamsPerUserMax,
     heartbeatMs,
     joinDeadlineMs: streamsJoinDeadlineMs,
     nowMs,
@@ -147,8 +152,8 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
 
   const waits = createWaitSlots({
     feed,
-    waitsMax: settings.waitsMax,
-    timeoutMaxMs: settings.waitTimeoutMaxMs,
+    waitsMax: limits.waitsMax,
+    timeoutMaxMs: limits.waitTimeoutMaxMs,
     stopping: scope.signal,
     monotonicMs,
     nowMs,
@@ -181,7 +186,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     namespaces: { ...rules, defaultNamespace: settings.defaultNamespace },
     failedLogins: createFailedLogins({ nowMs, log, metrics }),
     rejections,
-    rateLimit: { max: settings.rateLimitMax, windowMs: settings.rateLimitWindowMs },
+    rateLimit: { max: settings.rateLimitMax, windowMs: limits.rateLimitWindowMs },
   });
   const listening = await listen(server, { host: settings.httpHost, port: settings.httpPort });
   scope.onStop('http-server', () => closeHttpServer(server, settings.shutdownGraceMs * closeShare));
@@ -201,8 +206,7 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
     limits: {
       idleTimeoutMs: Math.max(
         defaultHttpLimits.idleTimeoutMs,
-        settings.waitTimeoutMaxMs + idleMarginMs,
-        settings.eventHeartbeatMs + idleMarginMs,
+        apiLimits.waitTimeoutMaxMs + idleMarginMs,
       ),
     },
   });
@@ -216,7 +220,8 @@ function buildRouteDeps(
   const { settings, requests, secretUsers, deadLetters, installation } = deps;
   const { databases, journal, recovery, kube } = deps;
   const policy = toSafetyPolicy(settings);
-  const { defaultNamespace, openRevisionsMax, ingressClass, certificateIssuer } = settings;
+  const { defaultNamespace, ingressClass, certificateIssuer } = settings;
+  const { openRevisionsMax } = deps.limits ?? apiLimits;
   const readDatabaseOwners = readObjectOwners.bind(null, databases);
   const shared = { ...running, journal, recovery, kube, defaultNamespace };
   return {
@@ -251,7 +256,7 @@ function buildRouteDeps(
           databasesMax: settings.quotaDatabasesMax,
           storageBytesMax: settings.quotaDatabaseStorageMax,
         },
-        openOperationsMax: settings.openRevisionsMax,
+        openOperationsMax: openRevisionsMax,
         deadlineMs: settings.operationDeadlineMs,
       },
     },

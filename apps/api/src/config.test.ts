@@ -56,14 +56,12 @@ describe('the settings', () => {
       PROXY_SHARED_SECRET: 'short',
       TRUSTED_PROXIES: 'proxy.example',
       IMAGE_ALLOW_LIST: 'nginx:1.27',
-      JWT_ALGORITHMS: 'HS256',
-      RATE_LIMIT_WINDOW_MS: '1 hour',
+      RATE_LIMIT_MAX: '1 hour',
     };
     const expected = [
       'IMAGE_ALLOW_LIST',
-      'JWT_ALGORITHMS',
       'PROXY_SHARED_SECRET',
-      'RATE_LIMIT_WINDOW_MS',
+      'RATE_LIMIT_MAX',
       'TRUSTED_PROXIES',
     ];
     expect([...listProblems(env)].sort()).toEqual(expected);

@@ -17,7 +17,6 @@ import {
 } from '@windlass/config';
 import { checkImagePattern } from '@windlass/deployment-model';
 import { allowedHostPattern } from './auth/allowed-hosts.ts';
-import { jwtAlgorithms } from './auth/jwt-mode.ts';
 import { isAddressRange, isLoopback } from './auth/trusted-proxies.ts';
 import {
   consoleRegionProblems,
@@ -114,24 +113,11 @@ const accessSettings = {
     description:
       "URL of the provider's key set. Required in jwt mode. Must be https, except on loopback.",
   }),
-  jwtAlgorithms: setting.list({
-    env: 'JWT_ALGORITHMS',
-    default: ['RS256', 'PS256', 'ES256', 'EdDSA'],
-    itemPattern: new RegExp(`^(?:${jwtAlgorithms.join('|')})$`),
-    itemForm: 'asymmetric JWS algorithms',
-    description: 'Accepted signature algorithms.',
-  }),
   jwtIdTokensAllowed: setting.boolean({
     env: 'JWT_ID_TOKENS_ALLOWED',
     default: false,
     description:
       'Also accept ID tokens, which oauth2-proxy sends, and which Dex also uses as access tokens. Every app that gets ID tokens with this audience can then act as its users.',
-  }),
-  jwtClockToleranceMs: setting.durationMs({
-    env: 'JWT_CLOCK_TOLERANCE_MS',
-    default: 30_000,
-    max: 300_000,
-    description: "Allowed difference to the provider's clock.",
   }),
   jwtUserClaim: setting.string({
     env: 'JWT_USER_CLAIM',
@@ -265,80 +251,16 @@ const safetySettings = {
     description:
       'Timeout of a database operation, measured from its start. Its status is then `deadline`. An operation can be queued for up to 24 hours before it starts.',
   }),
-  openRevisionsMax: setting.integer({
-    env: 'OPEN_REVISIONS_MAX',
-    default: 50,
-    min: 1,
-    max: 1_000,
-    description:
-      'Maximum number of pending changes per deployment or database. Further changes get 409.',
-  }),
   rateLimitMax: setting.integer({
     env: 'RATE_LIMIT_MAX',
     default: 6_000,
     min: 0,
     max: 10_000_000,
-    description: 'Requests per user and time window to this process; 0: no limit.',
-  }),
-  rateLimitWindowMs: setting.durationMs({
-    env: 'RATE_LIMIT_WINDOW_MS',
-    default: 60_000,
-    min: 1_000,
-    max: 3_600_000,
-    description: 'Time window of RATE_LIMIT_MAX.',
+    description: 'Requests per user and minute to this process; 0: no limit.',
   }),
 };
 
-const streamSettings = {
-  waitTimeoutMaxMs: setting.durationMs({
-    env: 'WAIT_TIMEOUT_MAX_MS',
-    default: 120_000,
-    min: 1_000,
-    max: 600_000,
-    description: 'Maximum of `timeoutSeconds`. Higher values are capped.',
-  }),
-  waitsMax: setting.integer({
-    env: 'WAITS_MAX',
-    default: 1_000,
-    min: 1,
-    max: 100_000,
-    description: 'Concurrent requests with `?wait` in this process. Further ones get 429.',
-  }),
-  eventStreamsMax: setting.integer({
-    env: 'EVENT_STREAMS_MAX',
-    default: 1_000,
-    min: 1,
-    max: 100_000,
-    description: 'Open event streams in this process. Further ones get 429.',
-  }),
-  eventStreamsPerUserMax: setting.integer({
-    env: 'EVENT_STREAMS_PER_USER_MAX',
-    default: 20,
-    min: 1,
-    max: 100_000,
-    description: 'Open event streams per user in this process.',
-  }),
-  eventHeartbeatMs: setting.durationMs({
-    env: 'EVENT_HEARTBEAT_MS',
-    default: 15_000,
-    min: 50,
-    max: 300_000,
-    description:
-      'Interval of heartbeats on event streams and followed logs, so that proxies keep them open.',
-  }),
-  activityRetentionMs: setting.durationMs({
-    env: 'ACTIVITY_RETENTION_MS',
-    default: 86_400_000,
-    min: 60_000,
-    description: 'How far back an event stream can be resumed.',
-  }),
-  outboxRetentionMs: setting.durationMs({
-    env: 'OUTBOX_RETENTION_MS',
-    default: 3_600_000,
-    min: 60_000,
-    description: 'How long sent outbox rows are kept.',
-  }),
-};
+const streamSettings = {};
 
 export const settings = defineSettings(
   'api',

@@ -210,7 +210,6 @@ function toConsumerSettings(settings: LeaseConsumerSettings): Partial<ConsumerSe
     renewal: settings.leaseRenewal,
     checkpointMs: settings.checkpointMs,
     policy: settings.leasePolicy,
-    swapHotShards: settings.swapHotShards,
     maxLeases: settings.enableDynamicMaxLeases ? 'dynamic' : settings.maxLeasesPerWorker,
     bufferBytesMax: settings.bufferBytesMax,
   };

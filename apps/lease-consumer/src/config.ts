@@ -103,12 +103,6 @@ export const settings = defineSettings(
       description:
         'What to do if there are more shards than the workers may hold. coverage: read every shard. strict: leave the excess unread.',
     }),
-    swapHotShards: setting.boolean({
-      env: 'SWAP_HOT_SHARDS',
-      default: true,
-      description:
-        'Balances throughput by swapping a hot shard of the busiest worker for a cold one, at most once a minute.',
-    }),
     leaseRenewal: setting.oneOf({
       env: 'LEASE_RENEWAL',
       values: ['lease', 'worker'],

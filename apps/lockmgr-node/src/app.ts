@@ -8,6 +8,7 @@
  *
  * To see how a node becomes a member, read group/raft-group.ts.
  */
+
 import { systemClock } from '@windlass/base';
 import { type ServedService, startGrpcServer, withGoaway } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
@@ -22,6 +23,7 @@ import {
   getAdvertisedAddress,
   type LockmgrSettings,
   parsePeers,
+  ttlsMsMin,
 } from './base/settings.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import { createRejectionLog } from './peers/rejection-log.ts';
@@ -160,7 +162,7 @@ function createGroupServices(
   const logDenied = createRejectionLog(groupLog, 'operator_refused', logIntervalMs, monotonicMs);
   const access = createAccessRules(settings, network.guard, logDenied);
   const checks = createRequestChecks({
-    ttlMinMs: settings.minTimeoutMs,
+    ttlMinMs: ttlsMsMin[scope],
     ttlMaxMs: settings.maxTimeoutMs,
     scope,
     missingForGlobal: findMissingRegionSetting(settings),

@@ -22,8 +22,6 @@ const longWait = { deadlineMs: 90_000 };
 /** Short, so that a new worker soon takes over from a killed one. */
 const quickTakeover = {
   WORKER_CLAIM_LEASE_MS: '2s',
-  WORKER_STANDING_STILL_MS: '500ms',
-  WORKER_SWEEP_INTERVAL_MS: '200ms',
 };
 const web = { image: 'nginx:1.27', replicas: 1 };
 const mirrored = { ...web, labels: { mirrored: 'yes' } };

@@ -25,8 +25,7 @@ const longWait = { deadlineMs: 90_000 };
 const settings = {
   ADMIN_USERS: 'admin',
   STATUS_SYNC_INTERVAL: '1',
-  WORKER_STANDING_STILL_MS: '500ms',
-  WORKER_SWEEP_INTERVAL_MS: '200ms',
+  WORKER_CLAIM_LEASE_MS: '2s',
 };
 const driver = getDriver('postgres', 'kubedb');
 const old = { image: 'nginx:1' };

@@ -4,6 +4,7 @@
  * run any number of watchers: the stream removes duplicate messages. Read next: announcer.ts,
  * databases.ts.
  */
+
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import {
   formatDuration,
@@ -18,6 +19,7 @@ import { superviseLoop } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, subjects } from '@windlass/nats';
 import { DeploymentWakeSchema, RelistWakeSchema } from '@windlass/proto/deployment/v1';
 import { type Change, createAnnouncer } from './announcer.ts';
+import { coalesceMs, relistMs } from './config.ts';
 import { watchDatabases } from './databases.ts';
 import type { WatcherDeps } from './deps.ts';
 
@@ -41,7 +43,7 @@ export function startWatcher(deps: WatcherDeps): void {
   const announcer = createAnnouncer({
     publish: (change) => publishWake(deps, change),
     leadMs,
-    coalesceMs: settings.coalesceMs,
+    coalesceMs,
     inFlightMax,
     backoff: publishBackoff,
     random: systemRandom,
@@ -66,7 +68,7 @@ export function startWatcher(deps: WatcherDeps): void {
     resource: deployments,
     namespace: settings.watchNamespace,
     labelSelector: `${labelNames.managedBy}=${managerName}`,
-    relistMs: settings.relistMs,
+    relistMs,
     signal: scope.signal,
     onEvent: (change: ObjectChange) => {
       published.inc({ type: change.type });
@@ -87,7 +89,7 @@ export function startWatcher(deps: WatcherDeps): void {
       await watch.synced;
       while (!signal.aborted) {
         await publishRelist(deps);
-        await pause(settings.relistMs, signal);
+        await pause(relistMs, signal);
       }
     },
     { signal: scope.signal, log, backoff: publishBackoff },

@@ -24,22 +24,12 @@ export const settings = defineSettings(
       optional: true,
       description: 'Watches only this namespace; unset: all namespaces.',
     }),
-    relistMs: setting.durationMs({
-      env: 'WATCHER_RELIST_MS',
-      default: 300_000,
-      min: 1_000,
-      max: 86_400_000,
-      description:
-        'How often the whole list is read again, to find changes that the watch has missed.',
-    }),
-    coalesceMs: setting.durationMs({
-      env: 'WATCHER_COALESCE_MS',
-      default: 50,
-      min: 0,
-      max: 10_000,
-      description: 'Changes of one Deployment within this time are combined into one message.',
-    }),
   },
 );
 
 export type WatcherSettings = InferSettings<typeof settings>;
+
+/** How often the whole list is read again, to find changes that the watch has missed. */
+export const relistMs = 300_000;
+/** Changes of one Deployment within this time are combined into one message. */
+export const coalesceMs = 50;

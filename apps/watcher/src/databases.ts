@@ -3,6 +3,7 @@
  * database that it belongs to. Kinds that the cluster doesn't have yet are found within seconds
  * after their installation.
  */
+
 import { labelNames, managerName, newUuid, pause, systemRandom } from '@windlass/base';
 import { drivers, type ObjectKind, parseResourceName } from '@windlass/database-model';
 import { isDenied, listAndWatch } from '@windlass/kube';
@@ -10,6 +11,7 @@ import { superviseLoop } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, subjects } from '@windlass/nats';
 import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
 import { createAnnouncer } from './announcer.ts';
+import { coalesceMs, relistMs } from './config.ts';
 import type { WatcherDeps } from './deps.ts';
 
 /** An operator can be installed at any time. Each check is one small request per API group. */
@@ -33,7 +35,7 @@ export function watchDatabases(deps: WatcherDeps): void {
       });
     },
     leadMs,
-    coalesceMs: settings.coalesceMs,
+    coalesceMs,
     inFlightMax,
     backoff: publishBackoff,
     random: systemRandom,
@@ -58,7 +60,7 @@ export function watchDatabases(deps: WatcherDeps): void {
       resource: kind,
       namespace,
       labelSelector: `${labelNames.managedBy}=${managerName}`,
-      relistMs: settings.relistMs,
+      relistMs,
       signal: scope.signal,
       onEvent: (change) => announcer.announce({ ...change, seenAtMs: Date.now() }),
     });

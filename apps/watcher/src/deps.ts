@@ -6,10 +6,7 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import type { WatcherSettings } from './config.ts';
 
 export type WatcherDeps = {
-  readonly settings: Pick<
-    WatcherSettings,
-    'natsSubjectPrefix' | 'watchNamespace' | 'relistMs' | 'coalesceMs'
-  >;
+  readonly settings: Pick<WatcherSettings, 'natsSubjectPrefix' | 'watchNamespace'>;
   readonly bus: Bus;
   readonly kube: KubeClient;
   readonly log: Log;

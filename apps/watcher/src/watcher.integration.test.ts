@@ -118,8 +118,6 @@ function watcher(client = kube): void {
     settings: {
       natsSubjectPrefix: nats.prefix,
       watchNamespace: cluster.namespace,
-      relistMs: 60_000,
-      coalesceMs: 50,
     },
     bus,
     kube: client,

@@ -70,13 +70,8 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     WorkerSettings,
     | 'natsSubjectPrefix'
     | 'revisionConcurrency'
-    | 'syncConcurrency'
     | 'attemptsMax'
-    | 'retryInitialMs'
-    | 'retryMaxMs'
     | 'claimLeaseMs'
-    | 'sweepIntervalMs'
-    | 'stalledAfterMs'
     | 'shutdownGraceMs'
     | 'operationWorkers'
     | 'statusSyncIntervalSeconds'
@@ -85,6 +80,8 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'ingressClass'
     | 'certificateIssuer'
   >;
+  /** Tests pass shorter times. */
+  readonly timing?: ReturnType<typeof toTiming>;
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
   readonly recovery: RecoveryStore;
@@ -118,6 +115,14 @@ const recheckIntervalMs = 500;
 
 /** Share of the grace period that handlers get to finish. Unfinished messages are redelivered. */
 const stopShare = 0.5;
+
+/** A revision counts as stalled after two leases without progress. Retries have jitter. */
+function toTiming({ claimLeaseMs }: Pick<WorkerSettings, 'claimLeaseMs'>) {
+  const backoff = { initialMs: 1_000, maxMs: 60_000 };
+  return { backoff, sweepIntervalMs: claimLeaseMs / 3, stalledAfterMs: 2 * claimLeaseMs };
+}
+
+const getTiming = ({ timing, settings }: WorkerDeps) => timing ?? toTiming(settings);
 
 export function startWorker(givenDeps: WorkerDeps): void {
   const deps = { ...givenDeps, kube: withDeletedNamespaces(givenDeps.kube) };
@@ -165,9 +170,9 @@ export function startWorker(givenDeps: WorkerDeps): void {
     );
     scope.onStop(name, () => loop);
   };
-  runEvery('sweeper', { intervalMs: settings.sweepIntervalMs }, () => sweep(deps));
+  runEvery('sweeper', { intervalMs: getTiming(deps).sweepIntervalMs }, () => sweep(deps));
   runEvery('rechecks', { intervalMs: recheckIntervalMs }, (signal) =>
-    recheckDue({ ...sync, signal }, settings.syncConcurrency),
+    recheckDue({ ...sync, signal }, Math.ceil(settings.revisionConcurrency / 2)),
   );
   const intervalMs = settings.statusSyncIntervalSeconds * 1_000;
   runEvery('cluster readings', { intervalMs, backoffMaxMs: 5_000 }, (signal) =>
@@ -187,10 +192,11 @@ export function startWorker(givenDeps: WorkerDeps): void {
 }
 
 function consumeRevisions(
-  { settings, bus, revisions, databases, recovery, teams, kube, log }: WorkerDeps,
+  deps: WorkerDeps,
   deadLetterWriter: DeadLetterWriter,
   syncDeps: Omit<SyncDeps, 'signal'>,
 ): Consumption {
+  const { settings, bus, revisions, databases, recovery, teams, kube, log } = deps;
   const { metrics, wakeActivity } = syncDeps;
   const workerId = newUuid();
   const concurrency = settings.revisionConcurrency;
@@ -214,7 +220,7 @@ function consumeRevisions(
             workerId,
             claimLeaseMs: settings.claimLeaseMs,
             attemptsMax: settings.attemptsMax,
-            backoff: { initialMs: settings.retryInitialMs, maxMs: settings.retryMaxMs },
+            backoff: getTiming(deps).backoff,
             wakeActivity,
             publishDeadLetter: deadLetterWriter.revision,
             attemptRevision: (claim, isLeased) => {
@@ -277,7 +283,7 @@ function consumeSyncs(
   return consume(bus, {
     stream: streamName(settings.natsSubjectPrefix, StreamKind.Sync),
     consumer: syncConsumer,
-    concurrency: settings.syncConcurrency,
+    concurrency: Math.ceil(settings.revisionConcurrency / 2),
     slowAfterMs,
     ackWaitMs,
     deliveriesMax,
@@ -299,10 +305,12 @@ async function postponeOnOutage(log: Log, read: () => Promise<Verdict>): Promise
 }
 
 /** Wakes open revisions whose message was lost or given up, or whose worker has crashed. */
-async function sweep({ settings, revisions, bus, log }: WorkerDeps): Promise<void> {
-  const identifiers = await revisions.findStalled(settings.stalledAfterMs, sweepBatchMax);
+async function sweep(deps: WorkerDeps): Promise<void> {
+  const { settings, revisions, bus, log } = deps;
+  const { stalledAfterMs } = getTiming(deps);
+  const identifiers = await revisions.findStalled(stalledAfterMs, sweepBatchMax);
   // NATS drops duplicates, so the sweepers don't add to the backlog of busy workers.
-  const period = Math.floor(Date.now() / settings.stalledAfterMs);
+  const period = Math.floor(Date.now() / stalledAfterMs);
   for (const identifier of identifiers) {
     await publishOrThrow(bus, {
       subject: subjects.revision(settings.natsSubjectPrefix, identifier),

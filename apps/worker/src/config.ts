@@ -28,14 +28,8 @@ export const settings = defineSettings(
       default: 32,
       min: 1,
       max: 512,
-      description: 'Number of deployments whose revisions are applied at the same time.',
-    }),
-    syncConcurrency: setting.integer({
-      env: 'WORKER_SYNC_CONCURRENCY',
-      default: 16,
-      min: 1,
-      max: 512,
-      description: 'Number of deployments whose state is read from the cluster at the same time.',
+      description:
+        'Number of deployments whose revisions are applied at the same time. Half as many are read.',
     }),
     attemptsMax: setting.integer({
       env: 'WORKER_ATTEMPTS_MAX',
@@ -44,20 +38,6 @@ export const settings = defineSettings(
       max: 100,
       description: 'Attempts to apply a revision before it is dead-lettered.',
     }),
-    retryInitialMs: setting.durationMs({
-      env: 'WORKER_RETRY_INITIAL_MS',
-      default: 1_000,
-      min: 10,
-      max: 60_000,
-      description: 'Delay after the first failed attempt. It doubles each time, with jitter.',
-    }),
-    retryMaxMs: setting.durationMs({
-      env: 'WORKER_RETRY_MAX_MS',
-      default: 60_000,
-      min: 10,
-      max: 3_600_000,
-      description: 'Longest delay between two attempts.',
-    }),
     claimLeaseMs: setting.durationMs({
       env: 'WORKER_CLAIM_LEASE_MS',
       default: 30_000,
@@ -65,21 +45,6 @@ export const settings = defineSettings(
       max: 600_000,
       description:
         'How long a worker keeps a claimed revision without renewing the claim. After a crash, another worker then takes it.',
-    }),
-    sweepIntervalMs: setting.durationMs({
-      env: 'WORKER_SWEEP_INTERVAL_MS',
-      default: 10_000,
-      min: 100,
-      max: 600_000,
-      description: 'How often the worker checks for stalled revisions.',
-    }),
-    stalledAfterMs: setting.durationMs({
-      env: 'WORKER_STANDING_STILL_MS',
-      default: 60_000,
-      min: 100,
-      max: 3_600_000,
-      description:
-        'An open revision without progress for this long counts as stalled, and is retried.',
     }),
     operationWorkers: setting.integer({
       env: 'NUM_OPERATION_WORKERS',

@@ -47,8 +47,6 @@ export function createAccess(settings: ApiSettings, nowMs: () => number): Access
           issuer: required(settings.jwtIssuer, 'JWT_ISSUER'),
           audience: required(settings.jwtAudience, 'JWT_AUDIENCE'),
           jwksUrl: required(settings.jwtJwksUrl, 'JWT_JWKS_URL'),
-          algorithms: settings.jwtAlgorithms,
-          clockToleranceMs: settings.jwtClockToleranceMs,
           userClaim: settings.jwtUserClaim,
           rolesClaim: settings.jwtRolesClaim,
           groupsClaim: settings.jwtGroupsClaim,

@@ -22,8 +22,6 @@ type JwtModeOptions = RoleSettings & {
   readonly issuer: string;
   readonly audience: string;
   readonly jwksUrl: string;
-  readonly algorithms: readonly string[];
-  readonly clockToleranceMs: number;
   /** Claim with the user ID: a name such as `sub`, or a path such as `ext.user`. */
   readonly userClaim: string;
   /** Claim with the roles, a list or a string with spaces: a path such as `realm_access.roles`. */
@@ -35,8 +33,11 @@ type JwtModeOptions = RoleSettings & {
   readonly emailVerifiedRequired: boolean;
 };
 
-/** Algorithms that can be configured. `none` and symmetric algorithms are not allowed. */
-export const jwtAlgorithms = [
+/** Allowed difference to the provider's clock. */
+const clockToleranceMs = 30_000;
+
+/** `none` and symmetric algorithms are not allowed. */
+const algorithms = [
   'RS256',
   'RS384',
   'RS512',
@@ -100,8 +101,8 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
       return await jwtVerify(token, keys, {
         issuer: options.issuer,
         audience: options.audience,
-        algorithms: [...options.algorithms],
-        clockTolerance: options.clockToleranceMs / 1000,
+        algorithms: [...algorithms],
+        clockTolerance: clockToleranceMs / 1000,
         requiredClaims: ['exp'],
       });
     } catch (error) {

@@ -135,8 +135,6 @@ describe('jwt mode', () => {
         ...jwtEnv(keys.url),
         JWT_ROLES_CLAIM: 'realm_access.roles',
         JWT_GROUPS_CLAIM: 'https://example.com/groups',
-        JWT_CLOCK_TOLERANCE_MS: '60000',
-        JWT_ALGORITHMS: 'ES256',
       },
     });
   });
@@ -251,7 +249,7 @@ describe('jwt mode', () => {
 
 describe('rate limits', () => {
   it('apply per user, and are shown in headers', async () => {
-    const api = await startTestApi({ env: { RATE_LIMIT_MAX: '3', RATE_LIMIT_WINDOW_MS: '60000' } });
+    const api = await startTestApi({ env: { RATE_LIMIT_MAX: '3' } });
     const responses = [];
     for (let call = 0; call < 4; call += 1)
       responses.push(await api.call('alice', 'GET', requests));

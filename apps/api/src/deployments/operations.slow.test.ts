@@ -314,7 +314,7 @@ describe('?wait', () => {
   });
 
   it('rejects too many waits before anything is queued', async () => {
-    const own = await startTestApi({ env: { WAITS_MAX: '2' } });
+    const own = await startTestApi({ limits: { waitsMax: 2 } });
     const post = (identifier: string, signal?: AbortSignal) =>
       own.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=50`, {
         body: { identifier, image: 'nginx:1' },

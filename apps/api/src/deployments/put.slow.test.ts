@@ -16,8 +16,12 @@ const web = { image: 'nginx:1.27', replicas: 2 };
 const newer = { ...web, image: 'nginx:1.28' };
 let api: TestApi;
 beforeAll(async () => {
-  const env = { NAMESPACE_ALLOW_LIST: 'default,shop', OPEN_REVISIONS_MAX: '3' };
-  api = await startTestApi({ nats: null, env: { ...env, QUOTA_REPLICAS_MAX: '100' } });
+  const env = { NAMESPACE_ALLOW_LIST: 'default,shop' };
+  api = await startTestApi({
+    limits: { openRevisionsMax: 3 },
+    nats: null,
+    env: { ...env, QUOTA_REPLICAS_MAX: '100' },
+  });
 });
 afterAll(() => api.stop());
 

@@ -7,8 +7,8 @@ const requests = '/api/v1/deployments/requests';
 let api: TestApi;
 beforeAll(async () => {
   api = await startTestApi({
+    limits: { openRevisionsMax: 3 },
     env: {
-      OPEN_REVISIONS_MAX: '3',
       NAMESPACE_ALLOW_LIST: 'default,one,two',
       SHARED_SECRETS: 'keys,registry,shop',
       METADATA_ALLOW_LIST: 'example.com/*',

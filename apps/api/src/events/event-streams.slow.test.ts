@@ -192,7 +192,7 @@ describe('event streams', () => {
 describe('the limits of event streams', () => {
   it('apply per user and in total, and closed streams release their slots', async () => {
     const own = await startTestApi({
-      env: { EVENT_STREAMS_PER_USER_MAX: '2', EVENT_STREAMS_MAX: '3' },
+      limits: { eventStreamsPerUserMax: 2, eventStreamsMax: 3 },
     });
     const first = await follow('alice', '', {}, own);
     const second = await follow('alice', '', {}, own);

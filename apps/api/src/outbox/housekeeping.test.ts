@@ -20,7 +20,6 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
       readStalledOperations: stalled,
     },
     status: { readStalledRevisions: stalled },
-    settings: { activityRetentionMs: 1, outboxRetentionMs: 1 },
     log: { ...createLog({ app: 'test', level: 'error', format: 'text' }), error: () => undefined },
     metrics,
   });

@@ -10,6 +10,8 @@ import type { Log, Metrics } from '@windlass/telemetry';
 const measureMs = 5_000;
 /** Old rows only waste space, so the cleanup can run infrequently. */
 const pruneMs = 60_000;
+/** Event streams can be resumed for a day. Sent outbox rows only help with debugging. */
+const retention = { activityMs: 86_400_000, outboxMs: 3_600_000 };
 const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 
 type HousekeepingOptions = {
@@ -20,7 +22,6 @@ type HousekeepingOptions = {
     'countOverdue' | 'countArchiveFailures' | 'readStalledOperations'
   >;
   readonly status: Pick<StatusStore, 'readStalledRevisions'>;
-  readonly settings: { readonly activityRetentionMs: number; readonly outboxRetentionMs: number };
   readonly log: Log;
   readonly metrics: Metrics;
 };
@@ -28,7 +29,7 @@ type HousekeepingOptions = {
 export function startHousekeeping(options: HousekeepingOptions): {
   readonly stop: () => Promise<void>;
 } {
-  const { journal, settings, log } = options;
+  const { journal, log } = options;
   const controller = new AbortController();
   const measure = createMeasurement(options);
   const supervision = { signal: controller.signal, log, backoff: backoffPolicy };
@@ -49,10 +50,7 @@ export function startHousekeeping(options: HousekeepingOptions): {
       while (!signal.aborted) {
         await pause(pruneMs, signal);
         if (signal.aborted) return;
-        const rows = await journal.prune({
-          outboxMs: settings.outboxRetentionMs,
-          activityMs: settings.activityRetentionMs,
-        });
+        const rows = await journal.prune(retention);
         if (rows > 0) log.debug('rows_pruned', { rows });
       }
     },

@@ -1,4 +1,5 @@
 /** Starts the real API on real servers, with its own database and NATS subject prefix. */
+
 import { required } from '@windlass/base';
 import { parseSettings } from '@windlass/config';
 import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
@@ -19,6 +20,7 @@ import { createLog, createMetrics, type Log, type Metrics } from '@windlass/tele
 import { eventually, testKubernetes, testNats, testPostgres } from '@windlass/testkit';
 import { startApi } from '../app.ts';
 import { settings as definition } from '../config.ts';
+import { apiLimits } from '../limits.ts';
 import { checkResponses } from './check-responses.ts';
 import { type TestTeam, teamNamespace } from './teams.ts';
 
@@ -68,6 +70,7 @@ export type TestApi = DeploymentStores & {
 
 export type TestApiOptions = {
   readonly env?: Readonly<Record<string, string>>;
+  readonly limits?: Partial<typeof apiLimits>;
   readonly kubernetes?: boolean;
   /** Uses this database instead of a new one, to start a second API on the same data. */
   readonly databaseUrl?: string;
@@ -94,7 +97,6 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
     VIEWER_USERS: 'viewer',
     GROUPS_HEADER: 'X-User-Groups',
     RATE_LIMIT_MAX: '0',
-    EVENT_HEARTBEAT_MS: '200',
     ...(nats === null ? {} : { NATS_URL: nats.url, NATS_SUBJECT_PREFIX: nats.prefix }),
     ...(cluster === null ? {} : { DEFAULT_NAMESPACE: cluster.namespace }),
     ...options.env,
@@ -126,6 +128,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   if (kube !== null) scope.onStop('kube', kube.close);
   const listening = await startApi({
     settings,
+    limits: { ...apiLimits, eventHeartbeatMs: 200, ...options.limits },
     scope,
     log,
     metrics,

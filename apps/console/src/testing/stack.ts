@@ -59,7 +59,7 @@ export async function startStack() {
     folder.remove();
   };
   const [pod, api] = await Promise.all([
-    start('single-pod', podPort, { WORKER_ATTEMPTS_MAX: '4', WORKER_RETRY_INITIAL_MS: '500' }),
+    start('single-pod', podPort, { WORKER_ATTEMPTS_MAX: '4' }),
     start('api', apiPort, { LOCKS_ADDRESS: lockmgr.addresses.join(','), LOCKS_TOKEN: adminToken }),
   ]).catch(async (error: unknown) => {
     await stop();

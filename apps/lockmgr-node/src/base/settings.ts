@@ -2,8 +2,10 @@
  * The lock manager's settings, and values derived from them. config.ts adds the common settings,
  * and the rules that involve several settings.
  */
+
 import { type SettingValues, setting } from '@windlass/config';
 import { type ClientTlsFiles, type GrpcClientOptions, loadClientCredentials } from '@windlass/grpc';
+import { LockScope } from '@windlass/lock-wire';
 import { createMetrics } from '@windlass/telemetry';
 import { clientAuthSettings } from './client-auth-settings.ts';
 
@@ -153,37 +155,22 @@ const raftSettings = {
     max: 10_000,
     description: 'Time between heartbeats of the leader.',
   }),
-  slowDiskMs: setting.durationMs({
-    env: 'LOCKMGR_SLOW_DISK_MS',
-    default: 500,
-    min: 10,
-    max: 60_000,
-    description:
-      'If a disk write takes longer, the leader transfers the leadership, provided that the followers have written the data.',
-  }),
 };
 
 const limitSettings = {
   defaultTimeoutMs: setting.integer({
     env: 'LOCK_DEFAULT_TIMEOUT_MS',
     default: 30_000,
-    min: 100,
+    min: 1_000,
     max: 3_600_000,
     description: "TTL of sessions that don't specify one.",
   }),
   maxTimeoutMs: setting.integer({
     env: 'LOCK_MAX_TIMEOUT_MS',
     default: 300_000,
-    min: 100,
+    min: 1_000,
     max: 3_600_000,
     description: 'Longest TTL of a session.',
-  }),
-  minTimeoutMs: setting.integer({
-    env: 'LOCK_MIN_TIMEOUT_MS',
-    default: 1_000,
-    min: 100,
-    max: 3_600_000,
-    description: 'Shortest TTL of a session.',
   }),
   sessionsMax: setting.integer({
     env: 'LOCK_SESSIONS_MAX',
@@ -214,14 +201,6 @@ const limitSettings = {
     min: 1,
     max: 1_000_000,
     description: 'Maximum number of holds and waits per session.',
-  }),
-  inflightOperationsMax: setting.integer({
-    env: 'LOCK_INFLIGHT_OPERATIONS_MAX',
-    default: 100_000,
-    min: 16,
-    max: 10_000_000,
-    description:
-      'Maximum number of operations in progress on the leader. An operation of 2 KiB counts as three.',
   }),
 };
 
@@ -307,3 +286,6 @@ export function findMissingRegionSetting(
   const canProve = settings.regionToken !== null || hasNodeCertificates(settings);
   return canProve ? null : 'REGION_TOKEN (secrets.REGION_TOKEN)';
 }
+
+/** The shortest TTLs of sessions. They must outlast an election, which is slower across regions. */
+export const ttlsMsMin = { [LockScope.Regional]: 1_000, [LockScope.Global]: 10_000 };

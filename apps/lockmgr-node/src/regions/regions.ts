@@ -18,7 +18,7 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import type { LockmgrDeps } from '../base/deps.ts';
-import { type LockmgrSettings, type PeerAddress } from '../base/settings.ts';
+import { type LockmgrSettings, type PeerAddress, ttlsMsMin } from '../base/settings.ts';
 import { RaftGroup } from '../group/raft-group.ts';
 import { createPeerGuard } from '../peers/peer-guard.ts';
 import { type GroupHistory, readHistory, withGroup, writeHistory } from './group-history.ts';
@@ -31,8 +31,6 @@ import { createRoster, describeRegion } from './roster.ts';
 /** Between regions, a message takes up to 200 ms, and sometimes a second. */
 const electionTimeoutMs = 1_000;
 const heartbeatIntervalMs = 250;
-/** A session must survive an election, and a few lost messages. */
-const ttlMinMs = 10_000;
 /** Most of the memory is for REGIONAL locks. */
 const locksMax = 100_000;
 
@@ -127,9 +125,8 @@ export function toGlobalGroupSettings(settings: LockmgrSettings): LockmgrSetting
     dataFolder: regionsFolder(settings.dataFolder),
     electionTimeoutMs,
     heartbeatIntervalMs,
-    minTimeoutMs: Math.max(settings.minTimeoutMs, ttlMinMs),
-    defaultTimeoutMs: Math.max(settings.defaultTimeoutMs, ttlMinMs),
-    maxTimeoutMs: Math.max(settings.maxTimeoutMs, ttlMinMs),
+    defaultTimeoutMs: Math.max(settings.defaultTimeoutMs, ttlsMsMin[LockScope.Global]),
+    maxTimeoutMs: Math.max(settings.maxTimeoutMs, ttlsMsMin[LockScope.Global]),
     locksMax: Math.min(settings.locksMax, locksMax),
   });
 }

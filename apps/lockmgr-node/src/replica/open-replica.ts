@@ -7,6 +7,11 @@ import type { Wal, WalStart } from '@windlass/wal';
 import { machineVersionMax } from '../base/machine-versions.ts';
 import { type LockmgrSettings } from '../base/settings.ts';
 
+/** Maximum number of operations in progress on the leader. An operation of 2 KiB counts as three. */
+const inflightOperationsMax = 100_000;
+/** If a disk write takes longer, the leader transfers the leadership, provided that the followers have written the data. */
+const slowDiskMs = 500;
+
 /** Raft's clock ticks 15 times in an election timeout of 150 ms. */
 export const tickMs = 10;
 
@@ -64,10 +69,10 @@ export function toReplicaSettings(
       waitersPerLockMax: settings.waitersPerLockMax,
       holdsPerSessionMax: settings.holdsPerSessionMax,
     },
-    inflightOperationsMax: settings.inflightOperationsMax,
+    inflightOperationsMax,
     turnUnitsMax,
     expiryPace,
-    slowDiskMs: settings.slowDiskMs,
+    slowDiskMs,
     machineVersionMax,
     hasClientAuth: settings.clientAuthMode !== 'off',
     newSessionId,

@@ -20,12 +20,7 @@ import {
 } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
-import {
-  actor,
-  testSettings,
-  type WorkerFixture,
-  workerFixture,
-} from '../testing/worker-fixture.ts';
+import { actor, testTiming, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 
 let fixture: WorkerFixture;
 /** Runs before the worker creates an object. The key is the start of `resource/name`. */
@@ -56,7 +51,7 @@ beforeAll(async () => {
   const mergePatch: KubeClient['mergePatch'] = (resource, key, ...rest) =>
     interrupt(`patch ${key.name}`, kube.mergePatch(resource, key, ...rest));
   fixture.start({
-    settings: { ...testSettings, natsSubjectPrefix: fixture.prefix, stalledAfterMs: 60_000 },
+    timing: { ...testTiming, stalledAfterMs: 60_000 },
     kube: { ...kube, create, mergePatch },
     revisions: {
       ...revisions,

@@ -80,17 +80,18 @@ const finishDeadlineMs = 60_000;
  * Short retries, so that tests of failures don't take minutes. The lease is long, because no test
  * needs it to expire, and a slow machine must not cause a second attempt.
  */
+export const testTiming = {
+  backoff: { initialMs: 50, maxMs: 200 },
+  sweepIntervalMs: 200,
+  stalledAfterMs: 1_000,
+};
+
 export const testSettings = {
   revisionConcurrency: 8,
-  syncConcurrency: 4,
   ingressClass: null,
   certificateIssuer: null,
   attemptsMax: 4,
-  retryInitialMs: 50,
-  retryMaxMs: 200,
   claimLeaseMs: 60_000,
-  sweepIntervalMs: 200,
-  stalledAfterMs: 1_000,
   shutdownGraceMs: 20_000,
   operationWorkers: 3,
   otherInstallations: [],
@@ -153,6 +154,7 @@ export async function workerFixture(
       const settings = { ...testSettings, natsSubjectPrefix: nats.prefix };
       startWorker({
         settings,
+        timing: testTiming,
         ...stores,
         databases,
         recovery: createRecoveryStore(postgres),

@@ -7,7 +7,7 @@ import { createLockClient } from '@windlass/lock-client';
 
 /** LOCK_HOLDS_PER_SESSION_MAX. */
 const locksPerSession = 10_000;
-/** For all sessions together: enough for full frames, far below LOCK_INFLIGHT_OPERATIONS_MAX. */
+/** For all sessions together: enough for full frames, far below the leader's limit. */
 const inFlight = 2_000;
 
 const { values } = parseArgs({

@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 import { idempotencyKey, label } from './primitives.ts';
 
-/** The setting WAIT_TIMEOUT_MAX_MS may limit waits further. */
+/** `apiLimits` shortens waits further. */
 const timeoutSecondsMax = 600;
 const timeoutSecondsDefault = 30;
 
