@@ -1,4 +1,4 @@
-/** Builds the console into `dist`, which apps/api/src/console/route.ts serves. */
+/** Builds the console into `dist`, which apps/api/src/site/console/route.ts serves. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';

@@ -30,13 +30,15 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createFailedLogins } from './audit/failed-logins.ts';
 import { createRejectionAudit } from './audit/rejections.ts';
-import { createAccess } from './auth/authenticate.ts';
-import { createAdoptionAdmission, createNamespaceAdmission } from './auth/namespaces.ts';
-import { pingCluster } from './cluster/connection.ts';
-import { createLogStreams } from './cluster/log-streams.ts';
+import { createAccess } from './common/auth/authenticate.ts';
+import { createAdoptionAdmission, createNamespaceAdmission } from './common/auth/namespaces.ts';
+import { pingCluster } from './common/cluster/connection.ts';
+import { createLogStreams } from './common/cluster/log-streams.ts';
+import { createSlots } from './common/http/slots.ts';
+import { startHousekeeping } from './common/outbox/housekeeping.ts';
+import { startMessaging } from './common/outbox/messaging.ts';
+import { createWaitSlots } from './common/use-cases/wait-slots.ts';
 import type { ApiSettings } from './config.ts';
-import { rewriteConsoleUrl } from './console/route.ts';
-import { toConsoleOptions } from './console/settings.ts';
 import {
   readConnections,
   readObjectOwners,
@@ -49,20 +51,18 @@ import { createAdmission } from './deployments/policy.ts';
 import { createDeploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
-import { createSlots } from './http/slots.ts';
 import { apiLimits } from './limits.ts';
 import { startLocks } from './locks/start.ts';
-import { startHousekeeping } from './outbox/housekeeping.ts';
-import { startMessaging } from './outbox/messaging.ts';
 import {
   createOverviewReader,
   type OverviewReader,
   type OverviewSources,
 } from './overview/sources.ts';
 import { type ApiServerOptions, addApi } from './server.ts';
+import { rewriteConsoleUrl } from './site/console/route.ts';
+import { toConsoleOptions } from './site/console/settings.ts';
 import { createStreamMonitor } from './streams/monitor.ts';
 import { startTeamDirectory } from './teams/directory.ts';
-import { createWaitSlots } from './use-cases/wait-slots.ts';
 
 export type ApiDeps = {
   readonly settings: ApiSettings;

@@ -16,14 +16,14 @@ import {
   telemetrySettings,
 } from '@windlass/config';
 import { checkImagePattern } from '@windlass/deployment-model';
-import { allowedHostPattern } from './auth/allowed-hosts.ts';
-import { isAddressRange, isLoopback } from './auth/trusted-proxies.ts';
+import { allowedHostPattern } from './common/auth/allowed-hosts.ts';
+import { isAddressRange, isLoopback } from './common/auth/trusted-proxies.ts';
+import { lockSettings, lockTlsProblems } from './locks/settings.ts';
 import {
   consoleRegionProblems,
   consoleSettings,
   consoleSignInProblems,
-} from './console/settings.ts';
-import { lockSettings, lockTlsProblems } from './locks/settings.ts';
+} from './site/console/settings.ts';
 
 /** Shorter secrets are too easy to guess. */
 const sharedSecretLengthMin = 16;

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { Check } from 'typebox/schema';
 import { expect, it } from 'vitest';
 import { generateOpenapiDocument } from './generate-openapi.ts';
-import { formatFileSchema } from './openapi/file-schema.ts';
+import { formatFileSchema } from './site/openapi/file-schema.ts';
 
 /** Takes seconds, because it builds the whole API. */
 const assembled = generateOpenapiDocument();

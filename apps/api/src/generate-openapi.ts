@@ -8,8 +8,8 @@ import { createHttpServer } from '@windlass/http';
 import { createHealth } from '@windlass/lifecycle';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
-import { formatFileSchema } from './openapi/file-schema.ts';
 import { type ApiServerOptions, addApi } from './server.ts';
+import { formatFileSchema } from './site/openapi/file-schema.ts';
 
 /** The parts of the document that tests read. */
 type OpenapiOperation = {

@@ -1,17 +1,22 @@
 /** Builds the server with its routes. It doesn't listen yet. */
+
 import rateLimit from '@fastify/rate-limit';
 import swagger from '@fastify/swagger';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { WindlassError } from '@windlass/errors';
 import type { Journal } from '@windlass/postgres';
 import type { FastifyInstance } from 'fastify';
+import { type FastifySchema } from 'fastify';
 import type { FailedLogins } from './audit/failed-logins.ts';
 import { auditRejections, type RejectionAudit } from './audit/rejections.ts';
 import { auditSchemas, listAuditRoute } from './audit/route.ts';
-import type { Access } from './auth/authenticate.ts';
-import { guardRoutes } from './auth/guard.ts';
-import { serveConsole } from './console/route.ts';
-import type { ConsoleOptions } from './console/settings.ts';
+import type { Access } from './common/auth/authenticate.ts';
+import { guardRoutes } from './common/auth/guard.ts';
+import type { ApiServer } from './common/http/api-server.ts';
+import { pingRoute } from './common/http/ping.ts';
+import { toRelativeUrl } from './common/http/relative-url.ts';
+import { noQuery } from './common/http/schemas/parameters.ts';
+import { problemSchema } from './common/http/schemas/responses.ts';
 import type { DatabaseDeps } from './databases/dependencies.ts';
 import { databaseRoutes } from './databases/routes/index.ts';
 import { schemasOfDatabases } from './databases/schemas/index.ts';
@@ -21,22 +26,20 @@ import { deploymentRoutes } from './deployments/routes/index.ts';
 import { schemasOfDeployments } from './deployments/schemas/index.ts';
 import type { EventStreams } from './events/event-streams.ts';
 import { streamEventsRoute } from './events/route.ts';
-import type { ApiServer } from './http/api-server.ts';
-import { pingRoute } from './http/ping.ts';
-import { toRelativeUrl } from './http/relative-url.ts';
-import { problemSchema } from './http/schemas/responses.ts';
 import type { LockDeps } from './locks/dependencies.ts';
 import { lockRoutes } from './locks/routes.ts';
 import { lockSchemas } from './locks/schemas.ts';
-import { openapiOptions } from './openapi/description.ts';
-import { formatFileSchema } from './openapi/file-schema.ts';
-import { serveSwaggerUi } from './openapi/swagger-ui.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
 import type { OverviewReader } from './overview/sources.ts';
-import { serveRunbooks } from './runbooks/route.ts';
 import { secretRoutes, secretSchemas } from './secrets/routes.ts';
 import type { SecretDeps } from './secrets/secrets.ts';
+import { serveConsole } from './site/console/route.ts';
+import type { ConsoleOptions } from './site/console/settings.ts';
+import { openapiOptions } from './site/openapi/description.ts';
+import { formatFileSchema } from './site/openapi/file-schema.ts';
+import { serveSwaggerUi } from './site/openapi/swagger-ui.ts';
+import { serveRunbooks } from './site/runbooks/route.ts';
 import type { StreamDeps } from './streams/monitor.ts';
 import { getStreamsRoute } from './streams/route.ts';
 import { streamSchemas } from './streams/schemas.ts';
@@ -109,24 +112,34 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   });
 }
 
-/** All endpoints that need a user, in the order of the OpenAPI document. */
+/** All endpoints that need a user. */
 function addRoutes(server: ApiServer, options: ApiServerOptions): void {
-  const { deployments, databases } = options;
-  for (const addRoute of deploymentRoutes) addRoute(server, deployments);
+  const { deployments, locks, overview } = options;
+  const addGroup = <Deps>(tag: string, routes: readonly AddRoutes<Deps>[], deps: Deps) =>
+    void server.register(async (group: ApiServer) => {
+      setSchemaDefaults(group, { tags: [tag] });
+      for (const add of routes) add(group, deps);
+    });
+  // Unknown parameters are rejected, also where a route has none.
+  setSchemaDefaults(server, { querystring: noQuery });
+  addGroup('deployments', deploymentRoutes, deployments);
+  addGroup('dead letters', [deadLetterRoutes], deployments);
+  addGroup('databases', databaseRoutes, options.databases);
+  addGroup('secrets', [secretRoutes], options.secrets);
+  addGroup('locks', [lockRoutes], locks);
+  addGroup('overview', [overviewRoutes], overview);
   streamEventsRoute(server, options.events, deployments.requests);
-  for (const addRoute of deadLetterRoutes) addRoute(server, deployments);
   listAuditRoute(server, options.journal);
-  for (const addRoute of databaseRoutes) addRoute(server, databases);
-  secretRoutes(server, options.secrets);
-  for (const addRoute of lockRoutes) addRoute(server, options.locks);
   getStreamsRoute(server, options.streams);
-  meRoute(
-    server,
-    options.namespaces,
-    options.overview.connectedJobs,
-    options.locks.enforcesTenants,
-  );
-  overviewRoutes(server, options.overview);
+  meRoute(server, options.namespaces, overview.connectedJobs, locks.enforcesTenants);
+}
+
+type AddRoutes<Deps> = (server: ApiServer, deps: Deps) => void;
+
+function setSchemaDefaults(server: ApiServer, defaults: FastifySchema): void {
+  server.addHook('onRoute', (route) => {
+    route.schema = { ...defaults, ...route.schema };
+  });
 }
 
 /** GET /: redirects browsers to the console, and lists the main paths for curl. */

@@ -1,7 +1,7 @@
 /** Records reads of sensitive data in the audit trail, such as logs and passwords. */
 import type { Journal } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
-import { toActor } from '../http/caller.ts';
+import { toActor } from '../common/http/caller.ts';
 
 /** Called before anything is read, so that every read is in the audit trail. */
 export async function auditRead(

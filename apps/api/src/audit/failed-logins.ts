@@ -3,7 +3,7 @@
  * audit trail, because they belong to no user.
  */
 import type { Log, Metrics } from '@windlass/telemetry';
-import { userIdLengthMax } from '../http/caller.ts';
+import { userIdLengthMax } from '../common/http/caller.ts';
 import { createRateCheck } from './rate-check.ts';
 
 export type FailedLogins = {

@@ -12,7 +12,7 @@ import { type ErrorCode, getErrorCode } from '@windlass/errors';
 import type { Journal, NewAuditEntry } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { type Caller, toActor } from '../http/caller.ts';
+import { type Caller, toActor } from '../common/http/caller.ts';
 import { createRateCheck } from './rate-check.ts';
 
 /** Entries that are waiting to be written. */

@@ -2,16 +2,22 @@
 import { WindlassError } from '@windlass/errors';
 import type { AuditRecord, Journal } from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
-import type { ApiServer } from '../http/api-server.ts';
-import { listQuery, namespaceQuery, pageSchema, readPage, userFilterSchema } from '../http/page.ts';
+import type { ApiServer } from '../common/http/api-server.ts';
+import {
+  listQuery,
+  namespaceQuery,
+  pageSchema,
+  readPage,
+  userFilterSchema,
+} from '../common/http/page.ts';
 import {
   nullableInteger,
   nullableText,
   oneOf,
   text,
   timestamp,
-} from '../http/schemas/primitives.ts';
-import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+} from '../common/http/schemas/primitives.ts';
+import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import { targetLengthMax } from './rejections.ts';
 
 const querySchema = listQuery({
@@ -30,9 +36,7 @@ const querySchema = listQuery({
 });
 
 export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAudit'>): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/audit',
+  server.get('/api/v1/audit', {
     schema: {
       operationId: 'listAudit',
       summary: 'Read the audit trail',

@@ -13,12 +13,12 @@ import { createByPut, findRetry, type NewDatabase } from '@windlass/database-sto
 import { findManagingTool, toolTitles } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import { toUserLabel } from '@windlass/kube';
-import { requireRole } from '../auth/roles.ts';
-import { clusterDeadlineMs, orUnserved, requireKube } from '../cluster/connection.ts';
+import { requireRole } from '../common/auth/roles.ts';
+import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
+import type { Caller } from '../common/http/caller.ts';
+import { type Command, toWriteContext } from '../common/use-cases/command.ts';
+import { chooseNamespace } from '../common/use-cases/names.ts';
 import { listSchemaProblems, type SpecValidator } from '../deployments/apply-patch.ts';
-import type { Caller } from '../http/caller.ts';
-import { type Command, toWriteContext } from '../use-cases/command.ts';
-import { chooseNamespace } from '../use-cases/names.ts';
 import { scheduleProblem } from './backups.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';

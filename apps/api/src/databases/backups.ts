@@ -10,7 +10,7 @@ import {
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
-import { clusterDeadlineMs, orNull, orUnserved } from '../cluster/connection.ts';
+import { clusterDeadlineMs, orNull, orUnserved } from '../common/cluster/connection.ts';
 
 /** @throws WindlassError if the database's operator isn't known yet */
 export function requireBackupDriver({ engine, operator, name }: DatabaseRecord): BackupDriver {

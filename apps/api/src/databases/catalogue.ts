@@ -2,7 +2,7 @@
 import { type Driver, drivers, findDrivers, type Offer } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
-import { clusterFailure } from '../cluster/connection.ts';
+import { clusterFailure } from '../common/cluster/connection.ts';
 
 /** A client waits for the response, and a database can be accepted without the catalogue. */
 const catalogueDeadlineMs = 2_000;

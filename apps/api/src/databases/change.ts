@@ -13,9 +13,9 @@ import {
   writeSettings,
 } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { requireRole } from '../auth/roles.ts';
-import { type Caller, toActor, toScope } from '../http/caller.ts';
-import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
+import { requireRole } from '../common/auth/roles.ts';
+import { type Caller, toActor, toScope } from '../common/http/caller.ts';
+import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { findOffer } from './catalogue.ts';
 import { checkOperation, toSpecChange } from './check-operation.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';

@@ -2,8 +2,8 @@ import { required } from '@windlass/base';
 import type { DatabaseOperation } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { expect, it } from 'vitest';
+import { createWaitSlots } from '../common/use-cases/wait-slots.ts';
 import { testCaller } from '../testing/teams.ts';
-import { createWaitSlots } from '../use-cases/wait-slots.ts';
 import { waitForOperations } from './complete.ts';
 
 it('survives a failover of PostgreSQL: an accepted operation never gets a 503', async () => {

@@ -7,10 +7,10 @@ import type {
   DatabaseStore,
   OperationOutcome,
 } from '@windlass/database-store';
-import { type Caller, getCurrentScope, toScope } from '../http/caller.ts';
-import type { Command } from '../use-cases/command.ts';
-import { accessLost } from '../use-cases/errors.ts';
-import { nullIfUnavailable, type WaitSlot } from '../use-cases/wait-slots.ts';
+import { type Caller, getCurrentScope, toScope } from '../common/http/caller.ts';
+import type { Command } from '../common/use-cases/command.ts';
+import { accessLost } from '../common/use-cases/errors.ts';
+import { nullIfUnavailable, type WaitSlot } from '../common/use-cases/wait-slots.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { toError } from './errors.ts';
 import { requireOperation } from './find.ts';

@@ -14,10 +14,10 @@ import {
 } from '@windlass/database-model';
 import { DatabaseStatus, type NewDatabase } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { buildNamespaceContext } from '../auth/namespaces.ts';
-import { type Caller, toScope } from '../http/caller.ts';
-import { type Command, toWriteContext } from '../use-cases/command.ts';
-import { chooseNamespace } from '../use-cases/names.ts';
+import { buildNamespaceContext } from '../common/auth/namespaces.ts';
+import { type Caller, toScope } from '../common/http/caller.ts';
+import { type Command, toWriteContext } from '../common/use-cases/command.ts';
+import { chooseNamespace } from '../common/use-cases/names.ts';
 import { scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';

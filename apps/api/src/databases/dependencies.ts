@@ -3,9 +3,9 @@ import type { DatabaseStore, OperationContext } from '@windlass/database-store';
 import type { RequestStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
-import type { AdoptionAdmission, NamespaceAdmission } from '../auth/namespaces.ts';
-import type { LogStreams } from '../cluster/log-streams.ts';
-import type { WaitSlots } from '../use-cases/wait-slots.ts';
+import type { AdoptionAdmission, NamespaceAdmission } from '../common/auth/namespaces.ts';
+import type { LogStreams } from '../common/cluster/log-streams.ts';
+import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
 
 export type DatabaseDeps = {
   readonly databases: DatabaseStore;

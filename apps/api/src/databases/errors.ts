@@ -9,7 +9,7 @@ import {
   type PutDatabaseOutcome,
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { payloadMismatch } from '../use-cases/errors.ts';
+import { payloadMismatch } from '../common/use-cases/errors.ts';
 
 type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
 

@@ -2,7 +2,7 @@
 import { type Driver, getDriver } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { type Caller, toScope } from '../http/caller.ts';
+import { type Caller, toScope } from '../common/http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { noDatabase, noOperation } from './errors.ts';
 

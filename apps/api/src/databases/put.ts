@@ -17,8 +17,8 @@ import {
 } from '@windlass/database-store';
 import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
-import { toDryRunProblems } from '../http/dry-run.ts';
-import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
+import { toDryRunProblems } from '../common/http/dry-run.ts';
+import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { scheduleProblem } from './backups.ts';
 import { findOffer } from './catalogue.ts';
 import { type ChangeResult, completeChange } from './complete.ts';

@@ -13,7 +13,7 @@ import type {
 } from '@windlass/database-store';
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
-import type { JobReports } from '../overview/sources.ts';
+import type { JobReports } from '../common/use-cases/reports.ts';
 import { findConflict } from './check-operation.ts';
 
 const changeStates = {

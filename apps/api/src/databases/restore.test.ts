@@ -2,7 +2,7 @@
 import { defaultSpec } from '@windlass/database-model';
 import { WindlassError } from '@windlass/errors';
 import { expect, it } from 'vitest';
-import type { Caller } from '../http/caller.ts';
+import type { Caller } from '../common/http/caller.ts';
 import { prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';

@@ -18,8 +18,8 @@ import {
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { clusterDeadlineMs, orUnserved, requireKube } from '../cluster/connection.ts';
-import { type Caller, toScope } from '../http/caller.ts';
+import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
+import { type Caller, toScope } from '../common/http/caller.ts';
 import { readBackups, requireBackup, requireBackupDriver } from './backups.ts';
 import type { EngineOffer } from './catalogue.ts';
 import type { DatabaseDeps } from './dependencies.ts';

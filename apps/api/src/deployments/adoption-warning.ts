@@ -2,7 +2,7 @@
 import { isManaged, labelNames } from '@windlass/base';
 import { findManagingTool, Tool, toolTitles } from '@windlass/deployment-model';
 import { type Deployment, type KubeClient, KubeError, secrets } from '@windlass/kube';
-import { clusterDeadlineMs } from '../cluster/connection.ts';
+import { clusterDeadlineMs } from '../common/cluster/connection.ts';
 
 /** Anyone can set the annotation, and its value goes into a label selector and a header. */
 const releaseName = /^[a-z0-9](?:[a-z0-9.-]{0,51}[a-z0-9])?$/;

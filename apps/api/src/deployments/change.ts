@@ -19,9 +19,9 @@ import {
 } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import type { Scope, Transaction } from '@windlass/postgres';
-import { requireKube } from '../cluster/connection.ts';
-import type { Caller } from '../http/caller.ts';
-import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
+import { requireKube } from '../common/cluster/connection.ts';
+import type { Caller } from '../common/http/caller.ts';
+import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { applyPatch, checkReplicas, type SpecValidator } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';

@@ -1,6 +1,6 @@
 import { type KubeClient, KubeError, type KubeObject, secrets } from '@windlass/kube';
 import { expect, it } from 'vitest';
-import { createSlots } from '../http/slots.ts';
+import { createSlots } from '../common/http/slots.ts';
 import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
 
 const rejection = (status: number, reason: string) =>

@@ -34,8 +34,8 @@ import {
   secrets,
   toUserLabel,
 } from '@windlass/kube';
-import { clusterDeadlineMs, clusterFailure } from '../cluster/connection.ts';
-import type { Slots } from '../http/slots.ts';
+import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
+import type { Slots } from '../common/http/slots.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];

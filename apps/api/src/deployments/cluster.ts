@@ -15,10 +15,15 @@ import {
   type Pod,
   type ReplicaSet,
 } from '@windlass/kube';
-import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
-import { listEventsWithPods } from '../cluster/events.ts';
-import { listPods, presentPod } from '../cluster/pods.ts';
-import type { ClusterEvent, Pod as ShownPod } from '../cluster/schemas.ts';
+import {
+  clusterDeadlineMs,
+  fromCluster,
+  orNull,
+  requireKube,
+} from '../common/cluster/connection.ts';
+import { listEventsWithPods } from '../common/cluster/events.ts';
+import { listPods, presentPod } from '../common/cluster/pods.ts';
+import type { ClusterEvent, Pod as ShownPod } from '../common/cluster/schemas.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
 /** Replica sets whose events are read. Each one costs Kubernetes a full scan of its events. */

@@ -1,8 +1,8 @@
 /** The last step of a use case: after a change or a read, waits if the client has set `wait`. */
 import type { RequestRecord } from '@windlass/deployment-store';
-import { toActor, toScope } from '../http/caller.ts';
-import type { Command } from '../use-cases/command.ts';
-import type { WaitSlot } from '../use-cases/wait-slots.ts';
+import { toActor, toScope } from '../common/http/caller.ts';
+import type { Command } from '../common/use-cases/command.ts';
+import type { WaitSlot } from '../common/use-cases/wait-slots.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunChange } from './dry-run.ts';
 import { type Outcome, toError } from './errors.ts';

@@ -7,7 +7,7 @@ import {
 } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
-import { type Caller, toScope } from '../http/caller.ts';
+import { type Caller, toScope } from '../common/http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
 type Filled<Body> = {

@@ -12,9 +12,9 @@ import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-
 import type { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore, Scope, Transaction } from '@windlass/postgres';
-import type { LogStreams } from '../cluster/log-streams.ts';
-import type { Slots } from '../http/slots.ts';
-import type { WaitSlots } from '../use-cases/wait-slots.ts';
+import type { LogStreams } from '../common/cluster/log-streams.ts';
+import type { Slots } from '../common/http/slots.ts';
+import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
 
 export type DeploymentDeps = {
   readonly requests: RequestStore;

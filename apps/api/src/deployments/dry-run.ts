@@ -13,9 +13,9 @@ import {
 } from '@windlass/deployment-model';
 import type { Quota, RequestRecord } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
-import { requireKube } from '../cluster/connection.ts';
-import { type Caller, toScope } from '../http/caller.ts';
-import { toDryRunProblems } from '../http/dry-run.ts';
+import { requireKube } from '../common/cluster/connection.ts';
+import { type Caller, toScope } from '../common/http/caller.ts';
+import { toDryRunProblems } from '../common/http/dry-run.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { addressTaken, type Outcome, objectTaken, quotaExceeded, toError } from './errors.ts';

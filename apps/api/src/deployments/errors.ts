@@ -13,7 +13,7 @@ import type {
   RequestTarget,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { payloadMismatch } from '../use-cases/errors.ts';
+import { payloadMismatch } from '../common/use-cases/errors.ts';
 
 /** What the transaction of a use case returns. */
 export type Outcome =

@@ -10,8 +10,8 @@ import {
 } from '@windlass/deployment-model';
 import { type RequestRecord, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { clusterDeadlineMs, fromCluster, requireKube } from '../cluster/connection.ts';
-import { type Caller, toScope } from '../http/caller.ts';
+import { clusterDeadlineMs, fromCluster, requireKube } from '../common/cluster/connection.ts';
+import { type Caller, toScope } from '../common/http/caller.ts';
 import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import { readLiveDeployment } from './cluster.ts';
 import { checkCreation } from './create.ts';

@@ -12,7 +12,7 @@ import {
 } from '@windlass/deployment-model';
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import type { Caller } from '../http/caller.ts';
+import type { Caller } from '../common/http/caller.ts';
 import { identifierTaken } from './errors.ts';
 import type { Adoption } from './read-adoption.ts';
 import type { AdoptBody } from './schemas/adoption.ts';

@@ -18,9 +18,9 @@ import {
   readPutState,
   recordPutKey,
 } from '@windlass/deployment-store';
-import { requireKube } from '../cluster/connection.ts';
-import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
-import { chooseNamespace } from '../use-cases/names.ts';
+import { requireKube } from '../common/cluster/connection.ts';
+import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
+import { chooseNamespace } from '../common/use-cases/names.ts';
 import { checkReplicas, immutableProblem, invalidChange } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation, checkCreation } from './create.ts';

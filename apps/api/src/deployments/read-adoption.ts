@@ -15,12 +15,17 @@ import {
 import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
-import { buildNamespaceContext, createAdoptionAdmission } from '../auth/namespaces.ts';
-import { requireRole } from '../auth/roles.ts';
-import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
-import type { Caller } from '../http/caller.ts';
-import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
-import { chooseNamespace } from '../use-cases/names.ts';
+import { buildNamespaceContext, createAdoptionAdmission } from '../common/auth/namespaces.ts';
+import { requireRole } from '../common/auth/roles.ts';
+import {
+  clusterDeadlineMs,
+  fromCluster,
+  orNull,
+  requireKube,
+} from '../common/cluster/connection.ts';
+import type { Caller } from '../common/http/caller.ts';
+import { toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
+import { chooseNamespace } from '../common/use-cases/names.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
 import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';

@@ -10,7 +10,7 @@ import {
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
-import { type Caller, toActor, toScope } from '../http/caller.ts';
+import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { noDeadLetter } from './errors.ts';
 import { admitChange } from './policy.ts';

@@ -10,8 +10,8 @@ import { problemsShownMax } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
-import type { Pod } from '../cluster/schemas.ts';
-import type { JobReports } from '../overview/sources.ts';
+import type { Pod } from '../common/cluster/schemas.ts';
+import type { JobReports } from '../common/use-cases/reports.ts';
 import { readPods } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 

@@ -23,10 +23,15 @@ import { type RequestRecord, readJobs } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs } from '@windlass/kube';
 import { type AuditData } from '@windlass/postgres';
-import { buildNamespaceContext } from '../auth/namespaces.ts';
-import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
-import { type Caller, toActor, toScope } from '../http/caller.ts';
-import { payloadMismatch, toPolicyError, violationProblem } from '../use-cases/errors.ts';
+import { buildNamespaceContext } from '../common/auth/namespaces.ts';
+import {
+  clusterDeadlineMs,
+  fromCluster,
+  orNull,
+  requireKube,
+} from '../common/cluster/connection.ts';
+import { type Caller, toActor, toScope } from '../common/http/caller.ts';
+import { payloadMismatch, toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
 import { readLiveDeployment } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { toError } from './errors.ts';

@@ -3,11 +3,11 @@ import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/de
 import { WindlassError } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { Wait } from '../common/use-cases/command.ts';
+import { createWaitSlots } from '../common/use-cases/wait-slots.ts';
 import { createActivityFeed } from '../events/activity-feed.ts';
 import { memoryFeed } from '../testing/memory-feed.ts';
 import { testCaller } from '../testing/teams.ts';
-import type { Wait } from '../use-cases/command.ts';
-import { createWaitSlots } from '../use-cases/wait-slots.ts';
 import { waitForRollout } from './wait-for-rollout.ts';
 
 const log = createLog({

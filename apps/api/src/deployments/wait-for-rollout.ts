@@ -17,9 +17,9 @@ import {
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { isInScope } from '@windlass/postgres';
-import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { accessLost } from '../use-cases/errors.ts';
-import { nullIfUnavailable, type WaitSlot } from '../use-cases/wait-slots.ts';
+import { type Caller, getCurrentScope } from '../common/http/caller.ts';
+import { accessLost } from '../common/use-cases/errors.ts';
+import { nullIfUnavailable, type WaitSlot } from '../common/use-cases/wait-slots.ts';
 import { presentHealth } from './schemas/deployment.ts';
 import { type Waited, WaitOutcome } from './schemas/request.ts';
 

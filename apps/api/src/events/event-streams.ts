@@ -16,8 +16,8 @@ import {
   type Scope,
 } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
-import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { createSlots } from '../http/slots.ts';
+import { type Caller, getCurrentScope } from '../common/http/caller.ts';
+import { createSlots } from '../common/http/slots.ts';
 import type { ActivityFeed, Membership } from './activity-feed.ts';
 import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts';
 

@@ -2,13 +2,13 @@
 import type { RequestStore } from '@windlass/deployment-store';
 import { type ActivityFilter, SubjectKind } from '@windlass/postgres';
 import { Type } from 'typebox';
+import type { ApiServer } from '../common/http/api-server.ts';
+import { toScope } from '../common/http/caller.ts';
+import { idempotencyKey } from '../common/http/schemas/primitives.ts';
+import { eventStreamContent, problemResponses } from '../common/http/schemas/responses.ts';
 import { databaseNameSchema } from '../databases/schemas/fields.ts';
 import { requireRequest } from '../deployments/find.ts';
 import { identifierSchema } from '../deployments/schemas/request.ts';
-import type { ApiServer } from '../http/api-server.ts';
-import { toScope } from '../http/caller.ts';
-import { idempotencyKey } from '../http/schemas/primitives.ts';
-import { eventStreamContent, problemResponses } from '../http/schemas/responses.ts';
 import type { EventStreams } from './event-streams.ts';
 
 const eventIdLengthMax = 128;
@@ -43,9 +43,7 @@ export function streamEventsRoute(
   streams: EventStreams,
   requests: RequestStore,
 ): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/events',
+  server.get('/api/v1/events', {
     exposeHeadRoute: false,
     config: { action: 'events.stream' },
     schema: {

@@ -4,7 +4,7 @@
  */
 import { WindlassError } from '@windlass/errors';
 import type { LockCluster, ScopeName } from '@windlass/lock-status';
-import type { Caller } from '../http/caller.ts';
+import type { Caller } from '../common/http/caller.ts';
 import type { LockDeps } from './dependencies.ts';
 
 /** Returns the namespace that this key or prefix belongs to, or null if it is none of these. */

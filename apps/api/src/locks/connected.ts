@@ -19,7 +19,7 @@ import {
 } from '@windlass/lock-status';
 import type { Actor } from '@windlass/postgres';
 import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
-import { invalidCursor } from '../http/page.ts';
+import { invalidCursor } from '../common/http/page.ts';
 import { findNamespace, isTenant } from './access.ts';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
 import {

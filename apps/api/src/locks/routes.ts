@@ -1,12 +1,11 @@
 /** The endpoints for locks. Read next: access.ts. */
 import { WindlassError } from '@windlass/errors';
-import { requireRole } from '../auth/roles.ts';
-import type { ApiServer } from '../http/api-server.ts';
-import { toActor } from '../http/caller.ts';
-import { pageLimitDefault } from '../http/page.ts';
-import { noQuery } from '../http/schemas/parameters.ts';
-import { reference } from '../http/schemas/primitives.ts';
-import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import { requireRole } from '../common/auth/roles.ts';
+import type { ApiServer } from '../common/http/api-server.ts';
+import { toActor } from '../common/http/caller.ts';
+import { pageLimitDefault } from '../common/http/page.ts';
+import { reference } from '../common/http/schemas/primitives.ts';
+import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import { findNamespace, narrowPrefix, requireTenant, toForeignKeyError } from './access.ts';
 import { forceReleaseAction, type LockDeps } from './dependencies.ts';
 import {
@@ -17,19 +16,14 @@ import {
   reasonBytesMax,
 } from './schemas.ts';
 
-export const lockRoutes = [listLocksRoute, lockClusterRoute, forceReleaseRoute];
-
-function listLocksRoute(server: ApiServer, locks: LockDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/locks',
+export function lockRoutes(server: ApiServer, locks: LockDeps): void {
+  server.get('/api/v1/locks', {
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'listLocks',
       summary: 'List held locks',
       description:
         'Returns the holders and the queue of each lock. For viewers and admins. If the lock manager enforces tenants, members get the locks whose key starts with `<namespace>/`, for the namespaces of their teams.',
-      tags: ['locks'],
       querystring: locksQuery,
       response: {
         200: jsonResponse('A page of locks.', 'LockList'),
@@ -47,19 +41,14 @@ function listLocksRoute(server: ApiServer, locks: LockDeps): void {
       return locks.list({ scope, prefixes, isMember, waited, cursor, limit });
     },
   });
-}
 
-function lockClusterRoute(server: ApiServer, locks: LockDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/locks/cluster',
+  server.get('/api/v1/locks/cluster', {
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'getLockCluster',
       summary: 'Get the status of the lock nodes',
       description:
         'Returns which nodes and regions are up, the leader, and the lag of each follower. Also works without a leader. For viewers and admins.',
-      tags: ['locks'],
       querystring: clusterQuery,
       response: {
         200: jsonResponse('The nodes and regions.', 'LockCluster'),
@@ -71,20 +60,14 @@ function lockClusterRoute(server: ApiServer, locks: LockDeps): void {
       return locks.cluster(query.scope ?? 'REGIONAL');
     },
   });
-}
 
-function forceReleaseRoute(server: ApiServer, locks: LockDeps): void {
-  server.route({
-    method: 'POST',
-    url: '/api/v1/locks/force-release',
+  server.post('/api/v1/locks/force-release', {
     config: { action: forceReleaseAction },
     schema: {
       operationId: 'forceReleaseLock',
       summary: 'Force-release a lock',
       description:
         'Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins. If the lock manager enforces tenants, also for the members of the namespace that the key starts with.',
-      tags: ['locks'],
-      querystring: noQuery,
       body: reference<ForceRelease>('ForceRelease'),
       response: {
         200: jsonResponse('The lock was released.', 'ForceReleased'),

@@ -8,7 +8,8 @@ import {
   waitersShownMax,
 } from '@windlass/lock-status';
 import { type Static, Type } from 'typebox';
-import { listQuery } from '../http/page.ts';
+import { listQuery } from '../common/http/page.ts';
+import { schemaFor } from '../common/http/schemas/diagnosis.ts';
 import {
   integer,
   nullableInteger,
@@ -18,8 +19,7 @@ import {
   reference,
   text,
   timestamp,
-} from '../http/schemas/primitives.ts';
-import { schemaFor } from '../overview/schemas.ts';
+} from '../common/http/schemas/primitives.ts';
 
 /** The lock manager's limit. */
 export const keyBytesMax = 1_024;

@@ -2,12 +2,11 @@
 import { type Diagnosis, restrictToAccess } from '@windlass/diagnosis';
 import { isInScope } from '@windlass/postgres';
 import { Type } from 'typebox';
-import type { ApiServer } from '../http/api-server.ts';
-import { type Caller, toScope } from '../http/caller.ts';
-import { namespaceFilter, namespaceQuery } from '../http/page.ts';
-import { noQuery } from '../http/schemas/parameters.ts';
-import { text } from '../http/schemas/primitives.ts';
-import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import type { ApiServer } from '../common/http/api-server.ts';
+import { type Caller, toScope } from '../common/http/caller.ts';
+import { namespaceFilter, namespaceQuery } from '../common/http/page.ts';
+import { text } from '../common/http/schemas/primitives.ts';
+import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import type { OverviewReader } from './sources.ts';
 import { waitMsDefault } from './timed-reader.ts';
 
@@ -23,16 +22,13 @@ const waitHeaders = Type.Object({
 });
 
 export function overviewRoutes(server: ApiServer, reader: OverviewReader): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/overview',
+  server.get('/api/v1/overview', {
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'getOverview',
       summary: 'Get the status overview',
       description:
         'Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters.',
-      tags: ['overview'],
       querystring: Type.Object(namespaceQuery, { additionalProperties: false }),
       headers: waitHeaders,
       response: { 200: jsonResponse('The overview.', 'Overview'), ...problemResponses() },
@@ -46,18 +42,14 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       return { ...overview, problems: presentToCaller(overview.problems, caller) };
     },
   });
-  server.route({
-    method: 'GET',
-    url: '/api/v1/why/:name',
+  server.get('/api/v1/why/:name', {
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'explain',
       summary: 'Explain the state of a resource',
       description:
         'Returns a diagnosis for each deployment, database, stream application and held lock with this name: its state, the cause, the impact, and the next steps.',
-      tags: ['overview'],
       params: Type.Object({ name: text('The name, or the key of a lock.', 512, 1) }),
-      querystring: noQuery,
       headers: waitHeaders,
       response: {
         200: jsonResponse('All resources with this name.', 'DiagnosisList'),

@@ -1,9 +1,9 @@
 /** Reads all parts of the overview in parallel. Read next: timed-reader.ts, @windlass/diagnosis. */
+
 import type { DatabaseStore } from '@windlass/database-store';
 import type { StatusStore } from '@windlass/deployment-store';
 import {
   assembleOverview,
-  type Change,
   chooseChanges,
   type Diagnosis,
   diagnoseReplication,
@@ -22,23 +22,11 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
 import type { FilteredScope, Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
+import { type JobReports } from '../common/use-cases/reports.ts';
 import { findNamespace } from '../locks/access.ts';
 import type { LockDeps } from '../locks/dependencies.ts';
 import type { StreamDeps } from '../streams/monitor.ts';
 import { createTimedReader, waitMsDefault } from './timed-reader.ts';
-
-/** The reports that deployments and databases provide, limited to the caller's scope. */
-export type JobReports = {
-  readonly report: (scope: FilteredScope) => Promise<PartReport>;
-  /** Empty if there is nothing with this name. */
-  readonly diagnose: (scope: Scope, name: string) => Promise<readonly Diagnosis[]>;
-  /** Newest first. */
-  readonly changes: (
-    scope: FilteredScope,
-    ageMs: number,
-    limit: number,
-  ) => Promise<readonly Change[]>;
-};
 
 export type OverviewSources = {
   readonly deployments: JobReports;

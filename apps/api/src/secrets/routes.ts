@@ -1,18 +1,18 @@
 /** The endpoints for secrets, and their schemas. Read next: secrets.ts. */
 import { secretKeyForm, secretKeyPattern } from '@windlass/base';
 import { type Static, Type } from 'typebox';
-import { clusterRateLimit } from '../cluster/connection.ts';
-import type { ApiServer } from '../http/api-server.ts';
-import { listQuery, pageSchema, readPage } from '../http/page.ts';
-import { namespaceSchema, noQuery } from '../http/schemas/parameters.ts';
+import { clusterRateLimit } from '../common/cluster/connection.ts';
+import type { ApiServer } from '../common/http/api-server.ts';
+import { listQuery, pageSchema, readPage } from '../common/http/page.ts';
+import { namespaceSchema } from '../common/http/schemas/parameters.ts';
 import {
   nullableInteger,
   nullableText,
   oneOf,
   subdomain,
   timestamp,
-} from '../http/schemas/primitives.ts';
-import { emptyResponse, jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+} from '../common/http/schemas/primitives.ts';
+import { emptyResponse, jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import { checkKeys, type Values } from './plan-secret.ts';
 import {
   deleteSecret,
@@ -92,15 +92,12 @@ const params = Type.Object({
 const problems = problemResponses('not-found', 'conflict');
 
 export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/secrets/:namespace',
+  server.get('/api/v1/secrets/:namespace', {
     config: { action: 'secret.list', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'listSecrets',
       summary: "List the secrets of a team's namespace",
       description: 'Sorted by name. No endpoint returns their values.',
-      tags: ['secrets'],
       params: Type.Object({ namespace: namespaceSchema }),
       querystring: listQuery({}),
       response: { 200: jsonResponse('A page of secrets.', 'SecretList'), ...problems },
@@ -113,16 +110,13 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
         (secret) => secret,
       ),
   });
-  server.route({
-    method: 'PATCH',
-    url,
+  server.patch(url, {
     config: { action: 'secret.update', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'patchSecret',
       summary: 'Set or remove keys of a secret',
       description:
         'Creates the secret if necessary, and keeps its other keys. Restarts the deployments that use it, unless they were created or restarted since its last change. So it is safe to retry.',
-      tags: ['secrets'],
       params,
       querystring: Type.Object(
         { restart: Type.Optional(Type.Boolean({ description: 'False: restarts nothing.' })) },
@@ -147,17 +141,13 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
         onlyNew: headers['if-none-match'] !== undefined,
       }),
   });
-  server.route({
-    method: 'DELETE',
-    url,
+  server.delete(url, {
     config: { action: 'secret.delete', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'deleteSecret',
       summary: 'Delete a secret',
       description: 'Rejected while a deployment uses it.',
-      tags: ['secrets'],
       params,
-      querystring: noQuery,
       response: { 204: emptyResponse('The secret is deleted.'), ...problems },
     },
     handler: async (request, reply) => {

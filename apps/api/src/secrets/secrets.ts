@@ -22,9 +22,9 @@ import {
   fromCluster,
   orNull,
   requireKube,
-} from '../cluster/connection.ts';
+} from '../common/cluster/connection.ts';
+import { type Caller, toActor } from '../common/http/caller.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';
-import { type Caller, toActor } from '../http/caller.ts';
 import {
   changedAtName,
   changedByName,

@@ -2,6 +2,7 @@
 import type { Diagnosis } from '@windlass/diagnosis';
 import { type Streams, workerStates } from '@windlass/stream-model/status';
 import { type Static, Type } from 'typebox';
+import { diagnosisSchemas, schemaFor } from '../common/http/schemas/diagnosis.ts';
 import {
   nullableInteger,
   nullableText,
@@ -9,8 +10,7 @@ import {
   oneOf,
   reference,
   timestamp,
-} from '../http/schemas/primitives.ts';
-import { diagnosisSchemas, schemaFor } from '../overview/schemas.ts';
+} from '../common/http/schemas/primitives.ts';
 
 const shardFields = {
   id: Type.String({ description: 'Such as `shardId-000000000017`.' }),

@@ -4,7 +4,7 @@ import { WindlassError } from '@windlass/errors';
 import { superviseLoop, withDeadline } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import type { CallerTeams, Identity } from '../http/caller.ts';
+import type { CallerTeams, Identity } from '../common/http/caller.ts';
 import {
   buildMembership,
   getCallerTeams,

@@ -1,7 +1,7 @@
 /** Who is in which team's namespace. Pure. Read next: directory.ts, which keeps this up to date. */
 import { isReservedNamespace, type SafetyPolicy } from '@windlass/deployment-model';
 import type { TeamNamespace } from '@windlass/postgres';
-import type { CallerTeams, Identity } from '../http/caller.ts';
+import type { CallerTeams, Identity } from '../common/http/caller.ts';
 
 export type NamespaceRules = Pick<SafetyPolicy, 'namespacesAllowed' | 'ownNamespace'>;
 

@@ -1,11 +1,10 @@
 /** GET /api/v1/me */
 import { isReservedNamespace } from '@windlass/deployment-model';
 import { type Static, Type } from 'typebox';
-import type { ApiServer } from '../http/api-server.ts';
-import type { Caller } from '../http/caller.ts';
-import { noQuery } from '../http/schemas/parameters.ts';
-import { nullableText, oneOf } from '../http/schemas/primitives.ts';
-import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import type { ApiServer } from '../common/http/api-server.ts';
+import type { Caller } from '../common/http/caller.ts';
+import { nullableText, oneOf } from '../common/http/schemas/primitives.ts';
+import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import type { NamespaceRules } from './membership.ts';
 
 export type NamespaceSettings = NamespaceRules & { readonly defaultNamespace: string };
@@ -49,16 +48,13 @@ export function meRoute(
   connectedJobs: () => Me['jobs'],
   enforcesLockTenants: () => boolean,
 ): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/me',
+  server.get('/api/v1/me', {
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'getMe',
       summary: 'Get your groups, teams and namespaces',
       description: 'Start here if you get 404 for a resource of your team.',
       tags: ['teams'],
-      querystring: noQuery,
       response: { 200: jsonResponse('The caller.', 'Me'), ...problemResponses() },
     },
     handler: ({ caller }, reply) => {

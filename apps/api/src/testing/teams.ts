@@ -1,6 +1,6 @@
 /** Teams for tests. With a running API, use `setTeams` of test-api.ts. */
 import type { TeamNamespace } from '@windlass/postgres';
-import type { Caller } from '../http/caller.ts';
+import type { Caller } from '../common/http/caller.ts';
 import { buildMembership, getCallerTeams } from '../teams/membership.ts';
 
 /** Lists that are left out are empty. */

@@ -1,4 +1,4 @@
-/** The settings that the API serves before sign-in: apps/api/src/console/settings.ts. */
+/** The settings that the API serves before sign-in: apps/api/src/site/console/settings.ts. */
 import { apiUrl } from '../data/api-url.ts';
 
 export type Provider = {

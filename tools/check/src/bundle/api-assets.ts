@@ -6,8 +6,8 @@ import type { BundledPackage } from './third-party.ts';
 
 const root = resolve(import.meta.dirname, '../../../..');
 /** These modules look for the files in `console` and `docs`, next to their own code. */
-const consoleRoute = join(root, 'apps/api/src/console/route.ts');
-const runbooksRoute = join(root, 'apps/api/src/runbooks/route.ts');
+const consoleRoute = join(root, 'apps/api/src/site/console/route.ts');
+const runbooksRoute = join(root, 'apps/api/src/site/runbooks/route.ts');
 /** The build takes seconds. */
 const buildDeadlineMs = 300_000;
 

@@ -1,9 +1,9 @@
 /** POST /api/v1/databases/:id/adopt and /unadopt */
-import { clusterRateLimit } from '../../cluster/connection.ts';
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { changeHeaders, createHeaders, emptyBody } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import { clusterRateLimit } from '../../common/cluster/connection.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { adoptDatabase } from '../adopt.ts';
 import { unadoptDatabase } from '../change.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
@@ -11,8 +11,6 @@ import { adoptDatabaseReference } from '../schemas/adoption.ts';
 import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
 import { adoptedSpecSchema, putParams, putQuery } from '../schemas/put.ts';
 import { databasesPath, sendOperation } from './respond.ts';
-
-export const databaseAdoptionRoutes = [adoptDatabaseRoute, unadoptDatabaseRoute];
 
 const problems = [
   'malformed-body',
@@ -24,17 +22,14 @@ const problems = [
 ] as const;
 const retryOrDryRun = { anyOf: [{ $ref: 'AcceptedOperation#' }, { $ref: 'DatabaseDryRun#' }] };
 
-function adoptDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'POST',
-    url: `${databasesPath}/:id/adopt`,
+export function databaseAdoptionRoutes(server: ApiServer, deps: DatabaseDeps): void {
+  server.post(`${databasesPath}/:id/adopt`, {
     config: { action: 'database.adopt', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'adoptDatabase',
       summary: 'Take over a running database',
       description:
         'Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts.',
-      tags: ['databases'],
       params: putParams,
       querystring: putQuery,
       headers: createHeaders,
@@ -57,19 +52,14 @@ function adoptDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       return 'database' in result ? sendOperation(reply, result) : reply.send(result);
     },
   });
-}
 
-function unadoptDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'POST',
-    url: `${databasesPath}/:id/unadopt`,
+  server.post(`${databasesPath}/:id/unadopt`, {
     config: { action: 'database.unadopt' },
     schema: {
       operationId: 'unadoptDatabase',
       summary: 'Stop managing a database, and leave it running',
       description:
         'Removes the labels and annotations of Windlass, and frees the name. Only admins can do this for a database that Windlass has created, or in a namespace without a team.',
-      tags: ['databases'],
       params: databaseParams,
       querystring: operationWaitQuery,
       headers: changeHeaders,

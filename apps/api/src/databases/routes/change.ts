@@ -1,17 +1,16 @@
 /** PATCH and DELETE /api/v1/databases/:id */
+
 import { Type } from 'typebox';
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { changeHeaders, noQuery } from '../../http/schemas/parameters.ts';
-import { oneOf } from '../../http/schemas/primitives.ts';
-import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { changeHeaders, noQuery } from '../../common/http/schemas/parameters.ts';
+import { oneOf } from '../../common/http/schemas/primitives.ts';
+import { jsonResponse, problemResponses, tagHeader } from '../../common/http/schemas/responses.ts';
 import { changeSettings, deleteDatabase } from '../change.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { changeDatabaseReference, getDatabaseEtag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
 import { databasesPath, sendOperation } from './respond.ts';
-
-export const changeDatabaseRoutes = [patchDatabaseRoute, deleteDatabaseRoute];
 
 const deletionQuery = Type.Object(
   {
@@ -26,16 +25,13 @@ const deletionQuery = Type.Object(
   { additionalProperties: false },
 );
 
-function patchDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'PATCH',
-    url: `${databasesPath}/:id`,
+export function changeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
+  server.patch(`${databasesPath}/:id`, {
     config: { action: 'database.change' },
     schema: {
       operationId: 'changeDatabase',
       summary: 'Change the deletion protection or the drift policy',
       description: 'The drift policy decides what happens to direct edits of the resource.',
-      tags: ['databases'],
       params: databaseParams,
       querystring: noQuery,
       headers: changeHeaders,
@@ -53,19 +49,14 @@ function patchDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
         .send(presentDatabase(database, request.caller.teams));
     },
   });
-}
 
-function deleteDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'DELETE',
-    url: `${databasesPath}/:id`,
+  server.delete(`${databasesPath}/:id`, {
     config: { action: 'database.delete' },
     schema: {
       operationId: 'deleteDatabase',
       summary: 'Delete a database',
       description:
         'Its data is kept, unless you add `data=delete`. To remove the data later, delete the database again with `data=delete`.',
-      tags: ['databases'],
       params: databaseParams,
       querystring: deletionQuery,
       headers: changeHeaders,

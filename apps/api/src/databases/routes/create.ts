@@ -1,9 +1,9 @@
 /** POST /api/v1/databases, PUT /api/v1/databases/:id */
 
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { createHeaders, putHeaders } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
+import { jsonResponse, problemResponses, tagHeader } from '../../common/http/schemas/responses.ts';
 import { createDatabase } from '../create.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { putDatabase } from '../put.ts';
@@ -12,19 +12,24 @@ import { operationWaitQuery } from '../schemas/parameters.ts';
 import { putDatabaseReference, putParams, putQuery } from '../schemas/put.ts';
 import { databasesPath, sendOperation, sendPut } from './respond.ts';
 
-export const createDatabaseRoutes = [createDatabaseRoute, putDatabaseRoute];
+const unchangedOrDryRun = {
+  description: 'No difference, or a retry. With dryRun: what would happen.',
+  headers: tagHeader,
+  content: {
+    'application/json': {
+      schema: { anyOf: [{ $ref: 'DatabaseWithOperations#' }, { $ref: 'DatabaseDryRun#' }] },
+    },
+  },
+};
 
-function createDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'POST',
-    url: databasesPath,
+export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
+  server.post(databasesPath, {
     config: { action: 'database.create' },
     schema: {
       operationId: 'createDatabase',
       summary: 'Create a database',
       description:
         'Accepts the request and responds immediately, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.',
-      tags: ['databases'],
       querystring: operationWaitQuery,
       headers: createHeaders,
       body: createDatabaseReference,
@@ -47,29 +52,14 @@ function createDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       return sendOperation(reply, await createDatabase(deps, command, request.body));
     },
   });
-}
 
-const unchangedOrDryRun = {
-  description: 'No difference, or a retry. With dryRun: what would happen.',
-  headers: tagHeader,
-  content: {
-    'application/json': {
-      schema: { anyOf: [{ $ref: 'DatabaseWithOperations#' }, { $ref: 'DatabaseDryRun#' }] },
-    },
-  },
-};
-
-function putDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'PUT',
-    url: `${databasesPath}/:id`,
+  server.put(`${databasesPath}/:id`, {
     config: { action: 'database.put' },
     schema: {
       operationId: 'putDatabase',
       summary: 'Create or update a database',
       description:
         'Creates the database if it does not exist. Otherwise, the differences become operations, which are accepted together or not at all. Without a difference, nothing is changed.',
-      tags: ['databases'],
       params: putParams,
       querystring: putQuery,
       headers: putHeaders,

@@ -7,10 +7,10 @@ import { databaseOperationRoutes } from './operations.ts';
 import { readDatabaseRoutes } from './read.ts';
 
 export const databaseRoutes = [
-  ...createDatabaseRoutes,
-  ...readDatabaseRoutes,
-  ...changeDatabaseRoutes,
-  ...databaseAdoptionRoutes,
-  ...databaseOperationRoutes,
-  ...observeDatabaseRoutes,
+  createDatabaseRoutes,
+  readDatabaseRoutes,
+  changeDatabaseRoutes,
+  databaseAdoptionRoutes,
+  databaseOperationRoutes,
+  observeDatabaseRoutes,
 ];

@@ -20,29 +20,23 @@ import {
   fromCluster,
   orNull,
   requireKube,
-} from '../../cluster/connection.ts';
-import { eventsRateLimit, listEventsWithPods } from '../../cluster/events.ts';
-import { logDescription, logQuery, logResponses, sendLogs } from '../../cluster/log-endpoint.ts';
-import { listPods, presentPod } from '../../cluster/pods.ts';
-import type { ApiServer } from '../../http/api-server.ts';
-import { toScope } from '../../http/caller.ts';
-import { noQuery } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+} from '../../common/cluster/connection.ts';
+import { eventsRateLimit, listEventsWithPods } from '../../common/cluster/events.ts';
+import {
+  logDescription,
+  logQuery,
+  logResponses,
+  sendLogs,
+} from '../../common/cluster/log-endpoint.ts';
+import { listPods, presentPod } from '../../common/cluster/pods.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { toScope } from '../../common/http/caller.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { readBackups } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireRunning, requireSource } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
-
-export const observeDatabaseRoutes = [
-  connectionRoute,
-  credentialsRoute,
-  databasePodsRoute,
-  databaseEventsRoute,
-  databaseLogsRoute,
-  listBackupsRoute,
-  driftRoute,
-];
 
 const tailLinesDefault = 500;
 
@@ -52,92 +46,13 @@ function describeRead(description: string, schemaName: string) {
     200: jsonResponse(description, schemaName),
     ...problemResponses('not-found', 'conflict'),
   };
-  return { tags: ['databases'], params: databaseParams, querystring: noQuery, response };
-}
-
-function databasePodsRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/pods`,
-    config: { action: 'database.pods', rateLimit: clusterRateLimit },
-    schema: {
-      operationId: 'listDatabasePods',
-      summary: 'List the pods of a database',
-      description: 'Read from the cluster, newest first.',
-      ...describeRead('The pods.', 'PodList'),
-    },
-    handler: async (request, reply) => {
-      const { database } = await requireRunning(deps, request.caller, request.params.id);
-      const pods = await listDatabasePods(requireKube(deps.kube), database);
-      const items = pods.map((pod) => ({ ...presentPod(pod), isPrimary: isPrimary(pod) }));
-      return reply.send({ items, nextCursor: null });
-    },
-  });
+  return { params: databaseParams, response };
 }
 
 /** KubeDB calls the primary of Redis `master`. */
 function isPrimary({ metadata: { labels } }: Pod): boolean {
   const role = labels?.['cnpg.io/instanceRole'] ?? labels?.['kubedb.com/role'];
   return role === 'primary' || role === 'master';
-}
-
-function databaseEventsRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/events`,
-    config: { action: 'database.events', rateLimit: eventsRateLimit },
-    schema: {
-      operationId: 'listDatabaseEvents',
-      summary: 'List the Kubernetes events of a database',
-      description:
-        'Events of its resource and its pods, newest first. Kubernetes keeps them for an hour.',
-      ...describeRead('The events.', 'ClusterEventList'),
-    },
-    handler: async (request, reply) => {
-      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
-      const { namespace, resourceName: name } = database;
-      const kube = requireKube(deps.kube);
-      const [resource, pods] = await Promise.all([
-        orNull(kube.get(driver.resource, { namespace, name, deadlineMs: clusterDeadlineMs })),
-        listDatabasePods(kube, database),
-      ]);
-      const owners = resource === null ? [] : [resource];
-      const items = await listEventsWithPods(kube, namespace, owners, pods);
-      return reply.send({ items: [...items], nextCursor: null });
-    },
-  });
-}
-
-function databaseLogsRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/logs`,
-    exposeHeadRoute: false,
-    config: { action: 'database.logs', rateLimit: clusterRateLimit },
-    schema: {
-      operationId: 'getDatabaseLogs',
-      summary: 'Get or follow the logs of a database',
-      description: logDescription,
-      tags: ['databases'],
-      params: databaseParams,
-      querystring: logQuery(tailLinesDefault),
-      response: logResponses,
-    },
-    handler: async (request, reply) => {
-      const { query } = request;
-      const { database } = await requireRunning(deps, request.caller, request.params.id);
-      const kube = requireKube(deps.kube);
-      await auditRead(deps, request, 'database.logs', database.name, database.namespace);
-      const pods = await listDatabasePods(kube, database);
-      return sendLogs(deps.logStreams, reply, query, {
-        kube,
-        namespace: database.namespace,
-        pods,
-        isVisible: async (scope) =>
-          (await deps.databases.getDatabase(scope, database.name))?.id === database.id,
-      });
-    },
-  });
 }
 
 /** Operators set this label on everything that belongs to a resource. */
@@ -150,10 +65,30 @@ function listDatabasePods(kube: KubeClient, database: DatabaseRecord) {
   );
 }
 
-function connectionRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/connection`,
+/** The external address, if the database's Service has the type LoadBalancer. */
+async function findExternalAddress(
+  kube: KubeClient | null,
+  { namespace }: DatabaseRecord,
+  { host, port }: ConnectionInfo,
+): Promise<{ host: string; port: number } | null> {
+  if (kube === null) return null;
+  // The host starts with the name of the Service.
+  const [name = ''] = host.split('.', 1);
+  const service = await orNull(
+    kube.get(services, { namespace, name, deadlineMs: clusterDeadlineMs }),
+  );
+  const [ingress] = service?.status?.loadBalancer?.ingress ?? [];
+  const address = ingress?.hostname ?? ingress?.ip;
+  if (address === undefined) return null;
+  return { host: address, port: ingress?.ports?.[0]?.port ?? port };
+}
+
+function fromBase64(text: string): string {
+  return Buffer.from(text, 'base64').toString('utf8');
+}
+
+export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
+  server.get(`${databasesPath}/:id/connection`, {
     config: { action: 'database.connection', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'getDatabaseConnection',
@@ -169,12 +104,8 @@ function connectionRoute(server: ApiServer, deps: DatabaseDeps): void {
       return reply.send({ ...info, external });
     },
   });
-}
 
-function credentialsRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/credentials`,
+  server.get(`${databasesPath}/:id/credentials`, {
     config: { action: 'database.credentials', showsCredentials: true, rateLimit: clusterRateLimit },
     schema: {
       operationId: 'getDatabaseCredentials',
@@ -201,34 +132,74 @@ function credentialsRoute(server: ApiServer, deps: DatabaseDeps): void {
       return reply.send({ username: fromBase64(username), password: fromBase64(password) });
     },
   });
-}
 
-/** The external address, if the database's Service has the type LoadBalancer. */
-async function findExternalAddress(
-  kube: KubeClient | null,
-  { namespace }: DatabaseRecord,
-  { host, port }: ConnectionInfo,
-): Promise<{ host: string; port: number } | null> {
-  if (kube === null) return null;
-  // The host starts with the name of the Service.
-  const [name = ''] = host.split('.', 1);
-  const service = await orNull(
-    kube.get(services, { namespace, name, deadlineMs: clusterDeadlineMs }),
-  );
-  const [ingress] = service?.status?.loadBalancer?.ingress ?? [];
-  const address = ingress?.hostname ?? ingress?.ip;
-  if (address === undefined) return null;
-  return { host: address, port: ingress?.ports?.[0]?.port ?? port };
-}
+  server.get(`${databasesPath}/:id/pods`, {
+    config: { action: 'database.pods', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'listDatabasePods',
+      summary: 'List the pods of a database',
+      description: 'Read from the cluster, newest first.',
+      ...describeRead('The pods.', 'PodList'),
+    },
+    handler: async (request, reply) => {
+      const { database } = await requireRunning(deps, request.caller, request.params.id);
+      const pods = await listDatabasePods(requireKube(deps.kube), database);
+      const items = pods.map((pod) => ({ ...presentPod(pod), isPrimary: isPrimary(pod) }));
+      return reply.send({ items, nextCursor: null });
+    },
+  });
 
-function fromBase64(text: string): string {
-  return Buffer.from(text, 'base64').toString('utf8');
-}
+  server.get(`${databasesPath}/:id/events`, {
+    config: { action: 'database.events', rateLimit: eventsRateLimit },
+    schema: {
+      operationId: 'listDatabaseEvents',
+      summary: 'List the Kubernetes events of a database',
+      description:
+        'Events of its resource and its pods, newest first. Kubernetes keeps them for an hour.',
+      ...describeRead('The events.', 'ClusterEventList'),
+    },
+    handler: async (request, reply) => {
+      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
+      const { namespace, resourceName: name } = database;
+      const kube = requireKube(deps.kube);
+      const [resource, pods] = await Promise.all([
+        orNull(kube.get(driver.resource, { namespace, name, deadlineMs: clusterDeadlineMs })),
+        listDatabasePods(kube, database),
+      ]);
+      const owners = resource === null ? [] : [resource];
+      const items = await listEventsWithPods(kube, namespace, owners, pods);
+      return reply.send({ items: [...items], nextCursor: null });
+    },
+  });
 
-function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/backups`,
+  server.get(`${databasesPath}/:id/logs`, {
+    exposeHeadRoute: false,
+    config: { action: 'database.logs', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'getDatabaseLogs',
+      summary: 'Get or follow the logs of a database',
+      description: logDescription,
+      params: databaseParams,
+      querystring: logQuery(tailLinesDefault),
+      response: logResponses,
+    },
+    handler: async (request, reply) => {
+      const { query } = request;
+      const { database } = await requireRunning(deps, request.caller, request.params.id);
+      const kube = requireKube(deps.kube);
+      await auditRead(deps, request, 'database.logs', database.name, database.namespace);
+      const pods = await listDatabasePods(kube, database);
+      return sendLogs(deps.logStreams, reply, query, {
+        kube,
+        namespace: database.namespace,
+        pods,
+        isVisible: async (scope) =>
+          (await deps.databases.getDatabase(scope, database.name))?.id === database.id,
+      });
+    },
+  });
+
+  server.get(`${databasesPath}/:id/backups`, {
     config: { action: 'database.backups', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'listDatabaseBackups',
@@ -260,12 +231,8 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
       });
     },
   });
-}
 
-function driftRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/drift`,
+  server.get(`${databasesPath}/:id/drift`, {
     config: { action: 'database.drift', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'getDatabaseDrift',

@@ -1,12 +1,12 @@
 /** Operations on databases: start, list, get, cancel and retry. */
 import { OperationType } from '@windlass/database-model';
 import { Type } from 'typebox';
-import type { ApiServer } from '../../http/api-server.ts';
-import { listQuery, readPage } from '../../http/page.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
-import { oneOf } from '../../http/schemas/primitives.ts';
-import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { listQuery, readPage } from '../../common/http/page.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
+import { oneOf } from '../../common/http/schemas/primitives.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { cancelOperation, retryOperation, startOperation } from '../change.ts';
 import { readOperation } from '../complete.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
@@ -15,29 +15,18 @@ import { presentOperation, startOperationReference } from '../schemas/operation.
 import { databaseParams, operationParams, operationWaitQuery } from '../schemas/parameters.ts';
 import { databasesPath, operationsPath, sendOperation } from './respond.ts';
 
-export const databaseOperationRoutes = [
-  startOperationRoute,
-  listOperationsRoute,
-  getOperationRoute,
-  cancelOperationRoute,
-  retryOperationRoute,
-];
-
 const listQuerySchema = listQuery({
   type: Type.Optional(oneOf('Only operations of this type.', Object.values(OperationType))),
 });
 
-function startOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'POST',
-    url: `${databasesPath}/:id/operations`,
+export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): void {
+  server.post(`${databasesPath}/:id/operations`, {
     config: { action: 'database.operate' },
     schema: {
       operationId: 'startDatabaseOperation',
       summary: 'Start an operation on a database',
       description:
         'Operations run one at a time, in order. `status` and `reason` show the result of each one.',
-      tags: ['databases'],
       params: databaseParams,
       querystring: operationWaitQuery,
       headers: changeHeaders,
@@ -50,18 +39,13 @@ function startOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       return sendOperation(reply, await startOperation(deps, command, params.id, body));
     },
   });
-}
 
-function listOperationsRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id/operations`,
+  server.get(`${databasesPath}/:id/operations`, {
     config: { action: 'database.operations' },
     schema: {
       operationId: 'listDatabaseOperations',
       summary: 'List the operations on a database',
       description: 'Newest first.',
-      tags: ['databases'],
       params: databaseParams,
       querystring: listQuerySchema,
       response: {
@@ -79,17 +63,12 @@ function listOperationsRoute(server: ApiServer, deps: DatabaseDeps): void {
       );
     },
   });
-}
 
-function getOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${operationsPath}/:id`,
+  server.get(`${operationsPath}/:id`, {
     config: { action: 'operation.read' },
     schema: {
       operationId: 'getOperation',
       summary: 'Get an operation',
-      tags: ['databases'],
       params: operationParams,
       querystring: operationWaitQuery,
       response: {
@@ -102,20 +81,14 @@ function getOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       return presentOperation(await readOperation(deps, command, request.params.id));
     },
   });
-}
 
-function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'POST',
-    url: `${operationsPath}/:id/cancel`,
+  server.post(`${operationsPath}/:id/cancel`, {
     config: { action: 'operation.cancel' },
     schema: {
       operationId: 'cancelOperation',
       summary: 'Cancel an operation that has not started',
       description: "Once the operator has started an operation, it can't be cancelled (409).",
-      tags: ['databases'],
       params: operationParams,
-      querystring: noQuery,
       headers: createHeaders,
       body: emptyBody,
       response: {
@@ -131,18 +104,13 @@ function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       return reply.code(202).send(presentOperation(operation));
     },
   });
-}
 
-function retryOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'POST',
-    url: `${operationsPath}/:id/retry`,
+  server.post(`${operationsPath}/:id/retry`, {
     config: { action: 'operation.retry' },
     schema: {
       operationId: 'retryOperation',
       summary: 'Retry an operation',
       description: 'Starts a new operation with the same change, if this one did not succeed.',
-      tags: ['databases'],
       params: operationParams,
       querystring: operationWaitQuery,
       headers: changeHeaders,

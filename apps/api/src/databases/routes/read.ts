@@ -1,9 +1,9 @@
 /** GET /api/v1/databases, GET /api/v1/databases/:id, GET /api/v1/databases/engines */
 import { DatabaseHealth, Engine } from '@windlass/database-model';
 import { Type } from 'typebox';
-import { fromCluster, requireKube } from '../../cluster/connection.ts';
-import type { ApiServer } from '../../http/api-server.ts';
-import { matchesNone } from '../../http/entity-tag.ts';
+import { fromCluster, requireKube } from '../../common/cluster/connection.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { matchesNone } from '../../common/http/entity-tag.ts';
 import {
   healthFilterSchema,
   listQuery,
@@ -12,23 +12,21 @@ import {
   shortNameFilterSchema,
   teamFilterSchema,
   userFilterSchema,
-} from '../../http/page.ts';
-import { namespaceSchema, noQuery, readHeaders } from '../../http/schemas/parameters.ts';
-import { oneOf } from '../../http/schemas/primitives.ts';
+} from '../../common/http/page.ts';
+import { namespaceSchema, readHeaders } from '../../common/http/schemas/parameters.ts';
+import { oneOf } from '../../common/http/schemas/primitives.ts';
 import {
   emptyResponse,
   jsonResponse,
   problemResponses,
   tagHeader,
-} from '../../http/schemas/responses.ts';
+} from '../../common/http/schemas/responses.ts';
 import { readCatalogue } from '../catalogue.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
 import { getDatabaseEtag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
-
-export const readDatabaseRoutes = [listDatabasesRoute, listEnginesRoute, getDatabaseRoute];
 
 const listQuerySchema = listQuery({
   namespace: Type.Optional(namespaceSchema),
@@ -40,16 +38,13 @@ const listQuerySchema = listQuery({
   user: Type.Optional(userFilterSchema),
 });
 
-function listDatabasesRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: databasesPath,
+export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
+  server.get(databasesPath, {
     schema: {
       operationId: 'listDatabases',
       summary: 'List databases',
       description:
         'Your databases and those of your teams, newest first, including deleted ones whose data is kept. Admins get the databases of all users.',
-      tags: ['databases'],
       querystring: listQuerySchema,
       response: {
         200: jsonResponse('A page of databases.', 'DatabaseList'),
@@ -59,17 +54,11 @@ function listDatabasesRoute(server: ApiServer, deps: DatabaseDeps): void {
     handler: (request) =>
       readPage(request, 'databases', deps.databases.listDatabases, presentDatabase),
   });
-}
 
-function listEnginesRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/engines`,
+  server.get(`${databasesPath}/engines`, {
     schema: {
       operationId: 'listEngines',
       summary: 'List the engines and versions that the cluster offers',
-      tags: ['databases'],
-      querystring: noQuery,
       response: {
         200: jsonResponse('The engines and versions.', 'EngineList'),
         ...problemResponses(),
@@ -85,19 +74,13 @@ function listEnginesRoute(server: ApiServer, deps: DatabaseDeps): void {
       return reply.send({ items });
     },
   });
-}
 
-function getDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${databasesPath}/:id`,
+  server.get(`${databasesPath}/:id`, {
     config: { action: 'database.read' },
     schema: {
       operationId: 'getDatabase',
       summary: 'Get a database',
-      tags: ['databases'],
       params: databaseParams,
-      querystring: noQuery,
       headers: readHeaders,
       response: {
         200: jsonResponse('The database.', 'Database', tagHeader),

@@ -1,7 +1,7 @@
 /** Converts the result of a use case into a response: status, headers and body. */
 import { required } from '@windlass/base';
 import type { FastifyReply } from 'fastify';
-import { toRelativeUrl } from '../../http/relative-url.ts';
+import { toRelativeUrl } from '../../common/http/relative-url.ts';
 import { type ChangeResult, isOpen } from '../complete.ts';
 import { getDatabaseEtag, presentDatabase } from '../schemas/database.ts';
 import { presentOperation } from '../schemas/operation.ts';

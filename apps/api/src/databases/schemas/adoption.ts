@@ -1,8 +1,8 @@
 /** The body of an adoption. */
 import { resourceNameLengthMax } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
-import { userIdForm, userIdLengthMax } from '../../http/caller.ts';
-import { label, reference } from '../../http/schemas/primitives.ts';
+import { userIdForm, userIdLengthMax } from '../../common/http/caller.ts';
+import { label, reference } from '../../common/http/schemas/primitives.ts';
 import { engineSchema } from './fields.ts';
 
 export const adoptDatabaseSchema = Type.Object(

@@ -6,7 +6,7 @@ import {
   nullableTimestamp,
   oneOf,
   timestamp,
-} from '../../http/schemas/primitives.ts';
+} from '../../common/http/schemas/primitives.ts';
 import { engineSchema } from './fields.ts';
 
 const addressSchema = {

@@ -9,11 +9,11 @@ import {
 } from '@windlass/database-model';
 import { type DatabaseRecord, DatabaseStatus } from '@windlass/database-store';
 import { type Static, Type } from 'typebox';
-import { toUnknownHealth } from '../../cluster/not-read.ts';
-import type { CallerTeams } from '../../http/caller.ts';
-import { entityTag } from '../../http/entity-tag.ts';
-import { pageSchema } from '../../http/page.ts';
-import { namespaceSchema } from '../../http/schemas/parameters.ts';
+import { toUnknownHealth } from '../../common/cluster/not-read.ts';
+import type { CallerTeams } from '../../common/http/caller.ts';
+import { entityTag } from '../../common/http/entity-tag.ts';
+import { pageSchema } from '../../common/http/page.ts';
+import { namespaceSchema } from '../../common/http/schemas/parameters.ts';
 import {
   nullableText,
   nullableTimestamp,
@@ -22,7 +22,7 @@ import {
   subdomain,
   teamSchema,
   timestamp,
-} from '../../http/schemas/primitives.ts';
+} from '../../common/http/schemas/primitives.ts';
 import { changeable, databaseNameSchema, engineSchema, scheduleSchema } from './fields.ts';
 import { databaseParams } from './parameters.ts';
 

@@ -7,7 +7,7 @@ import {
   replicasMax,
 } from '@windlass/database-model';
 import { Type } from 'typebox';
-import { integer, oneOf, qualifiedName } from '../../http/schemas/primitives.ts';
+import { integer, oneOf, qualifiedName } from '../../common/http/schemas/primitives.ts';
 
 export const databaseNameSchema = qualifiedName(
   'A name that is unique among all users, such as orders, or name.namespace, such as orders.shop.',

@@ -1,5 +1,5 @@
 /** The named schemas that the endpoints of databases refer to. */
-import { clusterSchemas } from '../../cluster/schemas.ts';
+import { clusterSchemas } from '../../common/cluster/schemas.ts';
 import { adoptDatabaseSchema } from './adoption.ts';
 import { clusterDataSchemas } from './cluster.ts';
 import {

@@ -7,14 +7,14 @@ import {
   OperationStep,
 } from '@windlass/database-store';
 import { type Static, Type } from 'typebox';
-import { pageSchema } from '../../http/page.ts';
+import { pageSchema } from '../../common/http/page.ts';
 import {
   nullableText,
   nullableTimestamp,
   oneOf,
   reference,
   timestamp,
-} from '../../http/schemas/primitives.ts';
+} from '../../common/http/schemas/primitives.ts';
 import type { Database } from './database.ts';
 import { changeable, scheduleSchema } from './fields.ts';
 

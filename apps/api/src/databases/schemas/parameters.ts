@@ -1,7 +1,7 @@
 /** Query and path parameters that several endpoints of databases share. */
 import { Type } from 'typebox';
-import { timeoutSecondsSchema } from '../../http/schemas/parameters.ts';
-import { oneOf, qualifiedName } from '../../http/schemas/primitives.ts';
+import { timeoutSecondsSchema } from '../../common/http/schemas/parameters.ts';
+import { oneOf, qualifiedName } from '../../common/http/schemas/primitives.ts';
 
 /** Accepts a name or an ID. Plain names are shorter than IDs, so they can't be confused. */
 export const databaseParams = Type.Object({

@@ -1,8 +1,8 @@
 /** The parameters, the body and the responses of PUT /databases/:id. */
 import { OperationType } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
-import { dryRunProperties } from '../../http/dry-run.ts';
-import { oneOf, reference } from '../../http/schemas/primitives.ts';
+import { dryRunProperties } from '../../common/http/dry-run.ts';
+import { oneOf, reference } from '../../common/http/schemas/primitives.ts';
 import { type CreateDatabaseBody, createDatabaseSchema, type Database } from './database.ts';
 import { databaseNameSchema } from './fields.ts';
 import { type Operation, operationSchema } from './operation.ts';

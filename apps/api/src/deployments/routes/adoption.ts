@@ -1,12 +1,12 @@
 /** Adopts a running Deployment, or stops managing it. */
 
 import { Operation } from '@windlass/deployment-model';
-import { requireRole } from '../../auth/roles.ts';
-import { clusterRateLimit } from '../../cluster/connection.ts';
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import { requireRole } from '../../common/auth/roles.ts';
+import { clusterRateLimit } from '../../common/cluster/connection.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { adoptDeployment } from '../adopt.ts';
 import { changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
@@ -16,16 +16,8 @@ import { acceptedHeaders, changeResponses, requestOrDryRun } from '../schemas/re
 import { mergedSpecSchema } from '../schemas/spec.ts';
 import { sendResult } from './respond.ts';
 
-export const adoptionRoutes = [
-  adoptDeploymentRoute,
-  unadoptDeploymentRoute,
-  listUnknownObjectsRoute,
-];
-
-function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'POST',
-    url: '/api/v1/deployments/:id/adopt',
+export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  server.post('/api/v1/deployments/:id/adopt', {
     config: { action: 'deployment.adopt', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'adoptDeployment',
@@ -66,12 +58,8 @@ function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
       return sendResult(reply, result);
     },
   });
-}
 
-function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'POST',
-    url: '/api/v1/deployments/:id/unadopt',
+  server.post('/api/v1/deployments/:id/unadopt', {
     config: { action: 'deployment.unadopt' },
     schema: {
       operationId: 'unadoptDeployment',
@@ -92,19 +80,14 @@ function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
       return sendResult(reply, await changeDeployment(deps, command, target, change));
     },
   });
-}
 
-function listUnknownObjectsRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/unknown-objects',
+  server.get('/api/v1/unknown-objects', {
     schema: {
       operationId: 'listUnknownObjects',
       summary: 'List the objects that have no record',
       description:
         'Deployments and databases of another installation, or created after the backup that was restored. Only for viewers and admins.',
       tags: ['overview'],
-      querystring: noQuery,
       response: {
         200: jsonResponse('The objects.', 'UnknownObjectList'),
         ...problemResponses('forbidden'),

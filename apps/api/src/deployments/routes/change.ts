@@ -2,9 +2,9 @@
 
 import { Operation } from '@windlass/deployment-model';
 import type { FastifyRequest } from 'fastify';
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { changeHeaders } from '../../http/schemas/parameters.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { changeHeaders } from '../../common/http/schemas/parameters.ts';
 import { changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery, deploymentParams, requestParams } from '../schemas/parameters.ts';
@@ -13,19 +13,24 @@ import { changeResponses } from '../schemas/responses.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
 import { requestsPath, sendResult } from './respond.ts';
 
-export const changeDeploymentRoutes = [
-  patchRequestRoute,
-  deleteRequestRoute,
-  deleteDeploymentRoute,
-];
-
 const deletion = { operation: Operation.Delete };
 const patchMediaType = /^application\/merge-patch\+json\b/i;
 
-function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'PATCH',
-    url: `${requestsPath}/:id`,
+/** A merge patch is JSON, so the server's strict JSON parser can read it. */
+function readMergePatchAsJson(
+  request: FastifyRequest,
+  _reply: unknown,
+  done: (error?: Error) => void,
+): void {
+  const mediaType = request.headers['content-type'];
+  if (mediaType !== undefined && patchMediaType.test(mediaType)) {
+    request.headers['content-type'] = 'application/json';
+  }
+  done();
+}
+
+export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  server.patch(`${requestsPath}/:id`, {
     config: { action: 'request.update' },
     schema: {
       operationId: 'updateDeploymentRequest',
@@ -49,25 +54,8 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
       return sendResult(reply, await changeDeployment(deps, command, target, change));
     },
   });
-}
 
-/** A merge patch is JSON, so the server's strict JSON parser can read it. */
-function readMergePatchAsJson(
-  request: FastifyRequest,
-  _reply: unknown,
-  done: (error?: Error) => void,
-): void {
-  const mediaType = request.headers['content-type'];
-  if (mediaType !== undefined && patchMediaType.test(mediaType)) {
-    request.headers['content-type'] = 'application/json';
-  }
-  done();
-}
-
-function deleteRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'DELETE',
-    url: `${requestsPath}/:id`,
+  server.delete(`${requestsPath}/:id`, {
     config: { action: 'request.delete' },
     schema: {
       operationId: 'deleteDeploymentRequest',
@@ -86,12 +74,8 @@ function deleteRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
       return sendResult(reply, await changeDeployment(deps, command, target, deletion));
     },
   });
-}
 
-function deleteDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'DELETE',
-    url: '/api/v1/deployments/:id',
+  server.delete('/api/v1/deployments/:id', {
     config: { action: 'deployment.delete' },
     schema: {
       operationId: 'deleteDeployment',

@@ -1,9 +1,9 @@
 /** Creates a deployment. A PUT also updates one that exists. */
 
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { createHeaders, putHeaders } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { createDeployment } from '../create.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { putDeployment } from '../put.ts';
@@ -12,12 +12,8 @@ import { createBodyReference, putBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
 import { requestsPath, sendResult } from './respond.ts';
 
-export const createDeploymentRoutes = [createRequestRoute, putDeploymentRoute];
-
-function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'POST',
-    url: `${requestsPath}/create`,
+export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  server.post(`${requestsPath}/create`, {
     config: { action: 'request.create' },
     schema: {
       operationId: 'createDeploymentRequest',
@@ -49,19 +45,14 @@ function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
       return sendResult(reply, await createDeployment(deps, command, request.body));
     },
   });
-}
 
-function putDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'PUT',
-    url: '/api/v1/deployments/:id',
+  server.put('/api/v1/deployments/:id', {
     config: { action: 'deployment.put' },
     schema: {
       operationId: 'putDeployment',
       summary: 'Create or update a deployment',
       description:
         'Creates the deployment, or adds a revision if it differs from the body. Fields of the body are set, and fields that only the last spec has are removed. If nothing differs, nothing changes (200).',
-      tags: ['deployments'],
       params: deploymentParams,
       querystring: changeQuery,
       headers: putHeaders,

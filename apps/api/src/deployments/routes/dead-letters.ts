@@ -1,12 +1,16 @@
 /** Dead letters: work that failed after all retries. Users can read, replay and drop them. */
 
 import { Type } from 'typebox';
-import type { ApiServer } from '../../http/api-server.ts';
-import { toActor, toScope } from '../../http/caller.ts';
-import { listQuery, namespaceQuery, readPage } from '../../http/page.ts';
-import { emptyBody, noQuery } from '../../http/schemas/parameters.ts';
-import { text } from '../../http/schemas/primitives.ts';
-import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { toActor, toScope } from '../../common/http/caller.ts';
+import { listQuery, namespaceQuery, readPage } from '../../common/http/page.ts';
+import { emptyBody } from '../../common/http/schemas/parameters.ts';
+import { text } from '../../common/http/schemas/primitives.ts';
+import {
+  emptyResponse,
+  jsonResponse,
+  problemResponses,
+} from '../../common/http/schemas/responses.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { noDeadLetter } from '../errors.ts';
 import { lettersDefault, replayDeadLetter, replayDeadLetters } from '../replay.ts';
@@ -15,14 +19,6 @@ import { deadLetterParams } from '../schemas/parameters.ts';
 import { acceptedHeaders } from '../schemas/responses.ts';
 import { sendResult } from './respond.ts';
 
-export const deadLetterRoutes = [
-  listDeadLettersRoute,
-  getDeadLetterRoute,
-  replayDeadLetterRoute,
-  replayDeadLettersRoute,
-  dropDeadLetterRoute,
-];
-
 const listQuerySchema = listQuery({
   ...namespaceQuery,
   replayable: Type.Optional(
@@ -30,84 +26,6 @@ const listQuerySchema = listQuery({
   ),
   reason: Type.Optional(text('Only reasons that contain this text, in any case.', 200)),
 });
-
-function listDeadLettersRoute(server: ApiServer, { deadLetters }: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/dead-letters',
-    schema: {
-      operationId: 'listDeadLetters',
-      summary: 'List dead letters',
-      description:
-        'Work that failed after all retries, with the reason and the number of attempts, newest first.',
-      tags: ['dead letters'],
-      querystring: listQuerySchema,
-      response: {
-        200: jsonResponse('A page of dead letters.', 'DeadLetterList'),
-        ...problemResponses('invalid-cursor', 'cursor-filter-mismatch'),
-      },
-    },
-    handler: (request) =>
-      readPage(request, 'dead-letters', deadLetters.listDeadLetters, presentDeadLetter),
-  });
-}
-
-function getDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/dead-letters/:id',
-    config: { action: 'dead-letter.read' },
-    schema: {
-      operationId: 'getDeadLetter',
-      summary: 'Get a dead letter',
-      tags: ['dead letters'],
-      params: deadLetterParams,
-      querystring: noQuery,
-      response: {
-        200: jsonResponse('The dead letter.', 'DeadLetter'),
-        ...problemResponses('not-found'),
-      },
-    },
-    handler: async (request, reply) => {
-      const letter = await deadLetters.getDeadLetter(toScope(request.caller), request.params.id);
-      if (letter === null) throw noDeadLetter();
-      return reply.send(presentDeadLetter(letter, request.caller.teams));
-    },
-  });
-}
-
-function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'POST',
-    url: '/api/v1/dead-letters/:id/replay',
-    config: { action: 'dead-letter.replay' },
-    schema: {
-      operationId: 'replayDeadLetter',
-      summary: 'Retry a dead letter',
-      description:
-        'Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.',
-      tags: ['dead letters'],
-      params: deadLetterParams,
-      querystring: noQuery,
-      body: emptyBody,
-      response: {
-        202: jsonResponse('A new revision was accepted.', 'DeploymentRequest', acceptedHeaders),
-        ...problemResponses(
-          'not-found',
-          'conflict',
-          'forbidden',
-          'policy-violation',
-          'malformed-body',
-          'unsupported-media-type',
-        ),
-      },
-    },
-    handler: async (request, reply) => {
-      const record = await replayDeadLetter(deps, request.caller, request.params.id);
-      return sendResult(reply, { record, isAccepted: true });
-    },
-  });
-}
 
 /** Dead letters per request. Replaying this many takes a few seconds. */
 const lettersMax = 500;
@@ -132,18 +50,76 @@ const replayBody = Type.Unsafe<{ ids?: string[]; limit?: number } | null>({
   examples: [{ limit: 100 }],
 });
 
-function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'POST',
-    url: '/api/v1/dead-letters/replay',
+export function deadLetterRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  const { deadLetters } = deps;
+  server.get('/api/v1/dead-letters', {
+    schema: {
+      operationId: 'listDeadLetters',
+      summary: 'List dead letters',
+      description:
+        'Work that failed after all retries, with the reason and the number of attempts, newest first.',
+      querystring: listQuerySchema,
+      response: {
+        200: jsonResponse('A page of dead letters.', 'DeadLetterList'),
+        ...problemResponses('invalid-cursor', 'cursor-filter-mismatch'),
+      },
+    },
+    handler: (request) =>
+      readPage(request, 'dead-letters', deadLetters.listDeadLetters, presentDeadLetter),
+  });
+
+  server.get('/api/v1/dead-letters/:id', {
+    config: { action: 'dead-letter.read' },
+    schema: {
+      operationId: 'getDeadLetter',
+      summary: 'Get a dead letter',
+      params: deadLetterParams,
+      response: {
+        200: jsonResponse('The dead letter.', 'DeadLetter'),
+        ...problemResponses('not-found'),
+      },
+    },
+    handler: async (request, reply) => {
+      const letter = await deadLetters.getDeadLetter(toScope(request.caller), request.params.id);
+      if (letter === null) throw noDeadLetter();
+      return reply.send(presentDeadLetter(letter, request.caller.teams));
+    },
+  });
+
+  server.post('/api/v1/dead-letters/:id/replay', {
+    config: { action: 'dead-letter.replay' },
+    schema: {
+      operationId: 'replayDeadLetter',
+      summary: 'Retry a dead letter',
+      description:
+        'Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.',
+      params: deadLetterParams,
+      body: emptyBody,
+      response: {
+        202: jsonResponse('A new revision was accepted.', 'DeploymentRequest', acceptedHeaders),
+        ...problemResponses(
+          'not-found',
+          'conflict',
+          'forbidden',
+          'policy-violation',
+          'malformed-body',
+          'unsupported-media-type',
+        ),
+      },
+    },
+    handler: async (request, reply) => {
+      const record = await replayDeadLetter(deps, request.caller, request.params.id);
+      return sendResult(reply, { record, isAccepted: true });
+    },
+  });
+
+  server.post('/api/v1/dead-letters/replay', {
     config: { action: 'dead-letter.replay-all' },
     schema: {
       operationId: 'replayDeadLetters',
       summary: 'Retry several dead letters',
       description:
         'Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true.',
-      tags: ['dead letters'],
-      querystring: noQuery,
       body: replayBody,
       response: {
         200: jsonResponse('The results.', 'ReplayCounts'),
@@ -152,20 +128,14 @@ function replayDeadLettersRoute(server: ApiServer, deps: DeploymentDeps): void {
     },
     handler: (request) => replayDeadLetters(deps, request.caller, request.body ?? {}),
   });
-}
 
-function dropDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDeps): void {
-  server.route({
-    method: 'DELETE',
-    url: '/api/v1/dead-letters/:id',
+  server.delete('/api/v1/dead-letters/:id', {
     config: { action: 'dead-letter.drop' },
     schema: {
       operationId: 'dropDeadLetter',
       summary: 'Drop a dead letter',
       description: "It can't be replayed after that. The status of the request is still FAILURE.",
-      tags: ['dead letters'],
       params: deadLetterParams,
-      querystring: noQuery,
       response: { 204: emptyResponse('Dropped.'), ...problemResponses('not-found') },
     },
     handler: async ({ caller, params }, reply) => {

@@ -9,12 +9,12 @@ import { readRequestRoutes } from './read-requests.ts';
 import { runRoutes } from './runs.ts';
 
 export const deploymentRoutes = [
-  ...createDeploymentRoutes,
-  ...readRequestRoutes,
-  ...changeDeploymentRoutes,
-  ...readDeploymentRoutes,
-  ...observeDeploymentRoutes,
+  createDeploymentRoutes,
+  readRequestRoutes,
+  changeDeploymentRoutes,
+  readDeploymentRoutes,
+  observeDeploymentRoutes,
   ...deploymentOperationRoutes,
-  ...adoptionRoutes,
+  adoptionRoutes,
   runRoutes,
 ];

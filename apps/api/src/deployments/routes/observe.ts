@@ -4,13 +4,17 @@ import { getJobContainer } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import { Type } from 'typebox';
 import { auditRead } from '../../audit/audit-read.ts';
-import { clusterRateLimit, requireKube } from '../../cluster/connection.ts';
-import { eventsRateLimit } from '../../cluster/events.ts';
-import { logDescription, logQuery, logResponses, sendLogs } from '../../cluster/log-endpoint.ts';
-import type { ApiServer } from '../../http/api-server.ts';
-import { toScope } from '../../http/caller.ts';
-import { noQuery } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import { clusterRateLimit, requireKube } from '../../common/cluster/connection.ts';
+import { eventsRateLimit } from '../../common/cluster/events.ts';
+import {
+  logDescription,
+  logQuery,
+  logResponses,
+  sendLogs,
+} from '../../common/cluster/log-endpoint.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { toScope } from '../../common/http/caller.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { exportDeployment } from '../export.ts';
@@ -20,25 +24,20 @@ import { deploymentParams } from '../schemas/parameters.ts';
 import { runNameSchema } from '../schemas/run.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
 
-export const observeDeploymentRoutes = [
-  deploymentPodsRoute,
-  deploymentLogsRoute,
-  deploymentEventsRoute,
-  exportDeploymentRoute,
-];
+const tailLinesDefault = 200;
+const logsQuery = Type.Object(
+  { ...logQuery().properties, run: Type.Optional(runNameSchema) },
+  { additionalProperties: false },
+);
 
-function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/deployments/:id/pods',
+export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  server.get('/api/v1/deployments/:id/pods', {
     config: { action: 'deployment.pods', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'listDeploymentPods',
       summary: 'List the pods of a deployment',
       description: 'Read from the cluster, newest first.',
-      tags: ['deployments'],
       params: deploymentParams,
-      querystring: noQuery,
       response: {
         200: jsonResponse('The pods.', 'PodList'),
         ...problemResponses('not-found', 'conflict'),
@@ -49,25 +48,14 @@ function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
       return reply.send({ items: [...(await readPods(deps, record))], nextCursor: null });
     },
   });
-}
 
-const tailLinesDefault = 200;
-const logsQuery = Type.Object(
-  { ...logQuery().properties, run: Type.Optional(runNameSchema) },
-  { additionalProperties: false },
-);
-
-function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/deployments/:id/logs',
+  server.get('/api/v1/deployments/:id/logs', {
     exposeHeadRoute: false,
     config: { action: 'deployment.logs', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'getDeploymentLogs',
       summary: 'Get or follow the logs of a deployment',
       description: `${logDescription} \`tailLines\` is ${tailLinesDefault} by default, but a run is followed from its first line.`,
-      tags: ['deployments'],
       params: deploymentParams,
       querystring: logsQuery,
       response: logResponses,
@@ -108,21 +96,15 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
       });
     },
   });
-}
 
-function deploymentEventsRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/deployments/:id/events',
+  server.get('/api/v1/deployments/:id/events', {
     config: { action: 'deployment.events', rateLimit: eventsRateLimit },
     schema: {
       operationId: 'listDeploymentEvents',
       summary: 'List the Kubernetes events of a deployment',
       description:
         'Events of the Deployment, its newest replica sets, and up to 10 pods (failing pods first). Newest first. Kubernetes keeps them for an hour.',
-      tags: ['deployments'],
       params: deploymentParams,
-      querystring: noQuery,
       response: {
         200: jsonResponse('The events.', 'ClusterEventList'),
         ...problemResponses('not-found', 'conflict'),
@@ -135,21 +117,15 @@ function deploymentEventsRoute(server: ApiServer, deps: DeploymentDeps): void {
       return reply.send({ items: [...items], nextCursor: null });
     },
   });
-}
 
-function exportDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/deployments/:id/export',
+  server.get('/api/v1/deployments/:id/export', {
     config: { rateLimit: clusterRateLimit },
     schema: {
       operationId: 'exportDeployment',
       summary: 'Get the spec of what is in the cluster',
       description:
         "Includes changes that were made with kubectl. If the Deployment can't be read, it returns the stored spec with a warning.",
-      tags: ['deployments'],
       params: deploymentParams,
-      querystring: noQuery,
       response: {
         200: jsonResponse('A body for PUT, and what it lacks.', 'DeploymentExport'),
         ...problemResponses('not-found'),

@@ -2,9 +2,9 @@
 
 import { Operation } from '@windlass/deployment-model';
 import { type TUnsafe, Type } from 'typebox';
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { changeHeaders, emptyBody } from '../../http/schemas/parameters.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { changeHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
 import { type Change, changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
@@ -87,9 +87,7 @@ function createOperationRoute<Body>(route: OperationRoute<Body>) {
   const { operation, summary, description, body, toChange } = route;
   const verb = operation.toLowerCase();
   return (server: ApiServer, deps: DeploymentDeps): void => {
-    server.route({
-      method: 'POST',
-      url: `/api/v1/deployments/:id/${verb}`,
+    server.post(`/api/v1/deployments/:id/${verb}`, {
       config: { action: `deployment.${verb}` },
       schema: {
         operationId: `${verb}Deployment`,

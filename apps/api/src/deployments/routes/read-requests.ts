@@ -1,27 +1,29 @@
 /** Reads requests: what users have submitted, and whether it was applied. */
 import { RequestStatus, RequestType } from '@windlass/deployment-model';
 import { Type } from 'typebox';
-import type { ApiServer } from '../../http/api-server.ts';
-import { entityTag, matchesNone } from '../../http/entity-tag.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { entityTag, matchesNone } from '../../common/http/entity-tag.ts';
 import {
   listQuery,
   readPage,
   shortNameFilterSchema,
   teamFilterSchema,
   userFilterSchema,
-} from '../../http/page.ts';
-import { parseCommand } from '../../http/parse-command.ts';
-import { namespaceSchema, readHeaders } from '../../http/schemas/parameters.ts';
-import { oneOf } from '../../http/schemas/primitives.ts';
-import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+} from '../../common/http/page.ts';
+import { parseCommand } from '../../common/http/parse-command.ts';
+import { namespaceSchema, readHeaders } from '../../common/http/schemas/parameters.ts';
+import { oneOf } from '../../common/http/schemas/primitives.ts';
+import {
+  emptyResponse,
+  jsonResponse,
+  problemResponses,
+} from '../../common/http/schemas/responses.ts';
 import { readRequest } from '../complete.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { requestParams, waitQuery } from '../schemas/parameters.ts';
 import { identifierSchema, presentRequest } from '../schemas/request.ts';
 import { requestHeaders } from '../schemas/responses.ts';
 import { requestsPath, sendResult } from './respond.ts';
-
-export const readRequestRoutes = [listRequestsRoute, getRequestRoute];
 
 const listQuerySchema = listQuery({
   status: Type.Optional(oneOf('Only requests with this status.', Object.values(RequestStatus))),
@@ -33,10 +35,9 @@ const listQuerySchema = listQuery({
   user: Type.Optional(userFilterSchema),
 });
 
-function listRequestsRoute(server: ApiServer, { requests }: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: requestsPath,
+export function readRequestRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  const { requests } = deps;
+  server.get(requestsPath, {
     schema: {
       operationId: 'listDeploymentRequests',
       summary: 'List requests',
@@ -51,12 +52,8 @@ function listRequestsRoute(server: ApiServer, { requests }: DeploymentDeps): voi
     },
     handler: (request) => readPage(request, 'requests', requests.listRequests, presentRequest),
   });
-}
 
-function getRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: `${requestsPath}/:id`,
+  server.get(`${requestsPath}/:id`, {
     config: { action: 'request.read' },
     schema: {
       operationId: 'getDeploymentRequest',

@@ -1,9 +1,9 @@
 /** Reads deployments and their revisions from PostgreSQL. */
 import { objectName, ShownHealth } from '@windlass/deployment-model';
 import { Type } from 'typebox';
-import type { ApiServer } from '../../http/api-server.ts';
-import { toScope } from '../../http/caller.ts';
-import { matchesNone } from '../../http/entity-tag.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { toScope } from '../../common/http/caller.ts';
+import { matchesNone } from '../../common/http/entity-tag.ts';
 import {
   healthFilterSchema,
   listQuery,
@@ -12,24 +12,18 @@ import {
   shortNameFilterSchema,
   teamFilterSchema,
   userFilterSchema,
-} from '../../http/page.ts';
-import { namespaceSchema, noQuery, readHeaders } from '../../http/schemas/parameters.ts';
+} from '../../common/http/page.ts';
+import { namespaceSchema, readHeaders } from '../../common/http/schemas/parameters.ts';
 import {
   emptyResponse,
   jsonResponse,
   problemResponses,
   tagHeader,
-} from '../../http/schemas/responses.ts';
+} from '../../common/http/schemas/responses.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { requireDeployment, requireRequest } from '../find.ts';
 import { getDeploymentEtag, presentDeployment, presentRevision } from '../schemas/deployment.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
-
-export const readDeploymentRoutes = [
-  listDeploymentsRoute,
-  getDeploymentRoute,
-  deploymentHistoryRoute,
-];
 
 const listQuerySchema = listQuery({
   shortName: Type.Optional(shortNameFilterSchema),
@@ -40,16 +34,14 @@ const listQuerySchema = listQuery({
   user: Type.Optional(userFilterSchema),
 });
 
-function listDeploymentsRoute(server: ApiServer, { requests }: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/deployments',
+export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  const { requests } = deps;
+  server.get('/api/v1/deployments', {
     schema: {
       operationId: 'listDeployments',
       summary: 'List deployments',
       description:
         'Your deployments and those of your teams, with their state in the cluster. Admins get the deployments of all users.',
-      tags: ['deployments'],
       querystring: listQuerySchema,
       response: {
         200: jsonResponse('A page of deployments.', 'DeploymentList'),
@@ -59,21 +51,15 @@ function listDeploymentsRoute(server: ApiServer, { requests }: DeploymentDeps): 
     handler: (request) =>
       readPage(request, 'deployments', requests.listDeployments, presentDeployment),
   });
-}
 
-function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/deployments/:id',
+  server.get('/api/v1/deployments/:id', {
     config: { action: 'deployment.read' },
     schema: {
       operationId: 'getDeployment',
       summary: 'Get a deployment',
       description:
         'The state in the cluster. A deployment exists here after its first revision was applied.',
-      tags: ['deployments'],
       params: deploymentParams,
-      querystring: noQuery,
       headers: readHeaders,
       response: {
         200: jsonResponse('The deployment.', 'Deployment', tagHeader),
@@ -95,18 +81,13 @@ function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDeps): vo
       return reply.send({ ...body, serviceHost: `${name}.${namespace}.svc` });
     },
   });
-}
 
-function deploymentHistoryRoute(server: ApiServer, { requests }: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/deployments/:id/history',
+  server.get('/api/v1/deployments/:id/history', {
     config: { action: 'deployment.history' },
     schema: {
       operationId: 'listDeploymentRevisions',
       summary: 'List the revisions of a deployment',
       description: 'Newest first. You can roll back to these revisions.',
-      tags: ['deployments'],
       params: deploymentParams,
       querystring: listQuery({}),
       response: {

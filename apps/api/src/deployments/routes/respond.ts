@@ -1,8 +1,8 @@
 /** Converts the result of a use case into a response: status, headers and body. */
 import { RequestStatus } from '@windlass/deployment-model';
 import type { FastifyReply } from 'fastify';
-import { entityTag } from '../../http/entity-tag.ts';
-import { toRelativeUrl } from '../../http/relative-url.ts';
+import { entityTag } from '../../common/http/entity-tag.ts';
+import { toRelativeUrl } from '../../common/http/relative-url.ts';
 import type { ChangeResult } from '../complete.ts';
 import { presentRequest } from '../schemas/request.ts';
 

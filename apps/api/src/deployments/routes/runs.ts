@@ -1,28 +1,25 @@
 /** Starts, lists and stops runs. Read next: ../runs.ts. */
 import { newUuid } from '@windlass/base';
 import { Type } from 'typebox';
-import { clusterRateLimit } from '../../cluster/connection.ts';
-import type { ApiServer } from '../../http/api-server.ts';
-import { parseIdempotencyKey } from '../../http/parse-command.ts';
-import { createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
-import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import { clusterRateLimit } from '../../common/cluster/connection.ts';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import { parseIdempotencyKey } from '../../common/http/parse-command.ts';
+import { createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { findRunContext, presentRun, readRuns, startRun, stopRun } from '../runs.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
 import { runBody, runNameSchema } from '../schemas/run.ts';
 
 const url = '/api/v1/deployments/:id/runs';
-const common = { tags: ['deployments'], params: deploymentParams, querystring: noQuery };
 const closed = { additionalProperties: false };
 const problems = problemResponses('not-found', 'conflict');
 
 export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
-  server.route({
-    method: 'GET',
-    url,
+  server.get(url, {
     config: { action: 'run.list', rateLimit: clusterRateLimit },
     schema: {
-      ...common,
+      params: deploymentParams,
       operationId: 'listRuns',
       summary: 'List the releases, one-off commands and job runs of a deployment, newest first',
       querystring: Type.Object({ name: Type.Optional(runNameSchema) }, closed),
@@ -33,12 +30,10 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
       return { items: runs.map(presentRun), nextCursor: null };
     },
   });
-  server.route({
-    method: 'POST',
-    url,
+  server.post(url, {
     config: { action: 'run.start', rateLimit: clusterRateLimit },
     schema: {
-      ...common,
+      params: deploymentParams,
       operationId: 'startRun',
       summary: 'Run a command, or one of the jobs, in a new pod of a deployment',
       headers: createHeaders,
@@ -62,12 +57,10 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
       return reply.code(isNew ? 202 : 200).send(run);
     },
   });
-  server.route({
-    method: 'POST',
-    url: `${url}/:name/stop`,
+  server.post(`${url}/:name/stop`, {
     config: { action: 'run.stop', rateLimit: clusterRateLimit },
     schema: {
-      ...common,
+      params: deploymentParams,
       operationId: 'stopRun',
       summary: "Stop a run that hasn't finished, and delete its pod and log",
       params: Type.Object({ ...deploymentParams.properties, name: runNameSchema }),

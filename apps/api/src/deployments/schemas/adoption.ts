@@ -1,7 +1,13 @@
 /** The body of an adoption. */
 import { Tool } from '@windlass/deployment-model';
 import { type Static, Type } from 'typebox';
-import { label, nullableText, oneOf, reference, subdomain } from '../../http/schemas/primitives.ts';
+import {
+  label,
+  nullableText,
+  oneOf,
+  reference,
+  subdomain,
+} from '../../common/http/schemas/primitives.ts';
 
 export const adoptBodySchema = Type.Object(
   {

@@ -1,14 +1,14 @@
 /** Dead letters in responses, and the result of a replay. */
 import type { DeadLetterRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
-import type { CallerTeams } from '../../http/caller.ts';
-import { pageSchema } from '../../http/page.ts';
+import type { CallerTeams } from '../../common/http/caller.ts';
+import { pageSchema } from '../../common/http/page.ts';
 import {
   nullableInteger,
   nullableText,
   nullableTimestamp,
   timestamp,
-} from '../../http/schemas/primitives.ts';
+} from '../../common/http/schemas/primitives.ts';
 
 const deadLetterSchema = Type.Object(
   {

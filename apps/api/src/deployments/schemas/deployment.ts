@@ -13,10 +13,11 @@ import {
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
-import { toUnknownHealth } from '../../cluster/not-read.ts';
-import type { CallerTeams } from '../../http/caller.ts';
-import { entityTag } from '../../http/entity-tag.ts';
-import { pageSchema } from '../../http/page.ts';
+import { toUnknownHealth } from '../../common/cluster/not-read.ts';
+import type { CallerTeams } from '../../common/http/caller.ts';
+import { entityTag } from '../../common/http/entity-tag.ts';
+import { pageSchema } from '../../common/http/page.ts';
+import { changeSummary } from '../../common/http/schemas/diagnosis.ts';
 import {
   nullableInteger,
   nullableText,
@@ -25,8 +26,7 @@ import {
   reference,
   teamSchema,
   timestamp,
-} from '../../http/schemas/primitives.ts';
-import { changeSummary } from '../../overview/schemas.ts';
+} from '../../common/http/schemas/primitives.ts';
 import { specChangesSchema, warningsSchema } from './dry-run.ts';
 import { releaseSchema } from './release.ts';
 import { putBodyReference } from './request.ts';

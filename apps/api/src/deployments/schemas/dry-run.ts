@@ -1,7 +1,7 @@
 /** The response to `?dryRun=server`. */
 import { type Static, Type } from 'typebox';
-import { dryRunProperties } from '../../http/dry-run.ts';
-import { nullableText } from '../../http/schemas/primitives.ts';
+import { dryRunProperties } from '../../common/http/dry-run.ts';
+import { nullableText } from '../../common/http/schemas/primitives.ts';
 import { dataWarningSchema } from './release.ts';
 
 /** Differences between two specs, in readable form. */

@@ -1,5 +1,5 @@
 /** The named schemas that the endpoints of deployments refer to. */
-import { clusterSchemas } from '../../cluster/schemas.ts';
+import { clusterSchemas } from '../../common/cluster/schemas.ts';
 import { adoptBodySchema, unknownObjectListSchema } from './adoption.ts';
 import { deadLetterSchemas } from './dead-letter.ts';
 import { deploymentSchemas } from './deployment.ts';

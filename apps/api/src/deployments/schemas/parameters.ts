@@ -1,7 +1,7 @@
 /** Query and path parameters that several endpoints of deployments share. */
 import { Type } from 'typebox';
-import { timeoutSecondsSchema } from '../../http/schemas/parameters.ts';
-import { idempotencyKey, oneOf } from '../../http/schemas/primitives.ts';
+import { timeoutSecondsSchema } from '../../common/http/schemas/parameters.ts';
+import { idempotencyKey, oneOf } from '../../common/http/schemas/primitives.ts';
 import { identifierSchema } from './request.ts';
 
 const waitProperties = {

@@ -3,7 +3,7 @@
  * structure. Kubernetes validates the values that `checkSpec` doesn't.
  */
 import { databaseKeys, podSchema } from '@windlass/deployment-model';
-import { label, oneOf, qualifiedName, subdomain } from '../../http/schemas/primitives.ts';
+import { label, oneOf, qualifiedName, subdomain } from '../../common/http/schemas/primitives.ts';
 
 export type JsonSchema = {
   readonly $id?: string;

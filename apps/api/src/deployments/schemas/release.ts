@@ -6,7 +6,7 @@ import {
   nullableTimestamp,
   oneOf,
   timestamp,
-} from '../../http/schemas/primitives.ts';
+} from '../../common/http/schemas/primitives.ts';
 
 export const releaseSchema = Type.Object({
   job: Type.String({ description: 'The name of its Job. `logs?run=` returns its log.' }),

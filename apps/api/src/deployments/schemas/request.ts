@@ -8,9 +8,9 @@ import {
 } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
-import type { CallerTeams } from '../../http/caller.ts';
-import { pageSchema } from '../../http/page.ts';
-import { namespaceSchema } from '../../http/schemas/parameters.ts';
+import type { CallerTeams } from '../../common/http/caller.ts';
+import { pageSchema } from '../../common/http/page.ts';
+import { namespaceSchema } from '../../common/http/schemas/parameters.ts';
 import {
   nullableText,
   nullableTimestamp,
@@ -19,7 +19,7 @@ import {
   reference,
   teamSchema,
   timestamp,
-} from '../../http/schemas/primitives.ts';
+} from '../../common/http/schemas/primitives.ts';
 import { dataWarningSchema } from './release.ts';
 import { specPatchProperties, specProperties } from './spec.ts';
 

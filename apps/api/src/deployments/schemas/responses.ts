@@ -1,5 +1,9 @@
 /** The responses about a request, in the OpenAPI document. */
-import { jsonResponse, problemResponses, responseHeader } from '../../http/schemas/responses.ts';
+import {
+  jsonResponse,
+  problemResponses,
+  responseHeader,
+} from '../../common/http/schemas/responses.ts';
 
 /** Headers of all responses about one request. */
 export const requestHeaders = {

@@ -1,7 +1,7 @@
 /** Releases, one-off commands and runs of scheduled jobs. */
 import { jobStates, jobTypes } from '@windlass/deployment-model';
 import { Type } from 'typebox';
-import { createSinglePageSchema } from '../../cluster/schemas.ts';
+import { createSinglePageSchema } from '../../common/cluster/schemas.ts';
 import {
   label,
   nullableInteger,
@@ -9,7 +9,7 @@ import {
   nullableTimestamp,
   oneOf,
   timestamp,
-} from '../../http/schemas/primitives.ts';
+} from '../../common/http/schemas/primitives.ts';
 import { jobCommand } from './spec.ts';
 
 export const runNameSchema = label('Name of a release, a run or a run of a job.');

@@ -4,7 +4,7 @@
  */
 import type { JobCommand } from '@windlass/deployment-model';
 import { Type } from 'typebox';
-import { integer, label, oneOf, subdomain, text } from '../../http/schemas/primitives.ts';
+import { integer, label, oneOf, subdomain, text } from '../../common/http/schemas/primitives.ts';
 import { type JsonSchema, mapProperties, podProperties, podSchemas } from './pod.ts';
 
 const closed = { additionalProperties: false } as const;

@@ -3,7 +3,7 @@ import type { PassThrough } from 'node:stream';
 import { type KubeClient, KubeError, type Pod } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { testCaller } from '../testing/teams.ts';
+import { testCaller } from '../../testing/teams.ts';
 import { chooseLogs, type LogChoice } from './choose-logs.ts';
 import {
   accessCheckMs,

@@ -5,7 +5,7 @@ import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, ownServer, startNats, testNats, testPostgres } from '@windlass/testkit';
 import { connect } from 'nats';
 import { describe, expect, it } from 'vitest';
-import { startTestApi, type TestApi } from '../testing/test-api.ts';
+import { startTestApi, type TestApi } from '../../testing/test-api.ts';
 
 const create = '/api/v1/deployments/requests/create';
 

@@ -1,6 +1,6 @@
 /** The settings of the console, and the subset that is sent to the browser. */
 import { type SettingProblem, setting } from '@windlass/config';
-import { isLoopback } from '../auth/trusted-proxies.ts';
+import { isLoopback } from '../../common/auth/trusted-proxies.ts';
 
 export const consoleSettings = {
   consoleClientId: setting.string({

@@ -4,9 +4,9 @@ import { createHttpServer } from '@windlass/http';
 import { createHealth } from '@windlass/lifecycle';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
-import { createFailedLogins } from '../audit/failed-logins.ts';
-import { settings as definition } from '../config.ts';
-import { testCaller } from '../testing/teams.ts';
+import { createFailedLogins } from '../../audit/failed-logins.ts';
+import { settings as definition } from '../../config.ts';
+import { testCaller } from '../../testing/teams.ts';
 import { createAccess } from './authenticate.ts';
 import { guardRoutes } from './guard.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { testCaller } from '../testing/teams.ts';
+import { testCaller } from '../../testing/teams.ts';
 import { type Command, toWriteContext } from './command.ts';
 
 const command: Command = {

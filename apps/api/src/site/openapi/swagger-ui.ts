@@ -1,7 +1,7 @@
 /** Swagger UI at /swagger/index.html. The page is our own, the other files are the plugin's. */
 import swaggerUi from '@fastify/swagger-ui';
 import type { FastifyInstance } from 'fastify';
-import { toRelativeUrl } from '../http/relative-url.ts';
+import { toRelativeUrl } from '../../common/http/relative-url.ts';
 
 const page = `<!doctype html>
 <html lang="en">

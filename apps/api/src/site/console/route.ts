@@ -7,15 +7,15 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
-import type { Access } from '../auth/authenticate.ts';
-import { toRelativeUrl, withRelativeUrls } from '../http/relative-url.ts';
+import type { Access } from '../../common/auth/authenticate.ts';
+import { toRelativeUrl, withRelativeUrls } from '../../common/http/relative-url.ts';
 import type { ConsoleOptions } from './settings.ts';
 
 /** A bundle has a copy: see tools/check/src/bundle/api-assets.ts. */
 const bundledDir = join(import.meta.dirname, 'console');
 const builtDir = existsSync(bundledDir)
   ? bundledDir
-  : join(import.meta.dirname, '../../../console/dist');
+  : join(import.meta.dirname, '../../../../console/dist');
 
 const notBuilt = `The console isn't built yet. Run this command, and reload the page:
 

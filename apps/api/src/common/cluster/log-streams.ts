@@ -9,7 +9,7 @@ import { pause, required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { heartbeatFrame } from '../events/frames.ts';
+import { heartbeatFrame } from '../../events/frames.ts';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { createSlots } from '../http/slots.ts';
 import type { LogTarget } from './choose-logs.ts';

@@ -3,7 +3,7 @@ import { assert } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startTestApi, type TestApi } from '../testing/test-api.ts';
+import { startTestApi, type TestApi } from '../../testing/test-api.ts';
 
 const requests = '/api/v1/deployments/requests';
 

@@ -1,10 +1,10 @@
 /** The JSON Schema of the files of `windlass apply`, for editors and for the command line itself. */
 import { isObject } from '@windlass/base';
-import { databaseNameSchema } from '../databases/schemas/fields.ts';
-import { putDatabaseSchema } from '../databases/schemas/put.ts';
-import { podSchemas } from '../deployments/schemas/pod.ts';
-import { identifierSchema, putBodySchema } from '../deployments/schemas/request.ts';
-import { files } from '../deployments/schemas/spec.ts';
+import { databaseNameSchema } from '../../databases/schemas/fields.ts';
+import { putDatabaseSchema } from '../../databases/schemas/put.ts';
+import { podSchemas } from '../../deployments/schemas/pod.ts';
+import { identifierSchema, putBodySchema } from '../../deployments/schemas/request.ts';
+import { files } from '../../deployments/schemas/spec.ts';
 
 type Body = { readonly properties: object; readonly required?: readonly string[] };
 

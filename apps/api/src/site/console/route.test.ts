@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { temporaryFolder } from '@windlass/testkit';
 import fastify from 'fastify';
 import { afterAll, expect, it } from 'vitest';
-import { createAnyNameCheck } from '../auth/header-mode.ts';
+import { createAnyNameCheck } from '../../common/auth/header-mode.ts';
 import { rewriteConsoleUrl, serveConsole } from './route.ts';
 import { type ConsoleOptions, consoleRegionProblems, consoleSignInProblems } from './settings.ts';
 

@@ -9,7 +9,7 @@ const server = fastify();
 serveRunbooks(server);
 afterAll(() => server.close());
 
-const runbooks = readdirSync(join(import.meta.dirname, '../../../../docs/runbooks'))
+const runbooks = readdirSync(join(import.meta.dirname, '../../../../../docs/runbooks'))
   .filter((file) => file !== 'README.md')
   .map((file) => `/runbooks/${file.replace(/\.md$/, '')}`);
 

@@ -1,9 +1,9 @@
 /** Sets the caller on every request before the body is read. */
 import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { FailedLogins } from '../audit/failed-logins.ts';
+import type { FailedLogins } from '../../audit/failed-logins.ts';
+import type { TeamDirectory } from '../../teams/directory.ts';
 import { type CallerTeams, getClientAddress, type Identity } from '../http/caller.ts';
-import type { TeamDirectory } from '../teams/directory.ts';
 import type { Access } from './authenticate.ts';
 import { isOpenToViewers } from './roles.ts';
 

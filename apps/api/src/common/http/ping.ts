@@ -9,9 +9,7 @@ const responseSchema = Type.Object(
 
 /** Depends on nothing else: it responds as long as the process does. */
 export function pingRoute(server: ApiServer, nowMs: () => number): void {
-  server.route({
-    method: 'GET',
-    url: '/api/v1/ping',
+  server.get('/api/v1/ping', {
     schema: {
       operationId: 'ping',
       summary: 'Check that the server responds',

@@ -6,13 +6,15 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { toRelativeUrl, withRelativeUrls } from '../http/relative-url.ts';
+import { toRelativeUrl, withRelativeUrls } from '../../common/http/relative-url.ts';
 import { contentSecurityPolicy } from './layout.ts';
 import { indexUrl, toRunbookUrl } from './urls.ts';
 
 /** A bundle has a copy of the documents: see tools/check/src/bundle/api-assets.ts. */
 const bundledDir = join(import.meta.dirname, 'docs');
-const docsDir = existsSync(bundledDir) ? bundledDir : join(import.meta.dirname, '../../../../docs');
+const docsDir = existsSync(bundledDir)
+  ? bundledDir
+  : join(import.meta.dirname, '../../../../../docs');
 
 export function serveRunbooks(server: FastifyInstance): void {
   /** Maps URLs to files. No other file can be requested. */

@@ -1,7 +1,7 @@
 /** Selects the authentication mode from the settings. */
 import { required } from '@windlass/base';
 import type { FastifyRequest } from 'fastify';
-import type { ApiSettings } from '../config.ts';
+import type { ApiSettings } from '../../config.ts';
 import type { Authenticate } from '../http/caller.ts';
 import { claimedUser, createAnyNameCheck, createHeaderMode } from './header-mode.ts';
 import { claimedTokenUser, createJwtMode } from './jwt-mode.ts';

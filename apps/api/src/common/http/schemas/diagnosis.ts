@@ -1,0 +1,140 @@
+/** The schemas of a diagnosis, which the overview and several systems return. */
+import type { Diagnosis, NextStep } from '@windlass/diagnosis';
+import { type Static, type TSchema, Type } from 'typebox';
+import { nullableText, nullableTimestamp, oneOf, timestamp } from './primitives.ts';
+
+type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+type IfSame<Left, Right> = [Left, Right] extends [Right, Left] ? unknown : never;
+
+/** Returns the schema unchanged. Compiles only if the schema matches the type `Model`. */
+export function schemaFor<Model>() {
+  return <Schema extends TSchema>(
+    schema: Schema & IfSame<DeepReadonly<Static<Schema>>, DeepReadonly<Model>>,
+  ): Schema => schema;
+}
+
+const stepSchema = schemaFor<NextStep>()(
+  Type.Object(
+    {
+      action: oneOf('What to do with the resource. Clients should ignore unknown actions.', [
+        'logs',
+        'run-logs',
+        'events',
+        'compare',
+        'rollback',
+        'restart',
+        'run-job',
+        'resume',
+        'recreate',
+        'retry',
+        'backups',
+        'backup',
+        'schedule-backups',
+        'dead-letters',
+        'replay',
+        'drop',
+        'delete',
+        'lock',
+        'locks',
+        'streams',
+        'runbook',
+      ]),
+      label: Type.String({
+        description: 'A label for a link or button, such as `Roll back to revision 40`.',
+      }),
+      revision: Type.Optional(
+        Type.Integer({
+          description:
+            'For `compare` and `rollback`. A rollback without it only restores the pods.',
+        }),
+      ),
+      previous: Type.Optional(
+        Type.Boolean({ description: 'For `logs`: read the logs of the crashed container.' }),
+      ),
+      id: Type.Optional(Type.String({ description: 'The operation, dead letter, run or job.' })),
+      path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
+      primary: Type.Optional(
+        Type.Boolean({
+          description: 'The step that may fix the problem. If none has it, start with the first.',
+        }),
+      ),
+    },
+    { $id: 'NextStep', description: 'A suggested action.' },
+  ),
+);
+
+export const changeSummary = {
+  action: nullableText('Such as `rolled back`. Null if the fields say it all.'),
+  fields: Type.Array(
+    Type.Object({
+      field: Type.String({ description: 'Such as `image` or `env DB_URL`.' }),
+      type: oneOf('What happened to it.', ['added', 'changed', 'removed']),
+      before: nullableText('Shortened. Null if it is unset, unknown, or not shown.'),
+      after: nullableText('The same. Variables, files and long values are never shown.'),
+    }),
+  ),
+  fieldsOmitted: Type.Integer({ description: 'How many more fields have changed.' }),
+};
+
+const suspectSchema = Type.Object(
+  {
+    label: Type.String({ description: 'Such as `This started with revision 41`.' }),
+    revision: Type.Unsafe<number | null>({
+      type: ['integer', 'null'],
+      description: 'Null for the operation of a database.',
+    }),
+    userId: Type.String({ description: 'Who requested it.' }),
+    at: timestamp('When it was accepted.'),
+    ...changeSummary,
+    text: Type.String({ description: 'The line of `causes` that says the same in words.' }),
+  },
+  { description: 'The change that has probably caused this state.' },
+);
+
+const diagnosisSchema = schemaFor<Diagnosis>()(
+  Type.Object(
+    {
+      kind: oneOf('The kind of resource.', [
+        'deployment',
+        'database',
+        'dead-letters',
+        'locks',
+        'stream',
+        'windlass',
+      ]),
+      name: Type.String({ description: 'Such as `checkout`. For a stream, the application.' }),
+      namespace: nullableText('For deployments and databases.'),
+      userId: Type.Optional(
+        Type.String({ description: 'For deployments and databases: the creator.' }),
+      ),
+      team: Type.Optional(
+        nullableText('For deployments and databases: the team. Null in a shared namespace.'),
+      ),
+      scope: Type.Optional(oneOf('For locks.', ['REGIONAL', 'GLOBAL'])),
+      severity: oneOf(
+        'critical: something is failing now. warning: it will get worse without action. none: no problem.',
+        ['critical', 'warning', 'none'],
+      ),
+      state: Type.String({ description: 'For programs, such as `degraded` or `backups-missing`.' }),
+      since: nullableTimestamp('When this state began; null: unknown.'),
+      title: Type.String({
+        description: 'A short headline, such as `New pods crash on startup (exit code 1)`.',
+      }),
+      summary: Type.String({
+        description:
+          "The details, including Kubernetes' own reason. Same as `title` if there are none.",
+      }),
+      causes: Type.Array(Type.String(), {
+        description: 'Causes and further notes, one line each.',
+      }),
+      suspect: Type.Optional(suspectSchema),
+      stillWorks: nullableText('What is not affected, such as `3 pods are serving traffic`.'),
+      next: Type.Array(Type.Unsafe<NextStep>({ $ref: 'NextStep#' }), {
+        description: 'In the recommended order.',
+      }),
+    },
+    { $id: 'Diagnosis', description: 'The state of one resource, its cause, and what to do next.' },
+  ),
+);
+
+export const diagnosisSchemas = [stepSchema, diagnosisSchema];
