@@ -23,7 +23,7 @@ import {
   listen,
 } from '@windlass/http';
 import type { KubeClient } from '@windlass/kube';
-import type { Health, Scope } from '@windlass/lifecycle';
+import type { Health, Lifetime } from '@windlass/lifecycle';
 import type { Bus } from '@windlass/nats';
 import type { Journal, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -67,7 +67,7 @@ import { startTeamDirectory } from './teams/directory.ts';
 export type ApiDeps = {
   readonly settings: ApiSettings;
   readonly limits?: typeof apiLimits;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly requests: RequestStore;
@@ -109,18 +109,18 @@ const closeShare = 0.7;
 
 const { nowMs, monotonicMs } = systemClock;
 
-/** Starts everything and listens. Each component registers its stop function with the scope. */
+/** Starts everything and listens. Each component registers its stop function with the lifetime. */
 export async function startApi(deps: ApiDeps): Promise<RunningApi> {
-  const { settings, scope, log, metrics, journal, health } = deps;
+  const { settings, lifetime, log, metrics, journal, health } = deps;
   const { natsSubjectPrefix: subjectPrefix } = settings;
   const { limits = apiLimits } = deps;
   const heartbeatMs = limits.eventHeartbeatMs;
   const rejections = createRejectionAudit({ journal, nowMs, log, metrics });
-  scope.onStop('rejection-audit', rejections.stop);
+  lifetime.onStop('rejection-audit', rejections.stop);
   const feed = createActivityFeed({ journal, log });
-  scope.onStop('activity-feed', feed.stop);
+  lifetime.onStop('activity-feed', feed.stop);
   const streams = createStreamMonitor({ subjectPrefix, clock: systemClock, log, metrics });
-  scope.onStop('stream-monitor', streams.stop);
+  lifetime.onStop('stream-monitor', streams.stop);
   const messaging = startMessaging({
     journal,
     connectBus: deps.connectBus,
@@ -131,12 +131,12 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     log,
     metrics,
   });
-  scope.onStop('messaging', messaging.stop);
+  lifetime.onStop('messaging', messaging.stop);
   health.optional('nats', messaging.check);
   health.liveness('api', () => undefined);
   if (!deps.hasWorkers) health.remote('workers', messaging.pingWorkers);
   const housekeeping = startHousekeeping(deps);
-  scope.onStop('housekeeping', housekeeping.stop);
+  lifetime.onStop('housekeeping', housekeeping.stop);
   const events = createEventStreams({
     journal,
     feed,
@@ -148,13 +148,13 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     log,
     metrics,
   });
-  scope.onStop('event-streams', events.stop);
+  lifetime.onStop('event-streams', events.stop);
 
   const waits = createWaitSlots({
     feed,
     waitsMax: limits.waitsMax,
     timeoutMaxMs: limits.waitTimeoutMaxMs,
-    stopping: scope.signal,
+    stopping: lifetime.signal,
     monotonicMs,
     nowMs,
   });
@@ -165,13 +165,13 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
 
   const rules = toSafetyPolicy(settings);
   const teams = startTeamDirectory({ store: deps.teams, rules, monotonicMs, log });
-  scope.onStop('teams', teams.stop);
+  lifetime.onStop('teams', teams.stop);
   health.readiness('teams', teams.ping);
   const locks = await startLocks(deps);
   const server = createServer(deps);
   // Streams stay open indefinitely, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
-  const logStreams = createLogStreams({ heartbeatMs, stopping: scope.signal, nowMs, log });
+  const logStreams = createLogStreams({ heartbeatMs, stopping: lifetime.signal, nowMs, log });
   await addApi(server, {
     ...buildRouteDeps(deps, { waits, logStreams, onCommitted }),
     locks,
@@ -189,8 +189,10 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     rateLimit: { max: settings.rateLimitMax, windowMs: limits.rateLimitWindowMs },
   });
   const listening = await listen(server, { host: settings.httpHost, port: settings.httpPort });
-  scope.onStop('http-server', () => closeHttpServer(server, settings.shutdownGraceMs * closeShare));
-  scope.onStop('http-connections', () => drainConnections(server));
+  lifetime.onStop('http-server', () =>
+    closeHttpServer(server, settings.shutdownGraceMs * closeShare),
+  );
+  lifetime.onStop('http-connections', () => drainConnections(server));
   log.info('api_listening', { url: listening.url, auth_mode: settings.authMode });
   return { ...listening, readTeams: teams.read, usableBus: messaging.usableBus };
 }
@@ -248,7 +250,7 @@ function buildRouteDeps(
     databases: {
       ...shared,
       databases,
-      listReleases: requests.listDatabaseReleases,
+      listReleaseCommands: requests.listDatabaseReleaseCommands,
       namespaceAdmission: createNamespaceAdmission(policy),
       adoptionAdmission: createAdoptionAdmission(policy),
       limits: {

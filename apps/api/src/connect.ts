@@ -15,9 +15,9 @@ import type { ApiSettings } from './config.ts';
 
 /** Returns the stores and clients that `startApi` needs, except for NATS. The scope closes them. */
 export async function connectApi(context: AppContext<ApiSettings>) {
-  const { settings, scope, log, metrics } = context;
+  const { settings, lifetime, log, metrics } = context;
   const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
-  scope.onStop('postgres', postgres.close);
+  lifetime.onStop('postgres', postgres.close);
   const health = createHealth();
   health.readiness('postgres', postgres.ping);
   const stores = {
@@ -33,10 +33,10 @@ export async function connectApi(context: AppContext<ApiSettings>) {
 
 /** Null without access to a cluster, which most of the API doesn't need. */
 async function connectCluster(context: AppContext<ApiSettings>): Promise<KubeClient | null> {
-  const { settings, scope, log, metrics } = context;
+  const { settings, lifetime, log, metrics } = context;
   try {
     const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
-    scope.onStop('kubernetes', kube.close);
+    lifetime.onStop('kubernetes', kube.close);
     return kube;
   } catch (error) {
     if (!(error instanceof KubeconfigError)) throw error;

@@ -18,9 +18,9 @@ async function start(context: AppContext<ApiSettings>): Promise<void> {
 }
 
 function createBusConnector(context: AppContext<ApiSettings>): () => Promise<Bus> {
-  const { app, settings, scope, log, metrics } = context;
+  const { app, settings, lifetime, log, metrics } = context;
   let bus: Bus | null = null;
-  scope.onStop('nats', async () => bus?.close());
+  lifetime.onStop('nats', async () => bus?.close());
   return async () => {
     bus = await connectNats({
       ...toNatsOptions(settings),
@@ -28,7 +28,7 @@ function createBusConnector(context: AppContext<ApiSettings>): () => Promise<Bus
       log,
       metrics,
       connectDeadlineMs: natsConnectDeadlineMs,
-      signal: scope.signal,
+      signal: lifetime.signal,
     });
     return bus;
   };

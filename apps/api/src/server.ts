@@ -131,7 +131,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   streamEventsRoute(server, options.events, deployments.requests);
   listAuditRoute(server, options.journal);
   getStreamsRoute(server, options.streams);
-  meRoute(server, options.namespaces, overview.connectedJobs, locks.enforcesTenants);
+  meRoute(server, options.namespaces, overview.connectedSystems, locks.enforcesTenants);
 }
 
 type AddRoutes<Deps> = (server: ApiServer, deps: Deps) => void;

@@ -412,9 +412,9 @@ items:
     );
     await kubectl('annotate deployment cart meta.helm.sh/release-name=cart');
     const dryRunFromHelm = () => failing(`${adopt} --from helm --dry-run`);
-    const withoutRelease = await dryRunFromHelm();
-    expect(withoutRelease).not.toContain('warning');
-    expect(withoutRelease).toContain('spec.selector');
+    const withoutReleaseCommand = await dryRunFromHelm();
+    expect(withoutReleaseCommand).not.toContain('warning');
+    expect(withoutReleaseCommand).toContain('spec.selector');
     await kubectl('create secret generic sh.helm.release.v1.cart.v1');
     await kubectl('label secret sh.helm.release.v1.cart.v1 owner=helm name=cart');
     expect(await dryRunFromHelm()).toMatch(/^0 .*warning: The Helm release cart still exists/s);

@@ -23,7 +23,7 @@ import {
   type StreamConsumer,
 } from '@windlass/kinesis-consumer';
 import type { KubeClient } from '@windlass/kube';
-import type { Health, Scope } from '@windlass/lifecycle';
+import type { Health, Lifetime } from '@windlass/lifecycle';
 import {
   type Bus,
   ensureStreams,
@@ -55,7 +55,7 @@ export type LeaseConsumerDeps = {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly health: Health;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
 };
 
 /** Resolves when the worker has saved its row, and consumes records. */
@@ -65,10 +65,10 @@ export async function startLeaseConsumer(deps: LeaseConsumerDeps): Promise<Strea
   // The last status reports why the process exits.
   const fail = (error: unknown) => {
     status.tracker.failed(error);
-    deps.scope.fail(error);
+    deps.lifetime.fail(error);
   };
   try {
-    return await startWorker({ ...deps, scope: { ...deps.scope, fail } }, worker, status);
+    return await startWorker({ ...deps, lifetime: { ...deps.lifetime, fail } }, worker, status);
   } catch (error) {
     status.tracker.failed(error);
     throw error;
@@ -80,19 +80,19 @@ async function startWorker(
   worker: string,
   status: StatusPublisher,
 ): Promise<StreamConsumer> {
-  const { bus, health, log, metrics, scope, settings } = deps;
+  const { bus, health, log, metrics, lifetime, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;
   await ensureStreams(bus, [recordStream(settings)]);
   const consumerMetrics = createConsumerMetrics(metrics, log);
   const replicas = await followReplicas(deps);
   const hints = createNatsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
-  scope.onStop('hints', hints.stop);
+  lifetime.onStop('hints', hints.stop);
   const output = startOutput(deps, status.tracker);
   const aws = {
     ...(settings.awsRegion === null ? {} : { region: settings.awsRegion }),
     ...(settings.awsEndpointUrl === null ? {} : { endpoint: settings.awsEndpointUrl }),
   };
-  await ensureStream(settings, aws, scope.signal);
+  await ensureStream(settings, aws, lifetime.signal);
   const watch = watchAws(health, systemClock, settings);
   const opened = await openKinesisConsumer({
     application: applicationName,
@@ -124,29 +124,29 @@ async function startWorker(
       consumerMetrics.retention(retentionMs);
       status.tracker.retentionMs = retentionMs;
     },
-    failed: scope.fail,
-    signal: scope.signal,
+    failed: lifetime.fail,
+    signal: lifetime.signal,
   });
   if (!opened.ok) throw new WindlassError('unavailable', opened.error.state);
   const { close, consumer } = opened.value;
-  scope.onStop('aws', close);
+  lifetime.onStop('aws', close);
   consumerMetrics.follow(consumer);
   status.follow(consumer);
   health.readiness('leases', () => {
-    if (scope.signal.aborted) throw new Error('the worker is stopping');
+    if (lifetime.signal.aborted) throw new Error('the worker is stopping');
     if (!consumer.isReady) throw new Error('the worker has no row in the metadata table yet');
   });
-  scope.onStop('consumer', () => consumer.stop());
+  lifetime.onStop('consumer', () => consumer.stop());
   // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.
   // A shutdown cancels the wait.
-  const aborted = scope.signal.aborted || once(scope.signal, 'abort');
+  const aborted = lifetime.signal.aborted || once(lifetime.signal, 'abort');
   await Promise.race([consumer.start(), aborted]);
   return consumer;
 }
 
 /** Starts to manage the space in the JetStream stream, and returns the output for records. */
 function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
-  const { bus, log, metrics, scope, settings } = deps;
+  const { bus, log, metrics, lifetime, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;
   const streamName = getStreamName(settings.streamName);
   const output = {
@@ -168,7 +168,7 @@ function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
   const onUsed = (ratio: number) => {
     tracker.outputRatio = ratio;
   };
-  keepOutputSpace({ ...space, onUsed, signal: scope.signal }).catch(scope.fail);
+  keepOutputSpace({ ...space, onUsed, signal: lifetime.signal }).catch(lifetime.fail);
   return output;
 }
 
@@ -181,7 +181,7 @@ function warnAboutLargeRecords(bus: Bus, bucket: string, log: Log): void {
 }
 
 async function followReplicas(deps: LeaseConsumerDeps): Promise<Replicas> {
-  const { kube, log, scope, settings } = deps;
+  const { kube, log, lifetime, settings } = deps;
   const { statefulSetName, statefulSetNamespace, workerCount } = settings;
   if (kube === null || statefulSetNamespace === null) {
     return { ...fixedReplicas(workerCount), stopped: Promise.resolve() };
@@ -192,10 +192,10 @@ async function followReplicas(deps: LeaseConsumerDeps): Promise<Replicas> {
     name: statefulSetName,
     fallback: workerCount,
     log,
-    signal: scope.signal,
+    signal: lifetime.signal,
   });
-  replicas.stopped.catch(scope.fail);
-  scope.onStop('replicas', () => replicas.stopped);
+  replicas.stopped.catch(lifetime.fail);
+  lifetime.onStop('replicas', () => replicas.stopped);
   return replicas;
 }
 

@@ -11,7 +11,7 @@ const settings = loadSettings(definition, { argv: process.argv.slice(2), env: pr
 await bootApp('lease-consumer', settings, start);
 
 async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> {
-  const { app, settings, scope, log, metrics } = context;
+  const { app, settings, lifetime, log, metrics } = context;
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
@@ -21,17 +21,17 @@ async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> 
     name: app,
     log,
     metrics,
-    signal: scope.signal,
+    signal: lifetime.signal,
   });
-  scope.onStop('nats', bus.close);
+  lifetime.onStop('nats', bus.close);
   health.readiness('nats', bus.check);
 
   const kube =
     settings.statefulSetNamespace === null
       ? null
       : await connectKube({ ...toKubeconfigSource(settings), log, metrics });
-  if (kube !== null) scope.onStop('kubernetes', kube.close);
+  if (kube !== null) lifetime.onStop('kubernetes', kube.close);
 
-  await startLeaseConsumer({ settings, bus, kube, log, metrics, health, scope });
+  await startLeaseConsumer({ settings, bus, kube, log, metrics, health, lifetime });
   started();
 }

@@ -77,7 +77,7 @@ type ServiceDeps = LockmgrDeps & {
 };
 
 export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
-  const { health, log, metrics, scope: lifetime, settings } = deps;
+  const { health, log, metrics, lifetime, settings } = deps;
   const regional = await RaftGroup.open(deps, {
     scope: LockScope.Regional,
     self: { name: settings.nodeName, address: getAdvertisedAddress(settings) },
@@ -151,7 +151,7 @@ function createServices(deps: ServiceDeps, regional: RaftGroup, regions: Regions
 }
 
 function createGroupServices(
-  { log, metrics, report, scope: lifetime, tokens }: ServiceDeps,
+  { log, metrics, report, lifetime, tokens }: ServiceDeps,
   group: RaftGroup,
   describeRegion: Regions['description'] | null,
 ) {

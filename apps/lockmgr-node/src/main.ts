@@ -20,13 +20,13 @@ if (command.kind === 'run') {
 }
 
 async function start(context: AppContext<InferSettings<typeof definition>>): Promise<void> {
-  const { log, metrics, scope, settings } = context;
+  const { log, metrics, lifetime, settings } = context;
   installSharedLookups();
   const health = createHealth();
   const started = health.starting();
   let lockmgr: RunningLockmgr | null = null;
   const info = () => lockmgr?.info() ?? {};
   await serveProbes(context, health, info, () => lockmgr?.hasStarted() ?? false);
-  lockmgr = await startLockmgr({ settings, log, metrics, health, scope });
+  lockmgr = await startLockmgr({ settings, log, metrics, health, lifetime });
   started();
 }

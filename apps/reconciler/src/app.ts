@@ -10,7 +10,7 @@
 import { pause } from '@windlass/base';
 import type { ReconcilerStore } from '@windlass/database-store';
 import type { KubeClient } from '@windlass/kube';
-import { type Scope, superviseLoop } from '@windlass/lifecycle';
+import { type Lifetime, superviseLoop } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ReconcilerSettings } from './config.ts';
 import { type ElectionSettings, winElection } from './election.ts';
@@ -25,7 +25,7 @@ export type ReconcilerDeps = {
   readonly kube: KubeClient;
   readonly log: Log;
   readonly metrics: Metrics;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
 };
 
 /** For outages of PostgreSQL. Another reconciler may become the leader meanwhile. */
@@ -35,7 +35,7 @@ const backoff = { initialMs: 200, maxMs: 5_000 };
 const unreadableRetryMs = 15_000;
 
 export function startReconciler(deps: ReconcilerDeps): void {
-  const { settings, store, kube, log, metrics, scope } = deps;
+  const { settings, store, kube, log, metrics, lifetime } = deps;
   const { instanceId } = settings;
   const isLeader = metrics.gauge('reconciler_leads', '1 while this process is the leader, else 0.');
   const differences = metrics.gauge(
@@ -82,7 +82,7 @@ export function startReconciler(deps: ReconcilerDeps): void {
         log.info('leadership_ended', { instance_id: instanceId, term: term.id });
       }
     },
-    { signal: scope.signal, log, backoff },
+    { signal: lifetime.signal, log, backoff },
   );
-  scope.onStop('reconciler', () => loop);
+  lifetime.onStop('reconciler', () => loop);
 }

@@ -20,18 +20,18 @@ if (isCommand(command)) {
 }
 
 async function start(context: AppContext<ReconcilerSettings>): Promise<void> {
-  const { settings, scope, log, metrics } = context;
+  const { settings, lifetime, log, metrics } = context;
   const health = createHealth();
   await serveProbes(context, health);
 
   const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
-  scope.onStop('postgres', postgres.close);
+  lifetime.onStop('postgres', postgres.close);
   health.readiness('postgres', postgres.ping);
 
   const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
-  scope.onStop('kubernetes', kube.close);
+  lifetime.onStop('kubernetes', kube.close);
   health.readiness('kubernetes', () => kube.version());
 
   const store = createReconcilerStore(postgres);
-  startReconciler({ settings, store, kube, log, metrics, scope });
+  startReconciler({ settings, store, kube, log, metrics, lifetime });
 }

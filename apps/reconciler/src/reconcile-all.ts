@@ -13,7 +13,7 @@ import type { Log } from '@windlass/telemetry';
 import { type ClusterReader, formatKind, type ObservedResource } from './read-cluster.ts';
 
 export type ReconcileDeps = {
-  readonly store: Pick<ReconcilerStore, 'listSettled' | 'startFix' | 'adopt'>;
+  readonly store: Pick<ReconcilerStore, 'listSettled' | 'startFix' | 'acceptDrift'>;
   readonly readCluster: ClusterReader;
   readonly log: Log;
   readonly settings: { readonly operationDeadlineMs: number };
@@ -85,7 +85,7 @@ async function reconcile(
   const adopted = toAdoptedChange(plan);
   const fix = nextFix(plan);
   const reason = plan.find(({ action }) => action === 'adopt')?.reason ?? '';
-  if (adopted !== null) await store.adopt(term, database, adopted, reason);
+  if (adopted !== null) await store.acceptDrift(term, database, adopted, reason);
   else if (fix !== null && isRepairThrottled(row, Date.now())) {
     counts['held-back'] += 1;
     log.warn('repair_held_back', { database: name, fixes: row.fixes });

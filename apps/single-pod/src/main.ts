@@ -24,33 +24,33 @@ if (isCommand(command)) {
 }
 
 async function start(context: AppContext<SinglePodSettings>): Promise<void> {
-  const { settings, scope, metrics } = context;
+  const { settings, lifetime, metrics } = context;
   const { postgres, stores, health, kube } = await connectApi(context);
   const shared = { ...stores, settings, metrics };
 
   const log = context.log.child({ part: 'api' });
   const connectBus = createBusConnector(context);
   const hasWorkers = kube !== null;
-  const api = await startApi({ ...shared, scope, log, health, connectBus, kube, hasWorkers });
+  const api = await startApi({ ...shared, lifetime, log, health, connectBus, kube, hasWorkers });
   if (!hasWorkers) return;
 
   const startPart = (
     name: string,
     part: string,
-    start: (own: Pick<typeof context, 'scope' | 'log'>, health: Health) => Promise<void>,
+    start: (own: Pick<typeof context, 'lifetime' | 'log'>, health: Health) => Promise<void>,
   ) => {
     const log = context.log.child({ part });
     return startComponent({
       name,
-      scope,
+      lifetime,
       health,
       log,
-      start: (scope, health) => start({ scope, log }, health),
+      start: (lifetime, health) => start({ lifetime, log }, health),
     });
   };
   // A restart doesn't fix NATS, and would stop the API too. So these components wait instead of
   // failing.
-  const stopped = once(scope.signal, 'abort').then(() => null);
+  const stopped = once(lifetime.signal, 'abort').then(() => null);
   const usableBus = Promise.race([api.usableBus, stopped]);
   startPart('workers', 'worker', async (own) => {
     const bus = await usableBus;
@@ -69,11 +69,17 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
 
 /** One connection for all components. The API accepts requests before it is established. */
 function createBusConnector(context: AppContext<SinglePodSettings>): () => Promise<Bus> {
-  const { app, settings, scope, log, metrics } = context;
+  const { app, settings, lifetime, log, metrics } = context;
   let connecting: Promise<Bus> | null = null;
-  scope.onStop('nats', async () => (await connecting?.catch(() => null))?.close());
+  lifetime.onStop('nats', async () => (await connecting?.catch(() => null))?.close());
   return () => {
-    const options = { ...toNatsOptions(settings), name: app, log, metrics, signal: scope.signal };
+    const options = {
+      ...toNatsOptions(settings),
+      name: app,
+      log,
+      metrics,
+      signal: lifetime.signal,
+    };
     connecting ??= connectNats(options).catch((error: unknown) => {
       connecting = null;
       throw error;

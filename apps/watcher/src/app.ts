@@ -39,7 +39,7 @@ const drainDeadlineMs = 3_000;
 const eventAgeMsMax = 60_000;
 
 export function startWatcher(deps: WatcherDeps): void {
-  const { settings, kube, log, scope } = deps;
+  const { settings, kube, log, lifetime } = deps;
   const announcer = createAnnouncer({
     publish: (change) => publishWake(deps, change),
     leadMs,
@@ -51,7 +51,7 @@ export function startWatcher(deps: WatcherDeps): void {
       if (failures === 1) log.warn('wake_not_published', { name: change.name, error });
     },
   });
-  scope.onStop('announcer', () => announcer.stop(drainDeadlineMs));
+  lifetime.onStop('announcer', () => announcer.stop(drainDeadlineMs));
   deps.metrics.gauge(
     'watcher_waiting',
     'Changed deployments that are not published yet.',
@@ -69,14 +69,14 @@ export function startWatcher(deps: WatcherDeps): void {
     namespace: settings.watchNamespace,
     labelSelector: `${labelNames.managedBy}=${managerName}`,
     relistMs,
-    signal: scope.signal,
+    signal: lifetime.signal,
     onEvent: (change: ObjectChange) => {
       published.inc({ type: change.type });
       announcer.announce({ ...change, seenAtMs: Date.now() });
     },
   });
-  scope.onStop('list-and-watch', () => watch.stopped);
-  watch.stopped.catch(scope.fail);
+  lifetime.onStop('list-and-watch', () => watch.stopped);
+  watch.stopped.catch(lifetime.fail);
   deps.health.readiness('kubernetes-watch', () => {
     if (!watch.isSynced()) throw new Error('the initial list is not complete');
     const eventAgeMs = watch.signalAgeMs();
@@ -92,9 +92,9 @@ export function startWatcher(deps: WatcherDeps): void {
         await pause(relistMs, signal);
       }
     },
-    { signal: scope.signal, log, backoff: publishBackoff },
+    { signal: lifetime.signal, log, backoff: publishBackoff },
   );
-  scope.onStop('relist announcements', () => relists);
+  lifetime.onStop('relist announcements', () => relists);
   watchDatabases(deps);
 }
 

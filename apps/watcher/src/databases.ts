@@ -24,7 +24,7 @@ const publishBackoff = { initialMs: 100, maxMs: 5_000 };
 const drainDeadlineMs = 1_000;
 
 export function watchDatabases(deps: WatcherDeps): void {
-  const { settings, bus, kube, log, scope } = deps;
+  const { settings, bus, kube, log, lifetime } = deps;
   const announcer = createAnnouncer({
     publish: async ({ name }) => {
       const resourceName = parseResourceName(name);
@@ -43,7 +43,7 @@ export function watchDatabases(deps: WatcherDeps): void {
       if (failures === 1) log.warn('wake_not_published', { name: change.name, error });
     },
   });
-  scope.onStop('database announcer', () => announcer.stop(drainDeadlineMs));
+  lifetime.onStop('database announcer', () => announcer.stop(drainDeadlineMs));
 
   const kinds = new Set(
     drivers.flatMap(({ resource, requests, backups }) =>
@@ -61,11 +61,11 @@ export function watchDatabases(deps: WatcherDeps): void {
       namespace,
       labelSelector: `${labelNames.managedBy}=${managerName}`,
       relistMs,
-      signal: scope.signal,
+      signal: lifetime.signal,
       onEvent: (change) => announcer.announce({ ...change, seenAtMs: Date.now() }),
     });
-    scope.onStop(`watch of ${kind.kind}`, () => watching.stopped);
-    watching.stopped.catch(scope.fail);
+    lifetime.onStop(`watch of ${kind.kind}`, () => watching.stopped);
+    watching.stopped.catch(lifetime.fail);
   };
   const denied = new Set<ObjectKind>();
   const watchIfServed = async (kind: ObjectKind, signal: AbortSignal): Promise<void> => {
@@ -92,7 +92,7 @@ export function watchDatabases(deps: WatcherDeps): void {
         await pause(discoveryIntervalMs, signal);
       }
     },
-    { signal: scope.signal, log, backoff: publishBackoff },
+    { signal: lifetime.signal, log, backoff: publishBackoff },
   );
-  scope.onStop('database kinds', () => discovery);
+  lifetime.onStop('database kinds', () => discovery);
 }

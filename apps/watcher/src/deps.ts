@@ -1,6 +1,6 @@
 /** The dependencies that main.ts or the single pod passes to the watcher. */
 import type { KubeClient } from '@windlass/kube';
-import type { Health, Scope } from '@windlass/lifecycle';
+import type { Health, Lifetime } from '@windlass/lifecycle';
 import type { Bus } from '@windlass/nats';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { WatcherSettings } from './config.ts';
@@ -12,5 +12,5 @@ export type WatcherDeps = {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly health: Health;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
 };

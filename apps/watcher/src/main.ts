@@ -11,7 +11,7 @@ const settings = loadSettings(definition, { argv: process.argv.slice(2), env: pr
 await bootApp('watcher', settings, start);
 
 async function start(context: AppContext<WatcherSettings>): Promise<void> {
-  const { app, settings, scope, log, metrics } = context;
+  const { app, settings, lifetime, log, metrics } = context;
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
@@ -21,16 +21,16 @@ async function start(context: AppContext<WatcherSettings>): Promise<void> {
     name: app,
     log,
     metrics,
-    signal: scope.signal,
+    signal: lifetime.signal,
   });
-  scope.onStop('nats', bus.close);
+  lifetime.onStop('nats', bus.close);
   health.readiness('nats', bus.check);
 
   const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
-  scope.onStop('kubernetes', kube.close);
+  lifetime.onStop('kubernetes', kube.close);
 
   const { natsSubjectPrefix, natsStreamReplicas } = settings;
   await ensureStreams(bus, workerStreams(natsSubjectPrefix, natsStreamReplicas));
-  startWatcher({ settings, bus, kube, log, metrics, health, scope });
+  startWatcher({ settings, bus, kube, log, metrics, health, lifetime });
   started();
 }

@@ -1,5 +1,5 @@
 import { connectKube, deployments, type KubeClient, KubeError } from '@windlass/kube';
-import { createHealth, type Scope, type StopHook } from '@windlass/lifecycle';
+import { createHealth, type Lifetime, type StopHook } from '@windlass/lifecycle';
 import {
   type Bus,
   connectNats,
@@ -105,7 +105,7 @@ describe('the watcher', () => {
 function watcher(client = kube): void {
   const controller = new AbortController();
   const hooks: StopHook[] = [];
-  const scope: Scope = {
+  const lifetime: Lifetime = {
     signal: controller.signal,
     onStop: (_name, hook) => {
       hooks.push(hook);
@@ -124,7 +124,7 @@ function watcher(client = kube): void {
     log,
     metrics: createMetrics('watcher-test'),
     health: createHealth(),
-    scope,
+    lifetime,
   });
   running.push(async () => {
     controller.abort();

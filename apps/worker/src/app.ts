@@ -17,7 +17,7 @@ import { newUuid, pause, systemClock } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { DeploymentStores } from '@windlass/deployment-store';
 import { classifyKubeError, type KubeClient, KubeError } from '@windlass/kube';
-import { type Scope, superviseLoop } from '@windlass/lifecycle';
+import { type Lifetime, superviseLoop } from '@windlass/lifecycle';
 import {
   type Bus,
   type Consumption,
@@ -89,7 +89,7 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
   readonly kube: KubeClient;
   readonly log: Log;
   readonly metrics: Metrics;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
 };
 
 /** Durable names, shared by all workers of an installation. */
@@ -126,11 +126,11 @@ const getTiming = ({ timing, settings }: WorkerDeps) => timing ?? toTiming(setti
 
 export function startWorker(givenDeps: WorkerDeps): void {
   const deps = { ...givenDeps, kube: withDeletedNamespaces(givenDeps.kube) };
-  const { settings, bus, observed, kube, log, scope } = deps;
+  const { settings, bus, observed, kube, log, lifetime } = deps;
   const prefix = settings.natsSubjectPrefix;
   const metrics = createWorkerMetrics(deps.metrics);
   const activity = createActivityPublisher(bus, prefix);
-  scope.onStop('activity publisher', activity.stop);
+  lifetime.onStop('activity publisher', activity.stop);
   const deadLetterWriter = createDeadLetterWriter(bus, prefix, deps.deadLetters);
 
   const recorded = createRecordedVersions();
@@ -150,11 +150,11 @@ export function startWorker(givenDeps: WorkerDeps): void {
     startDatabaseConsumer(databaseDeps),
     watchMaxDeliveries(bus, { prefix, onDeadLetter: deadLetterWriter.message }),
   ];
-  scope.onStop('consumers', async () => {
+  lifetime.onStop('consumers', async () => {
     const stopDeadlineMs = settings.shutdownGraceMs * stopShare;
     await Promise.all(consumptions.map((consumption) => consumption.stop(stopDeadlineMs)));
   });
-  scope.onStop('pings', respondToPings(bus, subjects.workerPing(prefix)).stop);
+  lifetime.onStop('pings', respondToPings(bus, subjects.workerPing(prefix)).stop);
 
   const runEvery = (
     name: string,
@@ -166,9 +166,9 @@ export function startWorker(givenDeps: WorkerDeps): void {
       async (signal) => {
         for (; !signal.aborted; await pause(intervalMs, signal)) await run(signal);
       },
-      { signal: scope.signal, log, backoff: { initialMs: 500, maxMs: backoffMaxMs } },
+      { signal: lifetime.signal, log, backoff: { initialMs: 500, maxMs: backoffMaxMs } },
     );
-    scope.onStop(name, () => loop);
+    lifetime.onStop(name, () => loop);
   };
   runEvery('sweeper', { intervalMs: getTiming(deps).sweepIntervalMs }, () => sweep(deps));
   runEvery('rechecks', { intervalMs: recheckIntervalMs }, (signal) =>
@@ -179,8 +179,8 @@ export function startWorker(givenDeps: WorkerDeps): void {
     readDeployments(kube, observed, getReadingValidMs(settings), signal),
   );
 
-  const teams = runTeamSyncLoop(deps, scope.signal);
-  scope.onStop('teams', () => teams);
+  const teams = runTeamSyncLoop(deps, lifetime.signal);
+  lifetime.onStop('teams', () => teams);
 
   const records = runRecoveryLoop(deps, async (signal) => {
     await Promise.all([
@@ -188,7 +188,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
       wakeChangedDatabases(databaseDeps),
     ]);
   });
-  scope.onStop('records', () => records);
+  lifetime.onStop('records', () => records);
 }
 
 function consumeRevisions(

@@ -19,13 +19,13 @@ const settings = loadSettings(definition, { argv: process.argv.slice(2), env: pr
 await bootApp('worker', settings, start);
 
 async function start(context: AppContext<WorkerSettings>): Promise<void> {
-  const { app, settings, scope, log, metrics } = context;
+  const { app, settings, lifetime, log, metrics } = context;
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
 
   const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
-  scope.onStop('postgres', postgres.close);
+  lifetime.onStop('postgres', postgres.close);
   health.readiness('postgres', postgres.ping);
 
   const bus = await connectNats({
@@ -33,13 +33,13 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
     name: app,
     log,
     metrics,
-    signal: scope.signal,
+    signal: lifetime.signal,
   });
-  scope.onStop('nats', bus.close);
+  lifetime.onStop('nats', bus.close);
   health.readiness('nats', bus.check);
 
   const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
-  scope.onStop('kubernetes', kube.close);
+  lifetime.onStop('kubernetes', kube.close);
   health.readiness('kubernetes', () => kube.version());
 
   const { natsSubjectPrefix, natsStreamReplicas } = settings;
@@ -48,6 +48,17 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
   const databases = createDatabaseStore(postgres);
   const teams = createTeamStore(postgres);
   const recovery = createRecoveryStore(postgres);
-  startWorker({ ...stores, settings, databases, teams, recovery, bus, kube, log, metrics, scope });
+  startWorker({
+    ...stores,
+    settings,
+    databases,
+    teams,
+    recovery,
+    bus,
+    kube,
+    log,
+    metrics,
+    lifetime,
+  });
   started();
 }

@@ -36,19 +36,19 @@ const definition = defineSettings(
 
 const settings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
 await bootApp(name, settings, async (context) => {
-  const { scope, log, metrics } = context;
+  const { lifetime, log, metrics } = context;
   const { kubeconfigPath, folder } = settings;
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
   const kube = await connectKube({ kubeconfigPath, context: null, log, metrics });
-  scope.onStop('kubernetes', kube.close);
-  const { signal } = scope;
+  lifetime.onStop('kubernetes', kube.close);
+  const { signal } = lifetime;
   const operator = await startCloudNativePg({ kube, kubeconfigPath, log, folder, signal });
-  scope.onStop('operator', operator.stop);
+  lifetime.onStop('operator', operator.stop);
   const watchExit = async () => {
     const { code } = await operator.exited;
-    if (!signal.aborted) scope.fail(new Error(`the operator exited with code ${code}`));
+    if (!signal.aborted) lifetime.fail(new Error(`the operator exited with code ${code}`));
   };
   void watchExit();
   started();

@@ -44,22 +44,22 @@ const definition = defineSettings(
 
 const settings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
 await bootApp('kubedb-stand-in', settings, async (context) => {
-  const { scope, log, metrics } = context;
+  const { lifetime, log, metrics } = context;
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
   const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
-  scope.onStop('kubernetes', kube.close);
+  lifetime.onStop('kubernetes', kube.close);
   const servers = createServers(settings.dataFolder);
-  scope.onStop('servers', servers.close);
-  await installDefinitions(kube, scope.signal);
+  lifetime.onStop('servers', servers.close);
+  await installDefinitions(kube, lifetime.signal);
   if (settings.hasVolumes) {
     await installStorageClass(kube);
-    const volumes = provideVolumes({ kube, log, signal: scope.signal });
-    scope.onStop('volumes', () => volumes);
+    const volumes = provideVolumes({ kube, log, signal: lifetime.signal });
+    lifetime.onStop('volumes', () => volumes);
   }
   const { stepMs } = settings;
-  const operator = startStandIn({ kube, log, servers, stepMs, signal: scope.signal });
-  scope.onStop('operator', () => operator.stopped);
+  const operator = startStandIn({ kube, log, servers, stepMs, signal: lifetime.signal });
+  lifetime.onStop('operator', () => operator.stopped);
   started();
 });

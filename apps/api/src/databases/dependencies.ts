@@ -9,7 +9,7 @@ import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
 
 export type DatabaseDeps = {
   readonly databases: DatabaseStore;
-  readonly listReleases: RequestStore['listDatabaseReleases'];
+  readonly listReleaseCommands: RequestStore['listDatabaseReleaseCommands'];
   readonly journal: Pick<Journal, 'audit'>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */

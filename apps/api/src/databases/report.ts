@@ -13,7 +13,7 @@ import type {
 } from '@windlass/database-store';
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
-import type { JobReports } from '../common/use-cases/reports.ts';
+import type { SystemReports } from '../common/use-cases/reports.ts';
 import { findConflict } from './check-operation.ts';
 
 const changeStates = {
@@ -46,7 +46,7 @@ const pastTenses = {
   unadopt: 'unadopted',
 };
 
-export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
+export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): SystemReports {
   return {
     report: (scope) => report(store, scope, nowMs()),
     diagnose: async (scope, name) => {

@@ -89,7 +89,11 @@ async function warnAboutData(
   // An accepted rollback is in the history, with its target.
   const { spec, patch } = outcome.kind === 'planned' ? outcome.change : { ...request, patch: null };
   const target = { ...request, spec, revision: readRestored(patch)?.revision ?? request.revision };
-  const warning = findDataWarning(await requests.listReleases(scope, target), target, nowMs());
+  const warning = findDataWarning(
+    await requests.listReleaseCommands(scope, target),
+    target,
+    nowMs(),
+  );
   if (warning === null) return null;
   const names = warning.releases.flatMap(({ databases }) => databases);
   const options = await readRestoreOptions(scope, names, request.namespace);

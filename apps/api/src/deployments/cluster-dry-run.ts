@@ -9,16 +9,16 @@ import {
   diffManifests,
   findLive,
   listUrlSecrets,
-  needsRelease,
+  needsReleaseCommand,
   obstacleCodes,
   type PlannedCall,
-  planRelease,
+  planReleaseCommand,
   planRevision,
   podSelector,
   readOwnership,
   toDeployment,
   toIngress,
-  toReleaseName,
+  toReleaseCommandName,
   toService,
 } from '@windlass/deployment-model';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
@@ -94,7 +94,7 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
     manifest: sendsNoSpec ? null : toDeployment(spec, identity, selector),
     service: sendsNoSpec ? null : toService(spec, identity, selector),
     ingress: sendsNoSpec ? null : toIngress(spec, identity, settings),
-    runsRelease: needsRelease(change),
+    runsRelease: needsReleaseCommand(change),
   };
   // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
   // object.
@@ -112,7 +112,9 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
       .map((call) => dryRunCall(kube, call, state, identity)),
   );
   const denials = sendsNoSpec ? [] : await checkUrlSecrets(kube, change);
-  const release = manifests.runsRelease ? await dryRunRelease(kube, change, state, plan.calls) : [];
+  const release = manifests.runsRelease
+    ? await dryRunReleaseCommand(kube, change, state, plan.calls)
+    : [];
   return {
     ...manifests,
     problems: [...denials, ...release, ...results.flatMap(({ problems }) => problems)],
@@ -120,13 +122,18 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   };
 }
 
-async function dryRunRelease(
+async function dryRunReleaseCommand(
   kube: KubeClient,
   change: DesiredChange,
   state: DeploymentState,
   calls: readonly PlannedCall[],
 ): Promise<readonly DryRunProblem[]> {
-  const job = planRelease(change, state, calls, toReleaseName(change.identity, 'dry-run'));
+  const job = planReleaseCommand(
+    change,
+    state,
+    calls,
+    toReleaseCommandName(change.identity, 'dry-run'),
+  );
   if (!job.ok) return [{ ...job.error, field: null }];
   const options = { fieldManager, dryRun: true, deadlineMs: clusterDeadlineMs };
   return kube.create(jobs, job.value, options).then(() => [], toClusterProblems);

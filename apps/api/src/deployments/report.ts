@@ -11,7 +11,7 @@ import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
 import type { Pod } from '../common/cluster/schemas.ts';
-import type { JobReports } from '../common/use-cases/reports.ts';
+import type { SystemReports } from '../common/use-cases/reports.ts';
 import { readPods } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
@@ -24,7 +24,7 @@ const podsDeadlineMs = 500;
 
 const changeStates = { OPEN: 'pending', SUCCESS: 'applied', FAILURE: 'failed' } as const;
 
-export function createDeploymentReports(deps: Deps): JobReports {
+export function createDeploymentReports(deps: Deps): SystemReports {
   const { status, nowMs } = deps;
   return {
     report: (scope) => report(deps, scope),

@@ -51,7 +51,7 @@ type Connection = LockConnectionDeps & {
 
 /** @throws Error if a file for TLS can't be read */
 export function connectLocks(deps: LockConnectionDeps): LockDeps {
-  const { settings, scope, log, metrics } = deps;
+  const { settings, lifetime, log, metrics } = deps;
   const {
     locksCaFile: caFile,
     locksCertFile: certificateFile,
@@ -61,11 +61,11 @@ export function connectLocks(deps: LockConnectionDeps): LockDeps {
   const { credentials, stop } = watchClientCredentials(caFile ? { caFile, ...own } : null, log);
   const getToken = () => settings.locksToken;
   const nodes = new LockNodes(settings.locksAddress, { credentials, metrics }, getToken);
-  scope.onStop('locks', () => {
+  lifetime.onStop('locks', () => {
     stop();
     nodes.close();
   });
-  const cluster = watchCluster(nodes, scope.signal);
+  const cluster = watchCluster(nodes, lifetime.signal);
   const connection = { ...deps, nodes, cluster };
   // Each team's namespace has its own limit, so that no team can lock out others, or those on call.
   const pages = new Map<string, ReturnType<typeof createSharedCalls<LockList>>>();

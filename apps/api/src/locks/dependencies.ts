@@ -1,6 +1,6 @@
 /** The lock manager dependencies of the endpoints and the overview. Read next: start.ts. */
 import type { Diagnosis, PartReport } from '@windlass/diagnosis';
-import type { Scope } from '@windlass/lifecycle';
+import type { Lifetime } from '@windlass/lifecycle';
 import type { LockCluster, ScopeName } from '@windlass/lock-status';
 import type { Actor, Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -42,7 +42,7 @@ export type LockDeps = {
 
 export type LockConnectionDeps = {
   readonly settings: Pick<ApiSettings, keyof typeof lockSettings>;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly journal: Pick<Journal, 'audit'>;

@@ -22,15 +22,15 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
 import type { FilteredScope, Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { type JobReports } from '../common/use-cases/reports.ts';
+import { type SystemReports } from '../common/use-cases/reports.ts';
 import { findNamespace } from '../locks/access.ts';
 import type { LockDeps } from '../locks/dependencies.ts';
 import type { StreamDeps } from '../streams/monitor.ts';
 import { createTimedReader, waitMsDefault } from './timed-reader.ts';
 
 export type OverviewSources = {
-  readonly deployments: JobReports;
-  readonly databases: JobReports;
+  readonly deployments: SystemReports;
+  readonly databases: SystemReports;
   readonly locks: Pick<LockDeps, 'isConnected' | 'report' | 'diagnose'>;
   readonly streams: Pick<StreamDeps, 'isConnected' | 'report' | 'diagnose'>;
   readonly stores: Pick<Journal, 'ping' | 'outboxLag'> &
@@ -56,7 +56,7 @@ export type OverviewReader = {
     name: string,
     waitMs: number,
   ) => Promise<{ items: Diagnosis[]; note: string | null }>;
-  readonly connectedJobs: () => Exclude<PartName, 'windlass'>[];
+  readonly connectedSystems: () => Exclude<PartName, 'windlass'>[];
 };
 
 const changesAgeMs = 3_600_000;
@@ -78,7 +78,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
   const readChanges = createTimedReader((scope) => readRecentChanges(sources, scope), sources);
   const inspectNats = createTimedReader(sources.inspectNats, sources);
   const pingKubernetes = createTimedReader(sources.pingKubernetes, sources);
-  const connectedJobs: OverviewReader['connectedJobs'] = () => [
+  const connectedSystems: OverviewReader['connectedSystems'] = () => [
     'deployments',
     'databases',
     ...(locks.isConnected ? (['locks'] as const) : []),
@@ -90,7 +90,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
       scope.userId === null
         ? ['deployments', 'databases', 'locks', 'streams', 'windlass']
         : ['deployments', 'databases', 'windlass'];
-    const connected = [...connectedJobs(), 'windlass'];
+    const connected = [...connectedSystems(), 'windlass'];
     // Locks and streams are the same with any filter, so they keep their shared result.
     const getScope = (name: PartName) =>
       name === 'locks' || name === 'streams' ? everything : scope;
@@ -109,7 +109,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     const warnings = replication === null ? [] : diagnoseReplication(replication);
     return assembleOverview({ parts: new Map(parts), changes, pings, warnings }, nowMs());
   };
-  return { overview, why: (...args) => why(sources, overview, ...args), connectedJobs };
+  return { overview, why: (...args) => why(sources, overview, ...args), connectedSystems };
 }
 
 async function readControlPlane(sources: OverviewSources, scope: Scope): Promise<PartReport> {

@@ -45,7 +45,7 @@ type Me = Static<typeof meSchema>;
 export function meRoute(
   server: ApiServer,
   settings: NamespaceSettings,
-  connectedJobs: () => Me['jobs'],
+  connectedSystems: () => Me['jobs'],
   enforcesLockTenants: () => boolean,
 ): void {
   server.get('/api/v1/me', {
@@ -60,7 +60,7 @@ export function meRoute(
     handler: ({ caller }, reply) => {
       const canListLocks =
         caller.role !== 'user' || (caller.teams.own.length > 0 && enforcesLockTenants());
-      return reply.send({ ...presentMe(caller, settings), jobs: connectedJobs(), canListLocks });
+      return reply.send({ ...presentMe(caller, settings), jobs: connectedSystems(), canListLocks });
     },
   });
 }

@@ -6,7 +6,7 @@ import { createDatabaseStore, type DatabaseStore } from '@windlass/database-stor
 import { createDeploymentStores, type DeploymentStores } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { connectKube, type KubeClient } from '@windlass/kube';
-import { createHealth, type Scope } from '@windlass/lifecycle';
+import { createHealth, type Lifetime } from '@windlass/lifecycle';
 import { type Bus, connectNats } from '@windlass/nats';
 import {
   connectPostgres,
@@ -79,15 +79,15 @@ export type TestApiOptions = {
 };
 
 export async function startTestApi(options: TestApiOptions = {}): Promise<TestApi> {
-  const scope = testScope();
+  const lifetime = testScope();
   const database = options.databaseUrl === undefined ? await testPostgres() : null;
-  if (database !== null) scope.onStop('database', database.drop);
+  if (database !== null) lifetime.onStop('database', database.drop);
   const databaseUrl = options.databaseUrl ?? required(database, 'a database').url;
   const ownNats = options.nats === undefined ? await testNats() : null;
-  if (ownNats !== null) scope.onStop('streams', ownNats.drop);
+  if (ownNats !== null) lifetime.onStop('streams', ownNats.drop);
   const nats = options.nats === undefined ? ownNats : options.nats;
   const cluster = options.kubernetes === true ? await testKubernetes() : null;
-  if (cluster !== null) scope.onStop('cluster', cluster.drop);
+  if (cluster !== null) lifetime.onStop('cluster', cluster.drop);
 
   const settings = parseTestSettings({
     DATABASE_URL: databaseUrl,
@@ -111,7 +111,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   const metrics = createMetrics('api');
   const { databasePoolMax: poolMax } = settings;
   const postgres = await connectPostgres({ url: databaseUrl, poolMax, tls: null, log, metrics });
-  scope.onStop('postgres', postgres.close);
+  lifetime.onStop('postgres', postgres.close);
   const stores = {
     ...createDeploymentStores(postgres),
     installation: () => readInstallation(postgres),
@@ -125,18 +125,18 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   const kube =
     cluster &&
     (await connectKube({ kubeconfigPath: cluster.kubeconfigPath, context: null, log, metrics }));
-  if (kube !== null) scope.onStop('kube', kube.close);
+  if (kube !== null) lifetime.onStop('kube', kube.close);
   const listening = await startApi({
     settings,
     limits: { ...apiLimits, eventHeartbeatMs: 200, ...options.limits },
-    scope,
+    lifetime,
     log,
     metrics,
     ...stores,
     journal,
     teams,
     health,
-    connectBus: busConnector(scope, nats?.url ?? null, log, metrics),
+    connectBus: busConnector(lifetime, nats?.url ?? null, log, metrics),
     kube,
   });
   const assertDeclared = checkResponses(listening.port);
@@ -156,7 +156,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
       await teams.saveList(await teams.listVersion(), labelled.map(teamNamespace));
       await listening.readTeams();
     },
-    stop: () => scope.stop().then(assertDeclared),
+    stop: () => lifetime.stop().then(assertDeclared),
   };
 }
 
@@ -167,9 +167,9 @@ function parseTestSettings(env: Readonly<Record<string, string>>) {
   return parsed.value;
 }
 
-function busConnector(scope: Scope, url: string | null, log: Log, metrics: Metrics) {
+function busConnector(lifetime: Lifetime, url: string | null, log: Log, metrics: Metrics) {
   let bus: Bus | null = null;
-  scope.onStop('nats', async () => bus?.close());
+  lifetime.onStop('nats', async () => bus?.close());
   return async (): Promise<Bus> => {
     if (url === null) throw new WindlassError('unavailable', 'no NATS in this test');
     bus = await connectNats({
@@ -188,7 +188,7 @@ function busConnector(scope: Scope, url: string | null, log: Log, metrics: Metri
 type Hook = () => void | Promise<void>;
 
 /** A scope that isn't tied to a process. */
-function testScope(): Scope & { readonly stop: () => Promise<void> } {
+function testScope(): Lifetime & { readonly stop: () => Promise<void> } {
   const controller = new AbortController();
   const hooks: Hook[] = [];
   return {

@@ -11,7 +11,7 @@ const POLL_INTERVAL_MS = 500;
 const LOG_GRACE_MS = 15_000;
 
 /** Prints the logs on stderr until `waiting` has settled. A problem with a log never fails it. */
-export async function withReleaseLog(
+export async function withReleaseCommandLog(
   session: Session,
   { request, changed }: { request: Schemas['DeploymentRequest']; changed: boolean },
   waiting: Promise<WaitedRequest>,

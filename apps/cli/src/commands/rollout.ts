@@ -8,7 +8,7 @@ import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
 import { inNamespace, withId } from './names.ts';
-import { withReleaseLog } from './release.ts';
+import { withReleaseCommandLog } from './release.ts';
 import { readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
@@ -61,7 +61,7 @@ export async function finish(
       if (changed)
         session.out.note(`Waiting for revision ${revision} of ${formatIdentifier(name)}…`);
       const waiting = follow(session, { request, changed }, until, timeout);
-      return withReleaseLog(session, { request, changed }, waiting);
+      return withReleaseCommandLog(session, { request, changed }, waiting);
     },
     async (signal) => {
       const call = session.api.GET('/api/v1/deployments/{id}', { ...withId(name), signal });

@@ -89,7 +89,7 @@ export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canCh
         </RowButton>
       </div>
     );
-  const jobColumns: readonly Column<Job>[] = [
+  const cronJobColumns: readonly Column<Job>[] = [
     { title: 'Job', widthRem: 20, phone: 'name', cell: (it) => <b>{it.name}</b> },
     {
       title: 'Last runs',
@@ -137,7 +137,7 @@ export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canCh
         <DataTable
           label="Scheduled jobs"
           items={jobs}
-          columns={jobColumns}
+          columns={cronJobColumns}
           getKey={(it) => it.name}
           empty="No scheduled jobs. To run a command on a schedule, add “jobs” to the YAML."
         />

@@ -1,4 +1,4 @@
-/** The start page: a tile per job, the issues, and the recent changes. */
+/** The start page: a tile per system, the issues, and the recent changes. */
 import './overview.css';
 import { Card, Skeleton, Stack, Text, Title } from '@mantine/core';
 import { IconCircleCheck, IconHelpCircle } from '@tabler/icons-react';
@@ -47,7 +47,7 @@ export function OverviewPage() {
       ) : (
         <div className="overview">
           <div className="jobs">
-            {data.parts.map((part) => part !== own && <JobTile key={part.name} {...part} />)}
+            {data.parts.map((part) => part !== own && <SystemTile key={part.name} {...part} />)}
           </div>
           <Columns aside={<Changes {...data.changes} />}>
             <Issues {...data} />
@@ -83,7 +83,7 @@ function ControlPlane(props: Part & { readonly hasIssues: boolean }) {
   );
 }
 
-function JobTile({ name, tile, summary, advice }: Part) {
+function SystemTile({ name, tile, summary, advice }: Part) {
   return (
     <Card component="section" className="job">
       <Title order={2} fz="sm" fw={500} lh="sm" c="dimmed">

@@ -2,7 +2,7 @@
 import { newUuid, systemClock } from '@windlass/base';
 import { getStreamName } from '@windlass/kinesis';
 import type { StreamConsumer } from '@windlass/kinesis-consumer';
-import type { Scope } from '@windlass/lifecycle';
+import type { Lifetime } from '@windlass/lifecycle';
 import { type Bus, encodeMessage, publishCore, subjects } from '@windlass/nats';
 import { WorkerPhase, WorkerStatusSchema } from '@windlass/proto/stream/v1/status';
 import type { LeaseConsumerSettings } from '../config.ts';
@@ -20,7 +20,7 @@ export type StatusPublisher = {
 
 /** Start it before the consumer, so that its last message comes after the last handover. */
 export function publishStatus(
-  { bus, scope, settings }: { bus: Bus; scope: Scope; settings: LeaseConsumerSettings },
+  { bus, lifetime, settings }: { bus: Bus; lifetime: Lifetime; settings: LeaseConsumerSettings },
   worker: string,
 ): StatusPublisher {
   const { applicationName: application, natsSubjectPrefix, streamName } = settings;
@@ -41,8 +41,8 @@ export function publishStatus(
   const timer = setInterval(() => {
     if (tracker.hasUpdate || systemClock.monotonicMs() >= dueMs) send();
   }, checkMs);
-  scope.signal.addEventListener('abort', () => tracker.stopping(), { once: true });
-  scope.onStop('status', () => {
+  lifetime.signal.addEventListener('abort', () => tracker.stopping(), { once: true });
+  lifetime.onStop('status', () => {
     clearInterval(timer);
     send({ phase: WorkerPhase.STOPPED });
   });

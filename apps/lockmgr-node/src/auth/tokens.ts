@@ -34,7 +34,7 @@ export type Tokens = {
 };
 
 /** The data folder must exist. */
-export async function openTokens({ log, scope, settings }: LockmgrDeps): Promise<Tokens> {
+export async function openTokens({ log, lifetime, settings }: LockmgrDeps): Promise<Tokens> {
   const { dataFolder, kubernetesUrl, oidcIssuer, oidcTenantClaim, readers, regionId } = settings;
   const cache = new Map<string, VerifiedToken>();
   const ready = Promise.withResolvers<void>();
@@ -45,7 +45,7 @@ export async function openTokens({ log, scope, settings }: LockmgrDeps): Promise
   const start = async (source: ConstructorParameters<typeof Issuer>[0]) => {
     const issuer = new Issuer(source, { dataFolder, log, onKeys });
     await issuer.load();
-    issuer.watch(scope.signal).catch(scope.fail);
+    issuer.watch(lifetime.signal).catch(lifetime.fail);
     return issuer;
   };
   const kubernetes =

@@ -1,5 +1,5 @@
 /** The dependencies that main.ts creates at startup. */
-import type { Health, Scope } from '@windlass/lifecycle';
+import type { Health, Lifetime } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type LockmgrSettings } from './settings.ts';
 
@@ -8,5 +8,5 @@ export type LockmgrDeps = {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly health: Health;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
 };

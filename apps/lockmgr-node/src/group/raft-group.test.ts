@@ -20,13 +20,13 @@ async function openGroup(dataFolder: string) {
   const parsed = parseSettings(definition, {});
   const settings = { ...required(parsed.ok ? parsed.value : null, 'the defaults'), dataFolder };
   const hooks: StopHook[] = [];
-  const scope = {
+  const lifetime = {
     signal: new AbortController().signal,
     onStop: (_name: string, hook: StopHook) => void hooks.push(hook),
     fail: (error: unknown) => expect.unreachable(String(error)),
   };
   const log = createLog({ app: 'test', level: 'error', format: 'text' });
-  const deps = { settings, log, metrics: createMetrics('test'), health: createHealth(), scope };
+  const deps = { settings, log, metrics: createMetrics('test'), health: createHealth(), lifetime };
   const options = { scope: LockScope.Regional, self, routes: createDirectRoutes };
   const group = await RaftGroup.open(deps, options);
   const close = async () => {
@@ -56,8 +56,8 @@ describe('a restarted node that has not loaded its data yet', () => {
 
   it('reports to other nodes that it belongs to a cluster', async () => {
     const group = await restarted();
-    const { log, metrics, scope } = group.deps;
-    const services = [createRaftService({ group, log, fail: scope.fail, describeRegion: null })];
+    const { log, metrics, lifetime } = group.deps;
+    const services = [createRaftService({ group, log, fail: lifetime.fail, describeRegion: null })];
     const server = await startGrpcServer({
       address: '127.0.0.1',
       port: 0,

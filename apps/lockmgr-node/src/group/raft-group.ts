@@ -68,7 +68,7 @@ export class RaftGroup {
 
   /** Opens the log. Throws if it is damaged. */
   static async open(deps: LockmgrDeps, options: GroupOptions): Promise<RaftGroup> {
-    const { log, metrics, scope: lifetime, settings } = deps;
+    const { log, metrics, lifetime, settings } = deps;
     const opened = await openWal(join(settings.dataFolder, 'log'), {
       observer: { synced: reportWrites(metrics, options.scope), failed: lifetime.fail },
     });
@@ -166,7 +166,7 @@ export class RaftGroup {
    * @param others all other nodes of a new cluster; an address is '' while it is unknown
    */
   async start(others: () => Promise<readonly PeerAddress[]>): Promise<void> {
-    const { log, scope: lifetime } = this.deps;
+    const { log, lifetime } = this.deps;
     const stored = this.#storedIdentity();
     if (stored !== null) {
       await this.#resume(stored, this.#disk.start);
@@ -247,7 +247,7 @@ export class RaftGroup {
 
   /** Restores the replica from the disk, connects it to its peers, and starts its loop. */
   async #run(clusterId: number, start: WalStart): Promise<ReplicaRunner> {
-    const { log, metrics, scope: lifetime, settings } = this.deps;
+    const { log, metrics, lifetime, settings } = this.deps;
     const { network, receive, scope, self } = this;
     const { wal } = this.#disk;
     const ids = { clusterId, nodeId: self.id };

@@ -49,7 +49,7 @@ export type Regions = {
 
 /** Call this only if findMissingRegionSetting() returns null. */
 export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
-  const { log, metrics, scope } = deps;
+  const { log, metrics, lifetime } = deps;
   const settings = toGlobalGroupSettings(deps.settings);
   const { dataFolder } = deps.settings;
   const history = await openHistory(dataFolder, settings.regionPeers, log);
@@ -67,7 +67,7 @@ export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
   const { connections, guard, peerCalls } = group.network;
   const region = describeRegion(settings);
   const otherGroups = createOtherGroups({ dataFolder, history, region, group, log });
-  void otherGroups.watch(scope.signal).catch(scope.fail);
+  void otherGroups.watch(lifetime.signal).catch(lifetime.fail);
 
   async function listen(tls: ServerTlsFiles | null): Promise<void> {
     const { grpcHost, regionPort } = settings;
@@ -90,7 +90,7 @@ export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
       tls,
       reflection: false,
     });
-    scope.onStop('regions', () => server.close(closeDeadlineMs));
+    lifetime.onStop('regions', () => server.close(closeDeadlineMs));
     log.info('regions_listening', { port: server.port });
   }
 

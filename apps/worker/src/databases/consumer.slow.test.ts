@@ -86,7 +86,7 @@ async function setUp(operator: Operator, methods: object, { isCreated = true } =
     bus,
     kube,
     log,
-    scope: {
+    lifetime: {
       signal: stopping.signal,
       onStop: (_name: string, stop: () => unknown) => loops.push(stop),
     },

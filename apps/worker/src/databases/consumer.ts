@@ -10,7 +10,7 @@ import { drivers, toResourceKey } from '@windlass/database-model';
 import type { DatabaseStore, KnownResource } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
-import { type Scope, superviseLoop } from '@windlass/lifecycle';
+import { type Lifetime, superviseLoop } from '@windlass/lifecycle';
 import {
   type Bus,
   type Consumption,
@@ -46,7 +46,7 @@ export type ConsumerDeps = {
   readonly bus: Bus;
   readonly kube: KubeClient;
   readonly log: Log;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
   readonly deadLetterWriter: DeadLetterWriter;
   readonly wakeActivity: (name: string) => void;
 };
@@ -68,7 +68,7 @@ const loopBackoff = { initialMs: 500, maxMs: 30_000 };
 
 /** The caller stops this consumer, together with the worker's other consumers. */
 export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
-  const { settings, store, bus, log, scope } = deps;
+  const { settings, store, bus, log, lifetime } = deps;
   const { natsSubjectPrefix: prefix, backupEncryptionSecret } = settings;
   const [namespace = '', name = ''] = backupEncryptionSecret?.split('/') ?? [];
   const backupSecret = name === '' ? null : { namespace, name };
@@ -105,19 +105,19 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
           await pause(pauseMs, signal);
         }
       },
-      { signal: scope.signal, log, backoff: loopBackoff },
+      { signal: lifetime.signal, log, backoff: loopBackoff },
     );
   const syncMs = settings.statusSyncIntervalSeconds * 1_000;
   const loops = [
     wakeRegularly('database-sweep', sweepMs, () => store.findDue(sweepBatchMax)),
-    wakeRegularly('status-sync', syncMs, () => findChanged(deps, scope.signal)),
+    wakeRegularly('status-sync', syncMs, () => findChanged(deps, lifetime.signal)),
   ];
-  scope.onStop('database loops', () => Promise.all(loops).then(() => undefined));
+  lifetime.onStop('database loops', () => Promise.all(loops).then(() => undefined));
   return consumption;
 }
 
 export async function wakeChangedDatabases(deps: ConsumerDeps): Promise<void> {
-  await wakeAll(deps, await findChanged(deps, deps.scope.signal));
+  await wakeAll(deps, await findChanged(deps, deps.lifetime.signal));
 }
 
 /**

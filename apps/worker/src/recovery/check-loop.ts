@@ -7,7 +7,7 @@ import { labelNames, managerName, pause } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
 import { annotationNames, readOwnership } from '@windlass/deployment-model';
 import { deployments, isDenied, type KubeClient, KubeError } from '@windlass/kube';
-import { type Scope, superviseLoop } from '@windlass/lifecycle';
+import { type Lifetime, superviseLoop } from '@windlass/lifecycle';
 import type { RecoveryStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import type { WorkerSettings } from '../config.ts';
@@ -17,7 +17,7 @@ type CheckDeps = {
   readonly recovery: RecoveryStore;
   readonly kube: KubeClient;
   readonly log: Log;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
 };
 
 /** Until the comparison, the API serves stale records. Each check reads one row. */
@@ -31,7 +31,7 @@ export function runRecoveryLoop(
   deps: CheckDeps,
   compareAll: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
-  const { settings, recovery, log, scope } = deps;
+  const { settings, recovery, log, lifetime } = deps;
   let listAtMs = 0;
   const check = async (signal: AbortSignal) => {
     const epoch = await recovery.findNewEpoch();
@@ -51,7 +51,7 @@ export function runRecoveryLoop(
     async (signal) => {
       for (; !signal.aborted; await pause(epochIntervalMs, signal)) await check(signal);
     },
-    { signal: scope.signal, log, backoff },
+    { signal: lifetime.signal, log, backoff },
   );
 }
 

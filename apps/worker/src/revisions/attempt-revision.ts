@@ -17,7 +17,7 @@ import {
   dependentRows,
   findUnexpectedRevision,
   type IngressSettings,
-  needsRelease,
+  needsReleaseCommand,
   type PlannedCall,
   planDeletion,
   planRevision,
@@ -51,10 +51,15 @@ import {
   toObstacleOutcome,
   toPermanent,
 } from './outcome.ts';
-import { type Planned, type ReleaseDeps, removeLeftovers, runRelease } from './run-release.ts';
+import {
+  type Planned,
+  type ReleaseCommandDeps,
+  removeLeftovers,
+  runReleaseCommand,
+} from './run-release.ts';
 
 export type AttemptDeps = RecordChecks &
-  ReleaseDeps & {
+  ReleaseCommandDeps & {
     readonly databases: UrlSecretDeps['databases'];
     readonly teams: Pick<TeamStore, 'listNamespaces'>;
     readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
@@ -96,7 +101,9 @@ export async function attemptRevision(
     try {
       const plan = async () =>
         (isRemoval ? null : await writeUrlSecrets(deps, claim)) ?? readAndPlan(deps, claim, reread);
-      const unreleased = needsRelease(claim) ? await runRelease(deps, claim, plan) : null;
+      const unreleased = needsReleaseCommand(claim)
+        ? await runReleaseCommand(deps, claim, plan)
+        : null;
       const planned = unreleased ?? (await plan());
       if (planned.kind !== 'planned') return planned;
       const outcome = await send(deps, planned.change, planned.calls, planned.state.deployment);

@@ -30,7 +30,7 @@ const deps: HandleWakeDeps = {
   revisions: {
     claimRevision: notCalled,
     finishRevision: notCalled,
-    releaseRevision: notCalled,
+    requeueRevision: notCalled,
     renewClaim: notCalled,
   },
   log: createLog({ app: 'test', level: 'error', format: 'json', destination: { write() {} } }),
@@ -46,18 +46,18 @@ const deps: HandleWakeDeps = {
 };
 
 it('returns the attempt while a release runs, and leaves it to the sweeper before the deliveries run out', async () => {
-  const releaseRevision = vi.fn<HandleWakeDeps['revisions']['releaseRevision']>(async () => true);
+  const requeueRevision = vi.fn<HandleWakeDeps['revisions']['requeueRevision']>(async () => true);
   const claimRevision = async (): Promise<ClaimOutcome> => ({
     kind: 'claimed',
     revision: { ...revision, attempt: 900 },
   });
   const waiting: HandleWakeDeps = {
     ...deps,
-    revisions: { ...deps.revisions, claimRevision, releaseRevision },
+    revisions: { ...deps.revisions, claimRevision, requeueRevision },
     attemptRevision: async () => ({ kind: 'waiting' }),
   };
   expect(await handleWake(waiting, 'web', 1)).toMatchObject({ kind: 'retry', delayMs: 2_000 });
-  expect(releaseRevision).toHaveBeenCalledWith(expect.anything(), null, 2_000, false);
+  expect(requeueRevision).toHaveBeenCalledWith(expect.anything(), null, 2_000, false);
   expect(await handleWake(waiting, 'web', 51)).toEqual({ kind: 'ack' });
 });
 

@@ -27,7 +27,7 @@ import { type AttemptOutcome, FailureCode } from './outcome.ts';
 export type HandleWakeDeps = {
   readonly revisions: Pick<
     RevisionQueue,
-    'claimRevision' | 'renewClaim' | 'finishRevision' | 'releaseRevision'
+    'claimRevision' | 'renewClaim' | 'finishRevision' | 'requeueRevision'
   >;
   readonly log: Log;
   readonly metrics: WorkerMetrics;
@@ -151,14 +151,14 @@ async function runAttempt(
       return finishRevision(deps, claim, { kind: 'failure', error, deadLetter: null });
     }
     case 'waiting':
-      if (!(await deps.revisions.releaseRevision(claim, null, recheckMs, false)))
+      if (!(await deps.revisions.requeueRevision(claim, null, recheckMs, false)))
         logLostClaim(deps, claim);
       return { kind: 'retry', delayMs: recheckMs, reason: 'the release is running' };
     case 'transient': {
       const { error, counts } = outcome;
       const delayMs = computeRetryDelayMs(claim, outcome, deps.backoff);
       deps.log.warn('revision_try_failed', { ...fields, ...error, delay_ms: delayMs });
-      const isOurs = await deps.revisions.releaseRevision(claim, error, delayMs, counts);
+      const isOurs = await deps.revisions.requeueRevision(claim, error, delayMs, counts);
       if (!isOurs) logLostClaim(deps, claim);
       return { kind: 'retry', delayMs, reason: error.code };
     }

@@ -55,11 +55,11 @@ beforeAll(async () => {
     kube: { ...kube, create, mergePatch },
     revisions: {
       ...revisions,
-      recordRelease: (claim, record) =>
-        interrupt(JSON.stringify(record), revisions.recordRelease(claim, record)),
-      readRelease: async (claim) => {
+      recordReleaseCommand: (claim, record) =>
+        interrupt(JSON.stringify(record), revisions.recordReleaseCommand(claim, record)),
+      readReleaseCommand: async (claim) => {
         claims.set(claim.identifier, claim);
-        const state = await revisions.readRelease(claim);
+        const state = await revisions.readReleaseCommand(claim);
         // Skips the grace period of a pod that can't start.
         return claim.identifier === 'podless' ? { ...state, nowMs: state.nowMs + 60_000 } : state;
       },

@@ -1,18 +1,18 @@
-/** Carries out the steps of a release that `nextReleaseStep` chooses. See ADR 0068. */
+/** Carries out the steps of a release that `nextReleaseCommandStep` chooses. See ADR 0068. */
 import { hash } from 'node:crypto';
 import {
   containerName,
   type DesiredChange,
-  findActiveRelease,
+  findActiveReleaseCommand,
   formatJobSelector,
   jobLabelNames,
-  nextReleaseStep,
+  nextReleaseCommandStep,
   type PlannedCall,
-  planRelease,
-  type ReleaseState,
+  planReleaseCommand,
+  type ReleaseCommandState,
   selectorLabels,
-  toReleaseName,
-  toReleaseRecord,
+  toReleaseCommandName,
+  toReleaseCommandRecord,
 } from '@windlass/deployment-model';
 import {
   type ClaimedRevision,
@@ -35,10 +35,10 @@ import {
 } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
 
-export type ReleaseDeps = {
+export type ReleaseCommandDeps = {
   readonly kube: KubeClient;
   readonly signal: AbortSignal;
-  readonly revisions: Pick<RevisionQueue, 'readRelease' | 'recordRelease'>;
+  readonly revisions: Pick<RevisionQueue, 'readReleaseCommand' | 'recordReleaseCommand'>;
 };
 
 export type Planned = {
@@ -52,8 +52,8 @@ export type Planned = {
 const stepsMax = 6;
 
 /** Null once the release has succeeded. @param plan reads the cluster, and plans the whole change */
-export async function runRelease(
-  deps: ReleaseDeps,
+export async function runReleaseCommand(
+  deps: ReleaseCommandDeps,
   claim: ClaimedRevision,
   plan: () => Promise<AttemptOutcome | Planned>,
 ): Promise<AttemptOutcome | null> {
@@ -62,10 +62,10 @@ export async function runRelease(
   // After a restore of PostgreSQL, another change can get the same revision, but not the same time.
   const suffix = hash('sha256', `${requestId} ${createdAt.getTime()}`).slice(0, 8);
   for (let steps = 0; steps < stepsMax; steps += 1) {
-    const state = await revisions.readRelease(claim);
-    const name = state.record?.job ?? toReleaseName(claim, suffix);
+    const state = await revisions.readReleaseCommand(claim);
+    const name = state.record?.job ?? toReleaseCommandName(claim, suffix);
     const [found] = await readJobs(kube, { namespace, requestId, name }, state.nowMs, { signal });
-    const step = nextReleaseStep(state, found);
+    const step = nextReleaseCommandStep(state, found);
     if (step.kind === 'done') return null;
     if (step.kind === 'fail') return { kind: 'permanent', error: step.error };
     if (step.kind === 'start') {
@@ -73,7 +73,7 @@ export async function runRelease(
       if (stopped !== null) return stopped;
     }
     if (step.kind === 'delete') await remove(deps, jobs, step.job.metadata);
-    if ('record' in step && !(await revisions.recordRelease(claim, step.record)))
+    if ('record' in step && !(await revisions.recordReleaseCommand(claim, step.record)))
       return nothingToDo;
     if ('patch' in step)
       await kube.mergePatch(jobs, { namespace, name }, step.patch, { fieldManager, signal });
@@ -84,20 +84,20 @@ export async function runRelease(
 
 /** Records the start, creates the Job unless it exists, and records its UID. Null if that is done. */
 async function start(
-  deps: ReleaseDeps,
+  deps: ReleaseCommandDeps,
   claim: ClaimedRevision,
-  { record, name, job, nowMs }: ReleaseState & { name: string; job: Job | undefined },
+  { record, name, job, nowMs }: ReleaseCommandState & { name: string; job: Job | undefined },
   plan: () => Promise<AttemptOutcome | Planned>,
 ): Promise<AttemptOutcome | null> {
   const { kube, revisions, signal } = deps;
   const { namespace } = claim;
   const startedMs = Date.parse(job?.metadata.creationTimestamp ?? '') || nowMs;
-  const started = record ?? toReleaseRecord(name, claim.spec, startedMs);
+  const started = record ?? toReleaseCommandRecord(name, claim.spec, startedMs);
   if (job === undefined) {
     const planned = await plan();
     if (planned.kind !== 'planned') return planned;
     const { change, state, calls } = planned;
-    const desired = planRelease(change, state, calls, name);
+    const desired = planReleaseCommand(change, state, calls, name);
     if (!desired.ok) return { kind: 'permanent', error: desired.error };
     // No migration runs for a change that Kubernetes rejects.
     const target = { identity: change.identity, owner: state.deployment };
@@ -109,7 +109,7 @@ async function start(
     const { items } = await kube.listAll(jobs, { namespace, labelSelector, signal });
     const blocked = await awaitOthers(deps, claim, items, nowMs);
     if (blocked !== null) return blocked;
-    if (!(await revisions.recordRelease(claim, started))) return nothingToDo;
+    if (!(await revisions.recordReleaseCommand(claim, started))) return nothingToDo;
     // A paused worker could still resume the Job of an earlier revision.
     for (const { metadata, spec } of items) {
       const isOwn = metadata.labels?.[jobLabelNames.request] === claim.request;
@@ -119,9 +119,9 @@ async function start(
     job = await kube.create(jobs, desired.value, { fieldManager, signal });
   }
   const { uid = '' } = job.metadata;
-  if (await revisions.recordRelease(claim, { ...started, uid })) return null;
+  if (await revisions.recordReleaseCommand(claim, { ...started, uid })) return null;
   // The claim is lost. Remove the Job, unless the new holder uses it, or still can.
-  const now = await revisions.readRelease(claim);
+  const now = await revisions.readReleaseCommand(claim);
   const isUsed = now.record?.uid ? now.record.uid === uid : now.isOpen;
   if (!isUsed && job.spec?.suspend) await remove(deps, jobs, { namespace, name, uid });
   return nothingToDo;
@@ -129,14 +129,14 @@ async function start(
 
 /** Null if none of these Jobs is active, and no release pod of the deployment. */
 async function awaitOthers(
-  { kube, signal }: ReleaseDeps,
+  { kube, signal }: ReleaseCommandDeps,
   claim: ClaimedRevision,
   others: readonly Job[],
   nowMs: number,
 ): Promise<AttemptOutcome | null> {
   const labelSelector = formatJobSelector(claim.request, 'release');
   const { items } = await kube.listAll(pods, { namespace: claim.namespace, labelSelector, signal });
-  const name = findActiveRelease({ jobs: others, pods: items }, containerName(claim), nowMs);
+  const name = findActiveReleaseCommand({ jobs: others, pods: items }, containerName(claim), nowMs);
   if (name === undefined) return null;
   const message = `Waiting for the earlier release ${name} to end.`;
   const error = { code: FailureCode.ReleaseRunning, message };
@@ -148,7 +148,7 @@ async function awaitOthers(
  * for the release's pod, so that a new deployment with this name doesn't start a second one.
  */
 export async function removeLeftovers(
-  deps: ReleaseDeps,
+  deps: ReleaseCommandDeps,
   claim: ClaimedRevision,
 ): Promise<AttemptOutcome> {
   const { namespace, request, usedFields } = claim;
@@ -172,7 +172,7 @@ export async function removeLeftovers(
 
 /** Fails if the object has changed since it was read. */
 async function remove(
-  { kube, signal }: ReleaseDeps,
+  { kube, signal }: ReleaseCommandDeps,
   resource: Resource,
   { namespace = '', name = '', uid = '', resourceVersion }: KubeObject['metadata'],
 ): Promise<void> {

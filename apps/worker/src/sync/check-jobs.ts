@@ -1,6 +1,6 @@
 /** Stores the last results of a deployment's scheduled jobs. Part of each recheck. */
 import {
-  assessJob,
+  assessCronJob,
   createdFor,
   jobLabelNames,
   toCronJobLabels,
@@ -22,7 +22,7 @@ type Deps = { kube: KubeClient; store: ObservedStore; signal: AbortSignal };
 /** The time until the next recheck. */
 const recheckMs = 60_000;
 
-export async function checkJobs(
+export async function checkCronJobs(
   { kube, store, signal }: Deps,
   due: DueRecheck,
   deployment: Deployment,
@@ -43,7 +43,7 @@ export async function checkJobs(
     const cronJob = items.find((each) => isOwn(each) && createdFor(deployment, each));
     const previous = cronJobResults?.find(({ name }) => name === job.name);
     const isPaused = deployment.spec?.paused === true;
-    return { runs, status: assessJob(job, { cronJob, runs, previous, isPaused }, nowMs) };
+    return { runs, status: assessCronJob(job, { cronJob, runs, previous, isPaused }, nowMs) };
   });
   const statuses = checked.map(({ status }) => status);
   await store.recordCronJobResults(due, statuses);

@@ -25,7 +25,7 @@ import {
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import { checkJobs } from './check-jobs.ts';
+import { checkCronJobs } from './check-jobs.ts';
 import { toObservedDeployment } from './observe.ts';
 import {
   type HealthAssessment,
@@ -90,7 +90,7 @@ async function recheckIfPossible(deps: SyncDeps, target: DueRecheck): Promise<vo
   try {
     const object = await find(deps, target);
     await (object === null ? syncAbsent(deps, target) : syncPresent(deps, target, object));
-    if (object !== null) await checkJobs(deps, target, object);
+    if (object !== null) await checkCronJobs(deps, target, object);
   } catch (error) {
     if (!(error instanceof KubeError) && isTransient(error)) throw error;
     const { namespace, identifier } = target;

@@ -21,7 +21,7 @@ import {
   findObject,
   type KubeClient,
 } from '@windlass/kube';
-import type { Scope, StopHook } from '@windlass/lifecycle';
+import type { Lifetime, StopHook } from '@windlass/lifecycle';
 import {
   type Bus,
   connectNats,
@@ -150,7 +150,7 @@ export async function workerFixture(
     namespace,
     wakeRevision,
     start: (overrides = {}) => {
-      const { scope: workerScope, stop } = testScope();
+      const { lifetime: workerScope, stop } = testScope();
       const settings = { ...testSettings, natsSubjectPrefix: nats.prefix };
       startWorker({
         settings,
@@ -163,7 +163,7 @@ export async function workerFixture(
         kube,
         log,
         metrics: createMetrics('worker-test'),
-        scope: workerScope,
+        lifetime: workerScope,
         ...overrides,
       });
       stops.push(stop);
@@ -266,11 +266,11 @@ function sha256(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-function testScope(): { readonly scope: Scope; readonly stop: () => Promise<void> } {
+function testScope(): { readonly lifetime: Lifetime; readonly stop: () => Promise<void> } {
   const controller = new AbortController();
   const hooks: StopHook[] = [];
   return {
-    scope: {
+    lifetime: {
       signal: controller.signal,
       onStop: (_name, hook) => {
         hooks.push(hook);

@@ -345,7 +345,7 @@ describe('a term', () => {
     expect(await reconciler.elect('pod-a', leaseMs)).toBeNull();
     expect(await reconciler.renew(old, leaseMs)).toBe(false);
     expect(await reconciler.startFix(old, database, fix, leaseMs)).toBeNull();
-    expect(await reconciler.adopt(old, database, { replicas: 9 }, '')).toBe(false);
+    expect(await reconciler.acceptDrift(old, database, { replicas: 9 }, '')).toBe(false);
     expect(await reconciler.startFix(now ?? '', database, fix, leaseMs)).toMatchObject({
       origin: 'drift',
       createdBy: 'windlass',
@@ -411,8 +411,10 @@ describe('a term', () => {
     );
     const term = await reconciler.begin('pod-d', leaseMs);
     expect(await reconciler.startFix(term, stale, fix, leaseMs)).toBeNull();
-    expect(await reconciler.adopt(term, stale, { replicas: 2 }, '')).toBe(false);
-    expect(await reconciler.adopt(term, await required('changed'), { replicas: 2 }, '')).toBe(true);
+    expect(await reconciler.acceptDrift(term, stale, { replicas: 2 }, '')).toBe(false);
+    expect(await reconciler.acceptDrift(term, await required('changed'), { replicas: 2 }, '')).toBe(
+      true,
+    );
     expect((await required('changed')).spec.replicas).toBe(2);
   });
 

@@ -31,7 +31,7 @@ const uniqueViolation = '23505';
 
 export function createReconcilerStore(postgres: Postgres) {
   const election = { leader: readLeader, elect, begin, renew, resign, depose };
-  return bindAll(postgres, { ...election, listSettled, startFix, adopt, recordBackups });
+  return bindAll(postgres, { ...election, listSettled, startFix, acceptDrift, recordBackups });
 }
 
 type TermRow = { readonly term: string };
@@ -139,8 +139,8 @@ async function startFix(
   }
 }
 
-/** Adopts a change from the cluster. False if the term is over, or the database has changed. */
-async function adopt(
+/** Accepts a change from the cluster. False if the term is over, or the database has changed. */
+async function acceptDrift(
   { prisma }: Postgres,
   term: string,
   { id, version, spec }: DatabaseRecord,

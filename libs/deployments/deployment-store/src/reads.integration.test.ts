@@ -80,9 +80,9 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
     Promise.all(
       [0, 1, 2, 3, 4].map((index) => store.listRevisions(scope, `read-${index}`, firstPage)),
     ),
-  listReleases: async (store, scope) => {
+  listReleaseCommands: async (store, scope) => {
     const { items } = await store.listRequests(everything, {}, firstPage);
-    return Promise.all(items.map((request) => store.listReleases(scope, request)));
+    return Promise.all(items.map((request) => store.listReleaseCommands(scope, request)));
   },
   listDeadLetters: (store, scope) => store.listDeadLetters(scope, {}, firstPage),
   getDeadLetter: async (store, scope) => {
@@ -116,7 +116,7 @@ describe('scopes', () => {
       'listDeadLetters',
       'listDeployments',
       'listForReplay',
-      'listReleases',
+      'listReleaseCommands',
       'listRequests',
       'listRevisions',
       'readActivity',
@@ -126,13 +126,13 @@ describe('scopes', () => {
     );
     expect(others.filter((name) => /^(?:get|read|list)/.test(name))).toEqual([
       // Its scope is tested in rollback.integration.test.ts, which has releases.
-      'listDatabaseReleases',
+      'listDatabaseReleaseCommands',
       // Only called for a request that was found in the scope.
       'getAwaited',
       // Only called for an identifier that was found in the scope.
       'getAdopted',
       // Only for workers.
-      'readRelease',
+      'readReleaseCommand',
       'listObservedVersions',
     ]);
     expect(others).toEqual(expect.arrayContaining(writes));

@@ -28,7 +28,7 @@ import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
-import { listDatabaseReleases, listReleases } from './requests/list-releases.ts';
+import { listDatabaseReleaseCommands, listReleaseCommands } from './requests/list-releases.ts';
 import { countUsage } from './requests/quotas.ts';
 import { getDeployment, listDeployments } from './requests/read-deployments.ts';
 import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
@@ -41,8 +41,8 @@ import {
 import { createClaimRevision } from './revisions/claim-revision.ts';
 import { createFinishRevision } from './revisions/finish-revision.ts';
 import { findNamespace, findSpec, findStalled } from './revisions/read-queue.ts';
-import { readRelease, recordRelease } from './revisions/releases.ts';
-import { releaseRevision, renewClaim } from './revisions/update-claim.ts';
+import { readReleaseCommand, recordReleaseCommand } from './revisions/releases.ts';
+import { renewClaim, requeueRevision } from './revisions/update-claim.ts';
 import { countDeadLetters, countDeployments, readStalledRevisions } from './status/count.ts';
 import { listCandidates } from './status/list-candidates.ts';
 import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
@@ -72,8 +72,8 @@ export function createDeploymentStores(postgres: Postgres) {
         getDeployment,
         listDeployments,
         listRevisions,
-        listReleases,
-        listDatabaseReleases,
+        listReleaseCommands,
+        listDatabaseReleaseCommands,
         getAwaited,
         findRevisionByKey,
         getAdopted,
@@ -91,9 +91,9 @@ export function createDeploymentStores(postgres: Postgres) {
       finishRevision: withErrorConversion(createFinishRevision(postgres)),
       ...bindAll(postgres, {
         renewClaim,
-        releaseRevision,
-        readRelease,
-        recordRelease,
+        requeueRevision,
+        readReleaseCommand,
+        recordReleaseCommand,
         findNamespace,
         findSpec,
         findStalled,

@@ -1,4 +1,4 @@
-/** The state of one job at a glance: a number, a bar, and a line of text. */
+/** The state of one system at a glance: a number, a bar, and a line of text. */
 import { formatNumber } from '@windlass/base';
 
 export type Segment = {

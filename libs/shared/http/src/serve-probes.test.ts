@@ -17,7 +17,7 @@ it('serves probes and metrics until the app stops', async () => {
         otlpEndpoint: null,
         shutdownGraceMs: 1_000,
       },
-      scope: {
+      lifetime: {
         signal: new AbortController().signal,
         onStop: (name, hook) => hooks.set(name, hook),
         fail: (error) => expect.unreachable(String(error)),

@@ -20,13 +20,13 @@ const closeDeadlineMs = 1_000;
  * @param info more data for `/actuator/info`
  */
 export async function serveProbes(
-  { app, settings, scope, log, metrics }: AppContext<ProbesSettings>,
+  { app, settings, lifetime, log, metrics }: AppContext<ProbesSettings>,
   health: Health,
   info?: ProbeOptions['info'],
   hasStarted?: ProbeOptions['hasStarted'],
 ): Promise<Listening> {
   const server = createHttpServer({ app, log, metrics, health, info, hasStarted });
-  scope.onStop('http', () => closeHttpServer(server, closeDeadlineMs));
+  lifetime.onStop('http', () => closeHttpServer(server, closeDeadlineMs));
   const listening = await listen(server, { host: settings.httpHost, port: settings.httpPort });
   log.info('listening', { url: listening.url });
   return listening;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 
-it('gives an app its log, metrics and scope, and stops it in order', {
+it('gives an app its log, metrics and lifetime, and stops it in order', {
   // On an overloaded machine, a process can take 30 s to start.
   timeout: 100_000,
 }, async () => {
@@ -13,10 +13,10 @@ it('gives an app its log, metrics and scope, and stops it in order', {
     const settings = {
       logLevel: 'warn', logFormat: 'text', otlpEndpoint: null, shutdownGraceMs: 5_000, greeting: 'hi',
     };
-    await bootApp('demo', settings, async ({ app, settings, scope, log, metrics }) => {
+    await bootApp('demo', settings, async ({ app, settings, lifetime, log, metrics }) => {
       log.info('below_the_level');
       log.warn('started', { greeting: settings.greeting, name: app, built: metrics.build.app });
-      scope.onStop('part', () => log.warn('part_stopped'));
+      lifetime.onStop('part', () => log.warn('part_stopped'));
       process.kill(process.pid, 'SIGTERM');
     });
   `;

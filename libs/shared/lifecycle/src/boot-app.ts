@@ -11,8 +11,8 @@ import {
   type Metrics,
   startTracing,
 } from '@windlass/telemetry';
+import type { Lifetime } from './lifetime.ts';
 import { runApp } from './run-app.ts';
-import type { Scope } from './scope.ts';
 
 /** The app's `telemetrySettings` and `lifecycleSettings` from @windlass/config. */
 export type BootSettings = {
@@ -27,7 +27,7 @@ export type AppContext<Settings extends BootSettings> = {
   /** Name of the app in logs, metrics and connections. */
   readonly app: string;
   readonly settings: Settings;
-  readonly scope: Scope;
+  readonly lifetime: Lifetime;
   readonly log: Log;
   readonly metrics: Metrics;
 };
@@ -48,11 +48,11 @@ export async function bootApp<Settings extends BootSettings>(
     name: app,
     log,
     graceMs: settings.shutdownGraceMs,
-    start: async (scope) => {
-      scope.onStop('secrets', followSecretFiles(settings, log));
+    start: async (lifetime) => {
+      lifetime.onStop('secrets', followSecretFiles(settings, log));
       const tracing = await startTracing({ app, otlpEndpoint: settings.otlpEndpoint });
-      scope.onStop('tracing', tracing.stop);
-      await start({ app, settings, scope, log, metrics: createMetrics(app) });
+      lifetime.onStop('tracing', tracing.stop);
+      await start({ app, settings, lifetime, log, metrics: createMetrics(app) });
     },
   });
 }

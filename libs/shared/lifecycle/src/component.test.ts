@@ -2,7 +2,7 @@ import { createLog } from '@windlass/telemetry';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { startComponent } from './component.ts';
 import { createHealth } from './health.ts';
-import type { Scope } from './scope.ts';
+import type { Lifetime } from './lifetime.ts';
 
 const log = createLog({
   app: 'test',
@@ -11,11 +11,11 @@ const log = createLog({
   destination: { write: () => undefined },
 });
 
-/** The scope of a process, and a function that ends it. */
-function processScope() {
+/** The lifetime of a process, and a function that ends it. */
+function processLifetime() {
   const controller = new AbortController();
   const hooks: (() => unknown)[] = [];
-  const scope: Scope = {
+  const lifetime: Lifetime = {
     signal: controller.signal,
     onStop: (_name, hook) => void hooks.push(hook),
     fail: (error) => {
@@ -23,7 +23,7 @@ function processScope() {
     },
   };
   return {
-    scope,
+    lifetime,
     stop: async () => {
       controller.abort();
       for (const hook of hooks.toReversed()) await hook();
@@ -36,15 +36,15 @@ afterEach(() => void vi.useRealTimers());
 
 describe('startComponent', () => {
   it('shuts down a failed component in order, and restarts only that one', async () => {
-    const { scope, stop } = processScope();
+    const { lifetime, stop } = processLifetime();
     const health = createHealth();
     health.liveness('api', () => undefined);
     const seen: string[] = [];
-    let fail: Scope['fail'] = () => undefined;
+    let fail: Lifetime['fail'] = () => undefined;
     let starts = 0;
     startComponent({
       name: 'worker',
-      scope,
+      lifetime,
       health,
       log,
       start: async (part, ownHealth) => {
@@ -77,13 +77,13 @@ describe('startComponent', () => {
   });
 
   it('retries a failed start, after stopping what it had started', async () => {
-    const { scope, stop } = processScope();
+    const { lifetime, stop } = processLifetime();
     const health = createHealth();
     const stopped: number[] = [];
     let starts = 0;
     startComponent({
       name: 'worker',
-      scope,
+      lifetime,
       health,
       log,
       start: async (part) => {
@@ -103,11 +103,11 @@ describe('startComponent', () => {
   });
 
   it('stops with the process even during its start', async () => {
-    const { scope, stop } = processScope();
+    const { lifetime, stop } = processLifetime();
     const stopped: string[] = [];
     startComponent({
       name: 'worker',
-      scope,
+      lifetime,
       health: createHealth(),
       log,
       start: async (part) => {

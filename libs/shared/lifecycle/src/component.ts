@@ -9,21 +9,21 @@
 import type { BackoffPolicy } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
 import type { Health } from './health.ts';
-import { createStopHooks, type Scope } from './scope.ts';
+import { createStopHooks, type Lifetime } from './lifetime.ts';
 import { superviseLoop } from './supervise.ts';
 
 export type ComponentOptions = {
   /** The name in logs and in the liveness report. Unique in the process. */
   readonly name: string;
-  /** The scope of the process. */
-  readonly scope: Scope;
+  /** The lifetime of the process. */
+  readonly lifetime: Lifetime;
   readonly health: Health;
   readonly log: Log;
   /**
-   * Starts the component, and resolves when it works. It gets its own scope and health. `fail`
+   * Starts the component, and resolves when it works. It gets its own lifetime and health. `fail`
    * stops only this component, and removes its health checks.
    */
-  readonly start: (scope: Scope, health: Health) => Promise<void>;
+  readonly start: (lifetime: Lifetime, health: Health) => Promise<void>;
 };
 
 /** Delay before a failed component is restarted. There is no limit of attempts. */
@@ -33,7 +33,7 @@ const backoff: BackoffPolicy = { initialMs: 500, maxMs: 30_000 };
  * Keeps a component running until the process stops. If it fails, liveness fails too, until it has
  * restarted.
  */
-export function startComponent({ name, scope, health, log, start }: ComponentOptions): void {
+export function startComponent({ name, lifetime, health, log, start }: ComponentOptions): void {
   let failure: unknown = null;
   health.liveness(name, () => {
     if (failure !== null) throw failure;
@@ -48,9 +48,9 @@ export function startComponent({ name, scope, health, log, start }: ComponentOpt
         throw error;
       }
     },
-    { signal: scope.signal, log, backoff },
+    { signal: lifetime.signal, log, backoff },
   );
-  scope.onStop(name, () => loop);
+  lifetime.onStop(name, () => loop);
 }
 
 /** Runs the component once. If it fails, rejects after its stop hooks have run. */
@@ -68,9 +68,9 @@ async function runComponent(
   signal.addEventListener('abort', () => stopped.resolve());
   const hooks = createStopHooks();
   const component = options.health.forComponent();
-  const scope: Scope = { signal, onStop: hooks.add, fail: (error) => stopped.reject(error) };
+  const lifetime: Lifetime = { signal, onStop: hooks.add, fail: (error) => stopped.reject(error) };
   try {
-    await options.start(scope, component.health);
+    await options.start(lifetime, component.health);
     options.onStarted();
     await stopped.promise;
   } finally {

@@ -5,5 +5,5 @@ export { startComponent } from './component.ts';
 export { withDeadline } from './deadline.ts';
 export { createHealth, type Health, type HealthReport } from './health.ts';
 
-export type { Scope, StopHook } from './scope.ts';
+export type { Lifetime, StopHook } from './lifetime.ts';
 export { superviseLoop } from './supervise.ts';

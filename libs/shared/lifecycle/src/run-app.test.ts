@@ -11,7 +11,7 @@ type Run = {
 };
 
 /**
- * Runs an app in a new process. `start` is a script that can use `scope` and `log`. The log is as
+ * Runs an app in a new process. `start` is a script that can use `lifetime` and `log`. The log is as
  * simple as possible, because loading the real one would take most of the time.
  */
 function runScript(start: string, graceMs = 10_000): Run {
@@ -23,7 +23,7 @@ function runScript(start: string, graceMs = 10_000): Run {
     const [debug, info, warn, error] = ['debug', 'info', 'warn', 'error'].map(event);
     const log = { debug, info, warn, error, flush: () => undefined };
     const serving = setInterval(() => undefined, 1_000);
-    await runApp({ name: 'demo', log, graceMs: ${graceMs}, start: async (scope) => { ${start} } });
+    await runApp({ name: 'demo', log, graceMs: ${graceMs}, start: async (lifetime) => { ${start} } });
   `;
   const child = spawn(process.execPath, ['--input-type=module', '-e', source], {
     cwd: new URL('.', import.meta.url),
@@ -56,9 +56,9 @@ function runScript(start: string, graceMs = 10_000): Run {
 }
 
 const hooks = `
-  scope.signal.addEventListener('abort', () => log.info('signal_aborted'));
-  scope.onStop('first', () => log.info('first_stopped'));
-  scope.onStop('second', async () => { await null; log.info('second_stopped'); });
+  lifetime.signal.addEventListener('abort', () => log.info('signal_aborted'));
+  lifetime.onStop('first', () => log.info('first_stopped'));
+  lifetime.onStop('second', async () => { await null; log.info('second_stopped'); });
 `;
 const orderly = [
   'app_stopping',
@@ -83,7 +83,7 @@ describe('runApp', { timeout: 100_000 }, () => {
   it('opens no debugger on SIGUSR1', async () => {
     const run = runScript(`
       const { url } = await import('node:inspector');
-      scope.onStop('check', () => log.info(url() ?? 'no_debugger'));`);
+      lifetime.onStop('check', () => log.info(url() ?? 'no_debugger'));`);
     await run.seen('app_started');
     run.process.kill('SIGUSR1');
     await run.seen('signal_ignored');
@@ -92,7 +92,9 @@ describe('runApp', { timeout: 100_000 }, () => {
   });
 
   it('exits immediately on a second signal', async () => {
-    const run = runScript(`scope.onStop('slow', () => new Promise(() => log.error('hook_runs')));`);
+    const run = runScript(
+      `lifetime.onStop('slow', () => new Promise(() => log.error('hook_runs')));`,
+    );
     await run.seen('app_started');
     run.process.kill('SIGTERM');
     await run.seen('hook_runs');
@@ -102,7 +104,7 @@ describe('runApp', { timeout: 100_000 }, () => {
   });
 
   it('exits with 1 after the grace period, and logs the hook that took too long', async () => {
-    const run = runScript(`scope.onStop('slow', () => new Promise(() => undefined));`, 50);
+    const run = runScript(`lifetime.onStop('slow', () => new Promise(() => undefined));`, 50);
     await run.seen('app_started');
     run.process.kill('SIGTERM');
     expect(await run.end).toMatchObject({ code: 1 });
@@ -121,14 +123,16 @@ describe('runApp', { timeout: 100_000 }, () => {
   });
 
   it('shuts down in order, and exits with 1, if a component fails', async () => {
-    const run = runScript(`${hooks} setTimeout(() => scope.fail(new Error('relay died')), 1);`);
+    const run = runScript(`${hooks} setTimeout(() => lifetime.fail(new Error('relay died')), 1);`);
     const { code, events } = await run.end;
     expect(code).toBe(1);
     expect(events).toEqual(['app_started', 'app_part_failed', ...orderly.slice(1)]);
   });
 
   it('runs the other hooks if one fails, and still exits with 0', async () => {
-    const run = runScript(`${hooks} scope.onStop('bad', () => { throw new Error('bad hook'); });`);
+    const run = runScript(
+      `${hooks} lifetime.onStop('bad', () => { throw new Error('bad hook'); });`,
+    );
     await run.seen('app_started');
     run.process.kill('SIGTERM');
     const { code, events } = await run.end;
@@ -139,8 +143,8 @@ describe('runApp', { timeout: 100_000 }, () => {
   it('waits for the start to react to the signal before it stops', async () => {
     const run = runScript(`
       log.error('start_waits');
-      await new Promise((resolve) => scope.signal.addEventListener('abort', () => setTimeout(resolve, 20)));
-      scope.onStop('late', () => log.info('late_stopped'));
+      await new Promise((resolve) => lifetime.signal.addEventListener('abort', () => setTimeout(resolve, 20)));
+      lifetime.onStop('late', () => log.info('late_stopped'));
     `);
     await run.seen('start_waits');
     run.process.kill('SIGTERM');

@@ -9,7 +9,7 @@
 import { constants } from 'node:os';
 import { raceDeadline } from '@windlass/base';
 import type { Log } from '@windlass/telemetry';
-import { createStopHooks, type Scope } from './scope.ts';
+import { createStopHooks, type Lifetime } from './lifetime.ts';
 
 export type RunAppOptions = {
   readonly name: string;
@@ -17,7 +17,7 @@ export type RunAppOptions = {
   /** Time for the whole shutdown, including an unfinished start. Then the process exits anyway. */
   readonly graceMs: number;
   /** Starts everything, and registers the stop hooks. Resolves when the app is serving. */
-  readonly start: (scope: Scope) => Promise<void>;
+  readonly start: (lifetime: Lifetime) => Promise<void>;
 };
 
 const stopSignals = ['SIGTERM', 'SIGINT'] as const;
@@ -62,7 +62,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
   process.on('uncaughtException', onUncaught);
   process.on('unhandledRejection', (reason) => onUncaught(reason, 'unhandledRejection'));
 
-  const scope: Scope = {
+  const lifetime: Lifetime = {
     signal: controller.signal,
     onStop: hooks.add,
     fail: (error) => {
@@ -74,7 +74,7 @@ export async function runApp(options: RunAppOptions): Promise<void> {
       requestStop(1);
     },
   };
-  const started = startApp(scope, options, requestStop);
+  const started = startApp(lifetime, options, requestStop);
   const { exitCode } = await stopRequested.promise;
   const stopped = started.then(() => hooks.run(log)).then(() => 'stopped' as const);
   const outcome = await raceDeadline(stopped, graceMs, () => 'late');
@@ -88,15 +88,15 @@ export async function runApp(options: RunAppOptions): Promise<void> {
 
 /** Starts the app. Never rejects: failures are logged here, and nowhere else. */
 async function startApp(
-  scope: Scope,
+  lifetime: Lifetime,
   { name, log, start }: RunAppOptions,
   requestStop: (exitCode: 0 | 1) => void,
 ): Promise<void> {
   try {
-    await start(scope);
-    if (!scope.signal.aborted) log.info('app_started', { name });
+    await start(lifetime);
+    if (!lifetime.signal.aborted) log.info('app_started', { name });
   } catch (error) {
-    if (scope.signal.aborted) log.warn('app_start_interrupted', { name, error });
+    if (lifetime.signal.aborted) log.warn('app_start_interrupted', { name, error });
     else log.error('app_start_failed', { name, error });
     requestStop(1);
   }

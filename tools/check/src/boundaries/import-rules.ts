@@ -60,7 +60,7 @@ export function getImportRules(projects: readonly Project[]): Rule[] {
     ...kindRules,
     ...projects.flatMap((project) => getDeclarationRules(project, projects)),
     forbid(
-      'a library may only import its own job and libs/shared',
+      'a library may only import its own system and libs/shared',
       { path: '^(libs/[^/]+)/' },
       { path: '^libs/', pathNot: '^($1|libs/shared)/' },
     ),

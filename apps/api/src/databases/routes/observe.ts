@@ -214,7 +214,9 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       // There is nothing to go back to before the oldest backup.
       const since = backups.at(-1)?.createdAt;
       const scope = toScope(request.caller);
-      const releases = since ? await deps.listReleases(scope, database, new Date(since)) : [];
+      const releases = since
+        ? await deps.listReleaseCommands(scope, database, new Date(since))
+        : [];
       return reply.send({
         items: backups.map(({ reference, status, reason, size, createdAt }) => ({
           name: reference.name,

@@ -60,7 +60,6 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.post(`${url}/:name/stop`, {
     config: { action: 'run.stop', rateLimit: clusterRateLimit },
     schema: {
-      params: deploymentParams,
       operationId: 'stopRun',
       summary: "Stop a run that hasn't finished, and delete its pod and log",
       params: Type.Object({ ...deploymentParams.properties, name: runNameSchema }),

@@ -28,7 +28,7 @@ import {
   timestamp,
 } from '../../common/http/schemas/primitives.ts';
 import { specChangesSchema, warningsSchema } from './dry-run.ts';
-import { releaseSchema } from './release.ts';
+import { releaseCommandSchema } from './release.ts';
 import { putBodyReference } from './request.ts';
 
 const conditionSchema = Type.Object({
@@ -47,7 +47,7 @@ const lastRunSchema = Type.Object({
   at: timestamp('When it finished, or was created if its pod cannot start.'),
 });
 
-const jobSchema = Type.Object({
+const cronJobSchema = Type.Object({
   name: Type.String(),
   schedule: Type.String(),
   timeZone: Type.String(),
@@ -91,7 +91,7 @@ const deploymentSchema = Type.Object(
     }),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
     healthSince: timestamp('When the health last changed. A new reason or message does not count.'),
-    jobs: Type.Array(jobSchema, { description: 'Its scheduled jobs. Checked every minute.' }),
+    jobs: Type.Array(cronJobSchema, { description: 'Its scheduled jobs. Checked every minute.' }),
     conditions: Type.Array(conditionSchema, { description: "The Deployment's own conditions." }),
     labels: Type.Unsafe<Record<string, string>>({
       type: 'object',
@@ -197,7 +197,7 @@ const revisionSchema = Type.Object(
       required: ['code', 'message'],
       properties: { code: { type: 'string' }, message: { type: 'string' } },
     }),
-    release: Type.Optional(releaseSchema),
+    release: Type.Optional(releaseCommandSchema),
     attempts: Type.Integer(),
     createdBy: Type.String({ description: 'The user who requested it.' }),
     createdAt: timestamp('When it was accepted.'),

@@ -8,7 +8,7 @@ import {
   timestamp,
 } from '../../common/http/schemas/primitives.ts';
 
-export const releaseSchema = Type.Object({
+export const releaseCommandSchema = Type.Object({
   job: Type.String({ description: 'The name of its Job. `logs?run=` returns its log.' }),
   startedAt: timestamp('The command did not run before this time.'),
   databases: Type.Unsafe<readonly string[]>(
@@ -29,7 +29,7 @@ export const dataWarningSchema = Type.Object(
         identifier: Type.String({ description: 'This deployment, or one that shares a database.' }),
         revision: Type.Integer(),
         message: Type.String(),
-        ...releaseSchema.properties,
+        ...releaseCommandSchema.properties,
       }),
       { description: 'For each deployment, newest first. Includes failed ones.' },
     ),

@@ -13,7 +13,7 @@ const pathLengthMax = 1_024;
 const secondsMax = 86_400;
 const aliasesMax = 16;
 const filesMax = 32;
-const jobsMax = 16;
+const cronJobsMax = 16;
 export const replicasSchema = integer('Number of pods.', 0, 1_000);
 
 const protocol = oneOf('Transport protocol; TCP by default.', ['TCP', 'UDP', 'SCTP']);
@@ -154,7 +154,10 @@ const jobs = Type.Array(
     },
     closed,
   ),
-  { maxItems: jobsMax, description: "Commands that run on a schedule, in the deployment's pod." },
+  {
+    maxItems: cronJobsMax,
+    description: "Commands that run on a schedule, in the deployment's pod.",
+  },
 );
 
 /** The fields that users can set. */

@@ -2,7 +2,7 @@
 
 import { canonicalJson, isObject } from '@windlass/base';
 import type { ConfigMap, Deployment } from '@windlass/kube-types';
-import { type ClusterState, createdFor, readScheduledJobs } from '../changes/index.ts';
+import { type ClusterState, createdFor, readCronJobEntries } from '../changes/index.ts';
 import { compact, type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
 import { findFilesName, listFilesMounts } from '../spec/files.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
@@ -28,11 +28,11 @@ export function readOwnSpec(
     ...readSpec(live, container),
     ...readFiles(live, container, dependents.ConfigMap),
     ...(live.spec?.['paused'] === true && { paused: true }),
-    ...readRelease(live),
+    ...readReleaseCommand(live),
     ...(restartedAt !== undefined && { restartedAt }),
     ...(service && { service: readService(service) }),
     ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule, rules) }),
-    ...(cronJobs.length > 0 && { jobs: readScheduledJobs(cronJobs, live) }),
+    ...(cronJobs.length > 0 && { jobs: readCronJobEntries(cronJobs, live) }),
     ...(autoscaler && readAutoscaler(autoscaler)),
     ...(maxUnavailable !== undefined && { disruptionBudget: { maxUnavailable } }),
   };
@@ -49,7 +49,7 @@ function readFiles({ spec }: Deployment, container: string, all: readonly Config
   return compact({ files });
 }
 
-function readRelease({ metadata }: Deployment): object {
+function readReleaseCommand({ metadata }: Deployment): object {
   try {
     const release: unknown = JSON.parse(metadata.annotations?.[annotationNames.release] ?? '{}');
     return Array.isArray(toFields(release)['command']) ? { release } : {};

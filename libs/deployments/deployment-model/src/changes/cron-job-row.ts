@@ -78,7 +78,7 @@ function toName(identifier: string, job: string): string {
 }
 
 /** The items of `jobs` that these CronJobs run, by name, and without defaults. */
-export function readScheduledJobs(cronJobs: readonly Partial<CronJob>[], live: Deployment) {
+export function readCronJobEntries(cronJobs: readonly Partial<CronJob>[], live: Deployment) {
   const containers = live.spec?.template.spec?.containers;
   return cronJobs
     .map(({ metadata, spec }) => {

@@ -1,7 +1,7 @@
 /** A rollback restores pods, but not data. This finds the releases that are newer than the pods. */
 import { formatCount, formatNames, shortName } from '@windlass/base';
 import { addCause, type Diagnosis, formatSince } from '@windlass/diagnosis';
-import type { ReleaseRecord } from '../release/index.ts';
+import type { ReleaseCommandRecord } from '../release/index.ts';
 import type { DeploymentDetails, RestoreOptions, Revision } from './types.ts';
 
 type Version = Pick<Revision, 'revision'> & { readonly spec: { readonly image: string } };
@@ -9,7 +9,7 @@ type Entry = Version & Pick<Revision, 'status' | 'release' | 'restoredRevision' 
 type Origin = Pick<Revision, 'revision' | 'release'>;
 
 /** Newest first. It includes other deployments with the same databases. */
-export type ReleaseHistory = readonly (Entry & { readonly identifier: string })[];
+export type ReleaseCommandHistory = readonly (Entry & { readonly identifier: string })[];
 
 /** More would hide the rest of a diagnosis. Older ones are only listed by number. */
 const releasesDescribedMax = 3;
@@ -22,7 +22,7 @@ const notStarted = /Image|^(?:CreateContainerConfigError|FailedCreate|FailedMoun
 
 /** The warning for a rollback to `target`. Null if no release since then may have changed data. */
 export function findDataWarning(
-  history: ReleaseHistory,
+  history: ReleaseCommandHistory,
   target: Version & { readonly identifier: string },
   nowMs: number,
 ) {
@@ -36,7 +36,7 @@ export function findDataWarning(
   const releases = groups.flatMap(([identifier, entries]) => {
     const isOwn = identifier === target.identifier;
     const from = isOwn ? origin : (entries.find(isKnown) ?? { revision: 0, release: null });
-    const found = listLaterReleases(
+    const found = listLaterReleaseCommands(
       entries,
       from,
       nowMs,
@@ -63,7 +63,7 @@ export function addDataWarning(
   );
   const target = pods ?? { revision: 0, spec: { image: 'the earlier image' } };
   const finished = revisions.filter(({ status }) => status !== 'OPEN');
-  const releases = listLaterReleases(finished, findOrigin(finished, target), nowMs);
+  const releases = listLaterReleaseCommands(finished, findOrigin(finished, target), nowMs);
   if (releases.length === 0) return found;
   const causes = releases.slice(0, releasesDescribedMax).map(({ message }) => message);
   const older = releases.slice(releasesDescribedMax).map(({ revision }) => String(revision));
@@ -77,7 +77,7 @@ export function addDataWarning(
 
 /** How to get each database as it was before the first of these releases that has used it. */
 export function listRestores(
-  releases: readonly Pick<ReleaseRecord, 'databases' | 'startedAt'>[],
+  releases: readonly Pick<ReleaseCommandRecord, 'databases' | 'startedAt'>[],
   options: RestoreOptions,
   nowMs: number,
 ) {
@@ -117,7 +117,12 @@ function advise({ spec }: Version): string {
 }
 
 /** Newest first. Omits those that have never started, or report an unchanged schema version. */
-function listLaterReleases(history: readonly Entry[], origin: Origin, nowMs: number, of = '') {
+function listLaterReleaseCommands(
+  history: readonly Entry[],
+  origin: Origin,
+  nowMs: number,
+  of = '',
+) {
   const later = history.filter(({ revision }) => revision > origin.revision);
   // A replay has a copy of the record, with the final result.
   const runs = later.flatMap(({ revision, status, release }) =>
@@ -162,7 +167,7 @@ function formatDatabases(databases: readonly string[]): string {
 }
 
 function describeResult(
-  { status, startedAt, message, schemaVersion }: ReleaseRecord,
+  { status, startedAt, message, schemaVersion }: ReleaseCommandRecord,
   previous: string | null,
   isOpen: boolean,
   nowMs: number,

@@ -1,6 +1,6 @@
 import { required } from '@windlass/base';
 import { expect, it } from 'vitest';
-import type { ReleaseRecord } from '../release/index.ts';
+import type { ReleaseCommandRecord } from '../release/index.ts';
 import { findDataWarning, listRestores } from './data-warning.ts';
 import { diagnoseDeployment, summarizeDeployments } from './diagnose.ts';
 import { selectUnhealthy } from './problems.ts';
@@ -254,7 +254,7 @@ it('selects outages first, and leaves dead letters to their own entry in the ove
 /** A revision with its own image and release. */
 const released = (
   number: number,
-  record: Partial<ReleaseRecord> = {},
+  record: Partial<ReleaseCommandRecord> = {},
   fields: Partial<Revision> = {},
 ) =>
   revision(number, 15, {

@@ -24,14 +24,14 @@ import {
   showChanges,
   toSuspect,
 } from './find-cause.ts';
-import { describeJob, explainJobProblem } from './jobs.ts';
+import { describeJob, explainCronJobProblem } from './jobs.ts';
 import {
   type DeploymentFacts,
   findChangeProblem,
   getHealthSeverity,
   isNamespaceDeleted,
   isReleasing,
-  listJobProblems,
+  listCronJobProblems,
 } from './problems.ts';
 import { adviseOnSecret, getSteps, getTitle, isQuotaError } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
@@ -58,7 +58,7 @@ function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
   }
   const health = deployment === null ? explainAbsence(context) : explainHealth(deployment, context);
   const change = explainChange(context);
-  const jobs = listJobProblems(details).map((each) => explainJobProblem(each, nowMs));
+  const jobs = listCronJobProblems(details).map((each) => explainCronJobProblem(each, nowMs));
   const [main = change ?? health, ...others] = [health, change ?? [], jobs]
     .flat()
     .filter(({ severity }) => severity !== 'none');
@@ -268,7 +268,7 @@ function explainChange(context: Context): Finding | null {
       title: `Releasing for ${formatSince(since, nowMs)}`,
       summary: `New pods start when the release of ${formatRevision(revision, nowMs)} has succeeded`,
       causes: revision.error === null ? [] : [describePending(revision)],
-      next: [showReleaseLog(revision.release)],
+      next: [showReleaseCommandLog(revision.release)],
     };
   }
   if (revision === undefined || (problem === null && !explainsAbsence)) return null;
@@ -301,7 +301,7 @@ function explainChange(context: Context): Finding | null {
       : [];
   const failed = revision.release?.status === 'failed' ? revision.release : null;
   // Without an exit code, it was stopped or never started, and has no log.
-  const log = failed === null || failed.exitCode === null ? [] : [showReleaseLog(failed)];
+  const log = failed === null || failed.exitCode === null ? [] : [showReleaseCommandLog(failed)];
   return {
     ...finding,
     state: 'change-failed',
@@ -317,7 +317,7 @@ function explainChange(context: Context): Finding | null {
   };
 }
 
-function showReleaseLog({ job }: { readonly job: string }) {
+function showReleaseCommandLog({ job }: { readonly job: string }) {
   return { action: 'run-logs', label: 'View the log of the release', id: job } as const;
 }
 

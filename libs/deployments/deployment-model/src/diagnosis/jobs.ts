@@ -1,9 +1,12 @@
 /** Explains the scheduled jobs of a deployment. problems.ts decides which have a problem. */
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
-import type { JobStatus } from '../jobs/index.ts';
-import type { JobProblem } from './problems.ts';
+import type { CronJobStatus } from '../jobs/index.ts';
+import type { CronJobProblem } from './problems.ts';
 
-export function explainJobProblem({ kind, job, since }: JobProblem, nowMs: number): Finding {
+export function explainCronJobProblem(
+  { kind, job, since }: CronJobProblem,
+  nowMs: number,
+): Finding {
   const { name, schedule, timeZone, lastRun } = job;
   const age = formatSince(since, nowMs);
   const run = { action: 'run-job', label: `Run ${name} now`, id: name } as const;
@@ -28,7 +31,7 @@ export function explainJobProblem({ kind, job, since }: JobProblem, nowMs: numbe
   return { severity: 'warning', state: `job-${kind}`, since, ...texts, next };
 }
 
-export function describeJob({ name, state, lastRun }: JobStatus, nowMs: number): string {
+export function describeJob({ name, state, lastRun }: CronJobStatus, nowMs: number): string {
   const last =
     lastRun && `last run ${lastRun.state} ${formatSince(new Date(lastRun.at), nowMs)} ago`;
   return `The job ${name} is ${state} (${last ?? 'no result yet'})`;

@@ -5,9 +5,9 @@
 import { namespaceDeletedReason } from '@windlass/base';
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Health } from '../health/index.ts';
-import type { JobStatus } from '../jobs/index.ts';
+import type { CronJobStatus } from '../jobs/index.ts';
 import { timeoutSecondsDefault } from '../jobs/index.ts';
-import type { ReleaseRecord } from '../release/index.ts';
+import type { ReleaseCommandRecord } from '../release/index.ts';
 import type { Operation, RequestStatus, RequestType, RevisionStatus } from '../requests/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 
@@ -26,7 +26,7 @@ export type DeploymentFacts = {
     readonly healthSince: Date;
     readonly replicas: number;
     readonly readyReplicas: number;
-    readonly jobs: readonly JobStatus[];
+    readonly jobs: readonly CronJobStatus[];
   } | null;
   /** Newest first. Only the oldest open one is required. */
   readonly revisions: readonly {
@@ -35,7 +35,7 @@ export type DeploymentFacts = {
     readonly createdAt: Date;
     readonly endedAt?: Date | null;
     readonly spec: Pick<DeploymentSpec, 'release'>;
-    readonly release: ReleaseRecord | null;
+    readonly release: ReleaseCommandRecord | null;
   }[];
   /** The ID of the newest revision's dead letter. It is open while the request is `deadLettered`. */
   readonly deadLetter: string | null;
@@ -120,16 +120,16 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
   return nowMs - since.getTime() < problemThresholds.failureMs ? { kind: 'failed', since } : null;
 }
 
-export type JobProblem = {
+export type CronJobProblem = {
   readonly kind: 'failed' | 'overdue' | 'missing';
-  readonly job: JobStatus;
+  readonly job: CronJobStatus;
   readonly since: Date;
 };
 
 /** A failure is a problem until a run succeeds, or the job is suspended. */
-export function listJobProblems({ deployment }: DeploymentFacts): readonly JobProblem[] {
+export function listCronJobProblems({ deployment }: DeploymentFacts): readonly CronJobProblem[] {
   if (deployment === null || ['Missing', 'Deleting'].includes(deployment.health)) return [];
-  return deployment.jobs.flatMap((job): JobProblem[] => {
+  return deployment.jobs.flatMap((job): CronJobProblem[] => {
     const { state, nextRunAt, lastRun } = job;
     if (state === 'overdue' || state === 'missing') {
       const since = new Date(nextRunAt ?? lastRun?.at ?? deployment.healthSince);
@@ -169,6 +169,7 @@ function getPriority(facts: DeploymentFacts, nowMs: number) {
   }
   const change = findChangeProblem(facts, nowMs);
   // The overview shows all dead letters together, as one problem.
-  const problem = change && change.kind !== 'dead-lettered' ? change : listJobProblems(facts)[0];
+  const problem =
+    change && change.kind !== 'dead-lettered' ? change : listCronJobProblems(facts)[0];
   return problem === undefined ? null : { rank: ranks.warning, since: problem.since };
 }

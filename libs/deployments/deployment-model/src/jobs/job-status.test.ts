@@ -2,7 +2,7 @@ import type { CronJob } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch } from '../spec/index.ts';
 import type { JobResult } from './job-result.ts';
-import { assessJob, type JobStatus } from './job-status.ts';
+import { assessCronJob, type CronJobStatus } from './job-status.ts';
 
 const at = (time: string) => `2026-12-22T${time}:00.000Z`;
 const job = { name: 'nightly', schedule: '0 3 * * *', command: ['true'] };
@@ -15,9 +15,9 @@ function run(name: string, state: JobResult['state'], time: string | null, more 
   return { job: { metadata: { name, ...metadata } }, result: result as JobResult };
 }
 
-function assess(now: string, edit: object | null, runs: Run[] = [], previous?: JobStatus) {
+function assess(now: string, edit: object | null, runs: Run[] = [], previous?: CronJobStatus) {
   const cronJob = edit ? (applyMergePatch({ metadata, spec: job }, edit) as CronJob) : undefined;
-  return assessJob(job, { cronJob, runs, previous, isPaused: false }, Date.parse(at(now)));
+  return assessCronJob(job, { cronJob, runs, previous, isPaused: false }, Date.parse(at(now)));
 }
 
 describe('the state of a job', () => {

@@ -1,13 +1,13 @@
 /** The state and the last result of a scheduled job, from its CronJob and its runs. */
 import { compareText, isTimeZone, nextRun } from '@windlass/base';
 import type { CronJob } from '@windlass/kube-types';
-import type { ScheduledJob } from '../spec/index.ts';
+import type { CronJobEntry } from '../spec/index.ts';
 import type { JobResult, ObservedJob } from './job-result.ts';
 
 export const scheduleStates = ['scheduled', 'running', 'suspended', 'overdue', 'missing'] as const;
 
 /** Stored in `deployments.cron_job_results`. Times are RFC 3339. */
-export type JobStatus = Required<Pick<ScheduledJob, 'name' | 'schedule' | 'timeZone'>> & {
+export type CronJobStatus = Required<Pick<CronJobEntry, 'name' | 'schedule' | 'timeZone'>> & {
   readonly state: (typeof scheduleStates)[number];
   /** In the past while a run is late. Null if none is scheduled, or if that is unknown. */
   readonly nextRunAt: string | null;
@@ -25,7 +25,7 @@ type Observation = {
   readonly cronJob: CronJob | undefined;
   /** Also those of `run --job`. */
   readonly runs: readonly Omit<ObservedJob, 'pod'>[];
-  readonly previous: JobStatus | undefined;
+  readonly previous: CronJobStatus | undefined;
   /** A paused deployment gets no new CronJobs. */
   readonly isPaused: boolean;
 };
@@ -34,13 +34,13 @@ type Observation = {
 const lateMsMax = 300_000;
 
 /** The status until the CronJob has been read. */
-export function toInitialStatus(job: ScheduledJob): JobStatus {
+export function toInitialStatus(job: CronJobEntry): CronJobStatus {
   const { name, schedule, timeZone = 'UTC', suspend } = job;
   const state = suspend ? 'suspended' : 'scheduled';
   return { name, schedule, timeZone, state, nextRunAt: null, lastRun: null };
 }
 
-export function assessJob(job: ScheduledJob, seen: Observation, nowMs: number): JobStatus {
+export function assessCronJob(job: CronJobEntry, seen: Observation, nowMs: number): CronJobStatus {
   const lastRun = findLastRun(seen);
   const known = { ...toInitialStatus(job), lastRun };
   const { metadata, spec, status } = seen.cronJob ?? {};

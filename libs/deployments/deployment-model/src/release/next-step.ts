@@ -10,28 +10,28 @@
 import type { Job, Pod } from '@windlass/kube-types';
 import { isTerminated } from '../health/pod-problem.ts';
 import { type ObservedJob, readJobResult, toEndPatch, toStopPatch } from '../jobs/index.ts';
-import type { ReleaseRecord } from './record.ts';
+import type { ReleaseCommandRecord } from './record.ts';
 
 /** The codes are public, as `error.code` of a request. */
-export type ReleaseFailure = {
+export type ReleaseCommandFailure = {
   readonly code: 'release-failed' | 'release-stopped' | 'release-paused';
   readonly message: string;
 };
 
-export type ReleaseState = {
-  readonly record: ReleaseRecord | null;
+export type ReleaseCommandState = {
+  readonly record: ReleaseCommandRecord | null;
   /** The first rollback, deletion or unadoption that is queued behind the revision. */
   readonly stoppedBy: { readonly revision: number; readonly operation: string } | null;
   readonly nowMs: number;
 };
 
-export type ReleaseStep =
+export type ReleaseCommandStep =
   | { readonly kind: 'start' | 'done' }
   | { readonly kind: 'delete'; readonly job: Job }
   /** `patch` is a merge patch for the Job. It is sent after the record is stored. */
   | { readonly kind: 'wait'; readonly patch?: object }
-  | { readonly kind: 'record'; readonly record: ReleaseRecord; readonly patch?: object }
-  | { readonly kind: 'fail'; readonly error: ReleaseFailure };
+  | { readonly kind: 'record'; readonly record: ReleaseCommandRecord; readonly patch?: object }
+  | { readonly kind: 'fail'; readonly error: ReleaseCommandFailure };
 
 /** Ending an injected sidecar deletes the pod. Until then, a waiting client can read the log. */
 const logKeptSeconds = 30;
@@ -45,7 +45,10 @@ const versionPattern = /^[\w.+-]{1,64}$/;
 const stopNames: Readonly<Record<string, string>> = { DELETE: 'deletion', UNADOPT: 'unadoption' };
 
 /** @param found the Job with the record's name */
-export function nextReleaseStep(state: ReleaseState, found: ObservedJob | undefined): ReleaseStep {
+export function nextReleaseCommandStep(
+  state: ReleaseCommandState,
+  found: ObservedJob | undefined,
+): ReleaseCommandStep {
   const { record, stoppedBy, nowMs } = state;
   const stop = stoppedBy && {
     reason: 'Stopped',
@@ -61,7 +64,7 @@ export function nextReleaseStep(state: ReleaseState, found: ObservedJob | undefi
     return { kind: 'wait', patch: toStopPatch(record.message ?? 'was stopped') };
   }
   // Record a failure before the Job is stopped, which removes its pod, and with it the cause.
-  const recordFailure = (cause: Partial<ReleaseRecord>): ReleaseStep => ({
+  const recordFailure = (cause: Partial<ReleaseCommandRecord>): ReleaseCommandStep => ({
     kind: 'record',
     record: { ...record, ...cause, status: 'failed' },
   });
@@ -88,7 +91,10 @@ export function nextReleaseStep(state: ReleaseState, found: ObservedJob | undefi
   return recordFailure({ reason: 'Suspended', message: 'was suspended outside of Windlass' });
 }
 
-function toFailStep({ reason, message }: Pick<ReleaseRecord, 'reason' | 'message'>): ReleaseStep {
+function toFailStep({
+  reason,
+  message,
+}: Pick<ReleaseCommandRecord, 'reason' | 'message'>): ReleaseCommandStep {
   const code = reason === 'Stopped' ? 'release-stopped' : 'release-failed';
   const text = `The release ${(message ?? 'failed').replace(/\.$/, '')}. The change was not applied.`;
   return { kind: 'fail', error: { code, message: text } };
@@ -99,7 +105,7 @@ function toFailStep({ reason, message }: Pick<ReleaseRecord, 'reason' | 'message
  *
  * @param main the name of the main container
  */
-export function findActiveRelease(
+export function findActiveReleaseCommand(
   { jobs, pods }: { readonly jobs: readonly Job[]; readonly pods: readonly Pod[] },
   main: string,
   nowMs: number,

@@ -14,15 +14,15 @@ import {
   toNormalForm,
 } from '../spec/index.ts';
 import { readRestored } from '../spec/operation-change.ts';
-import type { ReleaseFailure } from './next-step.ts';
-import type { ReleaseRecord } from './record.ts';
+import type { ReleaseCommandFailure } from './next-step.ts';
+import type { ReleaseCommandRecord } from './record.ts';
 
-const withoutRelease: readonly string[] = ['ROLLBACK', 'ADOPT', 'UNADOPT', 'DELETE'];
+const withoutReleaseCommand: readonly string[] = ['ROLLBACK', 'ADOPT', 'UNADOPT', 'DELETE'];
 
 /** Compares specs, because any operation may be the first to succeed, and create the Deployment. */
-export function needsRelease(change: Omit<DesiredChange, 'identity' | 'uid'>): boolean {
+export function needsReleaseCommand(change: Omit<DesiredChange, 'identity' | 'uid'>): boolean {
   const { operation, spec, patch, applied } = change;
-  if (spec.release === undefined || withoutRelease.includes(operation)) return false;
+  if (spec.release === undefined || withoutReleaseCommand.includes(operation)) return false;
   // The replay of a rollback has another operation, but the same patch.
   if (readRestored(patch)) return false;
   return applied === null || toKey(spec) !== toKey(applied.spec);
@@ -37,14 +37,18 @@ function listDatabases(spec: DeploymentSpec): readonly string[] {
 }
 
 /** At most 63 characters, because pods have it as a label. @param suffix 8 characters */
-export function toReleaseName(
+export function toReleaseCommandName(
   { identifier, revision }: Pick<DeploymentIdentity, 'identifier' | 'revision'>,
   suffix: string,
 ): string {
   return `${shortName(identifier).slice(0, 30)}-release-${revision}-${suffix}`;
 }
 
-export function toReleaseRecord(job: string, spec: DeploymentSpec, nowMs: number): ReleaseRecord {
+export function toReleaseCommandRecord(
+  job: string,
+  spec: DeploymentSpec,
+  nowMs: number,
+): ReleaseCommandRecord {
   const result = { exitCode: null, reason: null, schemaVersion: null };
   const startedAt = new Date(nowMs).toISOString();
   return {
@@ -58,12 +62,12 @@ export function toReleaseRecord(job: string, spec: DeploymentSpec, nowMs: number
 }
 
 /** The Job, with the pod that the Deployment will have after these calls. It is suspended: see next-step.ts. */
-export function planRelease(
+export function planReleaseCommand(
   { identity, spec: { release = { command: [] } } }: DesiredChange,
   { deployment: live }: ClusterState,
   calls: readonly PlannedCall[],
   name: string,
-): Result<Job, ReleaseFailure> {
+): Result<Job, ReleaseCommandFailure> {
   const { template = {}, selector, paused } = toMergedDeployment(live, calls).spec ?? {};
   if (paused === true) {
     const message = 'This change needs a release, but the rollout is paused. Resume it first.';

@@ -1,5 +1,5 @@
 /** The release of one revision, as `revisions.release` stores it. A replay has a copy. Never contains log lines. */
-export type ReleaseRecord = {
+export type ReleaseCommandRecord = {
   /** Name of its Job. */
   readonly job: string;
   /** RFC 3339, by the clock of PostgreSQL. The command didn't run before this time. */

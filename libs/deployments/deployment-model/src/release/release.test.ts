@@ -5,8 +5,13 @@ import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { planRevision } from '../changes/plan-revision.ts';
 import { type JobResult, readJobResult } from '../jobs/index.ts';
 import { type DeploymentSpec, dependencyProblems, rebaseSpec } from '../spec/index.ts';
-import { nextReleaseStep, type ReleaseState } from './next-step.ts';
-import { needsRelease, planRelease, toReleaseName, toReleaseRecord } from './plan-release.ts';
+import { nextReleaseCommandStep, type ReleaseCommandState } from './next-step.ts';
+import {
+  needsReleaseCommand,
+  planReleaseCommand,
+  toReleaseCommandName,
+  toReleaseCommandRecord,
+} from './plan-release.ts';
 
 const plain = { image: 'shop:1', replicas: 1 };
 const release = { command: ['migrate'] };
@@ -26,7 +31,9 @@ it.each([
   ['a patch that only removes that mark', true, { applied: null, patch: { restores: null } }],
   ['a takeover', false, { operation: 'ADOPT', applied: null }],
 ])('%s needs a release: %s', (_name, expected, change) => {
-  expect(needsRelease({ operation: 'UPDATE', spec, patch: {}, applied, ...change })).toBe(expected);
+  expect(needsReleaseCommand({ operation: 'UPDATE', spec, patch: {}, applied, ...change })).toBe(
+    expected,
+  );
 });
 
 it('keeps the release of a queued image, if the change that added it fails', () => {
@@ -62,7 +69,7 @@ describe('a creation', () => {
     };
     const planned = planRevision(change, state);
     const calls = planned.kind === 'calls' ? planned.calls : [];
-    return { calls, job: planRelease(change, state, calls, 'job') };
+    return { calls, job: planReleaseCommand(change, state, calls, 'job') };
   };
 
   it('has a suspended Job, unless it is paused', () => {
@@ -79,27 +86,27 @@ describe('a creation', () => {
 
   it('has a name that fits in a label', () => {
     const longest = { identifier: `${'a'.repeat(63)}.shop`, revision: 10 ** 15 - 1 };
-    expect(toReleaseName(longest, '01234567')).toHaveLength(63);
+    expect(toReleaseCommandName(longest, '01234567')).toHaveLength(63);
   });
 });
 
-describe('nextReleaseStep', () => {
+describe('nextReleaseCommandStep', () => {
   const nowMs = Date.parse('2026-01-01T01:00:00Z');
-  const running = { ...toReleaseRecord('job', spec, 0), uid: 'u' };
+  const running = { ...toReleaseCommandRecord('job', spec, 0), uid: 'u' };
   const failed = { ...running, status: 'failed' } as const;
   const stoppedBy = { revision: 3, operation: 'ROLLBACK' };
   const lostPod: Pod = { metadata: { deletionTimestamp: '2026-01-01T00:58:00Z' } };
   type Found = { uid?: string; generation?: number; spec?: object; pod?: Pod } & Partial<JobResult>;
-  const step = (state: Partial<ReleaseState>, found: Found) => {
+  const step = (state: Partial<ReleaseCommandState>, found: Found) => {
     const { uid = 'u', generation = 1, spec: fields, pod, ...result } = found;
     const job: Job = { metadata: { uid, generation }, spec: { template: {}, ...fields } };
     const observed = { job, pod, result: { ...readJobResult(job, [], nowMs), ...result } };
-    return nextReleaseStep({ record: running, stoppedBy: null, nowMs, ...state }, observed);
+    return nextReleaseCommandStep({ record: running, stoppedBy: null, nowMs, ...state }, observed);
   };
   const suspended = { spec: { suspend: true } };
   const recorded = (record: object) => ({ kind: 'record', record });
 
-  it.each<[string, Partial<ReleaseState>, Found, object]>([
+  it.each<[string, Partial<ReleaseCommandState>, Found, object]>([
     [
       'starts again until the UID is recorded',
       { record: { ...running, uid: null } },

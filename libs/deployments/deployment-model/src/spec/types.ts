@@ -23,7 +23,7 @@ export type DeploymentSpec = PodFields & {
   /** Must succeed before pods with a new image start, such as a schema migration. */
   readonly release?: JobCommand;
   /** A CronJob each. */
-  readonly jobs?: readonly ScheduledJob[];
+  readonly jobs?: readonly CronJobEntry[];
   /** True while the rollout is paused: from the operation PAUSE until RESUME. */
   readonly paused?: boolean;
   /** RFC 3339; a new value restarts the pods (operation RESTART). Set by the server. */
@@ -42,7 +42,7 @@ export type JobCommand = {
   readonly timeoutSeconds?: number;
 };
 
-export type ScheduledJob = JobCommand & {
+export type CronJobEntry = JobCommand & {
   readonly name: string;
   /** In cron format, such as `0 3 * * *`. */
   readonly schedule: string;

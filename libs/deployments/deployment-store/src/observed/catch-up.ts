@@ -17,10 +17,10 @@ import { system } from './reopen-revision.ts';
  * Saves the live state as a new revision. False if the records are current, or the claim is lost.
  */
 export function catchUp({ prisma }: Postgres, newer: NewerObject): Promise<boolean> {
-  return retryRaces(() => prisma.$transaction((client) => adoptNewer(client, newer)));
+  return retryRaces(() => prisma.$transaction((client) => recordNewer(client, newer)));
 }
 
-async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolean> {
+async function recordNewer(client: Queryable, newer: NewerObject): Promise<boolean> {
   const { identifier, revision, claim, uid, podHash } = newer;
   const everything = { userId: null };
   const locked = await lockRequest(client, everything, { identifier });

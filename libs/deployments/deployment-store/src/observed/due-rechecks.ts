@@ -1,5 +1,5 @@
 /** Deployments to read without a watch event, because pods and jobs change without their Deployment. */
-import type { JobStatus } from '@windlass/deployment-model';
+import type { CronJobStatus } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { toSanitizedJson } from '@windlass/postgres/sql';
 import { selectApplied } from '../requests/deployment-record.ts';
@@ -40,7 +40,7 @@ export function takeDueRechecks(
 export async function recordCronJobResults(
   { prisma }: Postgres,
   { identifier, requestId }: DueRecheck,
-  results: readonly JobStatus[] | null,
+  results: readonly CronJobStatus[] | null,
 ): Promise<void> {
   const json = results && toSanitizedJson(results);
   await prisma.$executeRaw`

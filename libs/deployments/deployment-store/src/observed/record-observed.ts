@@ -98,7 +98,7 @@ function toInputRow(observed: ObservedDeployment) {
 }
 
 /** After the last job was removed, one more recheck deletes the results. */
-const hasJobs = sql`(
+const hasCronJobs = sql`(
   (SELECT r.spec -> 'jobs' -> 0 FROM revisions r
     WHERE r.identifier = i.identifier AND r.revision = i.revision) IS NOT NULL
   OR (SELECT o.cron_job_results FROM deployments o WHERE o.identifier = i.identifier) IS NOT NULL)`;
@@ -118,7 +118,7 @@ WITH input AS MATERIALIZED (
   INSERT INTO deployments AS d (${listReadingColumns()}, ${holderColumns})
   SELECT ${listReadingColumns('i.')},
          x.user_id, x.first_revision, false, pg_current_xact_id(),
-         CASE WHEN NOT i.settled OR ${hasJobs} THEN least(
+         CASE WHEN NOT i.settled OR ${hasCronJobs} THEN least(
            now() + i.recheck_in_ms * interval '1 millisecond',
            coalesce((SELECT o.recheck_at FROM deployments o
                       WHERE o.identifier = i.identifier AND o.resource_version = i.resource_version),

@@ -1,11 +1,11 @@
 /** Converts rows of deployments to records. */
 
 import {
+  type CronJobEntry,
+  type CronJobStatus,
   Health,
   type IngressSpec,
   ingressUrl,
-  type JobStatus,
-  type ScheduledJob,
   toInitialStatus,
 } from '@windlass/deployment-model';
 import { deploymentsUnreadSince, fromJson, type Model, oneOf, sql } from '@windlass/postgres/sql';
@@ -24,7 +24,7 @@ export type DeploymentRow = Omit<
 > &
   Pick<DeploymentRecord, 'changedBy' | 'changedAt' | 'failedRevision' | 'unreadSince'> & {
     readonly ingress: IngressSpec | null;
-    readonly jobs: readonly ScheduledJob[] | null;
+    readonly jobs: readonly CronJobEntry[] | null;
   };
 
 const ofRevision = sql`FROM revisions r WHERE r.identifier = d.identifier AND r.revision = d.revision`;
@@ -60,7 +60,7 @@ export const shownHealth = sql`
 
 export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
   const { ingress, jobs, cronJobResults, ...row } = selected;
-  const results: readonly JobStatus[] = fromJson(cronJobResults ?? []);
+  const results: readonly CronJobStatus[] = fromJson(cronJobResults ?? []);
   return {
     ...row,
     resourceVersion: row.resourceVersion.toFixed(),

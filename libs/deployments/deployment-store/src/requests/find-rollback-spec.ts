@@ -7,7 +7,7 @@ import {
   hasSamePodFields,
   type NewestRevision,
   Operation,
-  type ReleaseRecord,
+  type ReleaseCommandRecord,
   type Restored,
   type RunningSpec,
 } from '@windlass/deployment-model';
@@ -42,7 +42,7 @@ export async function findRollbackSpec(
     });
     if (row === null) return null;
     const spec: DeploymentSpec = fromJson(row.spec);
-    const release: ReleaseRecord | null = fromJson(row.release);
+    const release: ReleaseCommandRecord | null = fromJson(row.release);
     if (spec.release && row.status !== 'SUCCESS' && release?.status !== 'succeeded')
       return 'unreleased';
     return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision };

@@ -1,20 +1,20 @@
 /** Reads releases: for the warning of a rollback, and for the recovery window of a database. */
 import { qualifyName, shortName } from '@windlass/base';
 import { databaseNames } from '@windlass/deployment-model';
-import type { ReleaseHistory } from '@windlass/deployment-model/diagnosis';
+import type { ReleaseCommandHistory } from '@windlass/deployment-model/diagnosis';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope } from '@windlass/postgres/sql';
 import { restoredRevisionColumn } from './records.ts';
-import type { DatabaseRelease, RequestRecord } from './requests.ts';
+import type { DatabaseReleaseCommand, RequestRecord } from './requests.ts';
 
 /** A rollback past more than these only names the newest releases. */
 const revisionsMax = 500;
 
 /** The request's changes, and others' releases on the databases of its `spec`. Newest first. */
-export function listReleases({ prisma }: Postgres, scope: Scope, request: RequestRecord) {
+export function listReleaseCommands({ prisma }: Postgres, scope: Scope, request: RequestRecord) {
   const { id, namespace } = request;
   const databases = databaseNames(request.spec);
-  return prisma.$queryRaw<ReleaseHistory>`
+  return prisma.$queryRaw<ReleaseCommandHistory>`
     SELECT r.identifier, r.revision::int, r.status, r.release, r.created_at AS "createdAt",
            ${restoredRevisionColumn}, jsonb_build_object('image', r.spec -> 'image') AS spec
       FROM deployment_requests q JOIN revisions r ON r.identifier = q.identifier AND r.request_id = q.id
@@ -30,7 +30,7 @@ export function listReleases({ prisma }: Postgres, scope: Scope, request: Reques
 const releasesMax = 100;
 
 /** The releases in the database's namespace whose variables name it. Newest first. */
-export function listDatabaseReleases(
+export function listDatabaseReleaseCommands(
   { prisma }: Postgres,
   scope: Scope,
   { name, namespace }: { readonly name: string; readonly namespace: string },
@@ -39,7 +39,7 @@ export function listDatabaseReleases(
   // A variable can use either form of a name.
   const names = [shortName(name), qualifyName(shortName(name), namespace)];
   // A replay has a copy of the record, with the final result. Without a UID, nothing has run.
-  return prisma.$queryRaw<DatabaseRelease[]>`
+  return prisma.$queryRaw<DatabaseReleaseCommand[]>`
     SELECT DISTINCT ON ("startedAt", r.identifier)
            r.identifier AS deployment, r.revision::int, r.release ->> 'status' AS status,
            (r.release ->> 'startedAt')::timestamptz AS "startedAt"

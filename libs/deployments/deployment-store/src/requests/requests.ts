@@ -1,11 +1,11 @@
 /** What the API stores and reads: requests, their revisions, and the deployments that resulted. */
 import type {
   Adopted,
+  CronJobStatus,
   DeploymentSpec,
   Health,
-  JobStatus,
   Operation,
-  ReleaseRecord,
+  ReleaseCommandRecord,
   RequestStatus,
   RequestType,
   RevisionStatus,
@@ -52,7 +52,7 @@ export type ListedRevision = {
   /** Whether its image ran, and the pods were ready. */
   readonly healthy: boolean;
   /** Null if it hasn't started a release. */
-  readonly release: ReleaseRecord | null;
+  readonly release: ReleaseCommandRecord | null;
   /** Like `healthy`, but stays true after an early crash. */
   readonly wasHealthy: boolean;
   /** What has changed, if Windlass made this restart for it. Such as `secret shop`. */
@@ -90,7 +90,7 @@ export type DeploymentRecord = {
   /** Address of the `ingress` in the spec that was applied last. Null if it has none. */
   readonly url: string | null;
   /** The `jobs` of that spec, as they were last checked. */
-  readonly jobs: readonly JobStatus[];
+  readonly jobs: readonly CronJobStatus[];
   readonly replicas: number;
   readonly readyReplicas: number;
   readonly updatedReplicas: number;
@@ -277,7 +277,7 @@ export type DeploymentFilter = {
   readonly user?: string;
 };
 
-export type DatabaseRelease = {
+export type DatabaseReleaseCommand = {
   readonly deployment: string;
   readonly revision: number;
   readonly status: 'running' | 'succeeded' | 'failed';

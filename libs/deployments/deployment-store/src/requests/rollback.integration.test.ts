@@ -278,7 +278,7 @@ it("lists other deployments' releases on the same database, but only within the 
            created_at = created_at + interval '1 s' * CASE identifier WHEN 'hidden' THEN 2 ELSE 1 END
      WHERE identifier IN ('sharing', 'hidden', 'unrelated')`);
   const list = async (userId: string | null) =>
-    (await db.store.listReleases({ userId }, request)).map(({ identifier }) => identifier);
+    (await db.store.listReleaseCommands({ userId }, request)).map(({ identifier }) => identifier);
   expect(await list(request.userId)).toEqual(['sharing', 'reader']);
   expect(await list(null)).toEqual(['hidden', 'sharing', 'reader']);
 });
@@ -301,7 +301,11 @@ it('lists the releases that have run on a database, within the scope', async () 
   }
   const list = async (user: string | null, since = new Date(0)) =>
     (
-      await db.store.listDatabaseReleases({ userId: user }, { name: 'stock', namespace }, since)
+      await db.store.listDatabaseReleaseCommands(
+        { userId: user },
+        { name: 'stock', namespace },
+        since,
+      )
     ).map(({ deployment }) => deployment);
   expect(await list(userId)).toEqual(['long-name', 'short-name']);
   expect(await list(null)).toEqual(['foreign', 'long-name', 'short-name']);

@@ -114,7 +114,7 @@ describe('claimRevision', () => {
     const second = await eventually(() => claim(db.store, 'lease', { workerId: 'second' }));
     expect(second.attempt).toBe(2);
     expect(await db.store.renewClaim(first, 1_000)).toBe(false);
-    expect(await db.store.releaseRevision(first, broken, 0, true)).toBe(false);
+    expect(await db.store.requeueRevision(first, broken, 0, true)).toBe(false);
     expect(await db.store.finishRevision({ claim: first, outcome: success })).toEqual({
       kind: 'lost',
     });
@@ -139,8 +139,8 @@ describe('claimRevision', () => {
   it('waits after a released attempt, and does not show its error in the request', async () => {
     await accept(db.store, 'rest');
     const first = await claim(db.store, 'rest');
-    expect(await db.store.releaseRevision(first, broken, 60_000, true)).toBe(true);
-    expect(await db.store.releaseRevision(first, broken, 60_000, true)).toBe(false);
+    expect(await db.store.requeueRevision(first, broken, 60_000, true)).toBe(true);
+    expect(await db.store.requeueRevision(first, broken, 60_000, true)).toBe(false);
     expect(await db.store.renewClaim(first, 1_000)).toBe(false);
     expect(await db.store.claimRevision(claiming('rest'))).toMatchObject({ kind: 'waiting' });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-rest');
@@ -155,7 +155,7 @@ describe('claimRevision', () => {
     await accept(db.store, 'outage');
     for (let attempt = 1; attempt <= 5; attempt += 1) {
       const held = await claim(db.store, 'outage');
-      await db.store.releaseRevision(held, broken, 0, false);
+      await db.store.requeueRevision(held, broken, 0, false);
     }
     const { items } = await db.store.listRevisions({ userId: 'alice' }, 'outage', firstPage);
     expect(items).toMatchObject([{ status: 'OPEN', attempts: 0 }]);
@@ -180,7 +180,7 @@ describe('claimRevision', () => {
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const held = await claim(db.store, 'exhausted');
       expect(held.attempt).toBe(attempt);
-      await db.store.releaseRevision(held, broken, 0, true);
+      await db.store.requeueRevision(held, broken, 0, true);
     }
     const outcomes = await Promise.all(
       Array.from({ length: 4 }, () => db.store.claimRevision(claiming('exhausted'))),
@@ -352,7 +352,7 @@ describe('findStalled', () => {
     for (const each of names) await accept(db.store, each);
     await claim(db.store, 'still-held');
     const resting = await claim(db.store, 'still-resting');
-    await db.store.releaseRevision(resting, broken, 60_000, true);
+    await db.store.requeueRevision(resting, broken, 60_000, true);
     await finish(db.store, 'still-done');
     await db.rows(
       `UPDATE revisions SET created_at = now() - interval '2 h'

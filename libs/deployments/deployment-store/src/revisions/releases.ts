@@ -1,12 +1,15 @@
 /** Reads and writes the release of a revision. Deployments without one don't need these queries. */
 import { required } from '@windlass/base';
-import type { ReleaseRecord, ReleaseState } from '@windlass/deployment-model';
+import type { ReleaseCommandRecord, ReleaseCommandState } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { toSanitizedJson } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from './revisions.ts';
 
-export async function readRelease({ prisma }: Postgres, { identifier, revision }: ClaimedRevision) {
-  type Row = ReleaseState & { readonly isOpen: boolean };
+export async function readReleaseCommand(
+  { prisma }: Postgres,
+  { identifier, revision }: ClaimedRevision,
+) {
+  type Row = ReleaseCommandState & { readonly isOpen: boolean };
   const [row] = await prisma.$queryRaw<Row[]>`
     SELECT r.release AS record, r.status = 'OPEN' AS "isOpen",
            (extract(epoch FROM now()) * 1000)::float8 AS "nowMs",
@@ -21,10 +24,10 @@ export async function readRelease({ prisma }: Postgres, { identifier, revision }
 }
 
 /** False if the claim is lost. */
-export async function recordRelease(
+export async function recordReleaseCommand(
   { prisma }: Postgres,
   { identifier, revision, attempt }: ClaimedRevision,
-  record: ReleaseRecord,
+  record: ReleaseCommandRecord,
 ): Promise<boolean> {
   const { count } = await prisma.revision.updateMany({
     where: { identifier, revision, claims: attempt, status: 'OPEN', claimedBy: { not: null } },

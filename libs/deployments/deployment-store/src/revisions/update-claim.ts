@@ -21,7 +21,7 @@ export async function renewClaim(
  * Opens the revision again with this delay, after a transient error or to wait. `counts`: whether it
  * counts as an attempt. False if the claim is lost.
  */
-export async function releaseRevision(
+export async function requeueRevision(
   { prisma }: Postgres,
   claim: ClaimedRevision,
   error: Failure | null,

@@ -4,7 +4,7 @@ import type { Log } from '@windlass/telemetry';
 export type StopHook = () => void | Promise<void>;
 
 /** The lifecycle of one process, as its components see it. */
-export type Scope = {
+export type Lifetime = {
   /** Aborts at the start of the shutdown, before the first stop hook runs. */
   readonly signal: AbortSignal;
   /**
@@ -18,7 +18,7 @@ export type Scope = {
 
 type NamedHook = { readonly name: string; readonly hook: StopHook };
 
-/** The stop hooks of a scope. Only this package runs them. */
+/** The stop hooks of a lifetime. Only this package runs them. */
 export type StopHooks = {
   readonly add: (name: string, hook: StopHook) => void;
   /** Runs all hooks one by one, the last one first. Resolves when all are done. */
