@@ -66,6 +66,7 @@ function requireUnadopter(deps: DatabaseDeps, caller: Caller, database: Database
     requireRole(caller, 'admin', 'unadopt a database that Windlass has created');
 }
 
+/** Adds the same operation again. @throws `conflict` if it is open, or has succeeded */
 export async function retryOperation(
   deps: DatabaseDeps,
   command: Command,
@@ -111,6 +112,7 @@ async function acceptOperation(
   return completeOperation(deps, command, target, outcome);
 }
 
+/** @throws `not-found`; `conflict` if the operator has started it, or it has finished */
 export async function cancelOperation(
   deps: DatabaseDeps,
   caller: Caller,

@@ -22,6 +22,7 @@ export type ChangeResult = {
   readonly operations: readonly DatabaseOperation[];
 };
 
+/** Wakes a worker, and waits if requested. @throws WindlassError if the outcome is a rejection */
 export async function completeOperation(
   deps: DatabaseDeps,
   command: Command,

@@ -6,6 +6,7 @@ import { type Caller, toScope } from '../common/http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { noDatabase, noOperation } from './errors.ts';
 
+/** By ID or name. @throws `not-found`, also outside the scope */
 export async function requireDatabase(
   { databases }: Pick<DatabaseDeps, 'databases'>,
   caller: Caller,
@@ -43,6 +44,7 @@ export async function requireRunning(
   return { database, driver: getDriver(database.engine, database.operator) };
 }
 
+/** @throws `not-found`, also outside the scope */
 export async function requireOperation(
   { databases }: DatabaseDeps,
   caller: Caller,

@@ -44,6 +44,7 @@ export type Change =
       readonly validateSpec: SpecValidator;
     };
 
+/** Adds a revision, or only checks it in a dry run. @throws `not-found`, or the rejection */
 export async function changeDeployment(
   deps: DeploymentDeps,
   command: Command,

@@ -19,6 +19,7 @@ import type { CreateBody } from './schemas/request.ts';
 const replicasDefault = 1;
 const noQuota = { deploymentsMax: 0, replicasMax: 0 };
 
+/** A retry with the same key returns the first request. @throws WindlassError for a rejection */
 export async function createDeployment(
   deps: DeploymentDeps,
   command: Command,

@@ -25,6 +25,7 @@ type Export<Spec = DeploymentSpec> = {
   readonly warnings: readonly FieldProblem[];
 };
 
+/** The body of a PUT that keeps it as it is. @throws `not-found`, also after its deletion */
 export async function exportDeployment(
   deps: DeploymentDeps,
   caller: Caller,

@@ -31,6 +31,7 @@ import { identifierTaken, type Outcome } from './errors.ts';
 import { admitChange } from './policy.ts';
 import type { PutBody } from './schemas/request.ts';
 
+/** Creates or changes it. An equal spec adds no revision. @throws WindlassError for a rejection */
 export async function putDeployment(
   deps: DeploymentDeps,
   command: Command,

@@ -21,6 +21,7 @@ type Outcome = ReplayOutcome | { readonly kind: 'rejected'; readonly error: Wind
 
 export const lettersDefault = 100;
 
+/** @throws `not-found`; `conflict` if it is closed or superseded; an error of the policy */
 export async function replayDeadLetter(
   deps: DeploymentDeps,
   caller: Caller,

@@ -62,6 +62,7 @@ export function readRuns({ deps, request: { id, namespace } }: RunContext, name?
   return fromCluster(readJobs(requireKube(deps.kube), filter, deps.nowMs(), options));
 }
 
+/** @throws `not-found` */
 export async function requireRun(context: RunContext, name: string) {
   const [run] = await readRuns(context, name);
   if (run !== undefined) return run;

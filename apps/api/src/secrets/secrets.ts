@@ -139,6 +139,7 @@ async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, { values,
   }
 }
 
+/** @throws `not-found`; `conflict` while a deployment needs it */
 export async function deleteSecret(deps: SecretDeps, caller: Caller, key: Key): Promise<void> {
   const kube = connect(deps, caller, key.namespace);
   const live = await readOwnSecret(deps, kube, key);

@@ -8,6 +8,7 @@ import type { CancelOutcome } from './contract.ts';
 import { getOperation } from './read-databases.ts';
 import { type OperationRow, operationColumns, toOperationRecord } from './records.ts';
 
+/** @throws `not-found`; `conflict` if the operator has started it, or it has finished */
 export async function cancelOperation(
   postgres: Postgres,
   scope: Scope,

@@ -162,6 +162,7 @@ export function ensureDetails(lock: Lock): LockDetails {
   return details;
 }
 
+/** 0 if there is none. */
 export function getLastExclusiveToken(lock: Lock): number {
   if (lock.details !== null) return lock.details.lastExclusiveToken;
   return lock.newestHold === null ? 0 : lock.newestHold.token;

@@ -7,6 +7,7 @@ export function writeUint64(bytes: Buffer, value: number, at: number): void {
   bytes.writeUInt32LE(Math.floor(value / twoTo32), at + 4);
 }
 
+/** Little-endian. Only exact below 2^53. */
 export function readUint64(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * twoTo32;
 }

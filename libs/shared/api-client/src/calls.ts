@@ -16,6 +16,7 @@ export type Calls = Client<CallPaths>;
 const KEYED_PATHS = ['/api/v1/deployments', '/api/v1/databases', '/api/v1/operations'];
 const NOT_MODIFIED = 304;
 
+/** Each call throws ApiProblem for a response with an error status. */
 export function createCalls(options: {
   readonly baseUrl: string;
   readonly headers: Readonly<Record<string, string>>;

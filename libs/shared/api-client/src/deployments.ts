@@ -24,6 +24,7 @@ export async function createRequest(
   return { request: outcome.body, created: outcome.accepted };
 }
 
+/** Creates or changes it. An equal spec adds no revision. @throws WindlassError for a rejection */
 export async function putDeployment(
   calls: Calls,
   id: string,

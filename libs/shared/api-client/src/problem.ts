@@ -104,6 +104,7 @@ export function parseRetryAfterMs(headers: Headers, nowMs: number): number | nul
   return Number.isNaN(dateMs) ? null : Math.max(0, dateMs - nowMs);
 }
 
+/** Null if the text isn't a complete JSON object. */
 export function parseObject(text: string): Record<string, unknown> | null {
   if (!text.trimStart().startsWith('{')) return null;
   try {

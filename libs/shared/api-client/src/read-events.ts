@@ -23,6 +23,7 @@ export type EventReader = {
   readonly close: () => void;
 };
 
+/** Parses server-sent events (HTML standard, 9.2). Reading throws if an event is too long. */
 export function readEvents(
   body: ReadableStream<Uint8Array>,
   signal: AbortSignal,

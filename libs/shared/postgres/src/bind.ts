@@ -48,6 +48,7 @@ type RunTransaction = <Value>(
   options?: { readonly rollBack: boolean },
 ) => Promise<Value>;
 
+/** Its errors are converted like those of a store. */
 export function createTransactionRunner({ prisma }: Postgres): RunTransaction {
   return (work, options) =>
     retryRaces(() =>

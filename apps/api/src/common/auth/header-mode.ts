@@ -29,6 +29,7 @@ type HeaderModeOptions = TrustRules &
 /** Event streams end after this time. The client resumes, and the proxy sends the current groups. */
 const groupsValidMs = 3_600_000;
 
+/** The result throws `unauthenticated`, `forbidden`, or `validation-failed` for a bad user ID. */
 export function createHeaderMode(options: HeaderModeOptions): Authenticate {
   const classifyPeer = createPeerClassifier(options);
   const isAllowedHost = createHostCheck(options.allowedHosts);

@@ -58,6 +58,7 @@ const jwksCacheAgeMs = 10 * 60_000;
 /** Minimum time between requests to the provider, even if tokens have unknown key IDs. */
 const jwksCooldownMs = 10_000;
 
+/** Verifies bearer tokens (RFC 7519). The result throws `unauthenticated` for a bad one. */
 export function createJwtMode(options: JwtModeOptions): Authenticate {
   const keys = createRemoteJWKSet(new URL(options.jwksUrl), {
     timeoutDuration: jwksTimeoutMs,

@@ -77,6 +77,7 @@ type LogSource = Pick<Follow, 'isVisible'> & {
   readonly mainContainer?: string;
 };
 
+/** @throws `validation-failed` for contradicting options; `not-found` for the pod or container */
 export async function sendLogs(
   streams: LogStreams,
   reply: FastifyReply,

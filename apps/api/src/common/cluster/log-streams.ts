@@ -57,6 +57,7 @@ type LogStreamOptions = {
   readonly log: Log;
 };
 
+/** `open` throws `rate-limited` if the user or the process has too many streams. */
 export function createLogStreams(options: LogStreamOptions): LogStreams {
   const slots = createSlots(logStreamLimits);
   return {

@@ -45,6 +45,7 @@ type Feed = {
   ) => () => void;
 };
 
+/** `reserve` throws `rate-limited` if too many requests wait. */
 export function createWaitSlots(options: {
   readonly feed: Feed;
   readonly waitsMax: number;

@@ -20,6 +20,7 @@ export function withOwnMetadata(
   };
 }
 
+/** Null if the patch is empty. The call fails if the object has changed since it was read. */
 export function toPatchCall(
   kind: PlannedKind,
   live: KubeObject,

@@ -41,6 +41,7 @@ type Item = { readonly input: AcceptInput; readonly json: string };
 /** A request only loses this many races if many callers compete for its key or identifier. */
 const roundsMax = 5;
 
+/** Conflicts are outcomes. The result throws `unavailable` if it keeps losing races. */
 export function createAcceptRequest(postgres: Postgres) {
   const batcher = createStatementBatcher<Item, Accepted>({
     name: 'accept',

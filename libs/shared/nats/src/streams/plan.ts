@@ -53,6 +53,7 @@ export function toStreamConfig(definition: StreamDefinition): Partial<StreamConf
 /** The client library's types don't have this field yet. */
 const atomicBatches: object = { allow_atomic: true };
 
+/** Reads `allow_atomic` (NATS 2.12), which the client's types lack. */
 export function allowsAtomicBatches(config: StreamConfig): boolean {
   return Reflect.get(config, 'allow_atomic') === true;
 }

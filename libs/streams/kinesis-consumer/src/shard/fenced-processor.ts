@@ -57,6 +57,7 @@ class LeaseLostError extends Error {
   }
 }
 
+/** Its writes throw LeaseLostError once a later owner has written to the shard's log. */
 export function fencedProcessor(
   log: FencedLog,
   clock: Pick<Clock, 'monotonicMs'>,

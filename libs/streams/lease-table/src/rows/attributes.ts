@@ -43,6 +43,7 @@ export function unwrapDecoded<Value>(decoded: Result<Value, RowProblem>): Value 
   throw new WindlassError('conflict', describeRowProblem(decoded.error));
 }
 
+/** Null if it is absent. @throws UnreadableAttribute for another type */
 export function optionalText(row: DynamodbRow, attribute: string): string | null {
   const value = row[attribute];
   if (value === undefined) return null;
@@ -77,10 +78,12 @@ export function optionalInteger(row: DynamodbRow, attribute: string): number | n
   return value;
 }
 
+/** @throws UnreadableAttribute if it is absent, or not an integer */
 export function integer(row: DynamodbRow, attribute: string): number {
   return present(optionalInteger(row, attribute), attribute);
 }
 
+/** Null if it is absent. @throws UnreadableAttribute for another type */
 export function optionalBytes(row: DynamodbRow, attribute: string): Uint8Array | null {
   const value = row[attribute];
   if (value === undefined) return null;

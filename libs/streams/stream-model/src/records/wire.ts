@@ -85,6 +85,7 @@ export function decodeUtf8(utf8: Uint8Array): string {
   return decoder.decode(utf8);
 }
 
+/** In bytes. */
 export function varintSize(value: number): number {
   let size = 1;
   for (let rest = value; rest >= 128; rest = Math.floor(rest / 128)) size += 1;

@@ -54,6 +54,7 @@ export function toHashRange(range: Pick<Shard, 'startingHashKey' | 'endingHashKe
   return { start: BigInt(range.startingHashKey), end: BigInt(range.endingHashKey) };
 }
 
+/** Both ends are inclusive, as in Kinesis. */
 export function overlap(left: HashRange, right: HashRange): boolean {
   return left.start <= right.end && right.start <= left.end;
 }

@@ -65,6 +65,7 @@ export function idempotencyKey(description: string) {
   });
 }
 
+/** @throws UnreadableAttribute if it is absent, or not an integer */
 export function integer(description: string, minimum: number, maximum: number) {
   return Type.Integer({ description, minimum, maximum });
 }
