@@ -2,23 +2,19 @@
  * Runs clients during random faults, and checks whether what they saw is possible. The seed
  * defines the faults, but the reaction of real processes isn't reproducible.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '@windlass/base';
-import { checkLockHistory, explainLockHistory } from '@windlass/linearizability';
-import { lockNodes, runHostileClients } from '@windlass/lock-client/testing';
-import { LockScope } from '@windlass/proto/lock/v1';
+import { startLockWorkload } from '@windlass/lock-client/testing';
 import { eventually } from '@windlass/testkit';
 import type { Credentials } from './client-auth.ts';
-import { HistoryRecorder } from './history-recorder.ts';
 import type { Fault } from './process-faults.ts';
-import { runReader, runUser, type UserOptions } from './recorded-user.ts';
-import { runStallingUser } from './stalling-user.ts';
 
 export type FaultRunOptions = {
   readonly addresses: readonly string[];
   readonly credentials?: Credentials;
   /** Default: regional. */
-  readonly scope?: UserOptions['scope'];
+  readonly scope?: 'regional' | 'global';
   readonly faults: readonly Fault[];
   readonly seed: number;
   /** No fault starts after this time, but the last one can take longer. */
@@ -42,8 +38,6 @@ export type FaultRun = {
   readonly problem: string | null;
 };
 
-const usersCount = 5;
-const readersCount = 9;
 /** Longer than an election on a busy machine, shorter than the longest pause of a node. */
 const ttlsMs = { regional: 2_500, global: 10_000 };
 const calmMs = { min: 200, max: 1_000 };
@@ -57,39 +51,21 @@ const knownDeadlineMs = 75_000;
 export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun> {
   const { addresses, credentials = {}, durationMs, faults, scope = 'regional', seed } = options;
   const random = seededRandom(seed);
-  const recorder = new HistoryRecorder();
   const done = new AbortController();
-  const common = {
+  const {
+    recorder,
+    finished: working,
+    check,
+  } = startLockWorkload({
     addresses,
     credentials,
     scope,
-    recorder,
+    random,
+    prefix: 'test/',
+    slowdown: 1,
     signal: done.signal,
     ttlMs: ttlsMs[scope],
-  };
-  const users = Array.from({ length: usersCount }, (_none, index) =>
-    runUser({ ...common, random: random.child(`user ${index}`) }),
-  );
-  // Each reader uses one node. A deposed leader must not serve reads, but it steps down within an
-  // election timeout. With several readers, at least one sends a read in that window.
-  const readers = addresses.flatMap((address) =>
-    Array.from({ length: readersCount / addresses.length }, (_none, index) => {
-      const child = random.child(`reader ${index} of ${address}`);
-      return runReader({ ...common, addresses: [address], random: child });
-    }),
-  );
-  const stalling = runStallingUser({ ...common, random: random.child('vanishing') });
-  const untrue: string[] = [];
-  const nodes = lockNodes(addresses, credentials.token);
-  const hostile = runHostileClients({
-    ...common,
-    nodes,
-    prefix: 'test/hostile-',
-    scope: scope === 'global' ? LockScope.GLOBAL : LockScope.REGIONAL,
-    random: random.child('hostile'),
-    report: (problem) => untrue.push(problem),
-  }).finally(nodes.close);
-  const working = Promise.all([...users, ...readers, stalling, hostile]);
+  });
   const inject = async () => {
     const names = await injectFaults(faults, random.child('faults'), durationMs, done.signal);
     const isEnough = () => done.signal.aborted || recorder.counts().known > knownMin;
@@ -104,17 +80,9 @@ export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun
     done.abort();
     await Promise.allSettled([injected, working]);
   }
-  await working;
+  const hostile = await working;
   const { all, known } = recorder.counts();
-  const check = checkLockHistory(recorder.history());
-  return {
-    faults: await injected,
-    operations: all,
-    known,
-    stepsMost: Math.max(0, ...check.keys.map(({ verdict }) => verdict.steps)),
-    hostile: await hostile,
-    problem: untrue[0] ?? explainLockHistory(check),
-  };
+  return { faults: await injected, operations: all, known, hostile, ...check() };
 }
 
 /** All faults in random order, then all of them again. */

@@ -5,12 +5,11 @@ export { assembleClient } from '../client.ts';
 export { toErrorCode } from '../lock-error.ts';
 export type { SessionStream, StreamListener } from '../runtime.ts';
 export type { Transport } from '../transport.ts';
-// To use real lock managers under faults.
-export { runHostileClients } from './hostile-calls.ts';
 export { HostileClient, type HostileReply } from './hostile-client.ts';
-export { openLibrarySession, takeLock } from './library-session.ts';
 export { isValid, type LockNodes, lockNodes } from './lock-nodes.ts';
 export { useLocks } from './lock-users.ts';
 export { nodeClients } from './node-clients.ts';
 export { openPlainSession } from './plain-session.ts';
 export * from './session.ts';
+// To use real lock managers under faults.
+export { startLockWorkload } from './workload.ts';

@@ -5,14 +5,17 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
-import { createLockClient, type Lock, type LockClient, LockError } from '@windlass/lock-client';
-import { type LockKind, takeLock } from '@windlass/lock-client/testing';
-import type { Credentials } from './client-auth.ts';
+import { createLockClient, type Lock, type LockClient, LockError } from '../index.ts';
 import type { HistoryRecorder } from './history-recorder.ts';
+import type { LockKind, LockRequest } from './session.ts';
 
 export type UserOptions = {
   readonly addresses: readonly string[];
-  readonly credentials: Credentials;
+  readonly credentials: { readonly token?: string };
+  /** Of all keys. */
+  readonly prefix: string;
+  /** Multiplies all pauses, so that other workloads get CPU too. */
+  readonly slowdown: number;
   readonly scope: 'regional' | 'global';
   readonly ttlMs: number;
   readonly recorder: HistoryRecorder;
@@ -24,11 +27,11 @@ type LockTarget = LockKind & { readonly key: string };
 
 /** Few keys, so that there is always contention. The second one is used in two modes. */
 const targets: readonly LockTarget[] = [
-  { key: 'test/exclusive', mode: 'exclusive', limit: 0 },
-  { key: 'test/mixed', mode: 'exclusive', limit: 0 },
-  { key: 'test/mixed', mode: 'shared', limit: 0 },
-  { key: 'test/mixed', mode: 'shared', limit: 0 },
-  { key: 'test/semaphore', mode: 'semaphore', limit: 2 },
+  { key: 'exclusive', mode: 'exclusive', limit: 0 },
+  { key: 'mixed', mode: 'exclusive', limit: 0 },
+  { key: 'mixed', mode: 'shared', limit: 0 },
+  { key: 'mixed', mode: 'shared', limit: 0 },
+  { key: 'semaphore', mode: 'semaphore', limit: 2 },
 ];
 
 /**
@@ -38,7 +41,7 @@ const ownChance = 0.3;
 const ownRounds = 5;
 
 /** Keys that readers read. Not the semaphore, because its holds make the check expensive. */
-const readKeys = ['test/exclusive', 'test/mixed'];
+const readKeys = ['exclusive', 'mixed'];
 
 const waitMs = 8_000;
 const holdMsMax = 30;
@@ -73,7 +76,7 @@ export async function runReader(options: UserOptions): Promise<void> {
   const locks = createLockClient({ ...credentials, addresses, scope, callDeadlineMs: 1_000 });
   let seen = { key: '', token: 0 };
   while (!signal.aborted) {
-    const key = random.pick(readKeys);
+    const key = options.prefix + random.pick(readKeys);
     try {
       const get = recorder.call(key, { kind: 'get' });
       const { lock } = await locks.get(key);
@@ -90,7 +93,7 @@ export async function runReader(options: UserOptions): Promise<void> {
     } catch (error) {
       if (!(error instanceof LockError) || !outcomesUnknown.has(error.code)) throw error;
     }
-    await sleep(readPauseMs);
+    await sleep(options.slowdown * readPauseMs);
   }
   await locks.close();
 }
@@ -125,7 +128,7 @@ async function useAny(client: UserClient, options: UserOptions): Promise<boolean
     return useLock(client, options, random.pick(targets));
   }
   const target: LockTarget = {
-    key: `test/sentinel of ${client.session}`,
+    key: `sentinel of ${client.session}`,
     mode: 'exclusive',
     limit: 0,
   };
@@ -143,13 +146,13 @@ async function useLock(
   const taken = await acquire(client, options, target, random.chance(0.25));
   if (taken.kind !== 'granted') return taken.kind === 'held';
   const { lock } = taken;
-  await sleep(random.integer(0, holdMsMax));
+  await sleep(options.slowdown * random.integer(0, holdMsMax));
   return release(client, options, lock);
 }
 
 /** Acquires and releases an uncontended lock, several times without a pause. */
 async function useOwnLock(client: UserClient, options: UserOptions): Promise<boolean> {
-  const target: LockTarget = { key: `test/own of ${client.session}`, mode: 'exclusive', limit: 0 };
+  const target: LockTarget = { key: `own of ${client.session}`, mode: 'exclusive', limit: 0 };
   for (let round = 0; round < ownRounds; round += 1) {
     const taken = await acquire(client, options, target, false);
     if (taken.kind !== 'granted') return false;
@@ -165,13 +168,14 @@ type Taken =
 
 async function acquire(
   client: UserClient,
-  { recorder }: UserOptions,
+  { prefix, recorder }: UserOptions,
   target: LockTarget,
   isTry: boolean,
 ): Promise<Taken> {
   client.sequence += 1;
   const { locks, sequence, session } = client;
-  const { key, limit, mode } = target;
+  const { limit, mode } = target;
+  const key = prefix + target.key;
   const permits = mode === 'semaphore' ? 1 : 0;
   const call = recorder.call(key, { kind: 'acquire', session, sequence, mode, permits, limit });
   try {
@@ -210,4 +214,14 @@ async function release(
     recorder.complete(call, null);
     return false;
   }
+}
+
+/** Null if the lock is held, and `waitMs` is 0. */
+function takeLock(client: LockClient, { key, kind, waitMs }: LockRequest): Promise<Lock | null> {
+  if (kind.mode === 'semaphore') {
+    const semaphore = client.semaphore(key, kind.limit);
+    return waitMs === 0 ? semaphore.tryAcquire() : semaphore.acquire({ waitMs });
+  }
+  const how = { mode: kind.mode };
+  return waitMs === 0 ? client.tryAcquire(key, how) : client.acquire(key, { ...how, waitMs });
 }

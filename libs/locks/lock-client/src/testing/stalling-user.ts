@@ -5,17 +5,13 @@
  * longer needs.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  isValid,
-  type LockNodes,
-  lockNodes,
-  openPlainSession,
-} from '@windlass/lock-client/testing';
 import { LockScope } from '@windlass/proto/lock/v1';
+import { isValid, type LockNodes, lockNodes } from './lock-nodes.ts';
+import { openPlainSession } from './plain-session.ts';
 import type { UserOptions } from './recorded-user.ts';
 
 /** The same keys that readers read. */
-const keys = ['test/exclusive', 'test/mixed'];
+const keys = ['exclusive', 'mixed'];
 
 /** The shortest TTLs that nodes allow by default, so that many sessions expire in a run. */
 const ttlsMs = { regional: 1_000, global: 10_000 };
@@ -50,7 +46,7 @@ async function acquireAndStall(
   const clientName = String(session);
   const opened = await openPlainSession({ nodes, ttlMs, clientName, scope, random });
   if (opened === null) return null;
-  const key = random.pick(keys);
+  const key = options.prefix + random.pick(keys);
   const kind = { mode: 'exclusive', limit: 0 } as const;
   const call = recorder.call(key, { kind: 'acquire', session, sequence: 1, permits: 0, ...kind });
   const outcome = await opened.acquire({ key, kind, waitMs });
