@@ -52,6 +52,16 @@ jobs:
         if: failure()
         run: cat .windlass/test*.log
 
+  audit:
+    name: npm audit
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: npm audit --package-lock-only --omit=dev --audit-level=high
+
   cluster:
     name: make test-cluster
     # It takes too long for each pull request. To test a branch, start the workflow by hand.
