@@ -30,7 +30,6 @@ describe('settings', () => {
       enableDynamicMaxLeases: true,
       maxLeasesPerWorker: 80,
       leasePolicy: 'coverage',
-      swapHotShards: true,
       failoverMs: 10_000,
     });
   });

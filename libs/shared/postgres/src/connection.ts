@@ -19,6 +19,7 @@ export class Connection extends Client {
       if (['BEGIN', 'ROLLBACK'].includes(config.text) || isFatal(error)) void this.end();
       throw error;
     });
+    // oxlint-disable-next-line promise/no-callback-in-promise -- as in pg's own method
     return callback ? result.then((value) => callback(null, value), callback) : result;
   }
 

@@ -24,7 +24,9 @@ export function createHotPath(pool: Pool): HotPath {
     ...toQueryable(pool),
     $transaction: async (work) => {
       const client = await pool.connect();
-      return runTransaction(client, () => work(toQueryable(client))).finally(client.release);
+      return runTransaction(client, () => work(toQueryable(client))).finally(() =>
+        client.release(),
+      );
     },
   };
 }

@@ -57,7 +57,7 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
 }
 
 /** Fields that an open revision sets don't count: the cluster will get them anyway. */
-function differsInCluster(fields: object, { last, open, seen }: PutState): boolean {
+function differsInCluster(fields: object, { open, seen }: PutState): boolean {
   if (seen === null) return false;
   if (open.length === 0 && wasDeletedOrReverted(seen)) return true;
   const unclaimed = Object.entries(fields).filter(([name]) =>

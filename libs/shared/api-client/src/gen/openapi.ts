@@ -1027,7 +1027,7 @@ export interface paths {
         };
         /**
          * Get the status overview
-         * @description Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters.
+         * @description Returns the problems of this region by severity, a summary for each system, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters.
          */
         get: operations["getOverview"];
         put?: never;

@@ -86,7 +86,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
     summary: async () => [
       { name: 'locks granted', value: String(listTokens().length) },
       { name: 'lock operations checked', value: String(clients?.recorder.counts().all) },
-      { name: 'operations of hostile clients', value: String(await Promise.race([hostile, 0])) },
+      { name: 'operations of hostile clients', value: String(await hostile) },
     ],
     clear: () => Promise.resolve(),
     close: async () => nodes.close(),
@@ -106,6 +106,10 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       kind,
     }));
     const highest = listTokens().reduce((left, right) => Math.max(left, right), 0);
-    return checkAvailable(session, requests, highest).finally(session.close);
+    try {
+      return await checkAvailable(session, requests, highest);
+    } finally {
+      await session.close();
+    }
   }
 }
