@@ -76,7 +76,8 @@ export function asIs(bytes: Buffer): Buffer {
 
 /** Creates a view of the same memory, because grpc-js needs a Buffer. Nothing is copied. */
 export function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.isBuffer(bytes)
-    ? bytes
-    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  if (Buffer.isBuffer(bytes)) return bytes;
+  // V8 keeps up to 64 bytes on its heap, and reading `buffer` would move them. A copy costs less.
+  if (bytes.length <= 64) return Buffer.from(bytes);
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -349,9 +349,9 @@ function pem(text: string | Buffer | undefined): Buffer | null {
   return typeof text === 'string' ? Buffer.from(text) : text;
 }
 
-/** Uses the same memory, which is safe: nothing else uses the bytes of a frame. */
+/** Most frames are so small that a copy costs less than a view. */
 function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return Buffer.from(bytes);
 }
 
 function asIs(bytes: Buffer): Buffer {

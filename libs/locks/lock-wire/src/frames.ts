@@ -3,6 +3,7 @@ import { create, fromBinary, mergeFromBinary, toBinary } from '@bufbuild/protobu
 import { type Result, toNumbers, toSafeNumber, tryDecode } from '@windlass/base';
 import {
   type Hello as HelloMessage,
+  OperationResultSchema,
   SessionRequestSchema,
   SessionResponseSchema,
 } from '@windlass/proto/lock/v1';
@@ -74,7 +75,10 @@ export function encodeSessionResponse(frame: SessionResponseFrame): Uint8Array {
         }
       : undefined,
     results: frame.results.map((result) => ({
-      ...result,
+      $typeName: OperationResultSchema.typeName,
+      code: result.code,
+      position: result.position,
+      message: result.message,
       sequence: BigInt(result.sequence),
       token: BigInt(result.token),
       lastExclusiveToken: BigInt(result.lastExclusiveToken),
@@ -95,15 +99,24 @@ export function decodeSessionResponse(bytes: Uint8Array): Result<SessionResponse
     const message = fromBinary(SessionResponseSchema, bytes);
     return {
       welcome: message.welcome ? toNumbers(message.welcome) : null,
-      results: message.results.map(withKnownCode),
+      results: message.results.map((result) => ({
+        sequence: toSafeNumber(result.sequence),
+        code: toKnownCode(result.code),
+        token: toSafeNumber(result.token),
+        lastExclusiveToken: toSafeNumber(result.lastExclusiveToken),
+        position: result.position,
+        message: result.message,
+      })),
       renewedFrame: toSafeNumber(message.renewedFrame),
-      revocations: message.revocations.map(withKnownCode),
+      revocations: message.revocations.map((each) => ({
+        ...toNumbers(each),
+        code: toKnownCode(each.code),
+      })),
       redirect: message.redirect?.leaderAddress ?? null,
     };
   });
 }
 
-function withKnownCode<Message extends { readonly code: number }>(message: Message) {
-  const code: LockCode = isLockCode(message.code) ? message.code : LockCode.Unimplemented;
-  return { ...toNumbers(message), code };
+function toKnownCode(code: number): LockCode {
+  return isLockCode(code) ? code : LockCode.Unimplemented;
 }

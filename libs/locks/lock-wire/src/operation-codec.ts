@@ -1,33 +1,46 @@
 /** Converts operations to and from windlass.lock.v1.Operation, for frames and for commands. */
-import type { MessageInitShape } from '@bufbuild/protobuf';
+import { create } from '@bufbuild/protobuf';
 import { toSafeNumber } from '@windlass/base';
-import type { Operation as Message, OperationSchema } from '@windlass/proto/lock/v1';
+import * as proto from '@windlass/proto/lock/v1';
 import { acquire, cancel, close, noMetadata, release, setMetadata } from './operations.ts';
 import { LockMode, LockScope, type Operation, OperationKind } from './types.ts';
 
-/** The operation must be valid: see `validateOperation`. */
-export function toOperationMessage(operation: Operation): MessageInitShape<typeof OperationSchema> {
-  const { key, scope, metadata } = operation;
+/** The operation must be valid: see `validateOperation`. Literals are faster than `create` (ADR 0015). */
+export function toOperationMessage(operation: Operation): proto.Operation {
   const sequence = BigInt(operation.sequence);
+  return { $typeName: proto.OperationSchema.typeName, sequence, kind: toKind(operation) };
+}
+
+function toKind(operation: Operation): proto.Operation['kind'] {
+  const { key, mode, permits, limit, waitMs, metadata, scope } = operation;
   const token = BigInt(operation.token);
   switch (operation.kind) {
-    case OperationKind.Acquire:
-      return { sequence, kind: { case: 'acquire', value: operation } };
+    case OperationKind.Acquire: {
+      const $typeName = proto.AcquireSchema.typeName;
+      const value = { $typeName, key, mode, permits, limit, waitMs, metadata, scope };
+      return { case: 'acquire', value };
+    }
     case OperationKind.Release:
-      return { sequence, kind: { case: 'release', value: { key, token, scope } } };
+      return {
+        case: 'release',
+        value: { $typeName: proto.ReleaseSchema.typeName, key, token, scope },
+      };
     case OperationKind.Cancel:
-      return { sequence, kind: { case: 'cancel', value: { acquireSequence: token } } };
+      return { case: 'cancel', value: create(proto.CancelSchema, { acquireSequence: token }) };
     case OperationKind.SetMetadata:
-      return { sequence, kind: { case: 'setMetadata', value: { key, token, metadata } } };
+      return {
+        case: 'setMetadata',
+        value: create(proto.SetMetadataSchema, { key, token, metadata }),
+      };
     case OperationKind.Close:
-      return { sequence, kind: { case: 'close', value: {} } };
+      return { case: 'close', value: create(proto.CloseSchema) };
     default:
       return operation.kind satisfies never;
   }
 }
 
 /** Keeps a kind, mode or scope that this version doesn't know, for `validateOperation` to reject. */
-export function fromOperationMessage(message: Message): Operation {
+export function fromOperationMessage(message: proto.Operation): Operation {
   const sequence = toSafeNumber(message.sequence);
   const { case: kind, value } = message.kind;
   switch (kind) {
