@@ -251,6 +251,7 @@ function buildRouteDeps(
       ...shared,
       databases,
       listReleaseCommands: requests.listDatabaseReleaseCommands,
+      listUsers: requests.listDatabaseUsers,
       namespaceAdmission: createNamespaceAdmission(policy),
       adoptionAdmission: createAdoptionAdmission(policy),
       limits: {

@@ -1,15 +1,16 @@
 /** Adopts a resource that already runs: its current state becomes the spec of a new database. */
+
 import { isManaged, labelNames, shortName } from '@windlass/base';
 import {
   type ClusterObject,
+  checkChange,
   type DatabaseSpec,
   type Driver,
   drivers,
   OperationType,
   readAdoption,
-  reservedNames,
 } from '@windlass/database-model';
-import { createByPut, findRetry, type NewDatabase } from '@windlass/database-store';
+import { createByPut, findCreationRetry, type NewDatabase } from '@windlass/database-store';
 import { findManagingTool, toolTitles } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import { toUserLabel } from '@windlass/kube';
@@ -19,8 +20,8 @@ import type { Caller } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { listSchemaProblems, type SpecValidator } from '../deployments/apply-patch.ts';
-import { scheduleProblem } from './backups.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
+import { requireUnreservedName } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { toError } from './errors.ts';
 import { toRejectedDryRun } from './put.ts';
@@ -45,7 +46,7 @@ export async function adoptDatabase(
   if (!command.isDryRun) {
     // A retry must not depend on the resource, which the first attempt has changed.
     const outcome =
-      (await databases.transaction((tx) => findRetry(tx, context))) ??
+      (await databases.transaction((tx) => findCreationRetry(tx, context))) ??
       (await databases.createDatabase({ ...context, ...(await prepare(deps, command, input)) }));
     return completeOperation(deps, command, name, outcome);
   }
@@ -72,10 +73,7 @@ async function prepare(
   // Check this first, so that the caller can't learn what runs in other namespaces.
   const outside = deps.adoptionAdmission(caller, namespace);
   if (outside !== null) throw outside;
-  if (reservedNames.includes(shortName(name))) {
-    const fields = [{ field: 'name', message: 'is a path of the API' }];
-    throw new WindlassError('validation-failed', 'Choose another name.', { fields });
-  }
+  requireUnreservedName(name);
   const { driver, resource } = await requireResource(deps, { ...body, resource: resourceName });
   const title = `The ${driver.resource.kind} ${namespace}/${resourceName}`;
   const manager = await findManager(deps, caller, resource);
@@ -97,8 +95,16 @@ async function prepare(
   }
   const { engine, operator } = driver;
   const adoption = { adopted, ownerId: body.owner ?? findOwner(caller, resource) };
-  const settings = { requested: {}, deletionProtection: false };
-  return { name, namespace, resourceName, engine, operator, spec, adoption, ...settings };
+  return {
+    name,
+    namespace,
+    resourceName,
+    engine,
+    operator,
+    spec,
+    adoption,
+    deletionProtection: false,
+  };
 }
 
 async function requireResource(
@@ -148,8 +154,8 @@ function findSpecProblems(driver: Driver, spec: DatabaseSpec, validateSpec: Spec
   const { replicas, cpu, memory, storage, config, backupSchedule } = spec;
   const body = { engine: driver.engine, replicas, storage, config };
   const isValid = validateSpec({ ...body, ...(cpu && { cpu }), ...(memory && { memory }) });
-  const schedule = scheduleProblem(backupSchedule);
-  return [...(isValid ? [] : listSchemaProblems(validateSpec)), ...(schedule ? [schedule] : [])];
+  const schedule = checkChange(driver, spec, { backupSchedule });
+  return [...(isValid ? [] : listSchemaProblems(validateSpec)), ...schedule];
 }
 
 /** An admin gives a database back to its former owner, unless the label only has a hash of the ID. */

@@ -1,5 +1,5 @@
 /** Backup schedules, and the backups that a new database can be restored from. */
-import { nextRun, shortName } from '@windlass/base';
+import { shortName } from '@windlass/base';
 import {
   type Backup,
   type BackupDriver,
@@ -8,7 +8,7 @@ import {
   type RecoveryWindow,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
-import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
 import { clusterDeadlineMs, orNull, orUnserved } from '../common/cluster/connection.ts';
 
@@ -46,13 +46,6 @@ export async function readBackups(
     backups: backups.map(settle),
     window: findRecoveryWindow(backups, resource, resource ? new Date() : stoppedAt),
   };
-}
-
-/** Null if the schedule is valid, or there is none. */
-export function scheduleProblem(schedule: string | null | undefined): FieldProblem | null {
-  if (schedule === null || schedule === undefined) return null;
-  const run = nextRun(schedule, new Date());
-  return run.ok ? null : { field: 'backupSchedule', message: run.error };
 }
 
 /** A completed backup of this database. @throws WindlassError if there is none with that name */

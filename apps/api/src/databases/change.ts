@@ -1,5 +1,11 @@
 /** Changes an existing database: starts, retries or cancels an operation, or changes a setting. */
-import { type Offer, OperationType } from '@windlass/database-model';
+
+import {
+  findChangeProblems,
+  type Offer,
+  OperationType,
+  resolveVersion,
+} from '@windlass/database-model';
 import {
   type DatabaseOperation,
   type DatabaseRecord,
@@ -17,10 +23,10 @@ import { requireRole } from '../common/auth/roles.ts';
 import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { findOffer } from './catalogue.ts';
-import { checkOperation, toSpecChange } from './check-operation.ts';
+import { requireNoConflict, toSpecChange } from './check-operation.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { noDatabase, noOperation } from './errors.ts';
+import { invalidChange, noDatabase, noOperation } from './errors.ts';
 import { requireDatabase, requireOperation } from './find.ts';
 import type { StartOperationBody } from './schemas/operation.ts';
 
@@ -106,8 +112,15 @@ async function acceptOperation(
     checkPrecondition(command, 'database', database.version);
     if (operation.type === OperationType.Unadopt) requireUnadopter(deps, command.caller, database);
     const queue = await readQueue(tx, database);
-    checkOperation(queue.projected, operation, offers);
-    return enqueueOperation(tx, context, queue, operation);
+    requireNoConflict(operation, queue.projected);
+    const { spec } = queue.projected;
+    const version =
+      operation.change.version &&
+      resolveVersion(offers ?? [], operation.change.version, spec.version);
+    const change = { ...operation.change, ...(version && { version }) };
+    const problems = findChangeProblems(database, spec, change, offers);
+    if (problems.length > 0) throw invalidChange(problems);
+    return enqueueOperation(tx, context, queue, { ...operation, change });
   });
   return completeOperation(deps, command, target, outcome);
 }

@@ -1,47 +1,35 @@
-/** Accepts a new database: completes and checks its spec, then saves it with its first operation. */
+/** Completes and checks the spec of a new database. */
+
 import { randomInt } from 'node:crypto';
 import { shortName } from '@windlass/base';
 import {
-  checkChange,
   checkDatabaseVersion,
   type DatabaseSpec,
   defaultSpec,
+  findChangeProblems,
   findNewestVersion,
   reservedNames,
   resolveVersion,
   type SpecChange,
   toResourceName,
 } from '@windlass/database-model';
-import { DatabaseStatus, type NewDatabase } from '@windlass/database-store';
-import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { type NewDatabase } from '@windlass/database-store';
+import { WindlassError } from '@windlass/errors';
 import { buildNamespaceContext } from '../common/auth/namespaces.ts';
-import { type Caller, toScope } from '../common/http/caller.ts';
-import { type Command, toWriteContext } from '../common/use-cases/command.ts';
+import { type Caller } from '../common/http/caller.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
-import { scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
-import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { chooseArchiveVersion, findRestore, type Restore } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
-
-export async function createDatabase(
-  deps: DatabaseDeps,
-  command: Command,
-  body: CreateDatabaseBody,
-): Promise<ChangeResult> {
-  const { creation } = await prepareCreation(deps, command.caller, body);
-  const context = { ...toWriteContext(command, 'CREATE DATABASE', body), ...deps.limits };
-  const outcome = await deps.databases.createDatabase({ ...context, ...creation });
-  return completeOperation(deps, command, body.name, outcome);
-}
 
 /** @throws WindlassError if the body is not valid, or not allowed */
 export async function prepareCreation(
   deps: DatabaseDeps,
   caller: Caller,
   sent: CreateDatabaseBody,
-): Promise<{ readonly creation: NewDatabase; readonly offer: EngineOffer | null }> {
+): Promise<NewDatabase> {
+  requireUnreservedName(sent.name);
   const requested = chooseNamespace(sent.name, sent.namespace);
   const source = await findRestore(deps, caller, sent, requested);
   const operator = source?.operator ?? null;
@@ -58,24 +46,24 @@ export async function prepareCreation(
   const namespace = requested ?? source?.database?.namespace ?? deps.defaultNamespace;
   requireValidSpec(body, spec, offer, source);
   const rejection = deps.namespaceAdmission(buildNamespaceContext(caller, namespace));
-  if (rejection !== null) {
-    // A deleted database can be created again in its namespace, even if that is no longer allowed.
-    const former = await deps.databases.getLastDatabase(toScope(caller), body.name);
-    if (former?.status !== DatabaseStatus.Deleted || former.namespace !== namespace)
-      throw rejection;
-  }
+  if (rejection !== null) throw rejection;
   await requireNoUnknownObject(deps, shortName(body.name), namespace);
-  const creation = {
+  return {
     name: body.name,
     namespace,
     resourceName: toResourceName(body.name, randomSuffix()),
     engine: body.engine,
     operator: offer?.driver.operator ?? null,
     spec,
-    requested: getRequestedFields(body),
     deletionProtection: body.deletionProtection ?? false,
   };
-  return { creation, offer };
+}
+
+export function requireUnreservedName(name: string): void {
+  if (!reservedNames.includes(shortName(name))) return;
+  const message = `must not be ${shortName(name)}, because the API uses this path`;
+  const fields = [{ field: 'name', message }];
+  throw new WindlassError('validation-failed', 'Choose another name.', { fields });
 }
 
 /** Without this check, a pipeline would create an empty database, and connect to that one. */
@@ -112,28 +100,27 @@ export function getRequestedFields(body: CreateDatabaseBody): SpecChange {
 }
 
 function requireValidSpec(
-  { name, version }: CreateDatabaseBody,
+  { engine, version }: CreateDatabaseBody,
   spec: DatabaseSpec,
   offer: EngineOffer | null,
   source: Restore | null,
 ): void {
-  const short = shortName(name);
-  const problems: FieldProblem[] = reservedNames.includes(short)
-    ? [{ field: 'name', message: `must not be ${short}, because the API uses this path` }]
-    : [];
-  const schedule = scheduleProblem(spec.backupSchedule);
-  if (schedule !== null) problems.push(schedule);
-  if (offer !== null) {
-    // Compares the spec with itself, because rules such as "storage can only grow" only apply to
-    // changes. Parameters count as new, unless the backup's database has them.
-    const { replicas, config } = spec;
-    const compared = { ...spec, config: source?.database?.spec.config ?? {} };
-    problems.push(...checkChange(offer.driver, compared, { replicas, config }));
-    const current = source?.database?.spec.version ?? null;
-    const message =
-      version === undefined || source?.from.archive !== undefined
-        ? null
-        : checkDatabaseVersion(offer.offers, version, current, source?.version);
+  // Compares the spec with itself, because rules such as "storage can only grow" only apply to
+  // changes. Parameters count as new, unless the backup's database has them.
+  const { replicas, config, backupSchedule } = spec;
+  const original = source?.database?.spec ?? defaultSpec;
+  const target = { engine, operator: offer?.driver.operator ?? null };
+  const change = { replicas, config, backupSchedule };
+  const problems = [
+    ...findChangeProblems(target, { ...spec, config: original.config }, change, null),
+  ];
+  if (version !== undefined && source?.from.archive === undefined) {
+    const message = checkDatabaseVersion(
+      offer?.offers ?? null,
+      version,
+      original.version,
+      source?.version,
+    );
     if (message !== null) problems.push({ field: 'version', message });
   }
   if (problems.length === 0) return;

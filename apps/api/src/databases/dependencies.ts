@@ -10,6 +10,7 @@ import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
 export type DatabaseDeps = {
   readonly databases: DatabaseStore;
   readonly listReleaseCommands: RequestStore['listDatabaseReleaseCommands'];
+  readonly listUsers: RequestStore['listDatabaseUsers'];
   readonly journal: Pick<Journal, 'audit'>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */

@@ -1,7 +1,7 @@
 /** The errors that the use cases of databases throw. */
 
 import { formatIdentifier, shortName, unreachable } from '@windlass/base';
-import { adviseRecreate } from '@windlass/database-model/diagnosis';
+import { adviseCreateAgain, adviseRecreate } from '@windlass/database-model/diagnosis';
 import {
   type AcceptedPut,
   type DatabaseRecord,
@@ -42,10 +42,6 @@ export function toError(outcome: Rejection, name: string): WindlassError {
           : `The deleted database ${holder} had a resource with this name. Their backups would be mixed up, so the name can't be used again in this namespace.`;
       return new WindlassError('conflict', detail);
     }
-    case 'busy': {
-      const detail = `${shortName(outcome.name)} is still being deleted. Try again when the deletion has finished.`;
-      return new WindlassError('conflict', detail);
-    }
     case 'deleting': {
       const detail = `${shortName(name)} is being deleted. Try again when the deletion has finished.`;
       return new WindlassError('deletion-in-progress', detail);
@@ -59,11 +55,6 @@ export function toError(outcome: Rejection, name: string): WindlassError {
   }
 }
 
-/** For a deleted database whose data is kept. */
-export function adviseCreateAgain({ name, engine, namespace }: DatabaseRecord): string {
-  return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\`.`;
-}
-
 function describeNameTaken(name: string, own: DatabaseRecord | null): string {
   if (own === null) return 'The name is taken.';
   if (own.name !== name) {
@@ -75,7 +66,7 @@ function describeNameTaken(name: string, own: DatabaseRecord | null): string {
       ? `${present} Its resource is missing in the cluster. ${adviseRecreate(own)}`
       : present;
   }
-  return `The database ${shortName(own.name)} is deleted, but its data is kept. ${adviseCreateAgain(own)} For a new database, choose another name.`;
+  return `The database ${shortName(own.name)} is deleted, but its data is kept. ${adviseCreateAgain(own)}. For a new database, choose another name.`;
 }
 
 export function invalidChange(fields: readonly FieldProblem[]): WindlassError {

@@ -1,5 +1,6 @@
 /** Creates or updates a database. `planPut` decides, and the store accepts all of it or nothing. */
-import { type Offer, OperationType, type PutRejection, planPut } from '@windlass/database-model';
+
+import { type Offer, OperationType, planPut } from '@windlass/database-model';
 import {
   type AcceptedPut,
   createByPut,
@@ -19,8 +20,8 @@ import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
-import { scheduleProblem } from './backups.ts';
 import { findOffer } from './catalogue.ts';
+import { requireNoConflict } from './check-operation.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
@@ -37,6 +38,17 @@ const listedCodes: readonly ErrorCode[] = [
   'identifier-taken',
   'conflict',
 ];
+
+/** A POST is a PUT that never changes a database that exists. */
+export async function createDatabase(
+  deps: DatabaseDeps,
+  command: Command,
+  body: CreateDatabaseBody,
+): Promise<ChangeResult> {
+  const { kind, database, earlier, added } = await acceptPut(deps, command, body, 'POST');
+  const operations = [...earlier.slice(0, 1), ...added];
+  return completeChange(deps, command, { isAccepted: kind === 'accepted', database, operations });
+}
 
 /** @param body with the name from the path */
 export async function putDatabase(
@@ -69,36 +81,38 @@ async function acceptPut(
   deps: DatabaseDeps,
   command: Command,
   body: CreateDatabaseBody,
+  method: 'PUT' | 'POST' = 'PUT',
 ): Promise<AcceptedPut> {
   const { name } = body;
-  const context = { ...toWriteContext(command, 'PUT DATABASE', body), ...deps.limits };
+  const context = { ...toWriteContext(command, `${method} DATABASE`, body), ...deps.limits };
   // Everything that needs the cluster happens first, so that no row is locked meanwhile.
   const existing = await deps.databases.getDatabase(context.scope, name);
-  const { creation, offer } =
-    existing === null
-      ? await prepareCreation(deps, command.caller, body)
-      : {
-          creation: null,
-          offer: body.version === undefined ? null : await findOffer(deps.kube, existing),
-        };
-  const schedule = scheduleProblem(body.backupSchedule);
-  if (schedule !== null) throw invalidChange([schedule]);
-
-  const createNew = async (tx: Transaction): Promise<PutDatabaseOutcome> => {
+  const offer = existing && body.version ? await findOffer(deps.kube, existing) : null;
+  // An error waits until a retry is ruled out: the first attempt may have caused it.
+  const creation = existing === null ? prepareCreation(deps, command.caller, body) : null;
+  await Promise.allSettled([creation]);
+  const write = async (
+    tx: Transaction,
+    database: DatabaseRecord | null,
+  ): Promise<PutDatabaseOutcome> => {
+    if (database !== null) {
+      const isTaken =
+        method === 'POST' && (database.status === 'present' || body.restore !== undefined);
+      if (isTaken) return { kind: 'name-taken', own: isOwn(database, context) ? database : null };
+      return updateExisting(tx, command, context, database, body, offer?.offers ?? null);
+    }
     // The database still existed before the transaction.
     if (creation === null) return { kind: 'deleting' };
+    const input = { ...context, ...(await creation) };
     checkPrecondition(command, 'database', null);
-    return createByPut(tx, { ...context, ...creation });
+    return createByPut(tx, input);
   };
   const outcome = await deps.databases.transaction(
     async (tx) => {
       const database = await lockDatabaseName(tx, context.scope, name);
       const retry = await findPutRetry(tx, context);
       if (retry !== null) return retry;
-      const put =
-        database === null
-          ? await createNew(tx)
-          : await updateExisting(tx, command, context, database, body, offer?.offers ?? null);
+      const put = await write(tx, database);
       if ('added' in put) await recordPutKey(tx, context, put.database);
       return put;
     },
@@ -132,17 +146,9 @@ async function updateExisting(
     spec: getRequestedFields(body),
   };
   const plan = planPut({ ...database, open, isDeleted, isMissing, wasCreated }, requested, offers);
-  if (!plan.ok) throw toPlanError(plan.error);
+  if (!plan.ok) throw invalidChange(plan.error);
+  // With a new spec, the database starts over, whatever its state.
+  if (plan.value.spec === null)
+    for (const each of plan.value.operations) requireNoConflict(each, queue.projected);
   return updateByPut(tx, context, queue, plan.value, body.deletionProtection);
-}
-
-function toPlanError(rejection: PutRejection): WindlassError {
-  switch (rejection.kind) {
-    case 'invalid':
-      return invalidChange(rejection.problems);
-    case 'halted':
-      return new WindlassError('conflict', 'The database is halted. Resume it first.');
-    default:
-      return rejection satisfies never;
-  }
 }

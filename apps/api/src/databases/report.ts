@@ -1,4 +1,5 @@
 /** Reads what databases contribute to /overview and /why. The model diagnoses it. */
+import { findConflict, operationRules } from '@windlass/database-model';
 import {
   describeLastRestore,
   describeOperation,
@@ -14,7 +15,6 @@ import type {
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { SystemReports } from '../common/use-cases/reports.ts';
-import { findConflict } from './check-operation.ts';
 
 const changeStates = {
   queued: 'pending',
@@ -25,26 +25,6 @@ const changeStates = {
   cancelled: 'cancelled',
   superseded: 'cancelled',
 } as const;
-
-/** Like the changes of deployments, which are in the same list. */
-const pastTenses = {
-  create: 'created',
-  delete: 'deleted',
-  scale: 'scaled',
-  resize: 'resized',
-  grow: 'expanded',
-  update: 'updated',
-  restart: 'restarted',
-  reconfigure: 'reconfigured',
-  'rotate-credentials': 'credentials rotated',
-  backup: 'backed up',
-  'schedule-backups': 'backup schedule changed',
-  halt: 'halted',
-  resume: 'resumed',
-  recreate: 'recreated',
-  adopt: 'adopted',
-  unadopt: 'unadopted',
-};
 
 export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): SystemReports {
   return {
@@ -64,7 +44,7 @@ export function createDatabaseReports(store: DatabaseStore, nowMs: () => number)
         summary: `${describeOperation(each)}: ${each.status}`,
         state: changeStates[each.status],
         ...summarizeOperation(each),
-        ...(each.origin !== 'drift' && { action: pastTenses[each.type] }),
+        ...(each.origin !== 'drift' && { action: operationRules[each.type].pastTense }),
       })),
   };
 }

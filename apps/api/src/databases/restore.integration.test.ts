@@ -162,3 +162,63 @@ it("never reads an archive of a database that the caller can't see", async () =>
   expect(await restore('alice', stored, inTeam)).toEqual(invalid('store'));
   expect(await restore('alice', { database: 'private' })).toEqual(invalid('backup'));
 }, 60_000);
+
+it('answers the retry of a restore that has taken the name of its deleted source', async () => {
+  const original = { name: 'm', engine: 'mysql' };
+  const { resourceName } = (await api.call('alice', 'POST', path, { body: original })).body
+    .database;
+  await finishOldestOperation(api, resourceName);
+  await addBackup(resourceName, 'last', '2020-01-01T00:00:00Z');
+  await api.call('alice', 'DELETE', `${path}/m?data=delete`);
+  await finishOldestOperation(api, resourceName);
+  expect((await api.call('alice', 'GET', `${path}/m/backups`)).body.engine).toBe('mysql');
+  const body = { ...original, restore: { database: 'm', backup: 'last' } };
+  const send = () => api.call('alice', 'POST', path, { body, headers: { 'x-request-id': 'm' } });
+  const { id } = (await send()).body.operation;
+  expect(await send()).toMatchObject({ status: 200, body: { operation: { id } } });
+});
+
+it.each(['POST', 'PUT'] as const)('applies the same rules to retained data: %s', async (method) => {
+  const name = `kept-${method.toLowerCase()}`;
+  const send = (fields: object) =>
+    method === 'PUT'
+      ? api.call('dora', method, `${path}/${name}`, { body: { engine: 'postgres', ...fields } })
+      : api.call('dora', method, path, { body: { engine: 'postgres', name, ...fields } });
+  const { resourceName } = (await send({ version: '16' })).body.database;
+  await finishOldestOperation(api, resourceName);
+  await api.call('dora', 'DELETE', `${path}/${name}`);
+  await finishOldestOperation(api, resourceName);
+  for (const [field, value] of Object.entries({
+    storage: '1Gi',
+    storageClass: 'fast',
+    engine: 'redis',
+  }))
+    expect((await send({ [field]: value })).body).toMatchObject({ errors: [{ field }] });
+  const changed = { storage: '20Gi', backupSchedule: null };
+  expect(await send({ ...changed, version: '16' })).toMatchObject({ status: 202 });
+  await api.call('dora', 'POST', `${path}/${name}/operations`, {
+    body: { type: 'update', version: '17' },
+  });
+  const { plannedSpec } = (await api.call('dora', 'GET', `${path}/${name}`)).body;
+  expect(plannedSpec).toMatchObject({ ...changed, backupsDeclined: true, version: '17.2' });
+});
+
+it('shows who uses a database, and what is possible after its queue', async () => {
+  const { id } = (await api.call('dora', 'PUT', `${path}/used`, { body: { engine: 'postgres' } }))
+    .body.database;
+  const read = () => api.call('dora', 'GET', `${path}/${id}`);
+  const etag = (await read()).headers.get('etag');
+  const env = [{ name: 'URL', database: { name: 'used', key: 'url' } }];
+  const body = { image: 'web:1', initContainers: [{ name: 'init', image: 'web:1', env }] };
+  await api.call('dora', 'PUT', '/api/v1/deployments/user', { body });
+  expect((await read()).body.usedBy).toEqual(['user']);
+  expect((await read()).headers.get('etag')).not.toBe(etag);
+  const halt = await api.call('dora', 'POST', `${path}/used/operations`, {
+    body: { type: 'halt' },
+  });
+  expect((await read()).body.allowedOperations).toEqual(['create', 'delete', 'resume', 'unadopt']);
+  await api.call('dora', 'POST', `/api/v1/operations/${halt.body.operation.id}/cancel`, {
+    body: {},
+  });
+  expect((await read()).body.allowedOperations).toContain('scale');
+});

@@ -58,7 +58,7 @@ async function restore(fields: Fields, { backups = own, catalogues = [catalogue]
   const body = { name: 'copy.shop', engine: 'postgres', ...fields } as const;
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is used
   return prepareCreation(deps as unknown as DatabaseDeps, caller as unknown as Caller, body).then(
-    ({ creation }) => creation.spec,
+    (creation) => creation.spec,
     (error: unknown) => (error instanceof WindlassError ? error.fields[0] : error),
   );
 }

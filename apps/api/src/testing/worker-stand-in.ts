@@ -58,12 +58,13 @@ export async function finishOldestOperation(
   const leased = await databases.leaseDatabase(resourceName, claimDefaults.leaseMs);
   if (leased.kind !== 'leased') throw new Error(`${resourceName}: the lease is ${leased.kind}`);
   const { database, operation } = leased.lease;
+  const deleted = operation?.removesData ? 'gone' : 'deleted';
   await databases.recordAndRelease(leased.lease, {
     reading: null,
     operator: Operator.KubeDb,
     operation: { kind: 'settled', status, reason: '' },
     spec: { ...database.spec, ...operation?.change },
-    status: database.status,
+    status: operation?.type === 'delete' && status === 'done' ? deleted : database.status,
   });
 }
 

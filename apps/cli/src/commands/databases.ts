@@ -114,9 +114,9 @@ export async function operate(
 export async function remove(session: Session, text: string, options: DeleteOptions) {
   const id = await resolveName(session, 'database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
-  await warnOfDependents(session, id);
-  if (options.deleteData) await warnOfUnarchivedWrites(session, id);
-  await confirm(session, `delete database ${formatIdentifier(id)} ${what}`, options.yes);
+  const database = await warnOfDependents(session, id);
+  if (options.deleteData) await warnOfUnarchivedWrites(session, database);
+  await confirm(session, `delete database ${formatIdentifier(database.name)} ${what}`, options.yes);
   session.out.print(await deleteDatabase(session, id, options));
 }
 
@@ -127,8 +127,8 @@ export async function deleteDatabase(session: Session, id: string, options: Dele
 }
 
 /** A halt archives the last writes, and a deletion doesn't. */
-async function warnOfUnarchivedWrites({ api, out }: Session, id: string) {
-  const { operator, spec } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
+async function warnOfUnarchivedWrites({ api, out }: Session, database: Schemas['Database']) {
+  const { name: id, operator, spec } = database;
   if (operator !== 'cloudnative-pg' || spec.backupSchedule === null) return;
   // A deletion is also accepted while the cluster is unreachable.
   const list = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(id))).catch(
@@ -147,29 +147,22 @@ export function describeStaleArchive(list: Schemas['BackupList']): string {
   return `Its changes are not being uploaded, so the backups may lack all writes since ${list.latestRestoreAt ?? list.earliestRestoreAt}.`;
 }
 
-/** Lists the deployments in the database's namespace whose `env` refers to it. */
+/** Returns the database, because messages need its name even if the user has given its ID. */
 export async function warnOfDependents(
   { api, out }: Session,
-  name: string,
+  id: string,
   except: readonly string[] = [],
 ) {
-  const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(name)));
-  const found: string[] = [];
-  const requests = api.list('/api/v1/deployments/requests', { query: { namespace, limit: 200 } });
-  for await (const { identifier, type, spec } of requests) {
-    const variables = [spec, ...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap(
-      ({ env = [] }) => env,
+  const database = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
+  const users = database.usedBy
+    .filter((each) => !except.includes(each))
+    .map(shortName)
+    .join(', ');
+  if (users !== '')
+    out.note(
+      `warning: These deployments use database ${formatIdentifier(database.name)}: ${users}`,
     );
-    const isUsed = variables.some(({ database }) =>
-      [name, shortName(name)].includes(database?.name ?? ''),
-    );
-    if (isUsed && type !== 'DELETE' && !except.includes(identifier))
-      found.push(shortName(identifier));
-  }
-  if (found.length === 0) return;
-  out.note(
-    `warning: These deployments use database ${formatIdentifier(name)}: ${found.sort().join(', ')}`,
-  );
+  return database;
 }
 
 export async function protect(session: Session, text: string, deletionProtection: boolean) {
@@ -177,8 +170,8 @@ export async function protect(session: Session, text: string, deletionProtection
   const name = await resolveName(session, 'database', text);
   const init = { ...withId(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
-  const line = `database ${formatIdentifier(name)} ${deletionProtection ? 'protected' : 'unprotected'}`;
-  out.print({ data, names: [`database/${name}`], lines: [line] });
+  const line = `database ${formatIdentifier(data.name)} ${deletionProtection ? 'protected' : 'unprotected'}`;
+  out.print({ data, names: [`database/${data.name}`], lines: [line] });
 }
 
 export async function retry(session: Session, id: string, options: WaitOptions) {

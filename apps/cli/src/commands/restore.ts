@@ -43,7 +43,11 @@ export async function restore(
   const target =
     namespace === null || session.hasNamespaceOption ? session : inNamespace(session, namespace);
   const request = defined({ database, backup, time, store, archive });
-  const engine = source?.engine ?? 'postgres';
+  // Only PostgreSQL has stores.
+  const { engine } = database
+    ? (source ??
+      (await bodyOf(session.api.GET('/api/v1/databases/{id}/backups', withId(database)))))
+    : ({ engine: 'postgres' } as const);
   await create(target, { ...fields, name, engine, restore: request }, options);
 }
 

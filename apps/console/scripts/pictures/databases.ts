@@ -41,11 +41,18 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
   };
 }
 
-export const orders = database('orders', {
+const listed = database('orders', {
   lastBackupAt: ago(13),
   operator: 'cloudnative-pg',
   canKeepData: false,
 });
+
+export const orders: Schemas['DatabaseDetails'] = {
+  ...listed,
+  plannedSpec: listed.spec,
+  allowedOperations: ['backup', 'scale', 'restart', 'resize', 'grow', 'schedule-backups', 'halt'],
+  usedBy: ['checkout'],
+};
 
 export const databases = [
   orders,
@@ -105,6 +112,7 @@ function operation(
     status: 'done',
     step: 'ended',
     reason: '',
+    canRetry: true,
     cancellable: false,
     requestName: null,
     createdBy: 'alice',

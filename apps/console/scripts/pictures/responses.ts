@@ -169,7 +169,7 @@ export const paused: Responses = {
 };
 
 export const missing: Responses = {
-  '/databases/orders': { ...db.orders, healthStatus: 'missing' },
+  '/databases/orders': { ...db.orders, healthStatus: 'missing', allowedOperations: ['recreate'] },
   '/databases/orders/operations': list([]),
 };
 
@@ -177,6 +177,7 @@ export const halted: Responses = {
   '/databases/orders': {
     ...db.orders,
     healthStatus: 'halted',
+    allowedOperations: ['resume'],
     spec: { ...db.orders.spec, halted: true },
   },
   '/databases/orders/operations': list([]),

@@ -13,7 +13,7 @@ import { toCommand } from '../dialogs/database-view.ts';
 import { DialogButton, RowButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
-export type CardProps = { readonly of: Schemas['Database']; readonly canChange: boolean };
+export type CardProps = { readonly of: Schemas['DatabaseDetails']; readonly canChange: boolean };
 
 const byId = (id: string, signal: AbortSignal) => ({ params: { path: { id } }, signal });
 

@@ -1,32 +1,17 @@
 import { Checkbox } from '@mantine/core';
-import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
+import { bodyOf, type Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import { useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Facts, Failure, Loaded } from '../components/page.tsx';
 import { useBackups } from '../components/recovery-window.tsx';
-import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
 import { readView, toAccepted, useSeenDatabase } from './database.tsx';
 import { type DatabaseView, sendIfUnchanged, toCommand } from './database-view.ts';
 import type { DialogProps } from './dialog.ts';
 
-type Database = Schemas['Database'];
-
-/** The deployments in its namespace whose variables name it, as `windlass db delete` finds them. */
-async function listUsers(api: ApiClient, { name, namespace }: Database): Promise<string[]> {
-  const names = [shortName(name), `${shortName(name)}.${namespace}`];
-  const found: string[] = [];
-  const requests = api.list('/api/v1/deployments/requests', { query: { namespace, limit: 200 } });
-  for await (const { identifier, type, spec } of requests) {
-    const isUsed = [spec, ...(spec.containers ?? []), ...(spec.initContainers ?? [])]
-      .flatMap(({ env = [] }) => env)
-      .some(({ database }) => names.includes(database?.name ?? ''));
-    if (isUsed && type !== 'DELETE') found.push(shortName(identifier));
-  }
-  return found.sort();
-}
+type Database = Schemas['DatabaseDetails'];
 
 function describeBackups(list: Schemas['BackupList'], { spec }: Database): string {
   if (!list.items.some(({ status }) => status === 'done'))
@@ -39,9 +24,7 @@ function describeBackups(list: Schemas['BackupList'], { spec }: Database): strin
 }
 
 function Consequences({ of: it, isFinal }: { readonly of: Database; readonly isFinal: boolean }) {
-  const { api } = useSession();
   const backups = useBackups(it.name);
-  const users = useOnce(['database', it.id, 'users'], () => listUsers(api, it));
   const data = isFinal ? (
     <b data-tone="critical">Deleted permanently, with its volumes and credentials.</b>
   ) : (
@@ -52,11 +35,8 @@ function Consequences({ of: it, isFinal }: { readonly of: Database; readonly isF
       of={{
         Data: data,
         Backups: <Loaded result={backups}>{(list) => describeBackups(list, it)}</Loaded>,
-        'Used by': (
-          <Loaded once result={users}>
-            {(names) => names.join(', ') || `No deployment in ${it.namespace} names it.`}
-          </Loaded>
-        ),
+        'Used by':
+          it.usedBy.map(shortName).join(', ') || `No deployment in ${it.namespace} names it.`,
       }}
     />
   );

@@ -1,12 +1,7 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { defaultSpec } from '@windlass/database-model';
 import { expect, test } from 'vitest';
-import {
-  type DatabaseView,
-  sendIfUnchanged,
-  sizeProblem,
-  toDatabaseView,
-} from './database-view.ts';
+import { type DatabaseView, sendIfUnchanged, sizeProblem } from './database-view.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
@@ -32,12 +27,12 @@ function scale(id: string, replicas: number, status: Operation['status']): Opera
   };
 }
 
-const view = (etag: string, replicas: number, ...operations: Operation[]) =>
-  toDatabaseView(
-    etag,
-    { engine: 'postgres', operator: 'kubedb', spec: { ...defaultSpec, replicas }, updatedAt: at },
-    operations,
-  );
+const view = (etag: string, replicas: number, newest: Operation): DatabaseView => ({
+  etag,
+  database: { engine: 'postgres', operator: 'kubedb', spec: { ...defaultSpec, replicas } },
+  planned: { ...defaultSpec, replicas, ...(newest.endedAt === null && newest.change) },
+  newest,
+});
 
 const mismatch = new ApiProblem({
   status: 412,
@@ -52,12 +47,6 @@ const seen = view('1', 1, scale('a', 3, 'running'));
 test.each<[string, DatabaseView, string[], boolean]>([
   ['only the health has changed', { ...seen, etag: '2' }, ['replicas'], true],
   ['the earlier scale is done', view('2', 3, scale('a', 3, 'done')), ['replicas'], true],
-  [
-    'it finished between the reads',
-    view('2', 1, { ...scale('a', 3, 'done'), endedAt: '2026-12-26T03:00:01Z' }),
-    ['replicas'],
-    true,
-  ],
   ['it has failed', view('2', 1, scale('a', 3, 'failed')), ['replicas'], false],
   ['it has failed, and no field is shown', view('2', 1, scale('a', 3, 'failed')), [], true],
   ['an operation was added', view('2', 3, scale('b', 3, 'queued')), [], false],

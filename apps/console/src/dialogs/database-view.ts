@@ -4,12 +4,18 @@
  * The ETag covers more: it also changes with the health, and when an operation takes effect. So a
  * 412 doesn't always mean a concurrent change.
  */
+
 import type { Schemas } from '@windlass/api-client';
 import { canonicalJson, shortName } from '@windlass/base';
-import { checkChange, drivers, type SizeField, sizeFormProblem } from '@windlass/database-model';
+import {
+  checkChange,
+  findDrivers,
+  type SizeField,
+  sizeFormProblem,
+} from '@windlass/database-model';
 import { hasStatus } from '../data/errors.ts';
 
-type Database = Pick<Schemas['Database'], 'engine' | 'operator' | 'spec' | 'updatedAt'>;
+type Database = Pick<Schemas['Database'], 'engine' | 'operator' | 'spec'>;
 type Operation = Schemas['DatabaseOperation'];
 
 export type DatabaseView = {
@@ -24,27 +30,10 @@ export type DatabaseView = {
 /** At the end of an operation, the ETag can change several times within a moment. */
 const ATTEMPTS_MAX = 5;
 
-/** @param operations newest first, and read after the database, so that none is missing */
-export function toDatabaseView(
-  etag: string,
-  database: Database,
-  operations: readonly Operation[],
-): DatabaseView {
-  const planned = { ...database.spec };
-  for (const { status, endedAt, change } of operations.toReversed()) {
-    // The second case: it finished between the two reads.
-    const isMissing = endedAt === null || (status === 'done' && endedAt > database.updatedAt);
-    if (isMissing) Object.assign(planned, change);
-  }
-  return { etag, database, planned, newest: operations[0] };
-}
-
 /** Validates the input with the API's rules. Returns the error message, or null. */
 export function sizeProblem(view: DatabaseView, field: SizeField, text: string): string | null {
   const { engine, operator } = view.database;
-  const driver = drivers.find(
-    (each) => each.engine === engine && (operator === null || each.operator === operator),
-  );
+  const [driver] = findDrivers(engine, operator);
   const malformed = sizeFormProblem(field, text);
   if (malformed !== null || driver === undefined) return malformed;
   const change = { [field]: field === 'replicas' ? Number(text) : text };

@@ -11,13 +11,7 @@ import { getNowMs } from '../data/now.ts';
 import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
-import {
-  type DatabaseView,
-  sendIfUnchanged,
-  sizeProblem,
-  toCommand,
-  toDatabaseView,
-} from './database-view.ts';
+import { type DatabaseView, sendIfUnchanged, sizeProblem, toCommand } from './database-view.ts';
 import type { Accepted, DialogProps } from './dialog.ts';
 import { readBodyAndEtag, useSeen } from './seen.ts';
 import { PreviewBox } from './spec-change.tsx';
@@ -55,17 +49,15 @@ const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
 
 /** Delays validation: `2` is invalid for a volume, but may be the start of `20Gi`. */
 export const TYPING_PAUSE_MS = 500;
-/** Enough to include all open operations: they are the newest, and by default far fewer. */
-const OPERATIONS_MAX = 100;
 
 export async function readView(api: ApiClient, name: string, signal: AbortSignal | null = null) {
   const path = { id: name };
   const { body, etag } = await readBodyAndEtag(
     api.GET('/api/v1/databases/{id}', { params: { path }, signal }),
   );
-  const params = { path, query: { limit: OPERATIONS_MAX } };
+  const params = { path, query: { limit: 1 } };
   const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/operations', { params, signal }));
-  return { ...toDatabaseView(etag, body, items), database: body };
+  return { etag, database: body, planned: body.plannedSpec, newest: items[0] };
 }
 
 export function useSeenDatabase(name: string) {

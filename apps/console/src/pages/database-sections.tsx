@@ -76,7 +76,7 @@ function renderActions(it: Operation, hasFailed: boolean, canChange: boolean) {
   const dialog = { kind: 'operation', name: it.database, action, id: it.id } as const;
   return (
     <div className="steps">
-      {canChange && (
+      {canChange && (it.canRetry || it.cancellable) && (
         <DialogLink label={`${capitalize(action)} the ${it.type}`} dialog={dialog}>
           {capitalize(action)}
         </DialogLink>

@@ -1,7 +1,7 @@
 /** The page of one database: what is wrong, its instances, what can be restored, and its changes. */
 import { ActionIcon, Menu } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { bodyOf } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import { useRef } from 'react';
 import { IssueBanner } from '../components/diagnosis.tsx';
@@ -16,7 +16,7 @@ import { readDiagnosis } from '../data/why.ts';
 import { createClusterTabs } from '../details/cluster.tsx';
 import { Backups, type CardProps, Connection, RecoveryWindow } from '../details/database.tsx';
 import { Details } from '../details/details.tsx';
-import { type Dialog, type DialogProps, useDialogs } from '../dialogs/dialog.ts';
+import { type Dialog, useDialogs } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 import { Drift, Instances, Operations, Settings } from './database-sections.tsx';
@@ -96,27 +96,29 @@ function Summary(props: CardProps) {
   );
 }
 
-/** By label, the most common first. */
-function listActions(it: Schemas['Database']): Readonly<Record<string, Dialog>> {
-  const { name, status, healthStatus, spec, operator } = it;
-  const start = (action: DialogProps<'database'>['action']) =>
-    ({ kind: 'database', name, action }) as const;
-  const remove = { kind: 'delete-database', name } as const;
-  if (status !== 'present') return { 'Delete data': remove };
-  if (healthStatus === 'missing') return { Recreate: start('recreate'), Delete: remove };
-  if (spec.halted) return { Resume: start('resume'), Delete: remove };
-  // With CloudNativePG, a backup is useless without the archive that a schedule brings.
-  const canBackUp = spec.backupSchedule !== null || operator !== 'cloudnative-pg';
-  return {
-    ...(canBackUp && { 'Back up now': start('backup') }),
-    Scale: start('scale'),
-    Restart: start('restart'),
-    Resize: start('resize'),
-    'Grow storage': start('grow'),
-    'Schedule backups': start('schedule-backups'),
-    Halt: start('halt'),
-    Delete: remove,
-  };
+/** The most common first. */
+const operations = [
+  ['recreate', 'Recreate'],
+  ['resume', 'Resume'],
+  ['backup', 'Back up now'],
+  ['scale', 'Scale'],
+  ['restart', 'Restart'],
+  ['resize', 'Resize'],
+  ['grow', 'Grow storage'],
+  ['schedule-backups', 'Schedule backups'],
+  ['halt', 'Halt'],
+] as const;
+
+function listActions({ name, status, allowedOperations }: CardProps['of']): [string, Dialog][] {
+  const allowed = operations.filter(([type]) => allowedOperations.includes(type));
+  return [
+    ...allowed.map(([action, label]): [string, Dialog] => [
+      label,
+      { kind: 'database', name, action },
+    ]),
+    // For a protected database, the dialog explains how to allow it.
+    [status === 'present' ? 'Delete' : 'Delete data', { kind: 'delete-database', name }],
+  ];
 }
 
 function Actions({ of: it }: Pick<CardProps, 'of'>) {
@@ -127,7 +129,7 @@ function Actions({ of: it }: Pick<CardProps, 'of'>) {
     target.current?.focus();
     open(dialog);
   };
-  const actions = Object.entries(listActions(it));
+  const actions = listActions(it);
   const more = actions.slice(BUTTONS_MAX);
   return (
     <>

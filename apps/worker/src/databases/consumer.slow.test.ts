@@ -110,7 +110,6 @@ async function setUp(operator: Operator, methods: object, { isCreated = true } =
 
 async function createDatabase(store: DatabaseStore, operator: Operator): Promise<void> {
   await store.createDatabase({
-    requested: {},
     scope: { userId: 'alice' },
     actor: { userId: 'alice', role: 'user', remoteAddress: null },
     key: null,

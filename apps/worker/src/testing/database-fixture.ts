@@ -62,7 +62,6 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
     });
   const create: DatabaseFixture['create'] = async (name, spec = {}) => {
     const outcome = await databases.createDatabase({
-      requested: {},
       ...accepting,
       name,
       namespace,

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/database-model';
+import { type DatabaseSpec, OperationType, planSpec, storageBytes } from '@windlass/database-model';
 import type { Scope } from '@windlass/postgres';
 import { inScope, lockUsers, type Queryable, sql } from '@windlass/postgres/sql';
 import {
@@ -29,18 +29,15 @@ export type OperationQueue = {
   readonly unsettled: readonly DatabaseOperation[];
   /** Like `unsettled`, but without the operations whose cancellation will take effect. */
   readonly open: readonly DatabaseOperation[];
-  /** The database after its unsettled operations. The next operation is checked against this. */
+  /** The database after its open operations. The next operation is checked against this. */
   readonly projected: DatabaseRecord;
 };
 
 export async function readQueue(tx: Queryable, database: DatabaseRecord): Promise<OperationQueue> {
   const unsettled = await listUnsettled(tx, database.id);
-  const spec = unsettled.reduce<DatabaseSpec>(
-    (current, { change }) => ({ ...current, ...change }),
-    database.spec,
-  );
-  const projected = { ...database, spec, status: statusAfter(database, unsettled) };
-  return { database, unsettled, open: unsettled.filter(willRun), projected };
+  const open = unsettled.filter(willRun);
+  const planned = { spec: planSpec(database.spec, open), status: statusAfter(database, open) };
+  return { database, unsettled, open, projected: { ...database, ...planned } };
 }
 
 /** Checks the length of the queue and the quota, then adds the operation. */
@@ -103,14 +100,9 @@ function statusAfter(
   { status }: DatabaseRecord,
   open: readonly DatabaseOperation[],
 ): DatabaseStatus {
-  const isUnadopted = open.some((each) => each.type === OperationType.Unadopt && willRun(each));
-  if (isUnadopted) return DatabaseStatus.Gone;
-  const deletions = open.filter(
-    ({ type, isCancelled, status: step }) =>
-      type === OperationType.Delete && !(isCancelled && step === OperationStatus.Queued),
-  );
-  if (deletions.some(({ removesData }) => removesData)) return DatabaseStatus.Gone;
-  return deletions.length > 0 ? DatabaseStatus.Deleted : status;
+  if (open.some(({ type, removesData }) => removesData || type === OperationType.Unadopt))
+    return DatabaseStatus.Gone;
+  return open.some(({ type }) => type === OperationType.Delete) ? DatabaseStatus.Deleted : status;
 }
 
 /** A repeated operation is merged with the previous one, as long as that hasn't started. */

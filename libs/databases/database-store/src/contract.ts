@@ -124,10 +124,6 @@ export type CreateDatabaseInput = AcceptContext & {
   readonly engine: Engine;
   readonly operator: Operator | null;
   readonly spec: DatabaseSpec;
-  /**
-   * The fields that the caller set. The others come from the defaults, or from the retained data.
-   */
-  readonly requested: SpecChange;
   readonly deletionProtection: boolean;
   /** Set if the resource exists already. */
   readonly adoption?: { readonly adopted: Adopted; readonly ownerId: string };
@@ -154,8 +150,6 @@ export type CreateDatabaseOutcome =
   | { readonly kind: 'name-taken'; readonly own: DatabaseRecord | null }
   /** Another database has this resource, or had it until it was deleted. */
   | { readonly kind: 'resource-taken'; readonly holder: Pick<DatabaseRecord, 'name' | 'status'> }
-  /** The database with the retained data is still being deleted. */
-  | { readonly kind: 'busy'; readonly name: string }
   | QuotaExceeded;
 
 export type OperationOutcome =

@@ -6,7 +6,6 @@ import {
   type DatabaseSpec,
   defaultSpec,
   OperationType,
-  type SpecChange,
 } from '@windlass/database-model';
 import { alice, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
@@ -15,6 +14,7 @@ import { enqueueOperation, lockDatabase, readQueue } from './accept-operation.ts
 import { writeSettings } from './change-settings.ts';
 import type { DatabaseLease, DatabaseRecord, DatabaseUpdate } from './contract.ts';
 import { createReconcilerStore, type ReconcilerStore } from './leadership.ts';
+import { updateByPut } from './put-database.ts';
 import { createDatabaseStore, type DatabaseStore } from './store.ts';
 
 let db: TestDatabase;
@@ -49,9 +49,8 @@ const accepting = {
 const leaseMs = 60_000;
 const fix = { type: OperationType.Scale, change: { replicas: 1 } };
 
-async function create(name: string, requested: SpecChange = {}): Promise<DatabaseRecord> {
+async function create(name: string): Promise<DatabaseRecord> {
   const outcome = await databases.createDatabase({
-    requested,
     ...accepting,
     name,
     namespace: 'default',
@@ -131,9 +130,10 @@ describe('a lease', () => {
     const status = 'deleted';
     await databases.recordAndRelease(await lease(deleted), { ...result(null), status });
     const late = await lease(deleted, 300);
-    // The retained volumes only get larger with the operation `grow`.
-    const again = await create('revived', { cpu: '2', storage: '9Gi' });
-    expect(again.spec).toEqual({ ...spec, cpu: '2' });
+    const plan = { spec, operations: [{ type: OperationType.Recreate, change: {} }] };
+    await databases.transaction(async (tx) =>
+      updateByPut(tx, { ...accepting, openOperationsMax: 5 }, await readQueue(tx, deleted), plan),
+    );
     expect(await databases.recordAndRelease(late, { ...result(null), status })).toBeNull();
     expect(await required('revived')).toMatchObject({ id: deleted.id, status: 'present' });
     const next = await eventually(() => lease(deleted));
@@ -160,7 +160,7 @@ describe('a lease', () => {
 describe('a retry', () => {
   it('returns nothing to a user who has left the team', async () => {
     const target = { name: 'left', namespace: 'shop', resourceName: 'left-abc12', key: 'left' };
-    const database = { engine: 'postgres', operator: 'kubedb', spec, requested: {} } as const;
+    const database = { engine: 'postgres', operator: 'kubedb', spec } as const;
     const input = { ...accepting, ...target, ...database, deletionProtection: false };
     await databases.createDatabase(input);
     expect(await databases.createDatabase(input)).toMatchObject({ kind: 'replayed' });

@@ -29,6 +29,13 @@ export async function findRetry(
   return { kind: 'replayed', operation, database };
 }
 
+/** Like `findRetry`, but a database that has been deleted since doesn't count as created. */
+export async function findCreationRetry(client: Queryable, context: AcceptContext) {
+  const retry = await findRetry(client, context);
+  const isDeleted = retry?.kind === 'replayed' && retry.database.status !== DatabaseStatus.Present;
+  return isDeleted ? ({ kind: 'deleted-since' } as const) : retry;
+}
+
 /**
  * Like `findRetry`, for a PUT. Its key names the database, because a PUT adds any number of
  * operations.

@@ -3,7 +3,7 @@ export { enqueueOperation, lockDatabase, readQueue } from './accept-operation.ts
 export { findPendingDeletion, writeSettings } from './change-settings.ts';
 export * from './contract.ts';
 export { isOwn } from './create-database.ts';
-export { findPutRetry, findRetry, recordPutKey } from './idempotency-keys.ts';
+export { findCreationRetry, findPutRetry, findRetry, recordPutKey } from './idempotency-keys.ts';
 export {
   createReconcilerStore,
   type ReconciledDatabase,

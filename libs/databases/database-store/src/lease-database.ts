@@ -64,7 +64,7 @@ async function nextOperation(
   databaseId: string,
 ): Promise<DatabaseOperation | null> {
   // Settles queued operations that were cancelled or have waited for too long. A deletion doesn't
-  // wait for the creation of the database or for overdue operations, so those are settled too. /
+  // wait for the creation of the database or for overdue operations, so those are settled too.
   await client.$executeRaw`
     WITH open AS MATERIALIZED (
       SELECT o.*, o.type IN ('create', 'recreate') AS creates,
@@ -128,7 +128,7 @@ export async function setDeadlineClock(
 ): Promise<DatabaseOperation | null> {
   // While the clock is stopped, `started_at` is null, and the remaining time is stored as a
   // deadline after the creation. After waitMax, the clock always runs, so that every operation
-  // finishes. /
+  // finishes.
   const [row] = await prisma.$queryRaw<OperationRow[]>`
     WITH o AS (
       UPDATE database_operations

@@ -3,7 +3,7 @@
  * existing one match the request. All checks come before the first write.
  */
 
-import { type DatabaseSpec, type PutPlan, storageBytes } from '@windlass/database-model';
+import { type PutPlan, planSpec, storageBytes } from '@windlass/database-model';
 import type { Scope } from '@windlass/postgres';
 import { lockName, type Queryable } from '@windlass/postgres/sql';
 import { holdStorage, lockDatabase, type OperationQueue } from './accept-operation.ts';
@@ -13,7 +13,6 @@ import type {
   DatabaseOperation,
   DatabaseRecord,
   OperationContext,
-  PlannedOperation,
   PutDatabaseOutcome,
 } from './contract.ts';
 import { create, reuseDatabase } from './create-database.ts';
@@ -49,7 +48,7 @@ export async function createByPut(
 export async function updateByPut(
   tx: Queryable,
   context: OperationContext,
-  { database, unsettled, open }: OperationQueue,
+  { database, unsettled, open, projected }: OperationQueue,
   { spec, operations }: PutPlan,
   deletionProtection = database.deletionProtection,
 ): Promise<PutDatabaseOutcome> {
@@ -58,12 +57,12 @@ export async function updateByPut(
     // One PUT may fill the queue beyond its limit. With a small limit, it could otherwise never fit.
     const limit = context.openOperationsMax;
     if (unsettled.length >= limit) return { kind: 'queue-full', limit };
-    const before = listSpecsAfter(database.spec, open).at(-1) ?? database.spec;
     // The volumes grow before replicas are removed, so the last step isn't always the largest.
-    const bytes = Math.max(...listSpecsAfter(before, operations).map(storageBytes));
-    const exceeded = await holdStorage(tx, database, context.quota, before, bytes);
+    const specs = operations.map((_, at) => planSpec(projected.spec, operations.slice(0, at + 1)));
+    const bytes = Math.max(...specs.map(storageBytes));
+    const exceeded = await holdStorage(tx, database, context.quota, projected.spec, bytes);
     if (exceeded !== null) return exceeded;
-    if (spec !== null) await reuseDatabase(tx, database, spec, bytes, database.deletionProtection);
+    if (spec !== null) await reuseDatabase(tx, database, spec, bytes);
   } else if (settings.deletionProtection === undefined) {
     return { kind: 'unchanged', database, earlier: open, added: [], settings };
   }
@@ -78,18 +77,6 @@ export async function updateByPut(
   }
   const changed = await getDatabaseById(tx, database.id);
   return { kind: 'accepted', database: changed, earlier: open, added, settings };
-}
-
-/** The spec after each of the operations. */
-function listSpecsAfter(
-  start: DatabaseSpec,
-  operations: readonly PlannedOperation[],
-): readonly DatabaseSpec[] {
-  let spec = start;
-  return operations.map(({ change }) => {
-    spec = { ...spec, ...change };
-    return spec;
-  });
 }
 
 export async function hasBeenCreated(tx: Queryable, { id }: DatabaseRecord): Promise<boolean> {

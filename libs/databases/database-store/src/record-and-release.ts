@@ -30,7 +30,7 @@ export function recordAndRelease(
     }
     const bytes = update.status === 'gone' ? 0 : storageBytes(update.spec ?? database.spec);
     // `more`: a queued operation can start. When all operations are settled, only the storage that
-    // the database has counts for the quota. /
+    // the database has counts for the quota.
     const [{ more }] = await client.$queryRaw<[{ more: boolean }]>`
       WITH open AS MATERIALIZED (
         SELECT bool_or(status = 'queued') AS queued, bool_or(status <> 'queued') AS working
@@ -114,7 +114,8 @@ async function recordRestore(
     await client.$executeRaw`
       UPDATE databases SET restore_failed_at = now(),
              restore_failure = ${truncateMessage(progress.reason)}
-       WHERE id = ${databaseId} AND spec @> ${toSanitizedJson({ config, memory, storage })}::jsonb`;
+       WHERE id = ${databaseId} AND spec -> 'config' = ${toSanitizedJson(config)}::jsonb
+         AND spec @> ${toSanitizedJson({ memory, storage })}::jsonb`;
   }
 }
 

@@ -28,7 +28,7 @@ export async function recordBackups(
   const byResource = JSON.stringify(Object.fromEntries(times));
   // Skips locked rows instead of waiting, because it holds the locks of all other rows. A skipped
   // row keeps its previous values. The term isn't locked, because its renewal would then wait for
-  // all rows. /
+  // all rows.
   await prisma.$executeRaw`
     UPDATE databases
        SET last_backup_at = (${byResource}::jsonb ->> (namespace || '/' || resource_name))::timestamptz,

@@ -2,6 +2,7 @@
 
 import type { Postgres } from '@windlass/postgres';
 import { bindAll, createTransactionRunner, recordReading } from '@windlass/postgres/sql';
+import { readQueue } from './accept-operation.ts';
 import { cancelOperation } from './cancel-operation.ts';
 import { catchUp } from './catch-up.ts';
 import { createDatabase } from './create-database.ts';
@@ -38,6 +39,7 @@ export function createDatabaseStore(postgres: Postgres) {
   return {
     transaction: createTransactionRunner(postgres),
     readResourceOwners: createReadResourceOwners(postgres),
+    readQueue: readQueue.bind(null, postgres.prisma),
     ...bindAll(postgres, {
       createDatabase,
       getDatabase,

@@ -1,4 +1,5 @@
 /** Binds the operations to a pool. They are in the folder of their store. */
+
 import type { Postgres } from '@windlass/postgres';
 import {
   bindAll,
@@ -28,6 +29,7 @@ import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
+import { listDatabaseUsers } from './requests/list-database-users.ts';
 import { listDatabaseReleaseCommands, listReleaseCommands } from './requests/list-releases.ts';
 import { countUsage } from './requests/quotas.ts';
 import { getDeployment, listDeployments } from './requests/read-deployments.ts';
@@ -73,6 +75,7 @@ export function createDeploymentStores(postgres: Postgres) {
         listDeployments,
         listRevisions,
         listReleaseCommands,
+        listDatabaseUsers,
         listDatabaseReleaseCommands,
         getAwaited,
         findRevisionByKey,

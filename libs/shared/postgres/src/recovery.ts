@@ -57,7 +57,7 @@ async function findNewEpoch({ prisma }: Postgres): Promise<string | null> {
 /** Call this after the comparison. */
 async function saveEpoch({ prisma }: Postgres, epoch: string): Promise<void> {
   // A dump from another server has transaction IDs that this one hasn't reached yet. The feed would
-  // send those rows as new events when it gets there. /
+  // send those rows as new events when it gets there.
   await prisma.$executeRaw`
     WITH forgotten AS (
       DELETE FROM activity WHERE txid > pg_snapshot_xmax(pg_current_snapshot())

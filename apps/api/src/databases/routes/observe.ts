@@ -225,6 +225,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
           size,
           createdAt,
         })),
+        engine: database.engine,
         archive: window?.archive?.name ?? null,
         isArchiving: window?.isArchiving ?? false,
         earliestRestoreAt: window?.earliest?.toISOString() ?? null,

@@ -1,5 +1,5 @@
 /** Operations on databases: start, list, get, cancel and retry. */
-import { OperationType } from '@windlass/database-model';
+import { findConflict, OperationType } from '@windlass/database-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { listQuery, readPage } from '../../common/http/page.ts';
@@ -54,12 +54,17 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
       },
     },
     handler: async (request) => {
-      const { id } = await requireDatabase(deps, request.caller, request.params.id);
+      const database = await requireDatabase(deps, request.caller, request.params.id);
+      const { projected } = await deps.databases.readQueue(database);
+      const { id } = database;
       return readPage(
         request,
         `operations of ${id}`,
         (scope, filters, page) => deps.databases.listOperations(scope, id, filters, page),
-        presentOperation,
+        (it) => ({
+          ...presentOperation(it),
+          canRetry: it.endedAt !== null && it.status !== 'done' && !findConflict(it, projected),
+        }),
       );
     },
   });

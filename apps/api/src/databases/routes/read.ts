@@ -1,8 +1,10 @@
 /** GET /api/v1/databases, GET /api/v1/databases/:id, GET /api/v1/databases/engines */
-import { DatabaseHealth, Engine } from '@windlass/database-model';
+
+import { DatabaseHealth, Engine, findConflict, OperationType } from '@windlass/database-model';
 import { Type } from 'typebox';
 import { fromCluster, requireKube } from '../../common/cluster/connection.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
+import { toScope } from '../../common/http/caller.ts';
 import { matchesNone } from '../../common/http/entity-tag.ts';
 import {
   healthFilterSchema,
@@ -83,17 +85,25 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
       params: databaseParams,
       headers: readHeaders,
       response: {
-        200: jsonResponse('The database.', 'Database', tagHeader),
+        200: jsonResponse('The database.', 'DatabaseDetails', tagHeader),
         304: emptyResponse('Not changed since the version in If-None-Match.'),
         ...problemResponses('not-found'),
       },
     },
     handler: async (request, reply) => {
       const database = await requireDatabase(deps, request.caller, request.params.id);
-      const tag = getDatabaseEtag(database);
+      const { projected } = await deps.databases.readQueue(database);
+      const details = {
+        plannedSpec: projected.spec,
+        allowedOperations: Object.values(OperationType).filter(
+          (type) => findConflict({ type, removesData: true }, projected) === null,
+        ),
+        usedBy: await deps.listUsers(toScope(request.caller), database),
+      };
+      const tag = getDatabaseEtag(database, details);
       reply.header('etag', tag);
       if (matchesNone(request.headers['if-none-match'], tag)) return reply.code(304).send();
-      return reply.send(presentDatabase(database, request.caller.teams));
+      return reply.send({ ...presentDatabase(database, request.caller.teams), ...details });
     },
   });
 }

@@ -1,4 +1,3 @@
-/** Data from the cluster about a database: addresses, credentials, backups, engines, drift. */
 import { DriftAction } from '@windlass/database-model';
 import { Type } from 'typebox';
 import {
@@ -53,6 +52,7 @@ const backupListSchema = Type.Object(
         createdAt: timestamp('The time of the data in the backup.'),
       }),
     ),
+    engine: engineSchema,
     archive: nullableText(
       "The database's folder in its backup store, for `restore.archive`. Null with KubeDB.",
     ),

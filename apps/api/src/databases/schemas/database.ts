@@ -1,4 +1,5 @@
 /** Databases: the bodies that create or change them, and the response for a row. */
+import { crc32 } from 'node:zlib';
 import {
   canKeepData,
   comparedFields,
@@ -6,6 +7,7 @@ import {
   type DatabaseSpec,
   DriftAction,
   type DriftPolicy,
+  OperationType,
 } from '@windlass/database-model';
 import { type DatabaseRecord, DatabaseStatus } from '@windlass/database-store';
 import { type Static, Type } from 'typebox';
@@ -178,6 +180,18 @@ export const databaseSchema = Type.Object(
   { $id: 'Database', description: 'A database: the requested spec, and its state in the cluster.' },
 );
 export type Database = Static<typeof databaseSchema>;
+export const databaseDetailsSchema = Type.Object(
+  {
+    ...databaseSchema.properties,
+    plannedSpec: Type.Object(specSchema.properties, { description: 'After its open operations.' }),
+    allowedOperations: Type.Array(oneOf('Possible after them.', Object.values(OperationType))),
+    usedBy: Type.Array(Type.String(), {
+      description: 'The deployments in its namespace that name it, as far as you can see them.',
+    }),
+  },
+  { $id: 'DatabaseDetails', description: 'A database, with what can be done with it next.' },
+);
+
 export const databaseListSchema = pageSchema<Database>('DatabaseList', 'Database');
 
 export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Database {
@@ -204,13 +218,12 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
 }
 
 /**
- * The ETag also changes when the health becomes unknown, and with each backup or restore. These
- * don't change the version, so they don't make an If-Match fail.
+ * The ETag also changes with `details`, an unknown health, and each backup or restore. These don't
+ * change the version, so they don't make an If-Match fail.
  */
-export function getDatabaseEtag(record: DatabaseRecord): string {
-  const times = [record.unreadSince, record.lastBackupAt, record.lastRestoredAt];
-  const observed = times.reduce((sum, time) => sum + (time?.getTime() ?? 0), 0);
-  return entityTag(record.version, observed > 0 ? observed : null);
+export function getDatabaseEtag(record: DatabaseRecord, details?: object): string {
+  const observed = [record.unreadSince, record.lastBackupAt, record.lastRestoredAt, details];
+  return entityTag(record.version, crc32(JSON.stringify(observed)));
 }
 
 function presentHealth(record: DatabaseRecord) {

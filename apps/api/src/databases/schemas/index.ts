@@ -5,6 +5,7 @@ import { clusterDataSchemas } from './cluster.ts';
 import {
   changeDatabaseSchema,
   createDatabaseSchema,
+  databaseDetailsSchema,
   databaseListSchema,
   databaseSchema,
 } from './database.ts';
@@ -21,6 +22,7 @@ export const schemasOfDatabases = [
   startOperationSchema,
   changeDatabaseSchema,
   databaseSchema,
+  databaseDetailsSchema,
   databaseListSchema,
   operationSchema,
   operationListSchema,

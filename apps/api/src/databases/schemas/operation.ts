@@ -62,6 +62,7 @@ export const operationSchema = Type.Object(
       description: 'The reason for its result, or what it is waiting for.',
     }),
     cancellable: Type.Boolean({ description: 'True until the operator has started.' }),
+    canRetry: Type.Optional(Type.Boolean({ description: 'Only in lists.' })),
     requestName: nullableText(
       'Name of the request to the operator, such as a PostgresOpsRequest; null: none.',
     ),

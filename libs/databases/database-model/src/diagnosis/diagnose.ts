@@ -156,7 +156,7 @@ function describeAvailability({ health, status, unreadSince }: Database): string
 }
 
 function checkHealth({ database, operations, nowMs }: Context): Finding {
-  const { name, namespace, engine, health, healthSince: since, unreadSince } = database;
+  const { name, namespace, health, healthSince: since, unreadSince } = database;
   if (database.status === 'deleted') {
     return {
       severity: 'none',
@@ -164,7 +164,7 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
       since: null,
       title: 'Deleted',
       summary: 'Its data is retained, and is reused if you create the database again',
-      advice: `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\``,
+      advice: adviseCreateAgain(database),
     };
   }
   if (unreadSince !== null) return describeUnknownHealth(health, unreadSince, nowMs);
@@ -216,6 +216,11 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
     runbook('database-unhealthy'),
   ];
   return { ...finding, severity: isDown ? 'critical' : 'warning', next };
+}
+
+/** For a deleted database whose data is kept. */
+export function adviseCreateAgain({ name, engine, namespace }: Database): string {
+  return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\``;
 }
 
 /** What to do if the resource of a database is missing. */

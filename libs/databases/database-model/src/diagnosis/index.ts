@@ -1,6 +1,7 @@
 /** What is wrong with a database. Read next: diagnose.ts. */
 export { archivingGraceMs } from './backup-findings.ts';
 export {
+  adviseCreateAgain,
   adviseRecreate,
   describeLastRestore,
   describeOperation,

@@ -1,5 +1,7 @@
 /** Which changes of a spec are allowed. */
+
 import type { SpecProblem } from '@windlass/base';
+import { nextRun } from '@windlass/base';
 import { isLarger, type SpecChange } from '../spec/operations.ts';
 import { type DatabaseSpec, Operator } from '../spec/types.ts';
 import { checkArchiveTimeout } from './cloudnative-pg-archive.ts';
@@ -20,6 +22,10 @@ export function checkChange(
     const message = `must be at least ${spec.storage}: volumes can't shrink`;
     problems.push({ field: 'storage', message, limit: spec.storage });
   }
+  // The start doesn't matter: a schedule that runs once also repeats.
+  const run =
+    typeof change.backupSchedule === 'string' && nextRun(change.backupSchedule, new Date(0));
+  if (run && !run.ok) problems.push({ field: 'backupSchedule', message: run.error });
   for (const [name, value] of Object.entries(change.config ?? {})) {
     // `reconfigure` repeats all parameters.
     const message = spec.config[name] === value ? null : checkParameter(driver, name, value);

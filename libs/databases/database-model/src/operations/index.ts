@@ -1,6 +1,7 @@
 /** Decides which operations a PUT needs, and the next step of an operation. Pure. */
 
 export { readAdoption, toAdoptedMetadata, toUnadoptedMetadata } from './adoption.ts';
+export { findConflict } from './find-conflict.ts';
 export {
   FinalStatus,
   nextStep,
@@ -15,7 +16,7 @@ export {
   toMarkAnnotations,
 } from './operation-mark.ts';
 export {
+  findChangeProblems,
   type PutPlan,
-  type PutRejection,
   planPut,
 } from './plan-put.ts';

@@ -38,10 +38,7 @@ function planned(requested: SpecChange, given: Case = {}) {
   const plan = (state: PutTarget) =>
     planPut(state, { ...request, ...given.request }, given.offers === null ? null : offers);
   const first = plan(target);
-  if (!first.ok) {
-    const { error } = first;
-    return error.kind === 'invalid' ? error.problems.map(({ field }) => field).join() : error.kind;
-  }
+  if (!first.ok) return first.error.map(({ field }) => field).join();
   const { operations } = first.value;
   const open = [...target.open, ...operations];
   const second = plan({ ...target, spec: first.value.spec ?? target.spec, open, isDeleted: false });
@@ -151,7 +148,6 @@ describe('a PUT', () => {
       {},
       { ...having({ restoredFrom }), request: { restore: { database: 'old', backup: 'friday' } } },
     ],
-    ['halted', { replicas: 3 }, having({ halted: true })],
   ])('is rejected with %s for %o', (reason, requested, given) => {
     expect(planned(requested, given)).toBe(reason);
   });

@@ -2,8 +2,9 @@
  * Plans a PUT: the operations that give an existing database the requested values.
  * Omitted fields are unchanged. After a plan is accepted, the same PUT has an empty plan.
  */
+
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
-import { checkChange, drivers } from '../drivers/index.ts';
+import { checkChange, findDrivers } from '../drivers/index.ts';
 import {
   applyChange,
   checkDatabaseVersion,
@@ -22,6 +23,7 @@ import {
   resolveVersion,
   type SpecChange,
 } from '../spec/index.ts';
+import { planSpec } from '../spec/operations.ts';
 
 type Operation = { readonly type: OperationType; readonly change: SpecChange };
 
@@ -58,17 +60,13 @@ export type PutPlan = {
   readonly operations: readonly Operation[];
 };
 
-export type PutRejection =
-  | { readonly kind: 'invalid'; readonly problems: readonly SpecProblem[] }
-  | { readonly kind: 'halted' };
-
 /** @param offers the operator's versions; null if they aren't known, so the worker checks the version */
 export function planPut(
   target: PutTarget,
   request: PutRequest,
   offers: readonly Offer[] | null,
-): Result<PutPlan, PutRejection> {
-  const spec = target.open.reduce((sum, { change }) => applyChange(sum, change), target.spec);
+): Result<PutPlan, readonly SpecProblem[]> {
+  const spec = planSpec(target.spec, target.open);
   const creation = planCreation(target);
   // The values of a failed creation may be the reason why it failed.
   const startsOver = creation === OperationType.Create && hasNoResource(target);
@@ -77,9 +75,9 @@ export function planPut(
   const compared = isEmpty ? { ...spec, ...change, version: null, config: spec.config } : spec;
   const problems = [
     ...identityProblems(target, request),
-    ...changeProblems(target, compared, change, offers),
+    ...findChangeProblems(target, compared, change, offers),
   ];
-  if (problems.length > 0) return fail({ kind: 'invalid', problems });
+  if (problems.length > 0) return fail(problems);
   if (creation !== null && (startsOver || target.isDeleted)) {
     // Only an operation can update existing data, or expand its volumes.
     const later = isEmpty ? {} : pick(change, (field) => ['version', 'storage'].includes(field));
@@ -88,7 +86,6 @@ export function planPut(
     return ok({ spec: applyChange(spec, first), operations });
   }
   const operations = planOperations(spec, change);
-  if (operations.length > 0 && spec.halted) return fail({ kind: 'halted' });
   const first = creation === null ? [] : [{ type: creation, change: {} }];
   return ok({ spec: null, operations: [...first, ...operations] });
 }
@@ -146,15 +143,14 @@ function identityProblems(
   return problems;
 }
 
-function changeProblems(
-  { engine, operator }: PutTarget,
+/** The same for a PUT, a new database and a single operation. @param offers see `planPut` */
+export function findChangeProblems(
+  { engine, operator }: Pick<PutTarget, 'engine' | 'operator'>,
   spec: DatabaseSpec,
   change: SpecChange,
   offers: readonly Offer[] | null,
 ): readonly SpecProblem[] {
-  const driver = drivers.find(
-    (each) => each.engine === engine && (operator === null || each.operator === operator),
-  );
+  const [driver] = findDrivers(engine, operator);
   const problems = driver === undefined ? [] : [...checkChange(driver, spec, change)];
   if (change.storageClass !== undefined && change.storageClass !== spec.storageClass) {
     problems.push(unchangeable('storageClass', spec.storageClass ?? 'left out'));

@@ -35,6 +35,8 @@ export {
   isLarger,
   isSameValue,
   OperationType,
+  operationRules,
+  planSpec,
   type SpecChange,
   storageBytes,
 } from './operations.ts';

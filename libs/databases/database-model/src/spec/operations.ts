@@ -29,14 +29,49 @@ export const OperationType = {
 } as const;
 export type OperationType = (typeof OperationType)[keyof typeof OperationType];
 
+type Rule = {
+  /** A handover only changes the labels of the resource, in the same way for all operators. */
+  readonly kind: 'change' | 'creation' | 'handover' | 'deletion';
+  /** The fields of the spec that a request can set. It needs at least one of them. */
+  readonly fields: readonly (keyof DatabaseSpec)[];
+  readonly sets?: SpecChange;
+  /** The state that the database must have when the operation starts. */
+  readonly needs: 'unhalted' | 'halted' | 'missing' | 'any';
+  readonly pastTense: string;
+};
+
+const usual = { kind: 'change', fields: [], needs: 'unhalted' } as const;
+
+export const operationRules: Readonly<Record<OperationType, Rule>> = {
+  create: { kind: 'creation', fields: [], needs: 'any', pastTense: 'created' },
+  recreate: { kind: 'creation', fields: [], needs: 'missing', pastTense: 'recreated' },
+  delete: { kind: 'deletion', fields: [], needs: 'any', pastTense: 'deleted' },
+  adopt: { kind: 'handover', fields: [], needs: 'any', pastTense: 'adopted' },
+  unadopt: { kind: 'handover', fields: [], needs: 'any', pastTense: 'unadopted' },
+  scale: { ...usual, fields: ['replicas'], pastTense: 'scaled' },
+  resize: { ...usual, fields: ['cpu', 'memory'], pastTense: 'resized' },
+  grow: { ...usual, fields: ['storage'], pastTense: 'expanded' },
+  update: { ...usual, fields: ['version'], pastTense: 'updated' },
+  restart: { ...usual, pastTense: 'restarted' },
+  reconfigure: { ...usual, fields: ['config'], pastTense: 'reconfigured' },
+  'rotate-credentials': { ...usual, pastTense: 'credentials rotated' },
+  backup: { ...usual, pastTense: 'backed up' },
+  'schedule-backups': {
+    ...usual,
+    fields: ['backupSchedule'],
+    pastTense: 'backup schedule changed',
+  },
+  halt: { ...usual, sets: { halted: true }, pastTense: 'halted' },
+  resume: { ...usual, sets: { halted: false }, needs: 'halted', pastTense: 'resumed' },
+};
+
 /** Whether an operation creates the database's resource. */
 export function isCreation(type: OperationType): boolean {
-  return type === OperationType.Create || type === OperationType.Recreate;
+  return operationRules[type].kind === 'creation';
 }
 
-/** Whether an operation only changes the labels of the resource, in the same way for all operators. */
 export function isHandover(type: OperationType): boolean {
-  return type === OperationType.Adopt || type === OperationType.Unadopt;
+  return operationRules[type].kind === 'handover';
 }
 
 /** The fields of the spec that an operation changes, with their new values. */
@@ -49,24 +84,18 @@ export function applyChange(spec: DatabaseSpec, change: SpecChange): DatabaseSpe
   return { ...spec, ...change, ...declined };
 }
 
-const changedBy: Readonly<Record<keyof DatabaseSpec, OperationType>> = {
-  version: OperationType.Update,
-  replicas: OperationType.Scale,
-  cpu: OperationType.Resize,
-  memory: OperationType.Resize,
-  storage: OperationType.Grow,
-  storageClass: OperationType.Create,
-  config: OperationType.Reconfigure,
-  halted: OperationType.Halt,
-  backupSchedule: OperationType.ScheduleBackups,
-  backupsDeclined: OperationType.ScheduleBackups,
-  restoredFrom: OperationType.Create,
-};
+/** The spec after these operations, in their order. */
+export function planSpec(spec: DatabaseSpec, open: readonly { readonly change: SpecChange }[]) {
+  return open.reduce((sum, { change }) => applyChange(sum, change), spec);
+}
 
 /** The type of operation that changes a field. */
 export function getOperationType(field: keyof DatabaseSpec, change: SpecChange): OperationType {
-  if (field === 'halted' && change.halted === false) return OperationType.Resume;
-  return changedBy[field];
+  const changesField = (type: OperationType) => {
+    const { fields, sets = {} } = operationRules[type];
+    return field in sets ? sets[field] === change[field] : fields.includes(field);
+  };
+  return Object.values(OperationType).find(changesField) ?? OperationType.Create;
 }
 
 /** Whether the resource has all values of a change. False if one of them can't be read from it. */

@@ -15,7 +15,7 @@ export async function findHolder(
   name: string,
 ): Promise<Holder | null> {
   // Includes released identifiers, because their worker may write late. Identifiers in use come
-  // first. /
+  // first.
   const [holder] = await prisma.$queryRaw<Holder[]>`
     SELECT namespace, identifier, adopted,
            EXISTS (SELECT FROM deployments d

@@ -61,7 +61,7 @@ async function findHolder(
   { address, field }: Pick<AddressTaken, 'address' | 'field'>,
 ): Promise<AddressTaken | null> {
   // The ingresses that the other request has or may still get: those of its last applied revision,
-  // its open revisions and its dead letter. /
+  // its open revisions and its dead letter.
   const uses = await target.$queryRaw<UseRow[]>`
     SELECT q.identifier, q.user_id AS "userId", q.namespace, r.spec -> 'ingress' AS ingress
       FROM ingress_addresses a

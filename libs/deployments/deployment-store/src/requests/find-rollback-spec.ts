@@ -49,7 +49,7 @@ export async function findRollbackSpec(
   }
   // `running` includes changes made outside of Windlass if the cluster shows this revision, or an
   // earlier one that was restored with kubectl. A running release doesn't count: the rollback stops
-  // it. /
+  // it.
   const [newest] = await tx.$queryRaw<NewestRevision[]>`
     WITH releasing AS (
       SELECT revision FROM revisions WHERE identifier = ${identifier} AND status = 'OPEN'

@@ -45,7 +45,7 @@ export async function openRevision(
   const replicas = countReplicasMax(spec);
   // Takes back a released identifier, which only happens when a deletion is repeated. `before` is
   // the identifier's row. While the identifier is in use, its row only changes under the request's
-  // lock. /
+  // lock.
   const opened = await client.$executeRaw`
     WITH before AS MATERIALIZED (
       SELECT replicas, released_at IS NOT NULL AS released,

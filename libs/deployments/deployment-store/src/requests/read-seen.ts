@@ -23,7 +23,7 @@ export async function readObservedState(
 ): Promise<PutState['seen']> {
   // A revision can finish just before its result is observed, and the row then still has the old
   // state. So the row only counts if it has that revision, or was written after the revision
-  // finished. /
+  // finished.
   const [seen] = await client.$queryRaw<ObservedStateRow[]>`
     SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,
            d.outside_changes AS "outsideChanges"

@@ -4561,6 +4561,165 @@ export interface components {
              */
             updatedAt: string;
         };
+        /** @description A database, with what can be done with it next. */
+        DatabaseDetails: {
+            /** Format: uuid */
+            id: string;
+            name: string;
+            namespace: string;
+            /** @description The team that its namespace belongs to; null: none. */
+            team: string | null;
+            /** @description The user who created it. */
+            userId: string;
+            /**
+             * @description The kind of database.
+             * @enum {string}
+             */
+            engine: "postgres" | "mysql" | "redis";
+            /** @description The Kubernetes operator that runs it; null: not chosen yet. */
+            operator: string | null;
+            /** @description False if it can only be deleted with its data. */
+            canKeepData: boolean;
+            /** @description Name of its resource in the cluster. */
+            resourceName: string;
+            spec: {
+                /** @description Null until the newest version is known from the cluster. */
+                version: string | null;
+                replicas: number;
+                cpu: string;
+                memory: string;
+                storage: string;
+                /** @description Null: the default of the cluster. */
+                storageClass: string | null;
+                config: {
+                    [key: string]: string;
+                };
+                halted: boolean;
+                /** @description Cron schedule in UTC; null: no regular backups. */
+                backupSchedule: string | null;
+                /** @description True if backupSchedule was set to null on purpose. */
+                backupsDeclined: boolean;
+                /** @description What it was restored from. `name` is that of a backup. */
+                restoredFrom: {
+                    database?: string;
+                    databaseId?: string;
+                    name?: string;
+                    time?: string;
+                    store?: string;
+                    archive?: string;
+                    backupId?: string;
+                    namespace?: string;
+                    repository?: string;
+                } | null;
+            };
+            /**
+             * @description deleted: its data is kept, and is used if you create the database again. gone: the data is removed too, or it was unadopted.
+             * @enum {string}
+             */
+            status: "present" | "deleted" | "gone";
+            /**
+             * @description The state in the cluster. unknown: for example, the cluster is unreachable.
+             * @enum {string}
+             */
+            healthStatus: "healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing";
+            /** @description The reason for the health, for programs. */
+            healthReason: string;
+            /** @description The reason for the health, as text. */
+            healthMessage: string;
+            /**
+             * Format: date-time
+             * @description When the health last changed. A new reason or message does not count.
+             */
+            healthSince: string;
+            /**
+             * Format: date-time
+             * @description Time of its newest good backup; null if none is known. Updated every five minutes by default.
+             */
+            lastBackupAt: string | null;
+            /**
+             * Format: date-time
+             * @description When a restore of it last succeeded; null: never.
+             */
+            lastRestoredAt: string | null;
+            deletionProtection: boolean;
+            /** @description By field. Direct edits of fields that are left out are reverted. */
+            driftPolicy: {
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                halted?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                version?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                storage?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                memory?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                cpu?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                replicas?: "fix" | "report" | "ignore";
+            };
+            /**
+             * Format: date-time
+             * @description When it was accepted.
+             */
+            createdAt: string;
+            /**
+             * Format: date-time
+             * @description When it was last changed.
+             */
+            updatedAt: string;
+            /** @description After its open operations. */
+            plannedSpec: {
+                /** @description Null until the newest version is known from the cluster. */
+                version: string | null;
+                replicas: number;
+                cpu: string;
+                memory: string;
+                storage: string;
+                /** @description Null: the default of the cluster. */
+                storageClass: string | null;
+                config: {
+                    [key: string]: string;
+                };
+                halted: boolean;
+                /** @description Cron schedule in UTC; null: no regular backups. */
+                backupSchedule: string | null;
+                /** @description True if backupSchedule was set to null on purpose. */
+                backupsDeclined: boolean;
+                /** @description What it was restored from. `name` is that of a backup. */
+                restoredFrom: {
+                    database?: string;
+                    databaseId?: string;
+                    name?: string;
+                    time?: string;
+                    store?: string;
+                    archive?: string;
+                    backupId?: string;
+                    namespace?: string;
+                    repository?: string;
+                } | null;
+            };
+            allowedOperations: ("create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt")[];
+            /** @description The deployments in its namespace that name it, as far as you can see them. */
+            usedBy: string[];
+        };
         DatabaseList: {
             items: components["schemas"]["Database"][];
             /** @description To get the next page, send this as `cursor`, with the same filters. Null on the last page. */
@@ -4600,6 +4759,8 @@ export interface components {
             reason: string;
             /** @description True until the operator has started. */
             cancellable: boolean;
+            /** @description Only in lists. */
+            canRetry?: boolean;
             /** @description Name of the request to the operator, such as a PostgresOpsRequest; null: none. */
             requestName: string | null;
             createdBy: string;
@@ -4784,6 +4945,11 @@ export interface components {
                  */
                 createdAt: string;
             }[];
+            /**
+             * @description The kind of database.
+             * @enum {string}
+             */
+            engine: "postgres" | "mysql" | "redis";
             /** @description The database's folder in its backup store, for `restore.archive`. Null with KubeDB. */
             archive: string | null;
             /** @description True if its changes reach the archive. False with KubeDB. */
@@ -9843,7 +10009,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Database"];
+                    "application/json": components["schemas"]["DatabaseDetails"];
                 };
             };
             /** @description Not changed since the version in If-None-Match. */

@@ -35,7 +35,7 @@ export async function readActivity(
   const request = filter.request?.toLowerCase() ?? null;
   // Reads the bounds and the rows in one snapshot. Always returns a row. Its txid is null if there
   // is nothing new. A horizon in the future comes from the server where a dump was made, and is
-  // ignored. /
+  // ignored.
   const rows = await prisma.$queryRaw<FeedRow[]>`
     SELECT b."end"::text, b.pruned, b.future, a.txid::text, a.id, a."userId", a.namespace, a.kind,
            a.identifier, a.request, a.type, a.data, a.at

@@ -27,7 +27,7 @@ export function relayOutbox(
   const condition = afterId === undefined ? empty : sql`AND id > ${afterId}::uuid`;
   return hotPath.$transaction(async (client) => {
     // The IDs sort by time, so the oldest rows come first. With a condition on the ID, PostgreSQL
-    // may scan the primary key, including the sent rows. So the usual statement has none. /
+    // may scan the primary key, including the sent rows. So the usual statement has none.
     const rows = await client.$queryRaw<UnsentRow[]>`
       SELECT id, kind, identifier, request_id AS request, revision, traceparent,
              created_at AS "createdAt"
