@@ -127,10 +127,17 @@ async function check(
   database: DatabaseRecord,
   operation: DatabaseOperation | null,
   objects: Parameters<typeof createFakeCluster>[0],
-  { isLeaseLost = false, wasCreated = true } = {},
+  { isLeaseLost = false, ...more }: Partial<DatabaseLease & { isLeaseLost: boolean }> = {},
 ): Promise<DatabaseUpdate & { readonly writes: readonly string[] }> {
   const { kube, writes } = createFakeCluster(objects);
-  const lease: DatabaseLease = { token: '1', database, operation, wasCreated };
+  const lease: DatabaseLease = {
+    token: '1',
+    database,
+    operation,
+    wasCreated: true,
+    nextType: null,
+    ...more,
+  };
   let result: DatabaseUpdate | null = null;
   const deps: AdvanceDeps = {
     store: {
@@ -480,4 +487,19 @@ it('withdraws a cancelled request, even if that request is no longer valid', asy
     writes: ['delete postgresopsrequests'],
     operation: { kind: 'open' },
   });
+});
+
+it.each([
+  ['resize', '64'],
+  ['delete', spec.cpu],
+] as const)('lets %s supersede a stuck resize, and stores the CPU %s', async (nextType, cpu) => {
+  const database = databaseWith({});
+  const stuck = { step: 'progressing', startedAt: new Date(0), change: { cpu: '64' } } as const;
+  const update = await check(
+    database,
+    buildOperation(database, 'resize', stuck),
+    { postgreses: [ready] },
+    { nextType },
+  );
+  expect(update).toMatchObject({ operation: { status: 'superseded' }, spec: { cpu } });
 });

@@ -2,6 +2,7 @@
  * Reads a database's objects from the cluster: its resource, the request to the operator, backup
  * objects and volumes. Summarizes them in an `Observation`, the input of `nextStep`.
  */
+
 import { isManaged } from '@windlass/base';
 import {
   type BackupObjectReading,
@@ -10,6 +11,7 @@ import {
   DriftAction,
   type Driver,
   findForeignDriver,
+  findSuccessor,
   getRequestDriver,
   isAppliedTo,
   isCreation,
@@ -81,8 +83,13 @@ export async function observeOperation(
     isCancelled: operation.isCancelled,
     isPastDeadline: isPastDeadline(operation),
     isOverdue: operation.endedAt !== null,
+    successor: findSuccessor(operation.type, getRunningMs(operation), known.nextType),
   };
   return { context, observation };
+}
+
+export function getRunningMs({ startedAt }: DatabaseOperation): number {
+  return startedAt === null ? 0 : Date.now() - startedAt.getTime();
 }
 
 export function isPastDeadline({ deadline }: DatabaseOperation): boolean {

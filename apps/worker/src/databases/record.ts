@@ -7,6 +7,7 @@
  *     settled   It isn't checked any more, and the next one starts. An overdue operation keeps the
  *               status `deadline`. If it has succeeded, even late, its change goes into the spec.
  */
+
 import { type BackoffPolicy, backoffDelayMs, systemRandom } from '@windlass/base';
 import { applyChange, type Driver, isCreation, OperationType } from '@windlass/database-model';
 import type {
@@ -20,7 +21,7 @@ import type {
 import type { KubeObject } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import type { StepOutcome } from './apply.ts';
-import { isPastDeadline, type OperationContext } from './observe.ts';
+import { getRunningMs, isPastDeadline, type OperationContext } from './observe.ts';
 
 /**
  * Delay until the next check of an operation without events: half of its running time, within these
@@ -45,7 +46,7 @@ export function updateAfterStep(context: OperationContext, outcome: StepOutcome)
   // Only a successful adoption keeps its name and its resource.
   if (outcome.kind === 'end' && isUnadopted)
     return { ...update, spec, status: 'gone', isUnadopted };
-  if (!isDone) {
+  if (!isDone && !(outcome.kind === 'end' && outcome.keepsChange)) {
     return { ...update, spec, status: context.database.status };
   }
   // If the operator chose the version, the resource shows it now.
@@ -131,9 +132,8 @@ function toBlockedProgress(
   return { kind: 'open', step, reason, recheckMs, hasFailed };
 }
 
-function computeRecheckDelayMs({ startedAt }: DatabaseOperation): number {
-  const elapsedMs = Date.now() - (startedAt?.getTime() ?? Date.now());
-  return Math.min(recheckMsMax, Math.max(recheckMsMin, elapsedMs / 2));
+function computeRecheckDelayMs(operation: DatabaseOperation): number {
+  return Math.min(recheckMsMax, Math.max(recheckMsMin, getRunningMs(operation) / 2));
 }
 
 /** The status of the database when the operation is done. */

@@ -218,6 +218,8 @@ export type DatabaseLease = {
   readonly token: string;
   readonly database: DatabaseRecord;
   readonly operation: DatabaseOperation | null;
+  /** The type of the next operation that isn't cancelled. */
+  readonly nextType: OperationType | null;
   /** There may be data: a creation has settled with a status other than `failed` or `cancelled`. */
   readonly wasCreated: boolean;
 };

@@ -51,10 +51,10 @@ export function leaseDatabase(
       if (keys.length > 1) return { kind: 'ambiguous', keys };
       return { kind: 'busy', delayMs: Math.max(0, Math.ceil(left.delayMs ?? 0)) };
     }
-    const operation = await nextOperation(client, row.id);
+    const next = await nextOperation(client, row.id);
     const { leases, wasCreated: hasData, ...columns } = row;
     const database = toDatabaseRecord(columns);
-    const lease = { token: String(leases), database, operation, wasCreated: hasData };
+    const lease = { token: String(leases), database, ...next, wasCreated: hasData };
     return { kind: 'leased', lease };
   });
 }
@@ -62,7 +62,7 @@ export function leaseDatabase(
 async function nextOperation(
   client: Queryable,
   databaseId: string,
-): Promise<DatabaseOperation | null> {
+): Promise<Pick<DatabaseLease, 'operation' | 'nextType'>> {
   // Settles queued operations that were cancelled or have waited for too long. A deletion doesn't
   // wait for the creation of the database or for overdue operations, so those are settled too.
   await client.$executeRaw`
@@ -94,15 +94,16 @@ async function nextOperation(
            jsonb_build_object('operation', c.type, 'status', c.status, 'reason', c.reason)
       FROM cleared c JOIN databases d ON d.id = c.database_id
      WHERE c.ended_at = now()`;
-  const [oldest] = await listUnsettled(client, databaseId);
-  if (oldest?.status !== 'queued') return oldest ?? null;
+  const [oldest = null, ...later] = await listUnsettled(client, databaseId);
+  const nextType = later.find(({ isCancelled }) => !isCancelled)?.type ?? null;
+  if (oldest?.status !== 'queued') return { operation: oldest, nextType };
   // Returns the row, because a caller may have cancelled it in between.
   const row = await client.databaseOperation.update({
     where: { id: oldest.id },
     data: { status: 'running', step: 'starting' },
     include: withDatabase,
   });
-  return toOperationRecord(row);
+  return { operation: toOperationRecord(row), nextType };
 }
 
 /** Extends the lease. Called right before a write to the cluster. False if the lease is lost. */

@@ -109,7 +109,7 @@ export const cloudNativePgDriver: Driver = {
 
 function toResource(identity: DatabaseIdentity, spec: DatabaseSpec, recreatedAt?: Date): Manifest {
   const clusterSpec = {
-    instances: spec.replicas,
+    ...toInstances(spec),
     ...image(spec.version),
     storage: {
       size: spec.storage,
@@ -122,6 +122,11 @@ function toResource(identity: DatabaseIdentity, spec: DatabaseSpec, recreatedAt?
   };
   const annotations = { [hibernationName]: hibernation(spec) };
   return toManifest(clusters, identity, clusterSpec, { annotations });
+}
+
+/** With a disruption budget, a single instance would block the drain of its node forever. */
+function toInstances({ replicas }: DatabaseSpec) {
+  return { instances: replicas, enablePDB: replicas > 1 };
 }
 
 function hibernation({ halted }: Pick<DatabaseSpec, 'halted'>): string {
@@ -209,7 +214,14 @@ function make(
   const desired = { ...spec, ...change };
   switch (type) {
     case OperationType.Scale:
-      return patch('/spec/instances', desired.replicas);
+      return {
+        kind: 'patch',
+        operations: Object.entries(toInstances(desired)).map(([name, value]) => ({
+          op: 'add',
+          path: `/spec/${name}`,
+          value,
+        })),
+      };
     case OperationType.Resize:
       return patch('/spec/resources', toResources(desired, field(resource.spec, 'resources')));
     case OperationType.Grow:

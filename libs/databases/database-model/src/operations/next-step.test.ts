@@ -1,7 +1,7 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { RequestPhase } from '../spec/index.ts';
-import { type Method, nextStep, type Observation, type Step } from './next-step.ts';
+import { findSuccessor, type Method, nextStep, type Observation, type Step } from './next-step.ts';
 
 const usual: Omit<Observation, 'method'> = {
   resource: 'present',
@@ -12,6 +12,7 @@ const usual: Omit<Observation, 'method'> = {
   isCancelled: false,
   isPastDeadline: false,
   isOverdue: false,
+  successor: null,
 };
 
 /** The kind of the next step, or the status if the operation finishes. */
@@ -248,4 +249,34 @@ describe('any operation', () => {
     }
     expect([...kinds].sort()).toHaveLength(12);
   });
+});
+
+describe('a stuck operation', () => {
+  it.each([
+    ['resize', 120, 'resize', 'resize'],
+    ['resize', 119, 'resize', null],
+    ['scale', 120, 'delete', 'delete'],
+    ['scale', 120, 'scale', null],
+    ['update', 120, 'delete', null],
+  ] as const)(
+    '%s after %i s, followed by %s, gives way to: %s',
+    (type, seconds, next, expected) => {
+      expect(findSuccessor(type, seconds * 1_000, next)).toBe(expected);
+    },
+  );
+
+  it.each<[Method, boolean, string]>([
+    [change(false, true), false, 'superseded'],
+    [change(false, true), true, 'done'],
+    [inPhase('progressing'), false, 'withdraw-request'],
+    [inPhase('successful'), true, 'done'],
+    [none, false, 'superseded'],
+  ])(
+    'ends once the operator no longer has its request, unless it succeeds: %#',
+    (method, isReached, step) => {
+      expect(getStepName(method, { successor: 'resize', wasSubmitted: true, isReached })).toBe(
+        step,
+      );
+    },
+  );
 });

@@ -12,11 +12,13 @@
  * Until the operator has started, a cancellation or the deadline ends the operation. A pending request is
  * withdrawn first. After the start, the operator can't be stopped. A cancellation then has no effect, and the
  * deadline is only reported (`report-deadline`): the user sees `deadline`, but the steps continue. The next
- * operation waits for `end`. Only a deletion doesn't wait for a creation or an overdue operation (`leaseDatabase`
- * in database-store).
+ * operation waits for `end`. There are two exceptions. A deletion doesn't wait for a creation or an overdue
+ * operation (`leaseDatabase` in database-store). And a stuck operation can be superseded (`findSuccessor`).
  */
+
 import { unreachable } from '@windlass/base';
 import { RequestPhase, type RequestReading } from '../spec/index.ts';
+import { OperationType, operationRules } from '../spec/operations.ts';
 
 /** The result of an operation, as its user sees it. */
 export const FinalStatus = {
@@ -24,7 +26,7 @@ export const FinalStatus = {
   Failed: 'failed',
   /** Cancelled before the operator started. */
   Cancelled: 'cancelled',
-  /** The operator carried out a newer request instead. */
+  /** A later operation, or a newer request to the operator, has replaced it. */
   Superseded: 'superseded',
   /** Not finished in time. If the operator has started, it may still finish. */
   Deadline: 'deadline',
@@ -67,12 +69,23 @@ export type Observation = {
   readonly isPastDeadline: boolean;
   /** The user already sees the status `deadline`. */
   readonly isOverdue: boolean;
+  /** The result of `findSuccessor`. */
+  readonly successor: OperationType | null;
 };
+
+/** Most operations finish sooner, so two of them in a row aren't taken for a correction. */
+const stuckAfterMs = 120_000;
+
+/** @returns `next`, the type of the next uncancelled operation, if that no longer has to wait */
+export function findSuccessor(type: OperationType, runningMs: number, next: OperationType | null) {
+  const mayEnd = next !== null && operationRules[type].supersededBy?.includes(next);
+  return mayEnd && runningMs >= stuckAfterMs ? next : null;
+}
 
 /** The steps that write to the cluster. */
 export type Write =
   | 'make-request'
-  /** Deletes a request that the operator hasn't started. */
+  /** Deletes a request that the operator hasn't started, or that is superseded. */
   | 'withdraw-request'
   | 'change-resource'
   /** Resumes the database after it was halted outside of Windlass. */
@@ -92,7 +105,13 @@ export type Step =
   /** Makes the operation overdue: the user sees the status `deadline`, but the operator continues. */
   | { readonly kind: 'report-deadline' }
   /** Settles the operation, so that the next one can start. An overdue one keeps the status `deadline`. */
-  | { readonly kind: 'end'; readonly status: FinalStatus; readonly reason: string };
+  | {
+      readonly kind: 'end';
+      readonly status: FinalStatus;
+      readonly reason: string;
+      /** Its change goes into the spec, because the correction may set only some of its fields. */
+      readonly keepsChange?: boolean;
+    };
 
 export function nextStep(observation: Observation): Step {
   const { method } = observation;
@@ -113,7 +132,8 @@ function nextRequestStep(observation: Observation, request: RequestReading | nul
   if (request === null) {
     if (observation.wasSubmitted) {
       // Either the step `withdraw-request` or another tool has deleted it.
-      return finishBeforeStart(observation) ?? requestDeleted;
+      if (observation.isCancelled) return cancelled;
+      return supersede(observation) ?? finishBeforeStart(observation) ?? requestDeleted;
     }
     if (observation.isReached && observation.isRepair) return done;
     return finishBeforeStart(observation) ?? { kind: 'make-request' };
@@ -121,9 +141,11 @@ function nextRequestStep(observation: Observation, request: RequestReading | nul
   const { phase, message } = request;
   switch (phase) {
     case RequestPhase.Pending:
-      if (finishBeforeStart(observation) !== null) return { kind: 'withdraw-request' };
+      if (observation.successor !== null || finishBeforeStart(observation) !== null)
+        return { kind: 'withdraw-request' };
       return observation.isHaltedByOthers ? resume : { kind: 'wait', isPending: true };
     case RequestPhase.Progressing:
+      if (observation.successor !== null) return { kind: 'withdraw-request' };
       if (observation.isHaltedByOthers) return resume;
       return reportDeadline(observation) ?? wait;
     case RequestPhase.Successful:
@@ -160,7 +182,7 @@ function nextChangeStep(
       failure: `${rejection} The change was undone.`,
     };
   }
-  if (isWritten) return reportDeadline(observation) ?? wait;
+  if (isWritten) return supersede(observation) ?? reportDeadline(observation) ?? wait;
   if (observation.wasSubmitted) {
     return creates ? missing : changeReverted;
   }
@@ -211,6 +233,13 @@ function finishBeforeStart({ isCancelled, isPastDeadline }: Observation): Step |
   return isPastDeadline
     ? finish(FinalStatus.Deadline, 'The deadline passed before the operator started.')
     : null;
+}
+
+function supersede({ successor }: Observation): Step | null {
+  if (successor === null) return null;
+  const reason = `It did not finish in two minutes, so the next operation (${successor}) has replaced it.`;
+  const keepsChange = successor !== OperationType.Delete;
+  return { kind: 'end', status: FinalStatus.Superseded, reason, keepsChange };
 }
 
 /** For an operation that can't be stopped any more. Null: there is nothing new to report. */

@@ -37,6 +37,8 @@ type Rule = {
   readonly sets?: SpecChange;
   /** The state that the database must have when the operation starts. */
   readonly needs: 'unhalted' | 'halted' | 'missing' | 'any';
+  /** If it is stuck, it ends when one of these is next in the queue. */
+  readonly supersededBy?: readonly OperationType[];
   readonly pastTense: string;
 };
 
@@ -48,12 +50,22 @@ export const operationRules: Readonly<Record<OperationType, Rule>> = {
   delete: { kind: 'deletion', fields: [], needs: 'any', pastTense: 'deleted' },
   adopt: { kind: 'handover', fields: [], needs: 'any', pastTense: 'adopted' },
   unadopt: { kind: 'handover', fields: [], needs: 'any', pastTense: 'unadopted' },
-  scale: { ...usual, fields: ['replicas'], pastTense: 'scaled' },
-  resize: { ...usual, fields: ['cpu', 'memory'], pastTense: 'resized' },
+  scale: { ...usual, fields: ['replicas'], supersededBy: ['delete'], pastTense: 'scaled' },
+  resize: {
+    ...usual,
+    fields: ['cpu', 'memory'],
+    supersededBy: ['resize', 'delete'],
+    pastTense: 'resized',
+  },
   grow: { ...usual, fields: ['storage'], pastTense: 'expanded' },
   update: { ...usual, fields: ['version'], pastTense: 'updated' },
-  restart: { ...usual, pastTense: 'restarted' },
-  reconfigure: { ...usual, fields: ['config'], pastTense: 'reconfigured' },
+  restart: { ...usual, supersededBy: ['delete'], pastTense: 'restarted' },
+  reconfigure: {
+    ...usual,
+    fields: ['config'],
+    supersededBy: ['delete'],
+    pastTense: 'reconfigured',
+  },
   'rotate-credentials': { ...usual, pastTense: 'credentials rotated' },
   backup: { ...usual, pastTense: 'backed up' },
   'schedule-backups': {
