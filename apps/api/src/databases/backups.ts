@@ -5,7 +5,6 @@ import {
   type BackupDriver,
   findRecoveryWindow,
   getDriver,
-  type RecoveryWindow,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
@@ -19,10 +18,7 @@ export function requireBackupDriver({ engine, operator, name }: DatabaseRecord):
 }
 
 /** Newest first. The database may be deleted. `window` is null if its operator has no archives. */
-export async function readBackups(
-  kube: KubeClient,
-  database: DatabaseRecord,
-): Promise<{ readonly backups: readonly Backup[]; readonly window: RecoveryWindow | null }> {
+export async function readBackups(kube: KubeClient, database: DatabaseRecord) {
   const { kind, backupSelector, readBackup, store } = requireBackupDriver(database);
   const { engine, operator, namespace, resourceName: name, status, spec } = database;
   const options = { namespace, deadlineMs: clusterDeadlineMs };
@@ -32,7 +28,7 @@ export async function readBackups(
   const backups = (found?.items ?? [])
     .map(readBackup)
     .toSorted((left, right) => (left.createdAt > right.createdAt ? -1 : 1));
-  if (store === null || operator === null) return { backups, window: null };
+  if (store === null || operator === null) return { backups, window: null, resource: null };
   const resource =
     status === 'present'
       ? await orNull(kube.get(getDriver(engine, operator).resource, { ...options, name }))
@@ -43,6 +39,7 @@ export async function readBackups(
   const settle = (backup: Backup): Backup =>
     resource === null && backup.status === 'running' ? { ...backup, status: 'failed' } : backup;
   return {
+    resource,
     backups: backups.map(settle),
     window: findRecoveryWindow(backups, resource, resource ? new Date() : stoppedAt),
   };

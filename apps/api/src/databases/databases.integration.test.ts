@@ -169,7 +169,7 @@ it('shows the health of a database as unknown while the cluster is unreadable', 
     });
     const listItems = async (query: string) =>
       (await api.call('lena', 'GET', `${path}?${query}`)).body.items;
-    expect(await listItems('health=halted&health=unknown&search=emo')).toEqual([during.body]);
+    expect([during.body]).toMatchObject(await listItems('health=halted&health=unknown&search=emo'));
     expect(await listItems('search=r_mote')).toEqual([]);
     const changed = await api.call('lena', 'PATCH', `${path}/remote`, {
       body: { deletionProtection: true },

@@ -141,7 +141,8 @@ it('checks If-Match and If-None-Match, and who owns the name', async () => {
   const ifMatch = { 'if-match': created.headers.get('etag') };
   const changed = await put({ replicas: 3 }, ifMatch);
   expect(changed.status).toBe(202);
-  expect(changed.headers.get('etag')).toBe((await get()).headers.get('etag'));
+  for (const { headers } of [changed, await get()])
+    expect(await statusWith({ 'if-match': headers.get('etag') })).toBe(200);
   expect(await statusWith(ifMatch, { replicas: 5 })).toBe(412);
   const foreign = await api.call('bob', 'PUT', `${path}/tagged`, { body: { engine: 'redis' } });
   expect(foreign).toMatchObject({ status: 409, body: { detail: 'The name is taken.' } });

@@ -139,6 +139,12 @@ async function updateExisting(
   checkPrecondition(command, 'database', isDeleted ? null : database.version);
   const isMissing = database.health === 'missing';
   const wasCreated = await hasBeenCreated(tx, database);
+  // A pipeline that runs again must not accept the loss.
+  if (database.spec.restoredFrom?.isIncomplete && !wasCreated && open.length === 0) {
+    const detail =
+      'Its restored data is incomplete. Delete the database, or accept the data with `windlass db retry`.';
+    throw new WindlassError('conflict', detail);
+  }
   const requested = {
     engine: body.engine,
     namespace: body.namespace ?? null,

@@ -1,4 +1,5 @@
 /** Finds what a new database is restored from, and checks that the caller may read it. */
+
 import { shortName } from '@windlass/base';
 import {
   type Archive,
@@ -6,19 +7,23 @@ import {
   cloudNativePgKinds,
   Engine,
   findVersionAt,
+  getDriver,
   hasVersion,
   OperationType,
   Operator,
   parseRestore,
   parseVersion,
   type RecoveryWindow,
+  type RestoreInput,
   type RestoreRequest,
   type RestoreSource,
   resolveVersion,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
+import { type KubeClient, type KubeObject, logBytesMax } from '@windlass/kube';
 import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
+import { listPods } from '../common/cluster/pods.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
 import { readBackups, requireBackup, requireBackupDriver } from './backups.ts';
 import type { EngineOffer } from './catalogue.ts';
@@ -103,7 +108,7 @@ async function findInArchive(
   { backup: name, time }: RestoreRequest,
 ) {
   const kube = requireKube(deps.kube);
-  const { backups, window } = await readBackups(kube, database);
+  const { backups, window, resource } = await readBackups(kube, database);
   const named = name === undefined ? null : await requireBackup(kube, database, name);
   const archive = named?.archive ?? window?.archive ?? null;
   if (window === null || archive === null || (named ? named.id : window.earliest) === null) {
@@ -116,13 +121,29 @@ async function findInArchive(
   await requireStore(deps, database.namespace, archive);
   const backup =
     named ?? backups.find((each) => each.status === 'done' && each.archive?.name === archive.name);
+  const mark = named ? null : await findMark(kube, database, resource);
   const from = {
     store: archive.store,
     archive: archive.name,
     ...(named?.id && { name: named.reference.name, backupId: named.id }),
     ...(time !== undefined && { time }),
+    ...(mark?.archive === archive.name && { mark }),
   };
   return { from, version: backup?.majorVersion?.toString() ?? null };
+}
+
+/** The saved mark only counts without pods. Otherwise, the archive may have grown since. */
+async function findMark(kube: KubeClient, database: DatabaseRecord, resource: KubeObject | null) {
+  const { engine, operator, namespace, resourceName, archiveMark } = database;
+  if (resource === null || operator === null) return archiveMark;
+  const { adoption, backups } = getDriver(engine, operator);
+  const pods = await listPods(kube, namespace, adoption.toSelector(resourceName));
+  if (pods.length === 0) return archiveMark;
+  const limits = { limitBytes: logBytesMax, deadlineMs: clusterDeadlineMs };
+  // A restore is needed most when the original's node is down.
+  const readLog: RestoreInput['readLog'] = ({ metadata: { name = '' } }, options) =>
+    kube.podLogs({ namespace, name, ...options, ...limits }).catch(() => '');
+  return backups.restore?.readMark({ resource, pods, readLog });
 }
 
 function requireInWindow(time: string, { earliest, latest }: RecoveryWindow): void {

@@ -91,7 +91,9 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
   );
   const hint = addContext(`The copy still exists. To delete it, run ${command}.`, endpoint);
   const forget = io.onInterrupt(async () => hint);
-  const [restored] = await Promise.allSettled([finishOperation(session, operation, options)]);
+  const [restored] = await Promise.allSettled([
+    finishProven(session, database.id, operation, options),
+  ]);
   // By ID, because the name may belong to another database by now.
   const [deleted] = await Promise.allSettled([
     deleteDatabase(session, database.id, { ...options, deleteData: true }),
@@ -104,12 +106,24 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
     throw reason instanceof Failure ? new Failure(reason.code, reason.message) : reason;
   }
   if (deleted.status === 'rejected') throw deleted.reason;
-  if (list.archive)
-    out.note(
-      'The last 6 minutes may not be archived yet. If older transactions were not restored, a WAL file may be missing or damaged.',
-    );
   const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
+}
+
+async function finishProven(
+  session: Session,
+  id: string,
+  operation: Schemas['DatabaseOperation'],
+  options: WaitOptions,
+) {
+  const done = await finishOperation(session, operation, options);
+  const { spec } = await bodyOf(session.api.GET('/api/v1/databases/{id}', withId(id)));
+  const { archive, provenUntil, database = '' } = spec.restoredFrom ?? {};
+  if (archive === undefined || provenUntil !== undefined) return done;
+  throw new Failure(
+    'change-failed',
+    `Database ${formatIdentifier(database)} is not verified: the copy may lack data. Run \`windlass db backup ${toNameArguments(database)}\`, and try again.`,
+  );
 }
 
 function adviseFirstBackup({ name, operator }: Schemas['Database'], list: Schemas['BackupList']) {

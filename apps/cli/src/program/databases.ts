@@ -212,7 +212,7 @@ function addCreateCommands(db: Command, run: Run): void {
   define(
     db,
     'verify <name>',
-    'Check that a database can be restored\nRestores its latest data into NAME-verify, waits until that is healthy, and deletes it.',
+    'Check that a database can be restored\nRestores its latest data into NAME-verify, checks that it is complete, and deletes it.',
     'db verify orders',
   )
     .addOption(timeoutOption())

@@ -50,6 +50,7 @@ function databaseWith(change: Partial<DatabaseRecord>): DatabaseRecord {
     backupStoreMissing: false,
     archivingFailsSince: null,
     lastRestoredAt: null,
+    archiveMark: null,
     restoreFailedAt: null,
     restoreFailure: '',
     backupsReadAt: null,

@@ -13,11 +13,13 @@
  * Usually, `nextStep` decides when an operation is finished. The worker's README lists all other
  * cases, under "How an operation finishes".
  */
+
 import { formatNames, namespaceDeletedReason, shortName } from '@windlass/base';
 import {
   type Driver,
   nextStep,
   OperationType,
+  type RestoreReading,
   type SecretReference,
 } from '@windlass/database-model';
 import type { DatabaseLease, DatabaseStore, DatabaseUpdate } from '@windlass/database-store';
@@ -44,7 +46,13 @@ import {
   updateWithoutOperation,
   updateWithoutOperator,
 } from './record.ts';
-import { cleanUpRestore, findRestoreFailure } from './restore.ts';
+import {
+  cleanUpRestore,
+  concludeRestore,
+  observeRestore,
+  readLastMark,
+  withSource,
+} from './restore.ts';
 
 export type AdvanceDeps = OwnerDeps & {
   readonly store: Pick<
@@ -120,32 +128,52 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   const completed = await addDefaultSchedule(deps, known);
   if (!completed.ok)
     return updateWithoutOperator(await setClock(deps, lease, true), completed.error);
-  const { context, observation } = await observeOperation(deps, {
+  const observed = await observeOperation(deps, {
     ...known,
     spec: completed.value,
   });
-  const failure = await findRestoreFailure(deps, context);
-  if (failure !== null) return abandonRestore(deps, context, failure);
-  const step = nextStep(observation);
+  const { observation } = observed;
+  const restore = await observeRestore(deps, observed.context);
+  if (restore?.kind === 'failed' || restore?.kind === 'quiet')
+    return abandonRestore(deps, observed.context, restore);
+  const { context, step } = concludeRestore(observed.context, nextStep(observation), restore);
+  const archiveMark = await readLastMark(deps, context);
   // The first step starts the clock. That moves the deadline, which limits the operator's request.
   const started = (await setClock(deps, lease, true)).operation ?? operation;
   const outcome = await applyStep({ ...deps, leaseMs }, { ...context, operation: started }, step);
   const isSubmitted = outcome.kind === 'pending' || outcome.kind === 'progressing';
   if (isSubmitted || observation.wasSubmitted) await markResource(deps, context);
-  return updateAfterStep(context, await restartAfterRotation(deps, context, outcome));
+  const update = updateAfterStep(context, await restartAfterRotation(deps, context, outcome));
+  return archiveMark === null ? update : { ...update, archiveMark };
 }
 
-/** Deletes the resource, which has no data. Otherwise, it would keep trying, and look like progress. */
+/**
+ * Deletes the resource, which would keep trying, and look like progress. With a quiet source, the
+ * restore then starts again. That is recorded before the deletion, so that it survives a crash.
+ */
 async function abandonRestore(
   deps: AdvanceDeps,
   context: OperationContext,
-  reason: string,
+  reading: RestoreReading,
 ): Promise<DatabaseUpdate> {
-  const { driver, resource } = context;
-  if (resource !== null && (await deps.store.renewLease(context, leaseMs))) {
+  const { driver, resource, spec } = context;
+  const { toEnd, ...source } = spec.restoredFrom ?? {};
+  const deletes = resource !== null && (reading.kind === 'failed' || toEnd);
+  if (deletes && (await deps.store.renewLease(context, leaseMs))) {
     await deleteResource(deps, driver, resource, { keepsData: false });
   }
-  return updateAfterStep({ ...context, resource: null }, { kind: 'end', status: 'failed', reason });
+  const absent = { ...context, resource: null };
+  if (reading.kind === 'failed')
+    return updateAfterStep(withSource(absent, source), {
+      ...reading,
+      kind: 'end',
+      status: 'failed',
+    });
+  const reason = 'Nothing has changed since that time, so all archived data is restored.';
+  return updateAfterStep(withSource(absent, { ...source, toEnd: true }), {
+    kind: 'starting',
+    reason,
+  });
 }
 
 /**

@@ -54,7 +54,7 @@ export async function applyStep(
   step: Step,
 ): Promise<StepOutcome> {
   if (step.kind === 'end' && step.status === 'done')
-    return finishBackups(deps, context, { ...step, reason: describeData(context) });
+    return finishBackups(deps, context, { ...step, reason: step.reason || describeData(context) });
   if (step.kind === 'end' || step.kind === 'report-deadline') return step;
   if (step.kind === 'wait') return { kind: step.isPending ? 'pending' : 'progressing' };
   if (step.kind === 'wait-to-start')

@@ -8,7 +8,6 @@ import {
 } from '@windlass/database-model';
 import { findObject, isDenied, KubeError, type KubeObject } from '@windlass/kube';
 import type { Cluster, OperationContext } from './observe.ts';
-import { restoredName } from './restore.ts';
 
 /**
  * Adds the default schedule if the namespace has a store. Never for a resource that runs without
@@ -40,8 +39,6 @@ export async function addDefaultSchedule(
 /** What a user must know about the data after a successful operation. Usually empty. */
 export function describeData({ operation, driver, resource }: OperationContext): string {
   if (resource === null) return '';
-  if (operation.type === OperationType.Create)
-    return resource.metadata.annotations?.[restoredName] ?? '';
   return operation.type === OperationType.Halt && driver.read(resource).archiving?.failsSince
     ? 'Its last changes could not be uploaded, so they are only on its volume.'
     : '';

@@ -76,7 +76,7 @@ export async function observeOperation(
   const undoesHalting = (database.driftPolicy.halted ?? DriftAction.Fix) === DriftAction.Fix;
   const observation = {
     ...(await observeProgress(cluster, context)),
-    resource: getResourceState(resource),
+    resource: await readResourceState(cluster, context),
     isRepair: operation.origin === 'drift',
     isHaltedByOthers: isHalted && !spec.halted && undoesHalting,
     wasSubmitted: wasSubmitted(operation, resource),
@@ -104,9 +104,16 @@ function wasSubmitted({ id, step }: DatabaseOperation, resource: KubeObject | nu
   return (step !== 'starting' && step !== 'queued') || (resource && readMark(resource))?.id === id;
 }
 
-function getResourceState(resource: KubeObject | null): Observation['resource'] {
-  if (resource === null) return 'absent';
-  return resource.metadata.deletionTimestamp === undefined ? 'present' : 'terminating';
+async function readResourceState(
+  cluster: Cluster,
+  context: OperationContext,
+): Promise<Observation['resource']> {
+  const { resource, operation, spec } = context;
+  if (resource !== null)
+    return resource.metadata.deletionTimestamp === undefined ? 'present' : 'terminating';
+  // The operator would take the volume of an abandoned restore for that of the next attempt.
+  const restores = operation.type === OperationType.Create && spec.restoredFrom?.archive;
+  return restores && (await findData(cluster, context)).length > 0 ? 'terminating' : 'absent';
 }
 
 export async function findRequest(

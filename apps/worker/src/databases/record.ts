@@ -55,6 +55,9 @@ export function updateAfterStep(context: OperationContext, outcome: StepOutcome)
     ...update,
     spec: applyChange({ ...spec, version }, operation.change),
     status: getStatusWhenDone(context),
+    ...((operation.type === OperationType.Resume || isCreation(operation.type)) && {
+      archiveMark: null,
+    }),
   };
 }
 

@@ -1,74 +1,117 @@
-/** What a restore with CloudNativePG needs in addition to the steps of a creation. */
+/** What a restore from an archive needs in addition to the steps of a creation. */
 import {
-  cloudNativePgKinds,
+  type ArchiveMark,
   type Driver,
-  describeRecovery,
-  explainFailedRecovery,
-  isRestoring,
   OperationType,
-  planRestoreCleanup,
-  readRecovery,
-  recoveryContainers,
+  type RestoreInput,
+  type RestoreReading,
+  type RestoreSource,
+  type Step,
 } from '@windlass/database-model';
-import { fieldManager, findObject, type KubeObject, pods } from '@windlass/kube';
+import { fieldManager, findObject, KubeError, type KubeObject, pods } from '@windlass/kube';
 import { type Cluster, type OperationContext, readLog } from './observe.ts';
 
-/** The result is among the last lines, before those of the shutdown. */
-const tailLines = 200;
-
-/** Keeps the result of a restore until its operation is done. The operator deletes the log before. */
-export const restoredName = 'windlass.dev/restored';
-
-/** Runs in every check, because an older worker may have finished the operation. */
 export async function cleanUpRestore(
   { kube, signal }: Cluster,
   driver: Driver,
   resource: KubeObject | null,
 ): Promise<void> {
-  const patch = resource === null ? [] : planRestoreCleanup(resource);
+  const patch = (resource && driver.backups.restore?.planCleanup(resource)) ?? [];
   if (resource === null || patch.length === 0) return;
   const { namespace = null, name = '' } = resource.metadata;
   await kube.jsonPatch(driver.resource, { namespace, name }, patch, { fieldManager, signal });
 }
 
-/** Why the restore can't succeed. Null if it still can, or if the operation is no such restore. */
-export async function findRestoreFailure(
-  { kube, signal }: Cluster,
-  { database: { namespace, resourceName }, operation, spec, resource }: OperationContext,
-): Promise<string | null> {
-  const source = spec.restoredFrom;
-  if (operation.type !== OperationType.Create || source?.store === undefined) return null;
-  if (resource !== null) {
-    if (!isRestoring(resource) || planRestoreCleanup(resource).length > 0) return null;
-    const labelSelector = `cnpg.io/cluster=${resourceName}`;
-    const { items } = await kube.listAll(pods, { namespace, labelSelector, signal });
-    const state = readRecovery(resource, items);
-    if (state.kind === 'recovered') {
-      if (state.pod !== undefined) await saveResult({ kube, signal }, resource, state.pod);
-      return null;
-    }
-    if (state.kind === 'failed') {
-      const logs = recoveryContainers.map((container) =>
-        readLog({ kube, signal }, state.pod, { container, tailLines }),
-      );
-      return explainFailedRecovery(source, await Promise.all(logs));
-    }
+/** The mark to save for later restores, while the pod and its log still exist. Otherwise null. */
+export async function readLastMark(
+  cluster: Cluster,
+  context: OperationContext,
+): Promise<ArchiveMark | null> {
+  const {
+    operation: { type },
+    driver: { backups },
+    resource,
+  } = context;
+  const stopsPods = type === OperationType.Halt || type === OperationType.Delete;
+  if (!stopsPods || resource === null || backups.restore === null) return null;
+  try {
+    return await backups.restore.readMark(await readPods(cluster, context, resource));
+  } catch (error) {
+    if (error instanceof KubeError) return null;
+    throw error;
   }
-  const store = await findObject(kube, cloudNativePgKinds.stores, {
-    namespace,
-    name: source.store,
-    signal,
-  });
-  return store === null ? `The backup store ${source.store} doesn't exist in ${namespace}.` : null;
 }
 
-async function saveResult(cluster: Cluster, { metadata }: KubeObject, pod: KubeObject) {
-  if (metadata.annotations?.[restoredName] !== undefined) return;
-  const [container] = recoveryContainers;
-  const result = describeRecovery(await readLog(cluster, pod, { container, tailLines }));
-  if (result === null) return;
-  const key = { namespace: metadata.namespace ?? null, name: metadata.name ?? '' };
-  const patch = { metadata: { annotations: { [restoredName]: result } } };
-  const options = { fieldManager, signal: cluster.signal };
-  await cluster.kube.mergePatch(cloudNativePgKinds.clusters, key, patch, options);
+/** Null if the operation is no restore from an archive. */
+export async function observeRestore(
+  cluster: Cluster,
+  context: OperationContext,
+): Promise<RestoreReading | null> {
+  const { kube, signal } = cluster;
+  const {
+    database: { namespace, resourceName: name },
+    operation,
+    driver,
+    spec,
+    resource,
+  } = context;
+  const { restore, store } = driver.backups;
+  const source = spec.restoredFrom;
+  if (operation.type !== OperationType.Create || !source?.store || !restore || !store) return null;
+  if (resource !== null) {
+    if (source.toEnd && restore.hasTarget(resource)) return { kind: 'quiet' };
+    const reading = await restore.read(source, await readPods(cluster, context, resource));
+    if ('annotations' in reading && reading.annotations !== null) {
+      const patch = { metadata: { annotations: reading.annotations } };
+      await kube.mergePatch(driver.resource, { namespace, name }, patch, { fieldManager, signal });
+    }
+    if (reading.kind !== 'running') return reading;
+  }
+  return (await findObject(kube, store.kind, { namespace, name: source.store, signal })) === null
+    ? { kind: 'failed', reason: `The backup store ${source.store} doesn't exist in ${namespace}.` }
+    : { kind: 'running' };
+}
+
+/**
+ * Adds the result of a restore to the last step of its creation. Incomplete data fails once, and is
+ * kept, because it may be all that is left. A retry accepts it.
+ */
+export function concludeRestore(
+  context: OperationContext,
+  step: Step,
+  reading: RestoreReading | null,
+): { readonly context: OperationContext; readonly step: Step } {
+  const { isIncomplete, ...source } = context.spec.restoredFrom ?? {};
+  // Nobody has seen the result of a new attempt.
+  if (reading?.kind === 'running') return { context: withSource(context, source), step };
+  if (reading === null || !('reason' in reading) || step.kind !== 'end' || step.status !== 'done')
+    return { context, step };
+  const { kind, reason } = reading;
+  if (kind === 'short' && !isIncomplete) {
+    const failed = { ...step, status: 'failed', reason } as const;
+    return { context: withSource(context, { ...source, isIncomplete: true }), step: failed };
+  }
+  const proof = kind === 'proven' && source.mark && { ...source, provenUntil: source.mark.at };
+  return { context: proof ? withSource(context, proof) : context, step: { ...step, reason } };
+}
+
+export function withSource(
+  context: OperationContext,
+  restoredFrom: RestoreSource,
+): OperationContext {
+  return { ...context, spec: { ...context.spec, restoredFrom } };
+}
+
+async function readPods(
+  cluster: Cluster,
+  { database: { namespace, resourceName }, driver }: OperationContext,
+  resource: KubeObject,
+): Promise<RestoreInput> {
+  const labelSelector = driver.adoption.toSelector(resourceName);
+  const { items } = await cluster.kube.listAll(pods, {
+    namespace,
+    labelSelector,
+    signal: cluster.signal,
+  });
+  return { resource, pods: items, readLog: (pod, options) => readLog(cluster, pod, options) };
 }

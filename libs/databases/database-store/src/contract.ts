@@ -5,6 +5,7 @@
  * `spec` is the current desired state. An operation contains the change that it makes to the spec.
  * The spec changes when the operation succeeds, even after its deadline.
  */
+
 import type {
   Adopted,
   DatabaseHealth,
@@ -17,6 +18,7 @@ import type {
   Reading,
   SpecChange,
 } from '@windlass/database-model';
+import { type ArchiveMark } from '@windlass/database-model';
 import type { Database, Operation } from '@windlass/database-model/diagnosis';
 import type { WriteContext } from '@windlass/postgres';
 
@@ -32,6 +34,8 @@ export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus
 export type DatabaseRecord = Database & {
   readonly id: string;
   readonly driftPolicy: DriftPolicy;
+  /** From just before it was halted or deleted. */
+  readonly archiveMark: ArchiveMark | null;
   /** Increases with every change, except when the reconciler records backups. Used in the ETag. */
   readonly version: number;
   readonly createdAt: Date;
@@ -246,6 +250,8 @@ export type DatabaseUpdate = {
   /** The desired state, with the operation's change if it is done. Null keeps the stored one. */
   readonly spec: DatabaseSpec | null;
   readonly status: DatabaseStatus;
+  /** If left out, the saved one is kept. */
+  readonly archiveMark?: ArchiveMark | null;
   /** The resource continues without Windlass. */
   readonly isUnadopted?: boolean;
 };

@@ -51,7 +51,13 @@ async function recordState(
   { database, token }: DatabaseLease,
   update: DatabaseUpdate,
 ) {
-  const { operator, status, reading, isUnadopted = false } = update;
+  const {
+    operator,
+    status,
+    reading,
+    isUnadopted = false,
+    archiveMark = database.archiveMark,
+  } = update;
   const spec = toSanitizedJson(update.spec ?? database.spec);
   const { health = database.health, reason = database.healthReason } = reading ?? {};
   const message = truncateMessage(reading?.message ?? database.healthMessage);
@@ -71,6 +77,7 @@ async function recordState(
              ${observed}
              restore_failed_at = CASE WHEN NOT ${spec}::jsonb @> '{"backupsDeclined": true}'
                                       THEN b.restore_failed_at END,
+             archive_mark = ${archiveMark && toSanitizedJson(archiveMark)}::jsonb,
              leased_until = NULL,
              resource_name = CASE WHEN ${isUnadopted} THEN d.id::text ELSE d.resource_name END,
              version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,
@@ -97,25 +104,34 @@ async function recordRestore(
   update: DatabaseUpdate,
 ) {
   const { config, memory, restoredFrom, storage } = update.spec ?? database.spec;
-  const { backupId, databaseId, time } = restoredFrom ?? {};
+  const {
+    archive,
+    backupId,
+    databaseId,
+    isIncomplete = false,
+    provenUntil,
+    time,
+  } = restoredFrom ?? {};
   const progress = update.operation;
   if (operation?.type !== 'create' || progress?.kind !== 'settled' || !databaseId) return;
   // An earlier state proves nothing about the latest, and a time can fail although all is well.
   const isLatest = time === undefined && backupId === undefined;
   const hasStarted = operation.step === 'pending' || operation.step === 'progressing';
-  if (progress.status === 'done') {
+  const isProven = archive === undefined || provenUntil !== undefined;
+  if (progress.status === 'done' && !isIncomplete) {
     await client.$executeRaw`
       UPDATE databases
          SET last_restored_at = now(),
-             restore_failed_at = CASE WHEN NOT ${isLatest} THEN restore_failed_at END
+             restore_failed_at = CASE WHEN NOT ${isProven} THEN restore_failed_at END
        WHERE id = ${databaseId}`;
   } else if (progress.status === 'failed' && isLatest && hasStarted) {
     // A copy with other settings than its source may have failed because of them.
     await client.$executeRaw`
       UPDATE databases SET restore_failed_at = now(),
              restore_failure = ${truncateMessage(progress.reason)}
-       WHERE id = ${databaseId} AND spec -> 'config' = ${toSanitizedJson(config)}::jsonb
-         AND spec @> ${toSanitizedJson({ memory, storage })}::jsonb`;
+       WHERE id = ${databaseId}
+         AND (${isIncomplete} OR spec -> 'config' = ${toSanitizedJson(config)}::jsonb
+              AND spec @> ${toSanitizedJson({ memory, storage })}::jsonb)`;
   }
 }
 

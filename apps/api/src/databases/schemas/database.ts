@@ -126,19 +126,28 @@ const specSchema = Type.Object({
   }),
   restoredFrom: Type.Unsafe<DatabaseSpec['restoredFrom']>({
     type: ['object', 'null'],
-    properties: Object.fromEntries(
-      [
-        'database',
-        'databaseId',
-        'name',
-        'time',
-        'store',
-        'archive',
-        'backupId',
-        'namespace',
-        'repository',
-      ].map((name) => [name, { type: 'string' }]),
-    ),
+    properties: {
+      ...Object.fromEntries(
+        [
+          'database',
+          'databaseId',
+          'name',
+          'time',
+          'store',
+          'archive',
+          'backupId',
+          'namespace',
+          'repository',
+        ].map((name) => [name, { type: 'string' }]),
+      ),
+      provenUntil: timestamp('It has all data that the original had archived by this time.'),
+      isIncomplete: Type.Boolean({ description: 'It lacks data that the original had archived.' }),
+      toEnd: Type.Boolean({ description: 'Nothing had changed since `time`.' }),
+      mark: Type.Object(
+        { archive: Type.String(), lsn: Type.String(), at: Type.String() },
+        { description: "The original's last archived WAL segment, and its upload time." },
+      ),
+    },
     description: 'What it was restored from. `name` is that of a backup.',
   }),
 });

@@ -278,7 +278,9 @@ function listFailedOperations({ database, operations, nowMs }: Context): readonl
       const { type, id, reason, canRetry } = operation;
       const since = operation.endedAt ?? operation.createdAt;
       const hasTarget = database.health !== 'missing' || isCreation(type) || type === 'delete';
-      const retry = { action: 'retry', label: `Retry ${type}`, id } as const;
+      const accepts = type === 'create' && database.spec.restoredFrom?.isIncomplete;
+      const label = accepts ? 'Accept the incomplete data' : `Retry ${type}`;
+      const retry = { action: 'retry', label, id } as const;
       const suspect = toSuspect(operation, nowMs);
       return {
         severity: 'warning',

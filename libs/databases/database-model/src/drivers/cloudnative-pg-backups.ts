@@ -32,13 +32,13 @@ const { clusters, backups, schedules, stores } = cloudNativePgKinds;
 
 export const pluginName = 'barman-cloud.cloudnative-pg.io';
 const defaultStoreName = 'windlass-backups';
-const sidecarName = 'plugin-barman-cloud';
+export const sidecarName = 'plugin-barman-cloud';
 const clusterLabel = 'cnpg.io/cluster';
 
 /** How long a stopping server waits for its clients, while it rejects new ones. The default is 180. */
 const smartShutdownSeconds = 15;
 
-export const cloudNativePgBackups: BackupDriver = {
+export const cloudNativePgBackups: Omit<BackupDriver, 'restore'> = {
   sessions: {
     kind: backups,
     // Without an owner, so that it outlives the database.

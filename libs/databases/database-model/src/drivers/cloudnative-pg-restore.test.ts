@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { cloudNativePgDriver } from './cloudnative-pg.ts';
 import {
-  describeRecovery,
+  cloudNativePgRestore,
   explainFailedRecovery,
   toRecoveryFields,
 } from './cloudnative-pg-restore.ts';
@@ -44,13 +44,47 @@ it.each([
   expect(explainFailedRecovery(source, logs)).toContain(`The restore failed: ${cause}. `);
 });
 
+const mark = { archive: 'orders', lsn: '1/0A000000', at: '2026-12-27T09:30:00.000Z' };
+const upload = (walName: string, msg = 'Archived WAL file') => ({ msg, walName, ts: time });
+const segment = upload('pg_wal/00000002000000010000000A');
+
 it.each([
-  [
-    'redo done at 0/5\nlast completed transaction was at log time 2026-12-27 10:30:00.25+01',
-    /09:30:00.250Z/,
-  ],
-  ['redo done at 0/5', /no transactions after/],
-  ['', /null/],
-])('says how far a restore got: %#', (log, expected) => {
-  expect(String(describeRecovery(log))).toMatch(expected);
+  [[upload('000000020000000100000009'), segment], mark],
+  [[segment, upload('00000002000000010000000B.00000028.backup'), upload('00000003.history')], mark],
+  [[segment, upload('00000002000000010000000B', 'Executing barman-cloud-wal-archive')], mark],
+  [[{ ...segment, ts: 'soon' }], null],
+])('reads the last uploaded segment: %#', async (entries, expected) => {
+  const metadata = { name: 'orders' };
+  const plugins = [
+    { name: 'barman-cloud.cloudnative-pg.io', parameters: { barmanObjectName: 's' } },
+  ];
+  const resource = { metadata, spec: { plugins }, status: { currentPrimary: 'orders' } };
+  const input = { resource, pods: [{ metadata }], readLog: async () => toLog(...entries) };
+  expect(await cloudNativePgRestore.readMark(input)).toEqual(expected);
+});
+
+const [reached, short] = ['redo done at 1/A000028', 'redo done at 0/FF000028'];
+const ended = 'recovery ended before configured recovery target was reached';
+const later = 'last completed transaction was at log time 2026-12-27 10:30:00.25+01';
+
+it.each([
+  ['proven', { mark }, 'Succeeded', reached],
+  ['short', { mark }, 'Succeeded', short],
+  ['short', { mark }, 'Succeeded', 'redo done at 1/9FFFFF8'],
+  ['unproven', { mark }, 'Succeeded', 'Redo fertig bei 1/A000028'],
+  ['unproven', {}, 'Succeeded', reached],
+  ['unproven', { mark, time }, 'Succeeded', short],
+  ['quiet', { mark, time }, 'Failed', `${reached} ${ended}`],
+  ['running', { mark, time }, 'Failed', `${short} ${ended}`],
+  ['running', { time }, 'Failed', `${reached} ${ended}`],
+  ['proven', { mark, time, toEnd: true }, 'Succeeded', reached],
+  ['failed', { mark, time, toEnd: true }, 'Succeeded', `${reached} ${later}`],
+  ['failed', { mark }, 'Running', 'because of insufficient parameter settings'],
+] as const)('judges a restore as %s: %#', async (kind, fields, phase, log) => {
+  const resource = { metadata: {}, spec: toRecoveryFields(source) };
+  const pods = [
+    { metadata: { labels: { 'cnpg.io/jobRole': 'full-recovery' } }, status: { phase } },
+  ];
+  const input = { resource, pods, readLog: async () => log };
+  expect(await cloudNativePgRestore.read({ ...source, ...fields }, input)).toMatchObject({ kind });
 });

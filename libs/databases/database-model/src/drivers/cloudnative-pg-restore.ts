@@ -1,10 +1,16 @@
 /**
  * Restores with CloudNativePG. A Job fills the first volume from an archive. If it can't, the
  * Cluster still says "Setting up primary", so only the Job's pods show a failure.
+ *
+ * PostgreSQL takes a missing WAL segment for the end of the archive. So the position where it has
+ * stopped is compared with the last segment that the original has uploaded: the mark.
  */
+
 import type { ClusterObject, RestoreSource } from '../spec/types.ts';
-import { pluginName } from './cloudnative-pg-backups.ts';
+import { type ArchiveMark } from '../spec/types.ts';
+import { findArchive, pluginName, sidecarName } from './cloudnative-pg-backups.ts';
 import type { PatchOperation } from './driver.ts';
+import { type RestoreDriver, type RestoreInput, type RestoreReading } from './driver.ts';
 import { asString, field } from './fields.ts';
 import { parseEntry } from './server-log.ts';
 
@@ -15,15 +21,25 @@ const failedPodsMax = 2;
 /** SQLSTATE cannot_connect_now: the Job tries to connect until the recovery has finished. */
 const startingUpCode = '57P03';
 
-export const recoveryContainers = [jobRole, 'plugin-barman-cloud'] as const;
+/** Keeps the lines of the Job's log that say how far it got. */
+const evidenceName = 'windlass.dev/restored';
+/** At most 2 MB. Uploads are rare on a quiet database, and other lines follow them. */
+const tailLines = 4_000;
+
+export const cloudNativePgRestore: RestoreDriver = {
+  readMark,
+  read,
+  hasTarget: ({ spec }) => field(spec, 'bootstrap', 'recovery', 'recoveryTarget') !== undefined,
+  planCleanup,
+};
 
 /** The fields of a new Cluster's spec. */
 export function toRecoveryFields(source: RestoreSource | null) {
   if (source === null) return {};
-  const { store, archive, backupId, time } = source;
+  const { store, archive, backupId, time, toEnd } = source;
   const target =
     backupId === undefined
-      ? time !== undefined && { targetTime: time }
+      ? time !== undefined && !toEnd && { targetTime: time }
       : { backupID: backupId, targetImmediate: true };
   const recovery = { source: sourceName, database: 'app', owner: 'app' };
   const parameters = { barmanObjectName: store, serverName: archive };
@@ -33,7 +49,7 @@ export function toRecoveryFields(source: RestoreSource | null) {
   };
 }
 
-export function isRestoring({ spec }: ClusterObject): boolean {
+function isRestoring({ spec }: ClusterObject): boolean {
   return field(spec, 'bootstrap', 'recovery', 'source') === sourceName;
 }
 
@@ -41,47 +57,124 @@ export function isRestoring({ spec }: ClusterObject): boolean {
  * Removes the source once the database runs. Otherwise, the operator stops reconciling it when the
  * source's store is deleted. Empty if there is nothing to do.
  */
-export function planRestoreCleanup(resource: ClusterObject): readonly PatchOperation[] {
+function planCleanup(resource: ClusterObject): readonly PatchOperation[] {
   if (!isRestoring(resource) || !field(resource.status, 'readyInstances')) return [];
   return ['/spec/bootstrap', '/spec/externalClusters'].map((path) => ({ op: 'remove', path }));
 }
 
-type RecoveryState =
-  | { readonly kind: 'running' }
-  /** pod: that of the Job, unless the operator has deleted it. */
-  | { readonly kind: 'recovered'; readonly pod: ClusterObject | undefined }
-  | { readonly kind: 'failed'; readonly pod: ClusterObject };
+async function readMark({ resource, pods, readLog }: RestoreInput): Promise<ArchiveMark | null> {
+  const archive = findArchive(resource)?.name;
+  const primary = pods.find(
+    ({ metadata }) => metadata.name === field(resource.status, 'currentPrimary'),
+  );
+  if (archive === undefined || primary === undefined) return null;
+  const log = await readLog(primary, { container: sidecarName, tailLines });
+  const segmentMb = Number(field(resource.spec, 'bootstrap', 'initdb', 'walSegmentSize') ?? 16);
+  for (const line of log.split('\n').toReversed()) {
+    const entry = parseEntry(line);
+    // Timeline, upper half of the position, and segment. Other files have a suffix.
+    const [, high, segment] =
+      /[\dA-F]{8}([\dA-F]{8})([\dA-F]{8})$/.exec(asString(field(entry, 'walName'))) ?? [];
+    const at = new Date(asString(field(entry, 'ts'))).toJSON();
+    if (field(entry, 'msg') !== 'Archived WAL file' || !high || !at) continue;
+    const low = (Number(`0x${segment}`) * segmentMb * 2 ** 20).toString(16).padStart(8, '0');
+    return { archive, lsn: `${Number(`0x${high}`).toString(16)}/${low}`.toUpperCase(), at };
+  }
+  return null;
+}
 
 const getCreation = ({ metadata }: ClusterObject) => metadata.creationTimestamp ?? '';
 const isJob = ({ metadata }: ClusterObject) => metadata.labels?.['cnpg.io/jobRole'] === jobRole;
 const hasData = (pod: ClusterObject) => !isJob(pod) || field(pod.status, 'phase') === 'Succeeded';
 
-/** @param pods all pods of the Cluster */
-export function readRecovery(
-  resource: ClusterObject,
-  pods: readonly ClusterObject[],
-): RecoveryState {
+async function read(
+  source: RestoreSource,
+  { resource, pods, readLog }: RestoreInput,
+): Promise<RestoreReading> {
+  const saved = resource.metadata.annotations?.[evidenceName];
+  if (saved !== undefined) return judge(source, saved, null);
+  const readJob = (pod: ClusterObject) => readLog(pod, { container: jobRole, tailLines });
   // Kubernetes may not have deleted the pods of an earlier attempt yet.
   const own = pods.filter((pod) => getCreation(pod) >= getCreation(resource));
-  if (own.some(hasData)) return { kind: 'recovered', pod: own.filter(hasData).find(isJob) };
+  if (own.some(hasData) || !isRestoring(resource)) {
+    const job = own.filter(hasData).find(isJob);
+    const evidence = job === undefined ? '' : findEvidence(await readJob(job));
+    return judge(source, evidence, evidence === '' ? null : { [evidenceName]: evidence });
+  }
+  const logs = await Promise.all(own.map(readJob));
+  // PostgreSQL pauses, and its pod keeps running.
+  const pause = logs
+    .flatMap((log) => log.split('\n'))
+    .find((line) => line.includes('insufficient parameter settings'));
+  if (pause !== undefined) {
+    const detail = asString(field(parseEntry(pause), 'record', 'detail'));
+    const reason = `The restore failed: ${detail} Delete this database, and restore it again with at least that value in --config.`;
+    return { kind: 'failed', reason };
+  }
+  const isQuiet = (log: string) =>
+    log.includes('recovery ended before configured recovery target') && findGap(source, log) === '';
+  if (source.time !== undefined && logs.some(isQuiet)) return { kind: 'quiet' };
   const pod = own.filter(({ status }) => field(status, 'phase') === 'Failed')[failedPodsMax - 1];
-  return pod === undefined ? { kind: 'running' } : { kind: 'failed', pod };
+  if (pod === undefined) return { kind: 'running' };
+  const log = logs[own.indexOf(pod)] ?? '';
+  const sidecarLog = await readLog(pod, { container: sidecarName, tailLines });
+  const reason = `${explainFailedRecovery(source, [log, sidecarLog])} ${findGap(source, log) ?? ''}`;
+  return { kind: 'failed', reason: reason.trim() };
 }
 
-/**
- * Says how far a restore got. PostgreSQL stops at the first missing WAL file, without an error. Null
- * if the log doesn't show it.
- */
-export function describeRecovery(jobLog: string): string | null {
-  const [, day, clock, zone] =
-    /last completed transaction was at log time (\S+) ([\d:.]+)([+-][\d:]+)/.exec(jobLog) ?? [];
-  if (zone === undefined)
-    return jobLog.includes('redo done at') ? 'It has no transactions after its backup.' : null;
-  const time = new Date(`${day}T${clock}${zone.length === 3 ? `${zone}:00` : zone}`);
-  return `Its last transaction is from ${time.toJSON()}.`;
+const redoLine = /redo done at ([\dA-F]{1,8}\/[\dA-F]{1,8})\b/;
+const transactionLine = /last completed transaction was at log time (\S+) ([\d:.]+)([+-][\d:]+)/;
+
+function findEvidence(log: string): string {
+  return [redoLine, transactionLine].flatMap((line) => line.exec(log)?.[0] ?? []).join('; ');
 }
 
-/** @param logs of a failed pod, one for each of `recoveryContainers` */
+/** Describes what is missing. Empty if the mark was reached, and null if that isn't known. */
+function findGap({ mark }: RestoreSource, log: string): string | null {
+  const end = redoLine.exec(log)?.[1];
+  if (mark === undefined || end === undefined) return null;
+  return toSortable(end) >= toSortable(mark.lsn)
+    ? ''
+    : `It stopped at the WAL position ${end}, but the original had archived ${mark.lsn} by ${mark.at}. A WAL segment is missing or damaged.`;
+}
+
+const toSortable = (lsn: string) => lsn.replaceAll(/\w+/g, (half) => half.padStart(8, '0'));
+
+function judge(
+  source: RestoreSource,
+  evidence: string,
+  annotations: object | null,
+): RestoreReading {
+  const { time, backupId, toEnd, mark } = source;
+  const [, day, clock, zone = ''] = transactionLine.exec(evidence) ?? [];
+  const lastAt = new Date(`${day}T${clock}${zone.length === 3 ? `${zone}:00` : zone}`).toJSON();
+  const last = lastAt ? ` Its last transaction is from ${lastAt}.` : '';
+  if (toEnd && Date.parse(lastAt) > Date.parse(time ?? '')) {
+    const reason = `The original has changed during the restore, which went past ${time}. Retry it.`;
+    return { kind: 'failed', reason };
+  }
+  // PostgreSQL itself fails if it doesn't reach a target.
+  if ((time ?? backupId) !== undefined && !toEnd)
+    return { kind: 'unproven', reason: last.trim(), annotations };
+  const gap = findGap(source, evidence);
+  if (gap === '')
+    return {
+      kind: 'proven',
+      reason: `It has all data that was archived by ${mark?.at}.${last}`,
+      annotations,
+    };
+  if (gap !== null)
+    return { kind: 'short', reason: `The restored data is incomplete. ${gap}${last}`, annotations };
+  const unknown =
+    mark === undefined ? 'how far the original had archived' : 'how far the restore got';
+  return {
+    kind: 'unproven',
+    reason: `Restored, completeness not checked: no log shows ${unknown}.${last}`,
+    annotations,
+  };
+}
+
+/** @param logs of a failed pod, of the Job's container and its sidecar */
 export function explainFailedRecovery(
   { store, archive, time }: RestoreSource,
   logs: readonly string[],

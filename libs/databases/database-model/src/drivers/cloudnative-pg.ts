@@ -3,6 +3,7 @@
  * request objects: Windlass changes the resource itself, and the controller applies the change. The status may
  * still describe the state before the change, so the pods, their logs and the volumes are checked too.
  */
+
 import { AssertionError } from '@windlass/base';
 import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import { type Offer, parseVersion } from '../spec/choose-version.ts';
@@ -28,7 +29,7 @@ import {
   toArchivingPatch,
   toUpdatePatch,
 } from './cloudnative-pg-backups.ts';
-import { toRecoveryFields } from './cloudnative-pg-restore.ts';
+import { cloudNativePgRestore, toRecoveryFields } from './cloudnative-pg-restore.ts';
 import type {
   Change,
   ChangeInput,
@@ -97,7 +98,7 @@ export const cloudNativePgDriver: Driver = {
     },
   },
   adoption: cloudNativePgAdoption,
-  backups: cloudNativePgBackups,
+  backups: { ...cloudNativePgBackups, restore: cloudNativePgRestore },
   connection: ({ resourceName, namespace }) => ({
     host: `${resourceName}-rw.${namespace}.svc`,
     port: 5432,

@@ -1,4 +1,5 @@
 /** A driver runs one engine with one operator. It has everything that differs between them. */
+
 import type { Offer } from '../spec/choose-version.ts';
 import type { OperationType, SpecChange } from '../spec/operations.ts';
 import type {
@@ -13,6 +14,7 @@ import type {
   Reading,
   RequestReading,
 } from '../spec/types.ts';
+import { type ArchiveMark, type RestoreSource } from '../spec/types.ts';
 
 export type Driver = {
   readonly engine: Engine;
@@ -117,6 +119,8 @@ export type BackupDriver = {
     /** The archive of a backup or schedule; null if Windlass hasn't recorded it. */
     readonly readArchive: (object: ClusterObject) => Archive | null;
   } | null;
+  /** How to follow and check a restore from an archive. Null if the operator has no archives. */
+  readonly restore: RestoreDriver | null;
   /** What must exist before the operation writes anything. */
   readonly listRequirements: (
     operation: PlannedChange,
@@ -133,6 +137,40 @@ export type BackupDriver = {
   readonly backupSelector: (resourceName: string) => string;
   readonly readBackup: (backup: ClusterObject) => Backup;
 };
+
+/** Returns the end of a container's log; empty if it can't be read. */
+export type LogReader = (
+  pod: ClusterObject,
+  options: { readonly container: string; readonly tailLines: number },
+) => Promise<string>;
+
+/** A resource with all its pods, including those of Jobs. */
+export type RestoreInput = {
+  readonly resource: ClusterObject;
+  readonly pods: readonly ClusterObject[];
+  readonly readLog: LogReader;
+};
+
+export type RestoreDriver = {
+  /** Null if the log doesn't show it. */
+  readonly readMark: (original: RestoreInput) => Promise<ArchiveMark | null>;
+  readonly read: (source: RestoreSource, copy: RestoreInput) => Promise<RestoreReading>;
+  /** Whether the resource stops at a time or a backup, before the end of the archive. */
+  readonly hasTarget: (resource: ClusterObject) => boolean;
+  /** Makes a running database independent of its source. Empty if there is nothing to do. */
+  readonly planCleanup: (resource: ClusterObject) => readonly PatchOperation[];
+};
+
+export type RestoreReading =
+  /** quiet: the archive is complete, but has no transaction after the requested time. */
+  | { readonly kind: 'running' | 'quiet' }
+  | { readonly kind: 'failed'; readonly reason: string }
+  /** The volume has data. `annotations` keep the evidence, because the operator deletes the log. */
+  | {
+      readonly kind: 'proven' | 'unproven' | 'short';
+      readonly reason: string;
+      readonly annotations: object | null;
+    };
 
 export type PlannedChange = Pick<ChangeInput, 'type' | 'change' | 'spec'>;
 

@@ -6,14 +6,6 @@ export {
   type RecoveryWindow,
 } from './cloudnative-pg-archive.ts';
 export { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
-export {
-  describeRecovery,
-  explainFailedRecovery,
-  isRestoring,
-  planRestoreCleanup,
-  readRecovery,
-  recoveryContainers,
-} from './cloudnative-pg-restore.ts';
 export type {
   Archive,
   Backup,
@@ -26,6 +18,8 @@ export type {
   LiveState,
   RequestDriver,
   RequestInput,
+  RestoreInput,
+  RestoreReading,
   ScheduleWrite,
   SecretReference,
 } from './driver.ts';

@@ -70,6 +70,7 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
       restoreKind: restores,
     },
     store: null,
+    restore: null,
     listRequirements,
     schedules: {
       kind: configurations,

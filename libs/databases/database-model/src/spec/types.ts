@@ -46,6 +46,23 @@ export type RestoreSource = Partial<BackupReference> & {
   readonly backupId?: string;
   /** RFC 3339, in UTC. */
   readonly time?: string;
+  /** How far the archive went when the restore was accepted. Missing if that isn't known. */
+  readonly mark?: ArchiveMark;
+  /** The restore has reached the mark, which has this time. */
+  readonly provenUntil?: string;
+  /** The restore has stopped before the mark. */
+  readonly isIncomplete?: true;
+  /** The archive has no transaction after `time`, so all of it is read. */
+  readonly toEnd?: true;
+};
+
+/** The last WAL segment that a database has uploaded. */
+export type ArchiveMark = {
+  readonly archive: string;
+  /** Where the segment starts, such as `1/0A000000`. */
+  readonly lsn: string;
+  /** When it was uploaded. RFC 3339, in UTC. */
+  readonly at: string;
 };
 
 export type BackupReference = {

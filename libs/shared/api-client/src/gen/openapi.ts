@@ -4485,6 +4485,21 @@ export interface components {
                     backupId?: string;
                     namespace?: string;
                     repository?: string;
+                    /**
+                     * Format: date-time
+                     * @description It has all data that the original had archived by this time.
+                     */
+                    provenUntil?: string;
+                    /** @description It lacks data that the original had archived. */
+                    isIncomplete?: boolean;
+                    /** @description Nothing had changed since `time`. */
+                    toEnd?: boolean;
+                    /** @description The original's last archived WAL segment, and its upload time. */
+                    mark?: {
+                        archive: string;
+                        lsn: string;
+                        at: string;
+                    };
                 } | null;
             };
             /**
@@ -4610,6 +4625,21 @@ export interface components {
                     backupId?: string;
                     namespace?: string;
                     repository?: string;
+                    /**
+                     * Format: date-time
+                     * @description It has all data that the original had archived by this time.
+                     */
+                    provenUntil?: string;
+                    /** @description It lacks data that the original had archived. */
+                    isIncomplete?: boolean;
+                    /** @description Nothing had changed since `time`. */
+                    toEnd?: boolean;
+                    /** @description The original's last archived WAL segment, and its upload time. */
+                    mark?: {
+                        archive: string;
+                        lsn: string;
+                        at: string;
+                    };
                 } | null;
             };
             /**
@@ -4714,6 +4744,21 @@ export interface components {
                     backupId?: string;
                     namespace?: string;
                     repository?: string;
+                    /**
+                     * Format: date-time
+                     * @description It has all data that the original had archived by this time.
+                     */
+                    provenUntil?: string;
+                    /** @description It lacks data that the original had archived. */
+                    isIncomplete?: boolean;
+                    /** @description Nothing had changed since `time`. */
+                    toEnd?: boolean;
+                    /** @description The original's last archived WAL segment, and its upload time. */
+                    mark?: {
+                        archive: string;
+                        lsn: string;
+                        at: string;
+                    };
                 } | null;
             };
             allowedOperations: ("create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt")[];

@@ -260,6 +260,7 @@ CREATE TABLE databases (
   backup_store_missing  boolean        NOT NULL DEFAULT false,
   archiving_fails_since timestamptz(3),
   last_restored_at      timestamptz(3),
+  archive_mark          jsonb,
   adopted               jsonb,
   restore_failed_at     timestamptz(3),
   restore_failure       text           NOT NULL DEFAULT ''
