@@ -251,6 +251,7 @@ function buildRouteDeps(
       ...shared,
       databases,
       listReleaseCommands: requests.listDatabaseReleaseCommands,
+      allowedExtensions: settings.databaseExtensions,
       listUsers: requests.listDatabaseUsers,
       namespaceAdmission: createNamespaceAdmission(policy),
       adoptionAdmission: createAdoptionAdmission(policy),

@@ -236,6 +236,14 @@ const safetySettings = {
     max: 1_000_000,
     description: 'Databases per user, including deleted ones whose data is kept; 0: no limit.',
   }),
+  databaseExtensions: setting.list({
+    env: 'DATABASE_EXTENSIONS',
+    default: ['vector', 'postgis'],
+    itemPattern: /^(?!(pg_stat_statements|pgaudit)$)[\w-]{1,63}$/,
+    itemForm: 'names of extensions, except pg_stat_statements and pgaudit',
+    description:
+      'PostgreSQL extensions that users may add to their databases. A superuser installs them, so list only those that you trust.',
+  }),
   quotaDatabaseStorageMax: setting.integer({
     env: 'QUOTA_DATABASE_STORAGE_MAX',
     default: 10_995_116_277_760,

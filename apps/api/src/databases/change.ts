@@ -23,7 +23,7 @@ import { requireRole } from '../common/auth/roles.ts';
 import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { findOffer } from './catalogue.ts';
-import { requireNoConflict, toSpecChange } from './check-operation.ts';
+import { requireAllowedExtensions, requireNoConflict, toSpecChange } from './check-operation.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { invalidChange, noDatabase, noOperation } from './errors.ts';
@@ -120,6 +120,7 @@ async function acceptOperation(
     const change = { ...operation.change, ...(version && { version }) };
     const problems = findChangeProblems(database, spec, change, offers);
     if (problems.length > 0) throw invalidChange(problems);
+    requireAllowedExtensions(deps, spec, change);
     return enqueueOperation(tx, context, queue, { ...operation, change });
   });
   return completeOperation(deps, command, target, outcome);

@@ -1,8 +1,15 @@
 /** Checks an operation: its fields, and whether the state of the database allows it. */
 
-import { findConflict, operationRules, type SpecChange } from '@windlass/database-model';
+import {
+  type DatabaseSpec,
+  findConflict,
+  operationRules,
+  type SpecChange,
+} from '@windlass/database-model';
 import { type DatabaseRecord, type PlannedOperation } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { type DatabaseDeps } from './dependencies.ts';
+import { invalidChange } from './errors.ts';
 import type { StartOperationBody } from './schemas/operation.ts';
 
 /** @throws WindlassError if the body lacks a field of its type, or has one of another type */
@@ -26,4 +33,18 @@ export function toSpecChange({ type, ...given }: StartOperationBody): SpecChange
 export function requireNoConflict(operation: PlannedOperation, database: DatabaseRecord): void {
   const conflict = findConflict(operation, database);
   if (conflict !== null) throw new WindlassError('conflict', conflict);
+}
+
+/** A database and its copies keep the extensions that were allowed earlier. */
+export function requireAllowedExtensions(
+  { allowedExtensions }: DatabaseDeps,
+  spec: DatabaseSpec,
+  { extensions = [] }: SpecChange,
+): void {
+  const name = extensions.find(
+    (each) => ![...allowedExtensions, ...spec.extensions].includes(each),
+  );
+  if (name === undefined) return;
+  const message = `must not contain ${name}. DATABASE_EXTENSIONS allows: ${allowedExtensions.join(', ') || 'none'}`;
+  throw invalidChange([{ field: 'extensions', message }]);
 }

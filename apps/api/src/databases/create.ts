@@ -19,6 +19,7 @@ import { buildNamespaceContext } from '../common/auth/namespaces.ts';
 import { type Caller } from '../common/http/caller.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
+import { requireAllowedExtensions } from './check-operation.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { chooseArchiveVersion, findRestore, type Restore } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
@@ -44,6 +45,9 @@ export async function prepareCreation(
     ...(source?.from.archive && { version: chooseArchiveVersion(source, offer, sent.version) }),
   };
   const namespace = requested ?? source?.database?.namespace ?? deps.defaultNamespace;
+  requireAllowedExtensions(deps, source?.database?.spec ?? defaultSpec, spec);
+  if (offer === null && spec.extensions.length > 0)
+    throw new WindlassError('unavailable', "Extensions need CloudNativePG, which can't be found.");
   requireValidSpec(body, spec, offer, source);
   const rejection = deps.namespaceAdmission(buildNamespaceContext(caller, namespace));
   if (rejection !== null) throw rejection;
@@ -107,10 +111,10 @@ function requireValidSpec(
 ): void {
   // Compares the spec with itself, because rules such as "storage can only grow" only apply to
   // changes. Parameters count as new, unless the backup's database has them.
-  const { replicas, config, backupSchedule } = spec;
+  const { replicas, config, backupSchedule, extensions } = spec;
   const original = source?.database?.spec ?? defaultSpec;
   const target = { engine, operator: offer?.driver.operator ?? null };
-  const change = { replicas, config, backupSchedule };
+  const change = { replicas, config, backupSchedule, ...(extensions.length > 0 && { extensions }) };
   const problems = [
     ...findChangeProblems(target, { ...spec, config: original.config }, change, null),
   ];

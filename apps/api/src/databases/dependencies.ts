@@ -21,6 +21,7 @@ export type DatabaseDeps = {
   readonly onCommitted: (name: string) => void;
   readonly namespaceAdmission: NamespaceAdmission;
   readonly adoptionAdmission: AdoptionAdmission;
+  readonly allowedExtensions: readonly string[];
   readonly defaultNamespace: string;
   readonly limits: Pick<OperationContext, 'quota' | 'openOperationsMax' | 'deadlineMs'>;
 };

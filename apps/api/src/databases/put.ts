@@ -21,7 +21,7 @@ import type { Transaction } from '@windlass/postgres';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { findOffer } from './catalogue.ts';
-import { requireNoConflict } from './check-operation.ts';
+import { requireAllowedExtensions, requireNoConflict } from './check-operation.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
@@ -99,6 +99,7 @@ async function acceptPut(
       const isTaken =
         method === 'POST' && (database.status === 'present' || body.restore !== undefined);
       if (isTaken) return { kind: 'name-taken', own: isOwn(database, context) ? database : null };
+      requireAllowedExtensions(deps, database.spec, body);
       return updateExisting(tx, command, context, database, body, offer?.offers ?? null);
     }
     // The database still existed before the transaction.

@@ -222,3 +222,16 @@ it('shows who uses a database, and what is possible after its queue', async () =
   });
   expect((await read()).body.allowedOperations).toContain('scale');
 });
+
+it.each([
+  ['vector', 'CloudNativePG'],
+  ['file_fdw', 'DATABASE_EXTENSIONS'],
+])('rejects the extension %s because of %s', async (name, cause) => {
+  const body = { engine: 'postgres', extensions: [name] };
+  const errors = [{ field: 'extensions', message: expect.stringContaining(cause) }];
+  await api.call('dora', 'PUT', `${path}/plain`, { body: { engine: 'postgres' } });
+  for (const target of ['plain', 'new'])
+    expect((await api.call('dora', 'PUT', `${path}/${target}`, { body })).body).toMatchObject({
+      errors,
+    });
+});

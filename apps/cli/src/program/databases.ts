@@ -29,6 +29,11 @@ const fields = {
     new Option('--config <name=value>', 'engine parameter; repeatable, or "none"').argParser(
       parseParameter,
     ),
+  extensions: () =>
+    new Option(
+      '--extensions <names>',
+      'PostgreSQL extensions, separated by commas, or "none"',
+    ).argParser((text) => (text === 'none' ? [] : text.split(','))),
   backupSchedule: () => new Option('--backup-schedule <cron>', 'cron schedule in UTC, or "none"'),
 };
 
@@ -43,6 +48,11 @@ const operations: Readonly<Record<Type, Operation>> = {
   update: ['Upgrade the engine (irreversible)', '--version 17.2', 'version'],
   restart: ['Restart the pods'],
   reconfigure: ['Replace all engine parameters', '--config max_connections=200', 'config'],
+  'set-extensions': [
+    'Install PostgreSQL extensions\nRemoving a name drops nothing.',
+    '--extensions vector,postgis',
+    'extensions',
+  ],
   'rotate-credentials': ['Set a new password, and restart the deployments that use it'],
   backup: ['Create a backup now'],
   'schedule-backups': [

@@ -107,6 +107,7 @@ export function databaseDocument(database: Schemas['Database']): object {
     namespace,
     engine,
     ...Object.fromEntries(set),
+    ...(spec.extensions.length > 0 && { extensions: spec.extensions }),
     ...(backupSchedule === null && spec.backupsDeclined && { backupSchedule }),
     deletionProtection,
   };

@@ -21,6 +21,7 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
       storage: '20Gi',
       storageClass: null,
       config: {},
+      extensions: [],
       halted: false,
       backupSchedule: '0 3 * * *',
       backupsDeclined: false,

@@ -225,11 +225,11 @@ async function applyBackupObjects(
   { database, operation, driver, spec, resource, backupObjects }: OperationContext,
 ): Promise<void> {
   for (const { kind } of backupObjects) {
-    const manifest = required(driver.backups.objects, 'a driver with backup objects').make(kind, {
+    const manifest = driver.backups.objects.make(kind, {
       identity: toIdentity(database),
       spec: { ...spec, ...operation.change },
       owner: required(resource, 'the resource'),
-      encryptionSecret: required(backupSecret, 'the backup Secret'),
+      encryptionSecret: backupSecret,
     });
     await kube.apply(kind, manifest, { fieldManager, signal, force: true });
   }

@@ -123,7 +123,7 @@ async function checkExpansion(
 /** An earlier attempt may already have created the database that a backup is restored into. */
 async function checkRestore(cluster: Cluster, context: OperationContext): Promise<string | null> {
   const { driver, resource, backupObjects } = context;
-  const restore = backupObjects.find(({ kind }) => kind === driver.backups.objects?.restoreKind);
+  const restore = backupObjects.find(({ kind }) => kind === driver.backups.objects.restoreKind);
   if (restore === undefined) return null;
   const hasData =
     resource === null

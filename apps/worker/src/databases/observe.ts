@@ -50,7 +50,7 @@ export type OperationContext = Omit<DatabaseLease, 'operation'> & {
   readonly resource: KubeObject | null;
   /** The operation's request to the operator, such as a PostgresOpsRequest. */
   readonly request: KubeObject | null;
-  /** What the operation needs from KubeStash: the configuration of backups, or a restore. */
+  /** What the operation needs besides the resource: see `BackupObjectDriver`. */
   readonly backupObjects: readonly {
     readonly kind: ObjectKind;
     readonly reading: BackupObjectReading | null;
@@ -113,7 +113,9 @@ async function readResourceState(
     return resource.metadata.deletionTimestamp === undefined ? 'present' : 'terminating';
   // The operator would take the volume of an abandoned restore for that of the next attempt.
   const restores = operation.type === OperationType.Create && spec.restoredFrom?.archive;
-  return restores && (await findData(cluster, context)).length > 0 ? 'terminating' : 'absent';
+  if (!restores) return 'absent';
+  const hasObjects = context.backupObjects.some(({ reading }) => reading !== null);
+  return hasObjects || (await findData(cluster, context)).length > 0 ? 'terminating' : 'absent';
 }
 
 export async function findRequest(
@@ -132,13 +134,15 @@ async function findBackupObjects(
   { database, operation, driver, spec }: Omit<OperationContext, 'request' | 'backupObjects'>,
 ): Promise<OperationContext['backupObjects']> {
   const { objects } = driver.backups;
-  if (objects === null) return [];
   const { namespace, resourceName: name } = database;
   const { type, change } = operation;
   return Promise.all(
     objects.getKinds({ type, change, spec }).map(async (kind) => {
       const object = await findObject(kube, kind, { namespace, name, signal });
-      return { kind, reading: object === null ? null : objects.read(object) };
+      return {
+        kind,
+        reading: object === null ? null : objects.read(object, { ...spec, ...change }),
+      };
     }),
   );
 }

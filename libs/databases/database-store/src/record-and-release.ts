@@ -103,7 +103,7 @@ async function recordRestore(
   { database, operation }: DatabaseLease,
   update: DatabaseUpdate,
 ) {
-  const { config, memory, restoredFrom, storage } = update.spec ?? database.spec;
+  const { config, extensions, memory, restoredFrom, storage } = update.spec ?? database.spec;
   const {
     archive,
     backupId,
@@ -131,7 +131,7 @@ async function recordRestore(
              restore_failure = ${truncateMessage(progress.reason)}
        WHERE id = ${databaseId}
          AND (${isIncomplete} OR spec -> 'config' = ${toSanitizedJson(config)}::jsonb
-              AND spec @> ${toSanitizedJson({ memory, storage })}::jsonb)`;
+              AND spec @> ${toSanitizedJson({ extensions, memory, storage })}::jsonb)`;
   }
 }
 

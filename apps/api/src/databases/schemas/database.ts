@@ -119,6 +119,7 @@ const specSchema = Type.Object({
     type: 'object',
     additionalProperties: { type: 'string' },
   }),
+  extensions: Type.Array(Type.String()),
   halted: Type.Boolean(),
   backupSchedule: nullableText('Cron schedule in UTC; null: no regular backups.'),
   backupsDeclined: Type.Boolean({

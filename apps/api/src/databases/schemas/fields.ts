@@ -69,6 +69,14 @@ export const changeable = {
   memory: Type.Optional(quantity('memory', 'Memory for each replica')),
   storage: Type.Optional(quantity('storage', "Size of each replica's volume; it can only grow")),
   config: Type.Optional(configSchema),
+  extensions: Type.Optional(
+    Type.Array(Type.String({ maxLength: 63 }), {
+      maxItems: 50,
+      uniqueItems: true,
+      description:
+        'PostgreSQL extensions, such as vector. Only with CloudNativePG, and an image that has them. Removing a name drops nothing.',
+    }),
+  ),
 };
 
 export const scheduleSchema = Type.Unsafe<string | null>({

@@ -34,7 +34,7 @@ export const startOperationSchema = Type.Object(
     $id: 'StartOperation',
     additionalProperties: false,
     description:
-      'Fields by type: scale needs replicas; resize needs cpu, memory or both; grow needs storage; update needs version; reconfigure needs the complete config; schedule-backups needs backupSchedule. The others have no fields.',
+      'Fields by type: scale needs replicas; resize needs cpu, memory or both; grow needs storage; update needs version; reconfigure needs the complete config; set-extensions needs all extensions; schedule-backups needs backupSchedule. The others have no fields.',
     examples: [
       { type: 'scale', replicas: 3 },
       { type: 'grow', storage: '20Gi' },

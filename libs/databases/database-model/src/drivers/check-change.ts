@@ -22,6 +22,9 @@ export function checkChange(
     const message = `must be at least ${spec.storage}: volumes can't shrink`;
     problems.push({ field: 'storage', message, limit: spec.storage });
   }
+  if (change.extensions !== undefined && driver.operator !== Operator.CloudNativePg) {
+    problems.push({ field: 'extensions', message: 'must be left out: they need CloudNativePG' });
+  }
   // The start doesn't matter: a schedule that runs once also repeats.
   const run =
     typeof change.backupSchedule === 'string' && nextRun(change.backupSchedule, new Date(0));

@@ -24,6 +24,7 @@ import { toManifest, toObjectKind, toOwnerReferences } from './manifests.ts';
 const group = 'postgresql.cnpg.io';
 export const cloudNativePgKinds = {
   clusters: toObjectKind(group, 'v1', 'Cluster'),
+  databases: toObjectKind(group, 'v1', 'Database'),
   backups: toObjectKind(group, 'v1', 'Backup'),
   schedules: toObjectKind(group, 'v1', 'ScheduledBackup'),
   stores: toObjectKind('barmancloud.cnpg.io', 'v1', 'ObjectStore'),
@@ -38,7 +39,7 @@ const clusterLabel = 'cnpg.io/cluster';
 /** How long a stopping server waits for its clients, while it rejects new ones. The default is 180. */
 const smartShutdownSeconds = 15;
 
-export const cloudNativePgBackups: Omit<BackupDriver, 'restore'> = {
+export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
   sessions: {
     kind: backups,
     // Without an owner, so that it outlives the database.
@@ -52,7 +53,6 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'restore'> = {
     getTargetName,
     getChange: () => ({}),
   },
-  objects: null,
   store: { kind: stores, defaultName: defaultStoreName, readPath, findArchive, readArchive },
   listRequirements: ({ type, change, spec }, resource) => {
     const writesSchedule = isCreation(type) || type === OperationType.ScheduleBackups;

@@ -29,6 +29,7 @@ import {
   toArchivingPatch,
   toUpdatePatch,
 } from './cloudnative-pg-backups.ts';
+import { cloudNativePgExtensions } from './cloudnative-pg-extensions.ts';
 import { cloudNativePgRestore, toRecoveryFields } from './cloudnative-pg-restore.ts';
 import type {
   Change,
@@ -98,7 +99,11 @@ export const cloudNativePgDriver: Driver = {
     },
   },
   adoption: cloudNativePgAdoption,
-  backups: { ...cloudNativePgBackups, restore: cloudNativePgRestore },
+  backups: {
+    ...cloudNativePgBackups,
+    objects: cloudNativePgExtensions,
+    restore: cloudNativePgRestore,
+  },
   connection: ({ resourceName, namespace }) => ({
     host: `${resourceName}-rw.${namespace}.svc`,
     port: 5432,
@@ -290,6 +295,8 @@ function findMarker({ acceptedAt }: ChangeInput, { spec }: ClusterObject): Marke
 
 function progress(input: ChangeInput, live: LiveState): ChangeProgress {
   if (input.type === OperationType.ScheduleBackups) return readArchivingProgress(input, live);
+  // Only its Database changes.
+  if (input.type === OperationType.SetExtensions) return 'reached';
   if (!isWritten(input, live)) return 'unwritten';
   const logged = readProgressFromLogs(input, live);
   if (logged !== 'reached') return logged;

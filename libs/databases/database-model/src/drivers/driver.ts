@@ -105,8 +105,8 @@ type ChangeDriver = {
 export type BackupDriver = {
   /** Requests for a single backup. */
   readonly sessions: RequestDriver;
-  /** Objects that an operation creates first, and then waits for. Null if there are none. */
-  readonly objects: BackupObjectDriver | null;
+  /** Objects that an operation creates first, and then waits for. */
+  readonly objects: BackupObjectDriver;
   /** Where archives are kept. Null if the operator has no archives. */
   readonly store: {
     readonly kind: ObjectKind;
@@ -174,12 +174,13 @@ export type RestoreReading =
 
 export type PlannedChange = Pick<ChangeInput, 'type' | 'change' | 'spec'>;
 
-/** The configuration of the backups, and a restore. They have the same name as the database's resource. */
-type BackupObjectDriver = {
+/** The configuration of backups, a restore, or extensions. They have the name of the database's resource. */
+export type BackupObjectDriver = {
   readonly getKinds: (operation: PlannedChange) => readonly ObjectKind[];
   readonly make: (kind: ObjectKind, input: BackupObjectInput) => Manifest;
-  readonly read: (object: ClusterObject) => BackupObjectReading;
-  readonly restoreKind: ObjectKind;
+  /** Null if it doesn't have the values of this spec yet. */
+  readonly read: (object: ClusterObject, spec: DatabaseSpec) => BackupObjectReading | null;
+  readonly restoreKind: ObjectKind | null;
 };
 
 /** `problem` is the reason for the user if it is missing. */
@@ -210,7 +211,8 @@ export type BackupObjectInput = {
   readonly spec: DatabaseSpec;
   /** The database's resource. Kubernetes deletes the backup object together with it. */
   readonly owner: ClusterObject;
-  readonly encryptionSecret: SecretReference;
+  /** Set if `listRequirements` asks for it. */
+  readonly encryptionSecret: SecretReference | null;
 };
 
 /** A Secret in any namespace. */

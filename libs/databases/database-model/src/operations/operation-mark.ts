@@ -15,7 +15,7 @@ import {
 export const markName = 'windlass.dev/operation';
 
 /** The fields that operations change, and that `Driver.read` doesn't return. */
-type UnreadFields = Pick<DatabaseSpec, 'config' | 'backupSchedule'>;
+type UnreadFields = Pick<DatabaseSpec, 'config' | 'extensions' | 'backupSchedule'>;
 
 export type OperationMark = {
   /** IDs sort by time. */
@@ -30,10 +30,13 @@ export function toMarkAnnotations(
   { id, type, change }: Pick<OperationMark, 'id' | 'type'> & { readonly change: SpecChange },
   spec: DatabaseSpec,
 ): Readonly<Record<string, string>> {
-  const [before, after] = [spec, { ...spec, ...change }].map(({ config, backupSchedule }) => ({
-    config,
-    backupSchedule,
-  }));
+  const [before, after] = [spec, { ...spec, ...change }].map(
+    ({ config, extensions, backupSchedule }) => ({
+      config,
+      extensions,
+      backupSchedule,
+    }),
+  );
   return { [markName]: JSON.stringify({ id, type, before, after }) };
 }
 
@@ -59,10 +62,11 @@ function parseJson(text: string): unknown {
 
 function isUnreadFields(value: unknown): value is UnreadFields {
   if (!isObject(value)) return false;
-  const { config, backupSchedule } = value;
+  const { config, extensions, backupSchedule } = value;
   return (
     isObject(config) &&
-    Object.values(config).every((each) => typeof each === 'string') &&
+    Array.isArray(extensions) &&
+    [...Object.values(config), ...extensions].every((each) => typeof each === 'string') &&
     (backupSchedule === null || typeof backupSchedule === 'string')
   );
 }
@@ -82,10 +86,11 @@ export function readMarkedSpec(
   const isRunning = phase === RequestPhase.Pending || phase === RequestPhase.Progressing;
   const isEffective =
     driver.getMethod(type) !== 'request' || isRunning || phase === RequestPhase.Successful;
-  const { config, backupSchedule } = isEffective ? after : before;
+  const { config, extensions, backupSchedule } = isEffective ? after : before;
   const { version, ...found } = driver.read(resource).spec;
   return {
     config,
+    extensions,
     backupSchedule,
     ...found,
     // Empty until the operator has chosen one.

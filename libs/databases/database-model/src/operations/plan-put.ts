@@ -85,8 +85,13 @@ export function planPut(
     const operations = [{ type: creation, change: first }, ...planOperations(spec, later)];
     return ok({ spec: applyChange(spec, first), operations });
   }
-  const operations = planOperations(spec, change);
-  const first = creation === null ? [] : [{ type: creation, change: {} }];
+  // An extension that the image lacks would make the creation fail again.
+  const early = pick(change, (field) => field === 'extensions' && creation !== null);
+  const operations = planOperations(
+    spec,
+    pick(change, (field) => !(field in early)),
+  );
+  const first = creation === null ? [] : [{ type: creation, change: early }];
   return ok({ spec: null, operations: [...first, ...operations] });
 }
 
@@ -169,10 +174,18 @@ function unchangeable(field: string, value: string): SpecProblem {
  * only when it is ready. New parameters may need the new version, and more memory. New replicas come
  * late, so that they start with all other changes.
  */
-const { Grow, Resize, Update, Reconfigure, Scale, ScheduleBackups } = OperationType;
-const defaultOrder = [Grow, Resize, Update, Reconfigure, Scale, ScheduleBackups];
+const { Grow, Resize, Update, Reconfigure, SetExtensions, Scale, ScheduleBackups } = OperationType;
+const defaultOrder = [Grow, Resize, Update, Reconfigure, SetExtensions, Scale, ScheduleBackups];
 /** The old parameters may not fit into less memory. */
-const orderForLessMemory = [Grow, Update, Reconfigure, Resize, Scale, ScheduleBackups];
+const orderForLessMemory = [
+  Grow,
+  Update,
+  Reconfigure,
+  Resize,
+  SetExtensions,
+  Scale,
+  ScheduleBackups,
+];
 
 function planOperations(spec: DatabaseSpec, change: SpecChange): readonly Operation[] {
   const hasLessMemory = isLarger(spec.memory, change.memory ?? spec.memory);

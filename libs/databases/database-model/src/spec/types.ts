@@ -23,6 +23,8 @@ export type DatabaseSpec = {
   readonly storageClass: string | null;
   /** The engine's own parameters, such as `max_connections`. */
   readonly config: Readonly<Record<string, string>>;
+  /** PostgreSQL extensions, in the order of their installation. Removing a name drops nothing. */
+  readonly extensions: string[];
   /** True: no pods run, but the data is kept. */
   readonly halted: boolean;
   /** Schedule of regular backups: cron format with five fields, UTC. Null: no regular backups. */
@@ -80,6 +82,7 @@ export const defaultSpec: DatabaseSpec = {
   storage: '10Gi',
   storageClass: null,
   config: {},
+  extensions: [],
   halted: false,
   backupSchedule: null,
   backupsDeclined: false,

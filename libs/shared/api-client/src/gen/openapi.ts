@@ -4334,6 +4334,8 @@ export interface components {
             config?: {
                 [key: string]: string;
             };
+            /** @description PostgreSQL extensions, such as vector. Only with CloudNativePG, and an image that has them. Removing a name drops nothing. */
+            extensions?: string[];
             /** @description Can't be changed later. */
             storageClass?: string;
             /** @description Prevents the deletion of the database. */
@@ -4353,7 +4355,7 @@ export interface components {
             };
         };
         /**
-         * @description Fields by type: scale needs replicas; resize needs cpu, memory or both; grow needs storage; update needs version; reconfigure needs the complete config; schedule-backups needs backupSchedule. The others have no fields.
+         * @description Fields by type: scale needs replicas; resize needs cpu, memory or both; grow needs storage; update needs version; reconfigure needs the complete config; set-extensions needs all extensions; schedule-backups needs backupSchedule. The others have no fields.
          * @example {
          *       "type": "scale",
          *       "replicas": 3
@@ -4371,7 +4373,7 @@ export interface components {
              * @description The kind of operation.
              * @enum {string}
              */
-            type: "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate";
+            type: "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate";
             /** @description Version that the operator offers, such as 17.2. `GET /api/v1/databases/engines` lists them. */
             version?: string;
             /** @description Number of pods, each with a copy of the data. */
@@ -4386,6 +4388,8 @@ export interface components {
             config?: {
                 [key: string]: string;
             };
+            /** @description PostgreSQL extensions, such as vector. Only with CloudNativePG, and an image that has them. Removing a name drops nothing. */
+            extensions?: string[];
             /** @description Backup schedule: a cron schedule in UTC, as Kubernetes reads it, such as `0 3 * * *`; null: backups on demand only. */
             backupSchedule?: string | null;
         };
@@ -4469,6 +4473,7 @@ export interface components {
                 config: {
                     [key: string]: string;
                 };
+                extensions: string[];
                 halted: boolean;
                 /** @description Cron schedule in UTC; null: no regular backups. */
                 backupSchedule: string | null;
@@ -4609,6 +4614,7 @@ export interface components {
                 config: {
                     [key: string]: string;
                 };
+                extensions: string[];
                 halted: boolean;
                 /** @description Cron schedule in UTC; null: no regular backups. */
                 backupSchedule: string | null;
@@ -4728,6 +4734,7 @@ export interface components {
                 config: {
                     [key: string]: string;
                 };
+                extensions: string[];
                 halted: boolean;
                 /** @description Cron schedule in UTC; null: no regular backups. */
                 backupSchedule: string | null;
@@ -4761,7 +4768,7 @@ export interface components {
                     };
                 } | null;
             };
-            allowedOperations: ("create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt")[];
+            allowedOperations: ("create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt")[];
             /** @description The deployments in its namespace that name it, as far as you can see them. */
             usedBy: string[];
         };
@@ -4780,7 +4787,7 @@ export interface components {
              * @description The kind of operation.
              * @enum {string}
              */
-            type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
+            type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
             /** @description The changed fields of the database's spec. */
             change: {
                 [key: string]: unknown;
@@ -4875,6 +4882,8 @@ export interface components {
             config?: {
                 [key: string]: string;
             };
+            /** @description PostgreSQL extensions, such as vector. Only with CloudNativePG, and an image that has them. Removing a name drops nothing. */
+            extensions?: string[];
             /** @description Can't be changed later. */
             storageClass?: string;
             /** @description Prevents the deletion of the database. */
@@ -4916,7 +4925,7 @@ export interface components {
                  * @description The kind of operation.
                  * @enum {string}
                  */
-                type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
+                type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
                 /** @description The changed fields of the database's spec. */
                 change: {
                     [key: string]: unknown;
@@ -10841,7 +10850,7 @@ export interface operations {
         parameters: {
             query?: {
                 /** @description Only operations of this type. */
-                type?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
+                type?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
                 /** @description Items per page. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */

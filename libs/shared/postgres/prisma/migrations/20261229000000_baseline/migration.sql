@@ -279,7 +279,7 @@ CREATE TABLE database_operations (
   type         text           NOT NULL CHECK (type IN
     ('create', 'delete', 'scale', 'resize', 'grow', 'update', 'restart', 'reconfigure',
      'rotate-credentials', 'halt', 'resume', 'recreate', 'backup', 'schedule-backups',
-     'adopt', 'unadopt')),
+     'set-extensions', 'adopt', 'unadopt')),
   change       jsonb          NOT NULL,
   removes_data boolean        NOT NULL DEFAULT false,
   origin       text           NOT NULL DEFAULT 'user' CHECK (origin IN ('user', 'drift')),
