@@ -10,7 +10,7 @@ import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { type Document, databaseBody, deploymentBody, formatDocument } from '../text/documents.ts';
-import { finishOperation } from './databases.ts';
+import { finishOperation, warnIfArchiveEnds } from './databases.ts';
 import { checkFirst, createDryRun } from './dry-run.ts';
 import { mapDocuments, resolveDocuments } from './files.ts';
 import { fetchDatabase } from './names.ts';
@@ -68,6 +68,7 @@ async function applyDatabase(
 ) {
   const { name, body } = document;
   const options = { ...given, wait: given.wait || isNeeded };
+  await warnIfArchiveEnds(session, name, databaseBody(body));
   const put = await session.api.putDatabase(name, databaseBody(body));
   const operations: Schemas['DatabaseOperation'][] = [];
   for (const each of put.operations) operations.push(await finishOperation(session, each, options));

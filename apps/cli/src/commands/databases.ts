@@ -1,4 +1,5 @@
 /** `db`: starts an operation, and waits for it to finish. */
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier, shortName, toNameArguments } from '@windlass/base';
 import { Failure } from '../failure.ts';
@@ -6,7 +7,14 @@ import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { formatValue } from '../text/lines.ts';
 import { assertValid } from './deployments.ts';
-import { defined, inNamespace, parseObjectName, resolveName, withId } from './names.ts';
+import {
+  defined,
+  fetchDatabase,
+  inNamespace,
+  parseObjectName,
+  resolveName,
+  withId,
+} from './names.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
@@ -106,7 +114,9 @@ export async function operate(
   body: Schemas['StartOperation'],
   options: WaitOptions,
 ) {
-  const init = { ...withId(await resolveName(session, 'database', name)), body };
+  const id = await resolveName(session, 'database', name);
+  await warnIfArchiveEnds(session, id, body);
+  const init = { ...withId(id), body };
   const call = session.api.POST('/api/v1/databases/{id}/operations', init);
   await report(session, await bodyOf(call), options);
 }
@@ -124,6 +134,26 @@ export async function deleteDatabase(session: Session, id: string, options: Dele
   const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
   const { operation } = await bodyOf(session.api.DELETE('/api/v1/databases/{id}', { params }));
   return toView(await finishOperation(session, operation, options));
+}
+
+/** Neither a major update nor turning backups off uploads the last writes. */
+export async function warnIfArchiveEnds(
+  session: Session,
+  id: string,
+  { version, backupSchedule }: Pick<Schemas['StartOperation'], 'version' | 'backupSchedule'>,
+) {
+  if (version === undefined && backupSchedule !== null) return;
+  const database = await fetchDatabase(session, id);
+  if (database?.operator !== 'cloudnative-pg' || !database.spec.backupSchedule) return;
+  // At the start of a version, or of an image's tag. In a file, it can be a number.
+  const [from, to] = [database.spec.version, version].map(
+    (each) => /(?:^|:)(\d+)[^/]*$/.exec(String(each))?.[1],
+  );
+  if (backupSchedule !== null && from === to) return;
+  const change = backupSchedule === null ? 'Turning backups off' : 'A major update';
+  session.out.note(
+    `warning: ${change} leaves up to five minutes of writes out of the archive. To keep them, first run \`windlass db backup ${toNameArguments(database.name)}\`.`,
+  );
 }
 
 /** A halt archives the last writes, and a deletion doesn't. */

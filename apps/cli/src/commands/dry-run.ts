@@ -1,4 +1,5 @@
 /** The dry runs of `apply`. The API checks one document at a time, against the current state. */
+
 import { bodyOf, mapDatabaseVariables, type Schemas } from '@windlass/api-client';
 import { shortName, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
@@ -13,6 +14,7 @@ import {
   listAddresses,
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
+import { warnIfArchiveEnds } from './databases.ts';
 import { assertValid, dryRunView } from './deployments.ts';
 import { mapDocuments } from './files.ts';
 import { fetchRequest } from './names.ts';
@@ -70,6 +72,7 @@ async function dryRunDatabase(session: Session, document: Document, earlier: Ear
   const dryRun = await bodyOf(session.api.PUT('/api/v1/databases/{id}', init));
   if (!('valid' in dryRun)) throw new Error('the API ignored the dry run');
   assertValid(dryRun);
+  await warnIfArchiveEnds(session, name, init.body);
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
   if (isNew) earlier.newDatabases.add(name);
   const changes = [

@@ -45,7 +45,11 @@ const operations: Readonly<Record<Type, Operation>> = {
   scale: ['Add or remove replicas', '--replicas 3', 'replicas'],
   resize: ['Change CPU or memory', '--cpu 2 --memory 4Gi', 'cpu', 'memory'],
   grow: ['Expand the volumes (irreversible)', '--storage 20Gi', 'storage'],
-  update: ['Upgrade the engine (irreversible)', '--version 17.2', 'version'],
+  update: [
+    'Upgrade the engine (irreversible)\nRun `db backup` first: a major update leaves the last writes out of the archive.',
+    '--version 17.2',
+    'version',
+  ],
   restart: ['Restart the pods'],
   reconfigure: ['Replace all engine parameters', '--config max_connections=200', 'config'],
   'set-extensions': [
@@ -56,7 +60,7 @@ const operations: Readonly<Record<Type, Operation>> = {
   'rotate-credentials': ['Set a new password, and restart the deployments that use it'],
   backup: ['Create a backup now'],
   'schedule-backups': [
-    'Schedule backups\nWith CloudNativePG, turning them on or off restarts the database.',
+    'Schedule backups\nWith CloudNativePG, turning them on or off restarts the database. Before you turn them off, run `db backup`.',
     "--backup-schedule '0 3 * * *'",
     'backupSchedule',
   ],
