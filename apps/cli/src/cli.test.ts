@@ -204,7 +204,7 @@ it("exports a database's version only if a catalogue can offer it", () => {
 
 it('exports a null schedule only if backups were declined', () => {
   const exported = (backupsDeclined: boolean) => {
-    const spec = { backupSchedule: null, backupsDeclined, extensions: [] };
+    const spec = { backupSchedule: null, backupsDeclined, extensions: [] as string[] };
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is needed
     return databaseDocument({ name: 'a', spec } as Schemas['Database']);
   };

@@ -25,6 +25,8 @@ export type ObservedResource = {
   /** ID of the last operation that was submitted; empty if the resource names none. */
   readonly operation: string;
   readonly requests: readonly FinishedRequest[];
+  /** Its active backup schedules. Missing if they couldn't be read. */
+  readonly schedules?: readonly string[];
 };
 
 type ClusterState = {
@@ -71,6 +73,7 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
         known.set(driver, read);
         // Read after the resources, so that the list includes the request behind each change.
         const { running, finished } = await readRequests(kube, driver, signal);
+        const schedules = read.size > 0 && (await readSchedules(kube, driver, signal, failures));
         kinds.add(formatKind(driver));
         for (const [key, { reading, operation }] of read) {
           const isPaused = reading.isPaused || running.has(key);
@@ -78,6 +81,7 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
             reading: { ...reading, isPaused },
             operation,
             requests: finished.get(key) ?? [],
+            ...(schedules && { schedules: schedules.get(key) ?? [] }),
           });
         }
       } catch (error) {
@@ -139,6 +143,33 @@ function add(read: Map<string, CachedResource>, driver: Driver, object: KubeObje
     reading: driver.read(object),
     operation: readMark(object)?.id ?? '',
   });
+}
+
+/** By `toResourceKey`. Null if they can't be read, which doesn't stop other repairs. */
+async function readSchedules(
+  kube: KubeClient,
+  { backups }: Driver,
+  signal: AbortSignal,
+  failures: Map<string, KubeError>,
+) {
+  const { kind, read } = backups.schedules;
+  const found = new Map<string, readonly string[]>();
+  try {
+    if (!(await kube.serves(kind, { signal }))) return null;
+    await forEachPage(kube, kind, {}, signal, (items) => {
+      for (const item of items) {
+        const active = read(item);
+        if (active === null) continue;
+        const key = toResourceKey({ ...item.metadata, name: active.resourceName });
+        found.set(key, [...(found.get(key) ?? []), active.cron]);
+      }
+    });
+    return found;
+  } catch (error) {
+    if (signal.aborted || !(error instanceof KubeError)) throw error;
+    failures.set(kind.kind, error);
+    return null;
+  }
 }
 
 type Requests = {

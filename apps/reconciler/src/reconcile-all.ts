@@ -4,6 +4,7 @@ import {
   isRepairThrottled,
   nextFix,
   planDatabase,
+  planSchedule,
   toAdoptedChange,
   toResourceKey,
 } from '@windlass/database-model';
@@ -76,7 +77,11 @@ async function reconcile(
   const { store, log } = deps;
   const { database } = row;
   const { spec, driftPolicy, name } = database;
-  const plan = planDatabase(spec, observed.reading.spec, driftPolicy, observed.requests);
+  const { reading, requests, schedules } = observed;
+  const plan = [
+    ...planDatabase(spec, reading.spec, driftPolicy, requests),
+    ...(schedules ? planSchedule(spec, reading, driftPolicy, schedules) : []),
+  ];
   for (const difference of plan) {
     counts[difference.action] += 1;
     log.info('database_differs', { database: name, ...difference });

@@ -7,6 +7,7 @@ import {
   findForeignDriver,
   groupFinishedRequests,
   planDatabase,
+  planSchedule,
   toResourceKey,
 } from '@windlass/database-model';
 import { adviseRecreate } from '@windlass/database-model/diagnosis';
@@ -19,6 +20,7 @@ import {
   clusterRateLimit,
   fromCluster,
   orNull,
+  orUnserved,
   requireKube,
 } from '../../common/cluster/connection.ts';
 import { eventsRateLimit, listEventsWithPods } from '../../common/cluster/events.ts';
@@ -254,7 +256,18 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
         throw new WindlassError('conflict', detail);
       }
       const finished = await listFinishedRequests(kube, driver, namespace, name);
-      const items = planDatabase(spec, driver.read(resource).spec, driftPolicy, finished);
+      const { kind, read } = driver.backups.schedules;
+      const schedules = await orUnserved(
+        kube.listAll(kind, { namespace, deadlineMs: clusterDeadlineMs }),
+      );
+      const active = (schedules?.items ?? [])
+        .map(read)
+        .flatMap((each) => (each?.resourceName === name ? each.cron : []));
+      const reading = driver.read(resource);
+      const items = [
+        ...planDatabase(spec, reading.spec, driftPolicy, finished),
+        ...planSchedule(spec, reading, driftPolicy, active),
+      ];
       return reply.send({ items: items.map((item) => ({ ...item })) });
     },
   });

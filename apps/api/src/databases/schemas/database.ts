@@ -2,11 +2,11 @@
 import { crc32 } from 'node:zlib';
 import {
   canKeepData,
-  comparedFields,
   DatabaseHealth,
   type DatabaseSpec,
   DriftAction,
   type DriftPolicy,
+  driftFields,
   OperationType,
 } from '@windlass/database-model';
 import { type DatabaseRecord, DatabaseStatus } from '@windlass/database-store';
@@ -79,7 +79,7 @@ export const createDatabaseReference = reference<CreateDatabaseBody>('CreateData
 
 const driftPolicySchema = Type.Object(
   Object.fromEntries(
-    comparedFields.map((field) => [
+    driftFields.map((field) => [
       field,
       Type.Optional(
         oneOf('What happens to a direct edit of this field.', Object.values(DriftAction)),

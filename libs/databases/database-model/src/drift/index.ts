@@ -4,9 +4,11 @@ export {
   type Difference,
   DriftAction,
   type DriftPolicy,
+  driftFields,
   type FinishedRequest,
   nextFix,
   planDatabase,
+  planSchedule,
   toAdoptedChange,
 } from './plan-database.ts';
 export { isRepairThrottled, repairsPerHourMax } from './throttle.ts';

@@ -6,6 +6,7 @@ import {
   type FinishedRequest,
   nextFix,
   planDatabase,
+  planSchedule,
   toAdoptedChange,
 } from './plan-database.ts';
 
@@ -121,3 +122,24 @@ describe('a plan that was applied', () => {
     }
   });
 });
+
+it.each([
+  [[], {}, 'schedule-backups'],
+  [['0 4 * * *'], {}, 'schedule-backups'],
+  [['0 4 * * *', '0 3 * * *'], {}, undefined],
+  [[], { spec: { ...defaultSpec, halted: true } }, undefined],
+  [[], { archiving: { store: null, failsSince: null } }, undefined],
+])(
+  'with the schedules %j, repairs only a database that runs and archives: %#',
+  (active, more, type) => {
+    const desired = { ...defaultSpec, backupSchedule: '0  3 * * * ' };
+    const reading = {
+      health: 'healthy',
+      reason: '',
+      message: '',
+      spec: desired,
+      isPaused: false,
+    } as const;
+    expect(nextFix(planSchedule(desired, { ...reading, ...more }, {}, active))?.type).toBe(type);
+  },
+);

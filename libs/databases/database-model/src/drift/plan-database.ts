@@ -13,6 +13,7 @@ import {
   isSameValue,
   type OperationType,
   parseVersion,
+  type Reading,
   type SpecChange,
 } from '../spec/index.ts';
 
@@ -26,8 +27,11 @@ export const DriftAction = {
 } as const;
 export type DriftAction = (typeof DriftAction)[keyof typeof DriftAction];
 
+export const driftFields = [...comparedFields, 'backupSchedule'] as const;
+type DriftField = (typeof driftFields)[number];
+
 /** The action per field. The default is `fix`. */
-export type DriftPolicy = Readonly<Partial<Record<ComparedField, DriftAction>>>;
+export type DriftPolicy = Readonly<Partial<Record<DriftField, DriftAction>>>;
 
 /** A successful request to the operator. */
 export type FinishedRequest = {
@@ -38,7 +42,7 @@ export type FinishedRequest = {
 };
 
 export type Difference = {
-  readonly field: ComparedField;
+  readonly field: DriftField;
   readonly wanted: string | number | boolean | null;
   readonly found: string | number | boolean | null;
   /** adopt: copy the found value into the spec. */
@@ -60,6 +64,27 @@ export function planDatabase(
       return { field, wanted: desired[field], found: found[field], action, reason };
     });
 }
+
+/**
+ * Compares the schedule, which is an object of its own. Not if the resource no longer archives,
+ * because that repair would restart it: `checkSchedule` reports it instead.
+ *
+ * @param active the database's schedules that aren't suspended, in cron format
+ */
+export function planSchedule(
+  { backupSchedule: wanted, halted }: DatabaseSpec,
+  { spec, archiving }: Reading,
+  policy: DriftPolicy,
+  active: readonly string[],
+): readonly Difference[] {
+  if (wanted === null || halted || spec.halted || archiving?.store === null) return [];
+  if (active.map(normalize).includes(normalize(wanted))) return [];
+  const action = policy.backupSchedule ?? DriftAction.Fix;
+  const reason = 'the schedule was deleted, suspended or edited';
+  return [{ field: 'backupSchedule', wanted, found: active[0] ?? null, action, reason }];
+}
+
+const normalize = (cron: string) => cron.trim().replaceAll(/\s+/g, ' ');
 
 function chooseAction(
   field: ComparedField,

@@ -1,7 +1,8 @@
 /** Reads a Cluster of CloudNativePG for its adoption. */
+
 import type { ClusterObject } from '../spec/types.ts';
 import { findArchivingProblem } from './cloudnative-pg-archive.ts';
-import { findArchive, findSchedules, pluginName } from './cloudnative-pg-backups.ts';
+import { findArchive, findSchedules, pluginName, toFiveFields } from './cloudnative-pg-backups.ts';
 import type { AdoptionDriver } from './driver.ts';
 import { asString, field, listField } from './fields.ts';
 
@@ -90,12 +91,4 @@ function findBackupProblem(resource: ClusterObject, all: readonly ClusterObject[
   return findArchive(resource) === null || (field(schedule.spec, 'suspend') === true && !isHalted)
     ? `has the ScheduledBackup ${schedule.metadata.name}, which is suspended or has no store. Repair or delete it first`
     : null;
-}
-
-/** The operator's first field is the second, and its last one, the weekday, is optional. */
-function toFiveFields({ spec }: ClusterObject): string {
-  const fields = asString(field(spec, 'schedule')).trim().split(/\s+/);
-  if (fields.length === 5) fields.push('*');
-  // With several seconds, all six fields stay, and the API rejects them.
-  return fields.join(' ').replace(/^\d+ /, '');
 }

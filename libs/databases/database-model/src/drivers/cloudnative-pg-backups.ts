@@ -67,7 +67,7 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
       { needs: 'kind', kind: schedules, problem: "The cluster doesn't serve ScheduledBackups." },
     ];
   },
-  schedules: { kind: schedules, isChangedBy, plan: planSchedules },
+  schedules: { kind: schedules, read: readSchedule, isChangedBy, plan: planSchedules },
   kind: backups,
   backupSelector: (resourceName) => `${clusterLabel}=${resourceName}`,
   readBackup,
@@ -222,6 +222,19 @@ function planSchedules(input: ScheduleInput): readonly ScheduleWrite[] {
 /** The operator's first field is the second, so `0 3 * * *` would run hourly. */
 function toSixFields(schedule: string): string {
   return schedule.startsWith('@') ? schedule : `0 ${schedule.trim()}`;
+}
+
+/** The operator's first field is the second, and its last one, the weekday, is optional. */
+export function toFiveFields({ spec }: ClusterObject): string {
+  const fields = asString(field(spec, 'schedule')).trim().split(/\s+/);
+  if (fields.length === 5) fields.push('*');
+  // With several seconds, all six fields stay, and the API rejects them.
+  return fields.join(' ').replace(/^\d+ /, '');
+}
+
+function readSchedule(schedule: ClusterObject) {
+  const isActive = usesPlugin(schedule) && field(schedule.spec, 'suspend') !== true;
+  return isActive ? { resourceName: getTargetName(schedule), cron: toFiveFields(schedule) } : null;
 }
 
 const requestPhases: Readonly<Record<string, RequestPhase>> = {

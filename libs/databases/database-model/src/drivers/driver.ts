@@ -129,6 +129,10 @@ export type BackupDriver = {
   /** Schedules are updated in an operation's last step, when the database runs with the change. */
   readonly schedules: {
     readonly kind: ObjectKind;
+    /** Null if it takes no backups, for example because it is suspended. */
+    readonly read: (
+      schedule: ClusterObject,
+    ) => { readonly resourceName: string; readonly cron: string } | null;
     readonly isChangedBy: (operation: PlannedChange) => boolean;
     readonly plan: (input: ScheduleInput) => readonly ScheduleWrite[];
   };

@@ -311,6 +311,7 @@ function requestBody(
       };
     case OperationType.RotateCredentials:
       return { type: 'RotateAuth' };
+    case OperationType.SetExtensions:
     case OperationType.Backup:
     case OperationType.ScheduleBackups:
     case OperationType.Create:

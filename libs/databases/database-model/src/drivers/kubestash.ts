@@ -15,7 +15,7 @@ import type {
   BackupRequirement,
   PlannedChange,
 } from './driver.ts';
-import { asString, field, getLastMessage } from './fields.ts';
+import { asString, field, getLastMessage, listField } from './fields.ts';
 import { toManifest, toObjectKind, toOwnerReferences } from './manifests.ts';
 
 const coreGroup = 'core.kubestash.com';
@@ -74,6 +74,10 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
     listRequirements,
     schedules: {
       kind: configurations,
+      read: ({ metadata: { name: resourceName = '' }, spec }) => {
+        const cron = asString(field(listField(spec, 'sessions')[0], 'scheduler', 'schedule'));
+        return cron === '' || field(spec, 'paused') === true ? null : { resourceName, cron };
+      },
       isChangedBy: ({ change, spec }) =>
         change.halted !== undefined && spec.backupSchedule !== null,
       plan: ({ identity, spec, existing }) =>

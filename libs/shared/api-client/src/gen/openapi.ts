@@ -4438,6 +4438,11 @@ export interface components {
                  * @enum {string}
                  */
                 replicas?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                backupSchedule?: "fix" | "report" | "ignore";
             };
         };
         /** @description A database: the requested spec, and its state in the cluster. */
@@ -4569,6 +4574,11 @@ export interface components {
                  * @enum {string}
                  */
                 replicas?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                backupSchedule?: "fix" | "report" | "ignore";
             };
             /**
              * Format: date-time
@@ -4710,6 +4720,11 @@ export interface components {
                  * @enum {string}
                  */
                 replicas?: "fix" | "report" | "ignore";
+                /**
+                 * @description What happens to a direct edit of this field.
+                 * @enum {string}
+                 */
+                backupSchedule?: "fix" | "report" | "ignore";
             };
             /**
              * Format: date-time
