@@ -3,17 +3,25 @@
  * No test makes PostgreSQL archive sooner, so the waits are those of production. The tests of each
  * group build on each other.
  */
+
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import { findChromium, isMissing } from '@windlass/testkit';
 import { chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createBucket, createStore, deleteFiles, setReachable } from './bucket.ts';
+import { changeFiles, createBucket, createStore, setReachable } from './bucket.ts';
 import { createClientPod } from './client-pod.ts';
 import type { Row } from './clients/numbered-rows.ts';
 import { installPlugin } from './cloudnative-pg.ts';
 import { helm, kubectl, podTimeout, stopForwards } from './cluster.ts';
+import {
+  findPrimary,
+  listCompletedBackups,
+  listObjects,
+  query,
+  readNumbers,
+} from './database-objects.ts';
 import { installTables, runDocumented } from './install.ts';
 import { images, root, settings } from './settings.ts';
 import {
@@ -203,7 +211,7 @@ describe('the database of another team', { concurrent: true }, () => {
   });
 
   it('fails the drill if its backup has lost its data, and has a warning', inOrder, async () => {
-    await deleteFiles(blogKey, 'data.tar');
+    await changeFiles(blogKey, '*/data.tar', 'rm $0');
     expect(await blog.run('db', 'verify', posts)).toMatchObject({ exitCode: 1 });
     const { stdout } = await blog.run('status');
     console.log(stdout);
@@ -324,43 +332,6 @@ async function waitUntilRestorable(user: Windlass, database: string, atMs: numbe
 async function request(user: Windlass, path: string) {
   const headers = { 'x-user-id': user === shop ? 'shop-developer' : 'blog-developer' };
   return JSON.parse(await (await fetch(`${user.url}/api/v1/${path}`, { headers })).text());
-}
-
-type Backup = {
-  readonly metadata: { readonly name: string };
-  readonly status?: { readonly phase?: string; readonly stoppedAt?: string };
-};
-
-async function listCompletedBackups(database: string): Promise<readonly Backup[]> {
-  const backups = await listObjects<Backup>(database, 'backups.postgresql.cnpg.io');
-  return backups.filter(({ status }) => status?.phase === 'completed');
-}
-
-async function findPrimary(database: string): Promise<string> {
-  const [pod] = await listObjects(database, 'pods', '--selector=cnpg.io/instanceRole=primary');
-  return `pod/${required(pod, `the primary of ${database}`).metadata.name}`;
-}
-
-async function listObjects<Item extends Pick<Backup, 'metadata'>>(
-  database: string,
-  ...args: readonly string[]
-): Promise<readonly Item[]> {
-  const [name, namespace = ''] = database.split('.');
-  const output = await kubectl('-n', namespace, 'get', ...args, '--output=json');
-  const items: readonly Item[] = JSON.parse(output).items;
-  const prefix = new RegExp(`^${name}-[a-z0-9]{5}\\b`);
-  return items.filter(({ metadata }) => prefix.test(metadata.name));
-}
-
-/** Runs SQL on the primary, as its superuser. */
-async function query(database: string, statement: string): Promise<string> {
-  const exec = ['exec', await findPrimary(database), '--container=postgres', '--'];
-  const psql = ['psql', 'app', '-Atc', statement];
-  return (await kubectl('-n', database.split('.')[1] ?? '', ...exec, ...psql)).trim();
-}
-
-async function readNumbers(database: string): Promise<readonly number[]> {
-  return (await query(database, 'SELECT n FROM numbers ORDER BY n')).split('\n').map(Number);
 }
 
 async function readMajorVersion(database: string): Promise<number> {

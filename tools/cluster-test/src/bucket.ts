@@ -68,9 +68,24 @@ export async function createStore(document: string, target: string, { id }: Buck
   await runDocumented(document, 'kind: ObjectStore', { replace });
 }
 
-/** Deletes the files with this name from the key's folder, and from all folders in it. */
-export async function deleteFiles({ folder }: BucketKey, name: string): Promise<void> {
-  const find = ['find', `/data/${folder}`, '-name', name, '-exec', 'rm', '{}', ';'];
+/** Runs a shell script for each matching file in the key's folder. `$0` is its path. */
+export async function changeFiles(
+  { folder }: BucketKey,
+  pattern: string,
+  script: string,
+): Promise<void> {
+  const find = [
+    'find',
+    `/data/${folder}`,
+    '-path',
+    pattern,
+    '-exec',
+    'sh',
+    '-c',
+    script,
+    '{}',
+    ';',
+  ];
   await kubectl('-n', namespace, 'exec', 'bucket', '--container=shell', '--', ...find);
 }
 
