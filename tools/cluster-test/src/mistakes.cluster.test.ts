@@ -23,7 +23,7 @@ afterAll(async () => {
 });
 installForTeams(
   [namespace],
-  '--set-string=settings.RECONCILE_INTERVAL=15,settings.DATABASE_EXTENSIONS=postgis\\,absent',
+  '--set=settings.RECONCILE_INTERVAL=15,settings.DATABASE_EXTENSIONS=postgis\\,absent',
 );
 
 beforeAll(async () => {

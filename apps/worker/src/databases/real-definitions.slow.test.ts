@@ -160,7 +160,7 @@ describe.skipIf(isSkipped(folder === '', reason))(
           encryptionSecret: { namespace: 'default', name: 'backups' },
         });
         const created = await kube.create(kind, manifest, dryRun);
-        expect(objects.read(created).state).toBe('working');
+        expect(objects.read(created, backedUp)?.state).toBe('working');
       }
       await kube.create(driver.resource, driver.toResource(identity, backedUp), dryRun);
     });

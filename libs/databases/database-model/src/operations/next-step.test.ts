@@ -216,7 +216,7 @@ function simulate(seed: number): { readonly isFinished: boolean; readonly steps:
       isPastDeadline,
       isOverdue,
     };
-    const step = nextStep(state);
+    const step = nextStep({ ...state, successor: null });
     steps.push(step);
     if (step.kind === 'end') return { isFinished: true, steps };
     if (step.kind === 'report-deadline') isOverdue = true;

@@ -2,8 +2,7 @@
 // @generated from file windlass/lock/internal/v1/log.proto (package windlass.lock.internal.v1, syntax proto3)
 /* eslint-disable */
 
-// The content of the lock manager's log. libs/locks/lock-wire has handwritten code to encode and
-// decode it. This file documents the bytes.
+// The content of the lock manager's log.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
