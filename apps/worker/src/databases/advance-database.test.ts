@@ -363,6 +363,34 @@ describe('a restore from an archive', () => {
     expect(await checkWith(pod('Failed'), pod('Failed'), pod('Succeeded'))).toMatchObject(open);
   });
 
+  it.each([
+    ['0/6000028', {}, 'done', { provenUntil: 'noon' }],
+    ['0/5000028', {}, 'failed', { isIncomplete: true }],
+    ['0/5000028', { isIncomplete: true }, 'done', { isIncomplete: true }],
+  ] as const)('that stops at %s, with %j, is %s', async (lsn, before, status, after) => {
+    const source = {
+      store: 's',
+      archive: 'a',
+      mark: { archive: 'a', lsn: '0/06000000', at: 'noon' },
+    };
+    const copy = { ...database, spec: { ...restored, restoredFrom: { ...source, ...before } } };
+    const running = {
+      metadata: { ...metadata, annotations: { 'windlass.dev/restored': `redo done at ${lsn}` } },
+      spec: { instances: 1 },
+      status: { phase: 'Cluster in healthy state', readyInstances: 1 },
+    };
+    const pods = [{ metadata, status: { conditions: [{ type: 'Ready', status: 'True' }] } }];
+    const update = await check(copy, operation, { clusters: [running], pods });
+    expect(update).toMatchObject({ writes: [], operation: { status } });
+    expect(update.spec?.restoredFrom).toEqual({ ...source, ...after });
+  });
+
+  it('waits until the volume of an earlier attempt is gone', async () => {
+    const objects = { ...stores, persistentvolumeclaims: [{ metadata }] };
+    const update = await check(database, buildOperation(database, 'create'), objects);
+    expect(update).toMatchObject({ writes: [], operation: { step: 'starting' } });
+  });
+
   it('forgets its source when an instance is ready', async () => {
     const clusters = [{ ...cluster, status: { readyInstances: 1 } }];
     const { writes } = await check(database, operation, { clusters });

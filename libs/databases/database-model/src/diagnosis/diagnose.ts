@@ -288,7 +288,7 @@ function listFailedOperations({ database, operations, nowMs }: Context): readonl
         since,
         title: `The ${type} operation failed`,
         summary: capitalize(reason),
-        causes: [suspect.text],
+        causes: [suspect.text, ...(accepts ? ['A retry accepts the incomplete data'] : [])],
         suspect,
         next: [
           ...suggestEvents(database),
