@@ -197,7 +197,10 @@ it.each([
 
 it("exports a database's version only if a catalogue can offer it", () => {
   const exported = (version: string) =>
-    databaseDocument({ name: 'a', spec: { version } } as Schemas['Database']);
+    databaseDocument({
+      name: 'a',
+      spec: { version, extensions: [] as string[] },
+    } as Schemas['Database']);
   expect(exported('17-standard')).toHaveProperty('version', '17-standard');
   expect(exported('postgresql:15.0')).not.toHaveProperty('version');
 });

@@ -55,7 +55,9 @@ describe('a damaged archive', { concurrent: true }, () => {
 
   it('fails the drill with a corrupt segment', inOrder, async () => {
     await using _ = await damage(-1, 'dd if=/dev/zero of=$0 bs=1 seek=60 count=40 conv=notrunc');
-    await expectFailure(/incomplete|The restore failed/, 'db', 'verify', orders);
+    expect(await expectFailure(/incomplete/, 'db', 'verify', orders)).toContain(
+      'Deleted orders-verify',
+    );
   });
 
   it('fails with a gap, and keeps the rest until a retry accepts it', inOrder, async () => {
@@ -64,7 +66,7 @@ describe('a damaged archive', { concurrent: true }, () => {
     const stderr = await expectFailure(/incomplete/, 'db', 'restore', orders, 'rest.shop-prod');
     expect(await readNumbers('rest.shop-prod')).toEqual([1]);
     const applied = await shop.apply({ database: 'rest', namespace, engine: 'postgres' });
-    expect(applied.stderr).toContain('accept the data with');
+    expect(applied.stderr).toContain('accept the data');
     await shop.succeed('db', 'retry', /db retry ([\w-]+)/.exec(stderr)?.[1] ?? '');
     expect((await shop.run('why', orders)).stdout).toContain('could not be restored');
     await remove('rest.shop-prod');
@@ -80,6 +82,7 @@ describe('a damaged archive', { concurrent: true }, () => {
     await remove(orders);
     await using _ = await damage(1, 'rm $0');
     await expectFailure(/incomplete/, 'db', 'restore', orders, orders);
+    expect(await readNumbers(orders)).toEqual([1]);
   });
 });
 
@@ -158,6 +161,9 @@ describe('a single instance', { concurrent: true }, () => {
       maps,
       '--extensions=absent',
     );
+    expect(
+      await kubectl('-n', namespace, 'get', 'databases', '--output=jsonpath={..spec}'),
+    ).not.toContain('absent');
     for (const names of ['postgis', 'none']) {
       await shop.succeed('db', 'set-extensions', maps, `--extensions=${names}`);
       expect(
@@ -179,7 +185,8 @@ describe('a single instance', { concurrent: true }, () => {
   it("comes back when a resize that can't be scheduled is corrected", inOrder, async () => {
     await query(maps, 'CREATE TABLE numbers AS SELECT 7 AS n');
     await resizeTooFar();
-    await shop.succeed('db', 'resize', maps, '--memory=300Mi');
+    const file = { database: 'maps', namespace, engine: 'postgres', config: { work_mem: '2MB' } };
+    expect(await shop.apply({ ...file, memory: '300Mi' })).toMatchObject({ exitCode: 0 });
     expect(await readNumbers(maps)).toEqual([7]);
     const resources = { requests: { cpu: '250m', memory: '300Mi' } };
     expect(await listObjects(maps, 'pods')).toMatchObject([

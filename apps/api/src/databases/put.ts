@@ -143,7 +143,7 @@ async function updateExisting(
   // A pipeline that runs again must not accept the loss.
   if (database.spec.restoredFrom?.isIncomplete && !wasCreated && open.length === 0) {
     const detail =
-      'Its restored data is incomplete. Delete the database, or accept the data with `windlass db retry`.';
+      'Its restored data is incomplete. Delete the database, or retry its failed operation to accept the data.';
     throw new WindlassError('conflict', detail);
   }
   const requested = {

@@ -14,7 +14,6 @@ import {
   parseRestore,
   parseVersion,
   type RecoveryWindow,
-  type RestoreInput,
   type RestoreRequest,
   type RestoreSource,
   resolveVersion,
@@ -132,18 +131,20 @@ async function findInArchive(
   return { from, version: backup?.majorVersion?.toString() ?? null };
 }
 
-/** The saved mark only counts without pods. Otherwise, the archive may have grown since. */
 async function findMark(kube: KubeClient, database: DatabaseRecord, resource: KubeObject | null) {
   const { engine, operator, namespace, resourceName, archiveMark } = database;
   if (resource === null || operator === null) return archiveMark;
   const { adoption, backups } = getDriver(engine, operator);
   const pods = await listPods(kube, namespace, adoption.toSelector(resourceName));
   if (pods.length === 0) return archiveMark;
-  const limits = { limitBytes: logBytesMax, deadlineMs: clusterDeadlineMs };
+  const source = backups.restore?.findMarkLog({ resource, pods });
+  const saved = archiveMark && ({ ...archiveMark, isOutdated: true } as const);
+  if (!source) return saved;
+  const { pod, ...lines } = source;
+  const options = { namespace, ...lines, limitBytes: logBytesMax, deadlineMs: clusterDeadlineMs };
   // A restore is needed most when the original's node is down.
-  const readLog: RestoreInput['readLog'] = ({ metadata: { name = '' } }, options) =>
-    kube.podLogs({ namespace, name, ...options, ...limits }).catch(() => '');
-  return backups.restore?.readMark({ resource, pods, readLog });
+  const log = await kube.podLogs({ name: pod.metadata.name ?? '', ...options }).catch(() => '');
+  return backups.restore?.readMark(resource, log) ?? saved;
 }
 
 function requireInWindow(time: string, { earliest, latest }: RecoveryWindow): void {

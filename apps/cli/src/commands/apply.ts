@@ -71,7 +71,14 @@ async function applyDatabase(
   await warnIfArchiveEnds(session, name, databaseBody(body));
   const put = await session.api.putDatabase(name, databaseBody(body));
   const operations: Schemas['DatabaseOperation'][] = [];
-  for (const each of put.operations) operations.push(await finishOperation(session, each, options));
+  for (const each of put.operations) {
+    try {
+      operations.push(await finishOperation(session, each, options));
+    } catch (error) {
+      const isCorrected = put.operations.findLast(({ type }) => type === each.type) !== each;
+      if (!(error instanceof Failure && error.code === 'superseded' && isCorrected)) throw error;
+    }
+  }
   if (options.wait && (await waitUntilSettled(session, name, options)) === 'halted') {
     if (isNeeded) throw new Failure('conflict', 'The database is halted. Resume it first.');
     session.out.note(`warning: ${formatDocument(document)} is halted.`);

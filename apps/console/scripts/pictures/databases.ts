@@ -175,6 +175,7 @@ export function createBackups(count: number, hours: number, failed: readonly num
   }));
   return {
     items,
+    engine: 'postgres',
     archive: 'orders-x7k2p',
     isArchiving: true,
     earliestRestoreAt: items.at(-1)?.createdAt ?? null,

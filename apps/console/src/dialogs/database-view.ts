@@ -33,7 +33,9 @@ const ATTEMPTS_MAX = 5;
 /** Validates the input with the API's rules. Returns the error message, or null. */
 export function sizeProblem(view: DatabaseView, field: SizeField, text: string): string | null {
   const { engine, operator } = view.database;
-  const [driver] = findDrivers(engine, operator);
+  const driver = findDrivers(engine, null).find(
+    (each) => operator === null || each.operator === operator,
+  );
   const malformed = sizeFormProblem(field, text);
   if (malformed !== null || driver === undefined) return malformed;
   const change = { [field]: field === 'replicas' ? Number(text) : text };

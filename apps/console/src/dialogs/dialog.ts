@@ -30,7 +30,7 @@ export type Dialog =
       readonly name: string;
       readonly action: Exclude<
         Schemas['StartOperation']['type'],
-        'update' | 'reconfigure' | 'rotate-credentials'
+        'update' | 'reconfigure' | 'set-extensions' | 'rotate-credentials'
       >;
     }
   | { readonly kind: 'create-database' }

@@ -10,6 +10,7 @@ const list: Schemas['BackupList'] = {
     { name: 'broken', status: 'failed', reason: '', size: null, createdAt: at('04:00:00') },
     { name: 'nightly', status: 'done', reason: '', size: null, createdAt: at('03:00:00') },
   ],
+  engine: 'postgres',
   archive: 'orders',
   isArchiving: true,
   earliestRestoreAt: at('03:01:00.000'),

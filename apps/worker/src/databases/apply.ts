@@ -146,7 +146,9 @@ const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Prom
   'resume-resource': (deps, context) =>
     changeResource(deps, context, { type: OperationType.Resume, change: { halted: false } }),
   'restore-config': (deps, context) =>
-    changeResource(deps, context, { type: context.operation.type, change: {} }),
+    context.backupObjects.length > 0
+      ? applyBackupObjects(deps, { ...context, operation: { ...context.operation, change: {} } })
+      : changeResource(deps, context, { type: context.operation.type, change: {} }),
   'delete-resource': (deps, { driver, resource, operation }) => {
     const keepsData = !operation.removesData;
     return deleteResource(deps, driver, required(resource, 'the resource'), { keepsData });

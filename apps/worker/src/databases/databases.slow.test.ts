@@ -274,7 +274,11 @@ describe('a backup', { timeout: 120_000 }, () => {
     expect(await fetchResource(copy)).toMatchObject({
       spec: { init: { waitForInitialRestore: true } },
     });
-    await expect(restore('lost', { name: 'none' })).rejects.toThrow('no snapshot');
+    const config = { max_connections: '200' };
+    await databases.finished(await databases.start('ledger', 'reconfigure', { config }));
+    await expect(restore('plain', { name: 'none' })).rejects.toThrow('no snapshot');
+    expect(await readSource()).toMatchObject({ restoreFailedAt: null });
+    await expect(restore('lost', { name: 'none' }, { config })).rejects.toThrow('no snapshot');
     const decline = await databases.start('ledger', 'schedule-backups', { backupSchedule: null });
     await databases.finished(decline);
     expect(await readSource()).toMatchObject({ restoreFailedAt: null });

@@ -172,6 +172,9 @@ async function observeProgress(
       const isReached = progress === 'reached' && readings.every((each) => each?.state === 'ready');
       const rejection = typeof progress === 'object' ? progress.rejection : null;
       const method = { kind, creates: isCreation(type), isWritten, failure, rejection };
+      // Otherwise, the operator would keep trying, and install it some day.
+      if (type === OperationType.SetExtensions && failure !== null && live?.wasSubmitted)
+        return { method: { ...method, failure: null, rejection: `${failure}.` }, isReached };
       return { method, isReached };
     }
     case 'deletion': {
@@ -239,7 +242,7 @@ export async function readLog(
   const lines =
     'since' in start
       ? { sinceSeconds: Math.max(1, Math.ceil((Date.now() - start.since.getTime()) / 1_000)) + 1 }
-      : start;
+      : { tailLines: start.tailLines };
   const limits = { ...lines, limitBytes: logBytesMax, deadlineMs: logDeadlineMs };
   try {
     return await kube.podLogs({ namespace, name, container, ...limits, signal });

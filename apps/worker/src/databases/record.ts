@@ -49,15 +49,15 @@ export function updateAfterStep(context: OperationContext, outcome: StepOutcome)
   if (!isDone && !(outcome.kind === 'end' && outcome.keepsChange)) {
     return { ...update, spec, status: context.database.status };
   }
+  const mark = context.database.archiveMark;
   // If the operator chose the version, the resource shows it now.
   const version = spec.version ?? (resource && driver.read(resource).spec.version);
   return {
     ...update,
     spec: applyChange({ ...spec, version }, operation.change),
     status: getStatusWhenDone(context),
-    ...((operation.type === OperationType.Resume || isCreation(operation.type)) && {
-      archiveMark: null,
-    }),
+    ...(operation.type === OperationType.Resume &&
+      mark && { archiveMark: { ...mark, isOutdated: true } }),
   };
 }
 

@@ -35,7 +35,8 @@ export async function readLastMark(
   const stopsPods = type === OperationType.Halt || type === OperationType.Delete;
   if (!stopsPods || resource === null || backups.restore === null) return null;
   try {
-    return await backups.restore.readMark(await readPods(cluster, context, resource));
+    const log = backups.restore.findMarkLog(await readPods(cluster, context, resource));
+    return log && backups.restore.readMark(resource, await readLog(cluster, log.pod, log));
   } catch (error) {
     if (error instanceof KubeError) return null;
     throw error;
@@ -60,7 +61,9 @@ export async function observeRestore(
   if (operation.type !== OperationType.Create || !source?.store || !restore || !store) return null;
   if (resource !== null) {
     if (source.toEnd && restore.hasTarget(resource)) return { kind: 'quiet' };
-    const reading = await restore.read(source, await readPods(cluster, context, resource));
+    const copy = await readPods(cluster, context, resource);
+    const logs = restore.listLogs(copy).map((log) => readLog(cluster, log.pod, log));
+    const reading = restore.read(source, copy, await Promise.all(logs));
     if ('annotations' in reading && reading.annotations !== null) {
       const patch = { metadata: { annotations: reading.annotations } };
       await kube.mergePatch(driver.resource, { namespace, name }, patch, { fieldManager, signal });
@@ -84,13 +87,13 @@ export function concludeRestore(
   const { isIncomplete, ...source } = context.spec.restoredFrom ?? {};
   // Nobody has seen the result of a new attempt.
   if (reading?.kind === 'running') return { context: withSource(context, source), step };
-  if (reading === null || !('reason' in reading) || step.kind !== 'end' || step.status !== 'done')
-    return { context, step };
+  if (reading === null || !('reason' in reading) || step.kind !== 'end') return { context, step };
   const { kind, reason } = reading;
   if (kind === 'short' && !isIncomplete) {
     const failed = { ...step, status: 'failed', reason } as const;
     return { context: withSource(context, { ...source, isIncomplete: true }), step: failed };
   }
+  if (step.status !== 'done') return { context, step };
   const proof = kind === 'proven' && source.mark && { ...source, provenUntil: source.mark.at };
   return { context: proof ? withSource(context, proof) : context, step: { ...step, reason } };
 }
@@ -113,5 +116,5 @@ async function readPods(
     labelSelector,
     signal: cluster.signal,
   });
-  return { resource, pods: items, readLog: (pod, options) => readLog(cluster, pod, options) };
+  return { resource, pods: items };
 }

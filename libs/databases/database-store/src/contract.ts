@@ -251,7 +251,7 @@ export type DatabaseUpdate = {
   readonly spec: DatabaseSpec | null;
   readonly status: DatabaseStatus;
   /** If left out, the saved one is kept. */
-  readonly archiveMark?: ArchiveMark | null;
+  readonly archiveMark?: ArchiveMark;
   /** The resource continues without Windlass. */
   readonly isUnadopted?: boolean;
 };

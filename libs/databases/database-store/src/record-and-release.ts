@@ -118,11 +118,11 @@ async function recordRestore(
   const isLatest = time === undefined && backupId === undefined;
   const hasStarted = operation.step === 'pending' || operation.step === 'progressing';
   const isProven = archive === undefined || provenUntil !== undefined;
-  if (progress.status === 'done' && !isIncomplete) {
+  if (progress.status === 'done' && !isIncomplete && (isProven || !isLatest)) {
     await client.$executeRaw`
       UPDATE databases
          SET last_restored_at = now(),
-             restore_failed_at = CASE WHEN NOT ${isProven} THEN restore_failed_at END
+             restore_failed_at = CASE WHEN NOT ${isLatest} THEN restore_failed_at END
        WHERE id = ${databaseId}`;
   } else if (progress.status === 'failed' && isLatest && hasStarted) {
     // A copy with other settings than its source may have failed because of them.

@@ -215,7 +215,11 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
     ...(health === 'missing' ? recreate : [showLogs]),
     runbook('database-unhealthy'),
   ];
-  return { ...finding, severity: isDown ? 'critical' : 'warning', next };
+  const correction = running?.type === 'resize' && {
+    advice:
+      "If its pod can't start with the new size, send another resize, and cancel any operations in between.",
+  };
+  return { ...finding, ...correction, severity: isDown ? 'critical' : 'warning', next };
 }
 
 /** For a deleted database whose data is kept. */

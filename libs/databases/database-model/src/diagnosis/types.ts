@@ -1,5 +1,5 @@
 /** The fields of databases and operations that a diagnosis needs. The store's records add more. */
-import type { FinalStatus } from '../operations/index.ts';
+import type { FinalStatus } from '../operations/next-step.ts';
 import type {
   Adopted,
   DatabaseHealth,

@@ -40,6 +40,7 @@ export const cloudNativePgExtensions: BackupObjectDriver = {
       field(status, 'observedGeneration') === metadata.generation
     )
       return { state: 'ready', message: '' };
+    if (field(status, 'applied') !== false) return { state: 'working', message: '' };
     // A failure doesn't update `observedGeneration`, so the status may be about an earlier list.
     const failed = listField(status, 'extensions').find(
       (each) => extensions.includes(getName(each)) && field(each, 'applied') !== true,

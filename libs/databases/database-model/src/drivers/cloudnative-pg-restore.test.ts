@@ -53,14 +53,13 @@ it.each([
   [[segment, upload('00000002000000010000000B.00000028.backup'), upload('00000003.history')], mark],
   [[segment, upload('00000002000000010000000B', 'Executing barman-cloud-wal-archive')], mark],
   [[{ ...segment, ts: 'soon' }], null],
-])('reads the last uploaded segment: %#', async (entries, expected) => {
+])('reads the last uploaded segment: %#', (entries, expected) => {
   const metadata = { name: 'orders' };
   const plugins = [
     { name: 'barman-cloud.cloudnative-pg.io', parameters: { barmanObjectName: 's' } },
   ];
-  const resource = { metadata, spec: { plugins }, status: { currentPrimary: 'orders' } };
-  const input = { resource, pods: [{ metadata }], readLog: async () => toLog(...entries) };
-  expect(await cloudNativePgRestore.readMark(input)).toEqual(expected);
+  const resource = { metadata, spec: { plugins } };
+  expect(cloudNativePgRestore.readMark(resource, toLog(...entries))).toEqual(expected);
 });
 
 const [reached, short] = ['redo done at 1/A000028', 'redo done at 0/FF000028'];
@@ -72,6 +71,8 @@ it.each([
   ['short', { mark }, 'Succeeded', short],
   ['short', { mark }, 'Succeeded', 'redo done at 1/9FFFFF8'],
   ['unproven', { mark }, 'Succeeded', 'Redo fertig bei 1/A000028'],
+  ['short', { mark: { ...mark, isOutdated: true } }, 'Succeeded', short],
+  ['unproven', { mark: { ...mark, isOutdated: true } }, 'Succeeded', reached],
   ['unproven', {}, 'Succeeded', reached],
   ['unproven', { mark, time }, 'Succeeded', short],
   ['quiet', { mark, time }, 'Failed', `${reached} ${ended}`],
@@ -80,11 +81,12 @@ it.each([
   ['proven', { mark, time, toEnd: true }, 'Succeeded', reached],
   ['failed', { mark, time, toEnd: true }, 'Succeeded', `${reached} ${later}`],
   ['failed', { mark }, 'Running', 'because of insufficient parameter settings'],
-] as const)('judges a restore as %s: %#', async (kind, fields, phase, log) => {
+] as const)('judges a restore as %s: %#', (kind, fields, phase, log) => {
   const resource = { metadata: {}, spec: toRecoveryFields(source) };
   const pods = [
     { metadata: { labels: { 'cnpg.io/jobRole': 'full-recovery' } }, status: { phase } },
   ];
-  const input = { resource, pods, readLog: async () => log };
-  expect(await cloudNativePgRestore.read({ ...source, ...fields }, input)).toMatchObject({ kind });
+  expect(
+    cloudNativePgRestore.read({ ...source, ...fields }, { resource, pods }, [log, '']),
+  ).toMatchObject({ kind });
 });

@@ -27,7 +27,14 @@ const evidenceName = 'windlass.dev/restored';
 const tailLines = 4_000;
 
 export const cloudNativePgRestore: RestoreDriver = {
+  findMarkLog: ({ resource, pods }) => {
+    const pod = pods.find(
+      ({ metadata }) => metadata.name === field(resource.status, 'currentPrimary'),
+    );
+    return pod && findArchive(resource) ? { pod, container: sidecarName, tailLines } : null;
+  },
   readMark,
+  listLogs,
   read,
   hasTarget: ({ spec }) => field(spec, 'bootstrap', 'recovery', 'recoveryTarget') !== undefined,
   planCleanup,
@@ -62,13 +69,8 @@ function planCleanup(resource: ClusterObject): readonly PatchOperation[] {
   return ['/spec/bootstrap', '/spec/externalClusters'].map((path) => ({ op: 'remove', path }));
 }
 
-async function readMark({ resource, pods, readLog }: RestoreInput): Promise<ArchiveMark | null> {
-  const archive = findArchive(resource)?.name;
-  const primary = pods.find(
-    ({ metadata }) => metadata.name === field(resource.status, 'currentPrimary'),
-  );
-  if (archive === undefined || primary === undefined) return null;
-  const log = await readLog(primary, { container: sidecarName, tailLines });
+function readMark(resource: ClusterObject, log: string): ArchiveMark | null {
+  const archive = findArchive(resource)?.name ?? '';
   const segmentMb = Number(field(resource.spec, 'bootstrap', 'initdb', 'walSegmentSize') ?? 16);
   for (const line of log.split('\n').toReversed()) {
     const entry = parseEntry(line);
@@ -87,21 +89,27 @@ const getCreation = ({ metadata }: ClusterObject) => metadata.creationTimestamp 
 const isJob = ({ metadata }: ClusterObject) => metadata.labels?.['cnpg.io/jobRole'] === jobRole;
 const hasData = (pod: ClusterObject) => !isJob(pod) || field(pod.status, 'phase') === 'Succeeded';
 
-async function read(
-  source: RestoreSource,
-  { resource, pods, readLog }: RestoreInput,
-): Promise<RestoreReading> {
+/** Kubernetes may not have deleted the pods of an earlier attempt yet. */
+function listOwnPods({ resource, pods }: RestoreInput): readonly ClusterObject[] {
+  return pods.filter((pod) => getCreation(pod) >= getCreation(resource));
+}
+
+function listLogs(copy: RestoreInput) {
+  return listOwnPods(copy)
+    .filter(isJob)
+    .flatMap((pod) => [jobRole, sidecarName].map((container) => ({ pod, container, tailLines })));
+}
+
+function read(source: RestoreSource, copy: RestoreInput, logs: readonly string[]): RestoreReading {
+  const { resource } = copy;
   const saved = resource.metadata.annotations?.[evidenceName];
   if (saved !== undefined) return judge(source, saved, null);
-  const readJob = (pod: ClusterObject) => readLog(pod, { container: jobRole, tailLines });
-  // Kubernetes may not have deleted the pods of an earlier attempt yet.
-  const own = pods.filter((pod) => getCreation(pod) >= getCreation(resource));
-  if (own.some(hasData) || !isRestoring(resource)) {
-    const job = own.filter(hasData).find(isJob);
-    const evidence = job === undefined ? '' : findEvidence(await readJob(job));
+  const [own, sources] = [listOwnPods(copy), listLogs(copy)];
+  const getLogs = (pod?: ClusterObject) => logs.filter((_, at) => sources[at]?.pod === pod);
+  if (own.some(hasData) || field(resource.status, 'readyInstances') || !isRestoring(resource)) {
+    const evidence = findEvidence(getLogs(own.filter(hasData).find(isJob)).join());
     return judge(source, evidence, evidence === '' ? null : { [evidenceName]: evidence });
   }
-  const logs = await Promise.all(own.map(readJob));
   // PostgreSQL pauses, and its pod keeps running.
   const pause = logs
     .flatMap((log) => log.split('\n'))
@@ -116,9 +124,8 @@ async function read(
   if (source.time !== undefined && logs.some(isQuiet)) return { kind: 'quiet' };
   const pod = own.filter(({ status }) => field(status, 'phase') === 'Failed')[failedPodsMax - 1];
   if (pod === undefined) return { kind: 'running' };
-  const log = logs[own.indexOf(pod)] ?? '';
-  const sidecarLog = await readLog(pod, { container: sidecarName, tailLines });
-  const reason = `${explainFailedRecovery(source, [log, sidecarLog])} ${findGap(source, log) ?? ''}`;
+  const gap = findGap(source, getLogs(pod).join()) ?? '';
+  const reason = `${explainFailedRecovery(source, getLogs(pod))} ${gap}`;
   return { kind: 'failed', reason: reason.trim() };
 }
 
@@ -133,9 +140,8 @@ function findEvidence(log: string): string {
 function findGap({ mark }: RestoreSource, log: string): string | null {
   const end = redoLine.exec(log)?.[1];
   if (mark === undefined || end === undefined) return null;
-  return toSortable(end) >= toSortable(mark.lsn)
-    ? ''
-    : `It stopped at the WAL position ${end}, but the original had archived ${mark.lsn} by ${mark.at}. A WAL segment is missing or damaged.`;
+  if (toSortable(end) >= toSortable(mark.lsn)) return mark.isOutdated ? null : '';
+  return `It stopped at the WAL position ${end}, but the original had archived ${mark.lsn} by ${mark.at}. A WAL segment is missing or damaged.`;
 }
 
 const toSortable = (lsn: string) => lsn.replaceAll(/\w+/g, (half) => half.padStart(8, '0'));
@@ -165,8 +171,9 @@ function judge(
     };
   if (gap !== null)
     return { kind: 'short', reason: `The restored data is incomplete. ${gap}${last}`, annotations };
-  const unknown =
-    mark === undefined ? 'how far the original had archived' : 'how far the restore got';
+  const unknown = redoLine.test(evidence)
+    ? 'how far the original had archived'
+    : 'how far the restore got';
   return {
     kind: 'unproven',
     reason: `Restored, completeness not checked: no log shows ${unknown}.${last}`,

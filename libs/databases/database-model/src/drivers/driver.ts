@@ -142,23 +142,30 @@ export type BackupDriver = {
   readonly readBackup: (backup: ClusterObject) => Backup;
 };
 
-/** Returns the end of a container's log; empty if it can't be read. */
-export type LogReader = (
-  pod: ClusterObject,
-  options: { readonly container: string; readonly tailLines: number },
-) => Promise<string>;
+/** The end of a container's log. */
+type LogSource = {
+  readonly pod: ClusterObject;
+  readonly container: string;
+  readonly tailLines: number;
+};
 
 /** A resource with all its pods, including those of Jobs. */
 export type RestoreInput = {
   readonly resource: ClusterObject;
   readonly pods: readonly ClusterObject[];
-  readonly readLog: LogReader;
 };
 
 export type RestoreDriver = {
-  /** Null if the log doesn't show it. */
-  readonly readMark: (original: RestoreInput) => Promise<ArchiveMark | null>;
-  readonly read: (source: RestoreSource, copy: RestoreInput) => Promise<RestoreReading>;
+  readonly findMarkLog: (original: RestoreInput) => LogSource | null;
+  /** Null if that log doesn't show it. */
+  readonly readMark: (original: ClusterObject, log: string) => ArchiveMark | null;
+  readonly listLogs: (copy: RestoreInput) => readonly LogSource[];
+  /** @param logs one for each of `listLogs`; empty if it can't be read */
+  readonly read: (
+    source: RestoreSource,
+    copy: RestoreInput,
+    logs: readonly string[],
+  ) => RestoreReading;
   /** Whether the resource stops at a time or a backup, before the end of the archive. */
   readonly hasTarget: (resource: ClusterObject) => boolean;
   /** Makes a running database independent of its source. Empty if there is nothing to do. */

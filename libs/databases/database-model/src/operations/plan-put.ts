@@ -92,7 +92,10 @@ export function planPut(
     pick(change, (field) => !(field in early)),
   );
   const first = creation === null ? [] : [{ type: creation, change: early }];
-  return ok({ spec: null, operations: [...first, ...operations] });
+  // A correction only supersedes a stuck resize if nothing is queued between them.
+  const corrects = ({ type }: Operation) => type === Resize && target.open.at(-1)?.type === Resize;
+  const ordered = [...operations.filter(corrects), ...operations.filter((each) => !corrects(each))];
+  return ok({ spec: null, operations: [...first, ...ordered] });
 }
 
 /** Unlike `create`, `recreate` fails if the volumes are lost. So no empty database replaces a lost one. */

@@ -65,6 +65,8 @@ export type ArchiveMark = {
   readonly lsn: string;
   /** When it was uploaded. RFC 3339, in UTC. */
   readonly at: string;
+  /** The archive may have grown since. So this can show a gap, but not that there is none. */
+  readonly isOutdated?: true;
 };
 
 export type BackupReference = {
