@@ -21,7 +21,12 @@ beforeAll(async () => {
   for (const [index, actor] of [alice, bob, alice, bob, alice].entries()) {
     const identifier = `read-${index}`;
     const namespace = index === 4 ? 'shop' : 'default';
-    await accept(db.store, identifier, { actor, namespace });
+    const env = [{ name: 'HOST', value: 'a', database: { name: 'orders', key: 'host' } }] as const;
+    await accept(db.store, identifier, {
+      actor,
+      namespace,
+      spec: { image: 'a', replicas: 1, env },
+    });
     await finish(db.store, identifier, index === 2 || index === 3 ? 'dead' : 'success');
     await db.store.recordObserved(observing(identifier, 1, { namespace }));
   }
@@ -84,6 +89,12 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
     const { items } = await store.listRequests(everything, {}, firstPage);
     return Promise.all(items.map((request) => store.listReleaseCommands(scope, request)));
   },
+  listDatabaseUsers: (store, scope) =>
+    Promise.all(
+      ['default', 'shop'].map((namespace) =>
+        store.listDatabaseUsers(scope, { name: 'orders', namespace }),
+      ),
+    ),
   listDeadLetters: (store, scope) => store.listDeadLetters(scope, {}, firstPage),
   getDeadLetter: async (store, scope) => {
     const { items } = await store.listDeadLetters(everything, {}, firstPage);
@@ -113,6 +124,7 @@ describe('scopes', () => {
       'getDeployment',
       'getRequest',
       'listAudit',
+      'listDatabaseUsers',
       'listDeadLetters',
       'listDeployments',
       'listForReplay',
