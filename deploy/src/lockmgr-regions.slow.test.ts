@@ -121,7 +121,7 @@ it('form one cluster in each region, and pass the probes of the chart', async ()
       return live.status === 200 && (await isReady(node));
     };
     const outcome = await eventually(responds, waitOptions).catch(() => false);
-    expect({ outcome, log: container.output() }).toMatchObject({ outcome: true });
+    expect(outcome || container.output()).toBe(true);
   }
   const infos = await Promise.all(
     nodes.map(async ({ url }) => parse(await (await fetch(`${url}/actuator/info`)).text())),

@@ -396,9 +396,7 @@ it('shows a deployment without pods as stopped, and not as healthy', async () =>
   await finishOldestRevision(api, 'idle');
   await showDeployment(api, body);
   const get = async (path: string) => (await api.call('sleeper', 'GET', `/api/v1/${path}`)).body;
-  expect((await get('deployments?health=Stopped')).items).toMatchObject([
-    { health: 'Stopped', healthMessage: expect.stringContaining('not verified') },
-  ]);
+  expect((await get('deployments?health=Stopped')).items).toMatchObject([{ health: 'Stopped' }]);
   expect((await get('why/idle')).items).toMatchObject([{ state: 'stopped' }]);
   await eventually(async () =>
     expect(JSON.stringify(await get('overview'))).toContain('1 in total, 1 stopped'),

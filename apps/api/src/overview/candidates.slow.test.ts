@@ -80,10 +80,11 @@ it('misses no deployment with a problem', async () => {
   );
   await insert(
     'deployment_requests',
-    cases.map(({ key, type, status, letter, at }) => ({
+    cases.map(({ key: { request_id: id, ...key }, type, status, letter, at }) => ({
       ...owner,
       ...key,
-      id: key.request_id,
+      id,
+      idempotency_key: id,
       type,
       updated_at: at,
       status: status === 'OPEN' ? 'CREATED' : status,

@@ -195,7 +195,7 @@ describe.concurrent('lock run', () => {
       expect.stringMatching(/shop\/a is held by .* as oidc:shop-app with token/),
       expect.stringContaining('may only use keys that start with shop/'),
       expect.stringMatching(/a token is required.*Set LOCKS_TOKEN_FILE/),
-      expect.stringContaining('LOCKS_TOKEN_FILE: cannot read missing'),
+      expect.stringMatching(/LOCKS_TOKEN_FILE: .*no such file.*missing/),
       expect.stringContaining('LOCKS_CERT_FILE and LOCKS_KEY_FILE'),
     ]);
   });

@@ -1,4 +1,5 @@
 /** Helpers that request databases and operations like the API does, and wait for them. */
+
 import { newUuid, required } from '@windlass/base';
 import {
   type DatabaseSpec,
@@ -13,6 +14,7 @@ import {
   enqueueOperation,
   lockDatabase,
   readQueue,
+  updateByPut,
 } from '@windlass/database-store';
 import { encodeMessage, publish, subjects } from '@windlass/nats';
 import type { Scope } from '@windlass/postgres';
@@ -60,17 +62,33 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
       id: newUuid(),
       ...encodeMessage(DatabaseWakeSchema, { resourceName }),
     });
-  const create: DatabaseFixture['create'] = async (name, spec = {}) => {
-    const outcome = await databases.createDatabase({
-      ...accepting,
-      name,
-      namespace,
-      resourceName: toResourceName(name, 'abc12'),
-      engine: 'postgres',
-      operator: null,
-      spec: { ...usual, ...spec },
-      deletionProtection: false,
+  const createAgain = (kept: DatabaseRecord) =>
+    databases.transaction(async (tx) => {
+      const plan = {
+        spec: { ...kept.spec, halted: false },
+        operations: [{ type: 'recreate', change: {} }],
+      } as const;
+      return updateByPut(
+        tx,
+        { ...accepting, openOperationsMax: 10 },
+        await readQueue(tx, kept),
+        plan,
+      );
     });
+  const create: DatabaseFixture['create'] = async (name, spec = {}) => {
+    const kept = await databases.getDatabase(scope, name);
+    const outcome = kept
+      ? await createAgain(kept)
+      : await databases.createDatabase({
+          ...accepting,
+          name,
+          namespace,
+          resourceName: toResourceName(name, 'abc12'),
+          engine: 'postgres',
+          operator: null,
+          spec: { ...usual, ...spec },
+          deletionProtection: false,
+        });
     if (outcome.kind !== 'accepted') throw new Error(outcome.kind);
     await wake(outcome.database);
     return outcome.database;
