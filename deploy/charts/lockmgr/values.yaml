@@ -49,7 +49,6 @@ lock:
   # TTLs of sessions.
   defaultTimeoutMs: 30000
   maxTimeoutMs: 300000
-  minTimeoutMs: 1000
   # 1,000,000 locks with short keys took 266 MB of heap. A follower that receives the state from the leader needs twice
   # as much for a moment.
   locksMax: 500000
