@@ -137,6 +137,7 @@ async function updateExisting(
     return { kind: 'deleting' };
   const isDeleted = database.status === DatabaseStatus.Deleted;
   if (isDeleted && !isOwn(database, context)) return { kind: 'name-taken', own: null };
+  if (isDeleted && body.engine !== database.engine) return { kind: 'name-taken', own: database };
   checkPrecondition(command, 'database', isDeleted ? null : database.version);
   const isMissing = database.health === 'missing';
   const wasCreated = await hasBeenCreated(tx, database);

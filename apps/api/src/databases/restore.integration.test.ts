@@ -191,9 +191,9 @@ it.each(['POST', 'PUT'] as const)('applies the same rules to retained data: %s',
   for (const [field, value] of Object.entries({
     storage: '1Gi',
     storageClass: 'fast',
-    engine: 'redis',
   }))
     expect((await send({ [field]: value })).body).toMatchObject({ errors: [{ field }] });
+  expect((await send({ engine: 'redis' })).body.detail).toContain('its data is kept');
   const changed = { storage: '20Gi', backupSchedule: null };
   expect(await send({ ...changed, version: '16' })).toMatchObject({ status: 202 });
   await api.call('dora', 'POST', `${path}/${name}/operations`, {

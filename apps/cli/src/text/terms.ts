@@ -39,7 +39,7 @@ export function inTermsOfCommand(failure: Failure, terms: Terms, options: Common
 /** Fields of the user's file, or of a Deployment to adopt, have no option. They keep their names. */
 function findTerm(field: string, terms: Terms): string {
   if (field === 'header.x-user-id') return 'the user ID';
-  const name = field.replace(/^(?:query|path)\./, '');
+  const name = field.replace(/^(?:query|path)\./, '').replace(/^shortName$/, 'identifier');
   const [, parameter] = /^config(?:\.|\[")(.+?)(?:"\])?$/.exec(name) ?? [];
   if (parameter !== undefined && terms.has('config')) return `--config ${parameter}`;
   // `name` is the new database, even if the command has an argument with that name.

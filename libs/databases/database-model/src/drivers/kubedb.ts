@@ -226,6 +226,7 @@ function getMethod(type: OperationType): 'request' | 'change' | 'deletion' {
     case OperationType.Adopt:
     case OperationType.Unadopt:
     case OperationType.ScheduleBackups:
+    case OperationType.SetExtensions:
       return 'change';
     default:
       return 'request';
