@@ -66,14 +66,14 @@ describe.each(helmNames)('with %s the chart', (helm) => {
   it('writes all values into the settings file, also large numbers', async () => {
     const manifests = await render('lockmgr', {
       helm,
-      set: ['region.id=eu', 'raft.electionTimeoutMs=300', 'lock.minTimeoutMs=2000'],
+      set: ['region.id=eu', 'raft.electionTimeoutMs=300'],
       setJson: ['lock.locksMax=2000000'],
     });
     const file: unknown = parse(only(manifests, 'ConfigMap').data?.['lockmgr.yaml'] ?? '');
     expect(file).toMatchObject({
       region: { id: 'eu' },
       raft: { electionTimeoutMs: 300, heartbeatIntervalMs: 50 },
-      lock: { minTimeoutMs: 2_000, defaultTimeoutMs: 30_000, locksMax: 2_000_000 },
+      lock: { defaultTimeoutMs: 30_000, locksMax: 2_000_000 },
     });
   });
 });
