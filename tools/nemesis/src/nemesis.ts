@@ -55,11 +55,11 @@ export async function runNemesis(options: RunOptions): Promise<RunResult> {
   } finally {
     processes.thawAll();
     log('reverting all faults');
-    await heal(processes, log);
+    // On a small machine, restarted servers can't catch up while the clients continue.
+    await Promise.all([heal(processes, log), workload.stop()]);
     quiet.abort();
     await progressing;
   }
-  await workload.stop();
   if (signal.aborted) return { violations: [], faultCounts, settledAfterMs: null };
   const settled = await settle(options, log);
   return { ...settled, faultCounts };

@@ -134,7 +134,7 @@ async function readDatabase(databaseUrl: string, prefix: string) {
 }
 
 const requestsText = `
-SELECT id, request_id AS "key", user_id AS "userId", identifier, type, status,
+SELECT id, idempotency_key AS "key", user_id AS "userId", identifier, type, status,
        revision::int AS revision, dead_lettered AS "deadLettered"
   FROM deployment_requests WHERE identifier LIKE $1`;
 
