@@ -138,9 +138,14 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
     return abandonRestore(deps, observed.context, restore);
   const { context, step } = concludeRestore(observed.context, nextStep(observation), restore);
   const archiveMark = await readLastMark(deps, context);
+  const marked = archiveMark && { database: { ...context.database, archiveMark } };
   // The first step starts the clock. That moves the deadline, which limits the operator's request.
   const started = (await setClock(deps, lease, true)).operation ?? operation;
-  const outcome = await applyStep({ ...deps, leaseMs }, { ...context, operation: started }, step);
+  const outcome = await applyStep(
+    { ...deps, leaseMs },
+    { ...context, ...marked, operation: started },
+    step,
+  );
   const isSubmitted = outcome.kind === 'pending' || outcome.kind === 'progressing';
   if (isSubmitted || observation.wasSubmitted) await markResource(deps, context);
   const update = updateAfterStep(context, await restartAfterRotation(deps, context, outcome));

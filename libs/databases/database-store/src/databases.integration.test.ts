@@ -313,6 +313,14 @@ describe('the deadline of an operation', () => {
     });
   });
 
+  it('keeps the mark of a worker that dies right after its write', async () => {
+    const database = await settledDatabase('marked');
+    const held = await lease(database);
+    const archiveMark = { archive: 'a', lsn: '0/3000000', at: '2030-01-01T00:00:00Z' };
+    await databases.renewLease({ ...held, database: { ...held.database, archiveMark } }, -1_000);
+    expect((await lease(database)).database.archiveMark).toEqual(archiveMark);
+  });
+
   it('only counts down while the cluster is reachable, or after a day', async () => {
     const database = await settledDatabase('unreachable');
     const { id, createdAt } = await requestOperation('unreachable', OperationType.Restart, 60_000);

@@ -7,7 +7,13 @@
 import { splitIdentifier } from '@windlass/base';
 import { toResourceKey } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { type Model, type Queryable, sql, toInterval } from '@windlass/postgres/sql';
+import {
+  type Model,
+  type Queryable,
+  sql,
+  toInterval,
+  toSanitizedJson,
+} from '@windlass/postgres/sql';
 import type { DatabaseLease, DatabaseOperation, LeaseOutcome } from './contract.ts';
 import { listUnsettled } from './open-operation.ts';
 import {
@@ -106,14 +112,19 @@ async function nextOperation(
   return { operation: toOperationRecord(row), nextType };
 }
 
-/** Extends the lease. Called right before a write to the cluster. False if the lease is lost. */
+/**
+ * Extends the lease right before a write to the cluster, and saves the mark, whose log that write may
+ * delete. False if the lease is lost.
+ */
 export async function renewLease(
   { prisma }: Postgres,
   { database, token }: DatabaseLease,
   leaseMs: number,
 ): Promise<boolean> {
   const count = await prisma.$executeRaw`
-    UPDATE databases SET leased_until = clock_timestamp() + ${toInterval(leaseMs)}
+    UPDATE databases
+       SET leased_until = clock_timestamp() + ${toInterval(leaseMs)},
+           archive_mark = ${database.archiveMark && toSanitizedJson(database.archiveMark)}::jsonb
      WHERE id = ${database.id} AND leases = ${token} AND leased_until IS NOT NULL`;
   return count > 0;
 }

@@ -51,13 +51,7 @@ async function recordState(
   { database, token }: DatabaseLease,
   update: DatabaseUpdate,
 ) {
-  const {
-    operator,
-    status,
-    reading,
-    isUnadopted = false,
-    archiveMark = database.archiveMark,
-  } = update;
+  const { operator, status, reading, isUnadopted = false, archiveMark = null } = update;
   const spec = toSanitizedJson(update.spec ?? database.spec);
   const { health = database.health, reason = database.healthReason } = reading ?? {};
   const message = truncateMessage(reading?.message ?? database.healthMessage);
@@ -77,7 +71,7 @@ async function recordState(
              ${observed}
              restore_failed_at = CASE WHEN NOT ${spec}::jsonb @> '{"backupsDeclined": true}'
                                       THEN b.restore_failed_at END,
-             archive_mark = ${archiveMark && toSanitizedJson(archiveMark)}::jsonb,
+             archive_mark = coalesce(${archiveMark && toSanitizedJson(archiveMark)}::jsonb, d.archive_mark),
              leased_until = NULL,
              resource_name = CASE WHEN ${isUnadopted} THEN d.id::text ELSE d.resource_name END,
              version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,
