@@ -32,6 +32,7 @@ import type { KubeconfigSource } from './kubeconfig-source.ts';
 import { callDeadlineDefaultMs, pageLimit, pagesMax } from './limits.ts';
 import { readPage, readPages } from './list-pages.ts';
 import type { JsonPatchOperation, KubeInput, KubeList, KubeVersion } from './objects.ts';
+import { redact } from './redact.ts';
 import type { Resource } from './resources.ts';
 import type { Transport } from './transport.ts';
 
@@ -174,7 +175,8 @@ function createReadMethods(
     return { items, resourceVersion, continue: null };
   };
   return {
-    get: (resource, options) => transport.call(getCall(resource, options), toLimits(options)),
+    get: async (resource, options) =>
+      redact(resource, await transport.call(getCall(resource, options), toLimits(options))),
     list: (resource, options) =>
       readPage(transport, resource, { ...options, metadataOnly: false }, toLimits(options), {
         limit: options.limit ?? pageLimit,

@@ -1,10 +1,12 @@
 /** Reads a complete list, page by page. All pages belong to one snapshot. */
+
 import type { KubeObject } from '@windlass/kube-types';
 import { type Limits, type ListSelection, listCall } from './calls.ts';
 import { classifyKubeError } from './error-table.ts';
 import { type CallSubject, errorWithoutResponse, NoResponse } from './kube-error.ts';
 import { listRestartsMax, pageLimit, pagesMax } from './limits.ts';
 import type { KubeList } from './objects.ts';
+import { redact } from './redact.ts';
 import type { Resource } from './resources.ts';
 import type { Transport } from './transport.ts';
 
@@ -82,7 +84,7 @@ export async function readPage<Kind extends KubeObject>(
 ): Promise<KubeList<Kind>> {
   const list = await transport.call(listCall(resource, options, page), limits);
   return {
-    items: list.items ?? [],
+    items: (list.items ?? []).map((item) => redact(resource, item)),
     resourceVersion: list.metadata.resourceVersion,
     continue: list.metadata.continue || null,
   };
