@@ -1,6 +1,7 @@
 /** `--soak`: keeps checking deployments after their rollout, to catch failures that come later. */
-import { bodyOf } from '@windlass/api-client';
-import { formatAge, pause } from '@windlass/base';
+
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatAge, formatIdentifier, pause } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -12,42 +13,67 @@ import type { WaitOptions } from './wait.ts';
 /** `soak` is in milliseconds. */
 export type SoakOptions = WaitOptions & { readonly soak?: number };
 
+type Pods = readonly Schemas['Pod'][];
+
 /** Each check lists pods in the cluster. Restarts are counted, so none is missed in between. */
 const CHECK_INTERVAL_MS = 5_000;
 
-/** @throws Failure if a deployment degrades or is replaced, or if one of its containers restarts */
+/** @throws Failure if a deployment degrades or is replaced, or if a container restarts, or a pod is evicted */
 export async function soak(session: Session, changes: readonly Change[], options: SoakOptions) {
   if (options.soak === undefined) return;
   const duration = formatAge(options.soak);
-  const restarts = new Map<string, number>();
-  for (const { request } of changes) await checkRestarts(session, request.identifier, restarts);
+  const seen = new Map<string, Pods>();
+  for (const { request } of changes) await checkPods(session, request.identifier, seen);
   session.out.note(`Soaking for ${duration}…`);
   const endAtMs = performance.now() + options.soak;
   for (;;) {
     const leftMs = endAtMs - performance.now();
     for (const { request } of changes) {
       await finish(session, { request, changed: false }, options);
-      await checkRestarts(session, request.identifier, restarts).catch((error: unknown) => {
+      await checkPods(session, request.identifier, seen).catch((error: unknown) => {
         // The next check makes up for an outage, but the last one must succeed.
         const isTransient = toFailure(error, session.advice).exitCode === ExitCode.TryAgain;
         if (!isTransient || leftMs <= 0) throw error;
       });
     }
-    if (leftMs <= 0) return session.out.note(`Still healthy after ${duration}.`);
+    const state = [...seen.values()].some((pods) => pods.some(isLive))
+      ? 'Still healthy'
+      : 'Still no pods';
+    if (leftMs <= 0) return session.out.note(`${state} after ${duration}.`);
     await pause(Math.min(CHECK_INTERVAL_MS, leftMs));
   }
 }
 
-/** A container that crashes every few minutes is healthy most of the time. */
-async function checkRestarts({ api, endpoint }: Session, name: string, seen: Map<string, number>) {
+/** An evicted pod whose program exits with 0 has the phase Succeeded. */
+const hasEnded = (pod?: Pods[number]) => pod?.phase === 'Failed' || pod?.phase === 'Succeeded';
+const isLive = (pod: Pods[number]) => pod.deletedAt === null && !hasEnded(pod);
+
+/** A deployment whose pods crash or are evicted every few minutes is healthy most of the time. */
+async function checkPods({ api, endpoint }: Session, name: string, seen: Map<string, Pods>) {
   const { items } = await bodyOf(api.GET('/api/v1/deployments/{id}/pods', withId(name)));
-  for (const pod of items) {
-    const key = `${name}/${pod.name}`;
-    if (pod.deletedAt === null && pod.restarts > (seen.get(key) ?? pod.restarts)) {
-      const next = commandLine(endpoint, 'logs', { name }, '--pod', pod.name, '--previous');
-      const text = `A container of pod ${pod.name} restarted during the soak.`;
-      throw new Failure('change-failed', text, { notes: [`next: ${next}`], podCauses: [] });
-    }
-    seen.set(key, pod.restarts);
+  const earlier = seen.get(name) ?? items;
+  const failure = (text: string, next: string) =>
+    new Failure('change-failed', `${text} during the soak.`, {
+      notes: [`next: ${next}`],
+      podCauses: [],
+    });
+  for (const pod of items.filter(({ deletedAt }) => deletedAt === null)) {
+    const before = earlier.find((each) => each.name === pod.name);
+    if (hasEnded(pod) && !hasEnded(before))
+      throw failure(
+        `The pod ${pod.name} was evicted`,
+        commandLine(endpoint, 'get', 'events', { name }),
+      );
+    if (pod.restarts > (before?.restarts ?? 0))
+      throw failure(
+        `A container of pod ${pod.name} restarted`,
+        commandLine(endpoint, 'logs', { name }, '--pod', pod.name, '--previous'),
+      );
   }
+  if (earlier.some(isLive) && !items.some(isLive))
+    throw new Failure(
+      'conflict',
+      `All pods of ${formatIdentifier(name)} were stopped during the soak.`,
+    );
+  seen.set(name, items);
 }

@@ -50,15 +50,20 @@ export function isTerminated({ status }: Pod): boolean {
   return status?.phase === 'Failed' || status?.phase === 'Succeeded';
 }
 
+/** If its program exits with 0, the kubelet reports no reason. Other evictions have a condition. */
+function hasExceededStorage(pod: Pod): boolean {
+  const { phase, reason, message = '' } = pod.status ?? {};
+  if (reason === 'Evicted') return /exceed.* limit/.test(message);
+  return phase === 'Succeeded' && condition(pod, 'DisruptionTarget') === undefined;
+}
+
 /** Pods that exceed their own storage limit are evicted and replaced, so no restart count shows the loop. */
 export function findEvictionLoop(pods: readonly Pod[], nowMs: number): PodProblem | null {
   const [newest, before] = pods
-    .filter(
-      ({ status }) => status?.reason === 'Evicted' && /exceed.* limit/.test(status.message ?? ''),
-    )
+    .filter(hasExceededStorage)
     .map(({ metadata, status }) => ({
       untilMs: Date.parse(metadata?.creationTimestamp ?? '') + longRunMs,
-      message: status?.message?.trim() ?? '',
+      message: status?.message?.trim() ?? 'they have probably exceeded a storage limit',
     }))
     .filter(({ untilMs }) => nowMs < untilMs)
     .toSorted((left, right) => right.untilMs - left.untilMs);
