@@ -32,10 +32,10 @@ rules:
     verbs: [get, create, patch, delete]
   - apiGroups: [""]
     resources: [services]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [list]
@@ -59,7 +59,10 @@ rules:
     verbs: [get, list, create, patch, delete]
   - apiGroups: [""]
     resources: [serviceaccounts]
-    verbs: [get, create]
+    verbs: [get, list, create]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get, list, create, patch]
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]
     verbs: [get, create, patch, delete]
@@ -96,7 +99,7 @@ rules:
     verbs: [get, list, create, patch, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [list, patch, delete]
+    verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -163,6 +163,7 @@ const forApplications = [
     'poddisruptionbudgets.policy',
   ].flatMap((resource) => of(resource, 'get', 'list', 'create', 'patch', 'delete')),
   ...of('serviceaccounts', 'get', 'create'),
+  ...of('persistentvolumeclaims', 'get', 'create', 'patch'),
 ];
 
 const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest[]>> = {
@@ -177,6 +178,12 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest
     ...forApplications,
   ],
   worker: [
+    ...[
+      'services',
+      'ingresses.networking.k8s.io',
+      'serviceaccounts',
+      'persistentvolumeclaims',
+    ].flatMap((resource) => of(resource, 'list')),
     ...of('deployments.apps', 'get', 'list', 'create', 'patch', 'delete'),
     ...of('services', 'get', 'create', 'patch', 'delete'),
     ...of('ingresses.networking.k8s.io', 'get', 'create', 'patch', 'delete'),

@@ -302,6 +302,7 @@ function toSafetyPolicy(settings: ApiSettings): SafetyPolicy {
     secretsShared: settings.sharedSecrets,
     podFieldsAllowed: settings.podFieldsAllowed,
     metadataAllowed: settings.metadataAllowList,
+    ingressAnnotationsAllowed: settings.ingressAnnotationAllowList,
     serviceTypesAllowed: settings.serviceTypes,
   };
 }

@@ -191,6 +191,19 @@ const safetySettings = {
     description:
       'Labels and annotations with a domain that users can set, such as `sidecar.istio.io/inject`. Other controllers may grant pods privileges based on them. Harmless ones, such as `prometheus.io/*` and `helm.sh/chart`, are always allowed.',
   }),
+  ingressAnnotationAllowList: setting.list({
+    env: 'INGRESS_ANNOTATION_ALLOW_LIST',
+    default: [
+      'nginx.ingress.kubernetes.io/proxy-body-size',
+      'nginx.ingress.kubernetes.io/proxy-*-timeout',
+      'nginx.org/client-max-body-size',
+      'nginx.org/proxy-*-timeout',
+    ],
+    itemPattern: /^[A-Za-z0-9*][A-Za-z0-9_./*-]*$/,
+    itemForm: 'names, `*` as a wildcard',
+    description:
+      'Annotations that users can set in `ingress.annotations`. A wildcard never allows a snippet.',
+  }),
   serviceTypes: setting.list({
     env: 'SERVICE_TYPES',
     default: [],

@@ -112,7 +112,7 @@ it.each([
   [{ waited: { outcome: 'timeout' } }, 4, 'The change continues'],
   [{ revision: 3, waited: { outcome: 'superseded' } }, 3, 'superseded by revision 3'],
   [{ revision: 3, waited: { outcome: 'suspended' } }, 3, 'is paused'],
-  [{ revision: 3, waited: { outcome: 'unverified' } }, 3, 'not verified (0 pods)'],
+  [{ revision: 3, waited: { outcome: 'drifted' } }, 3, 'is not healthy'],
 ])('does not report success after %j', async (last, code, text) => {
   const api = await standIn([
     [202, request],

@@ -388,7 +388,11 @@ it('keeps the files of each version, also without Windlass', { timeout: 240_000 
   await call('POST', 'wiki/unadopt?wait=applied');
   await rollOut('POST', 'wiki/adopt', { namespace });
   const exported = await call('GET', 'wiki/export');
-  expect(exported.spec).toEqual({ ...spec, files: [{ path: '/a', content: 'third' }] });
+  expect(exported.spec).toEqual({
+    preStopSleep: false,
+    ...spec,
+    files: [{ path: '/a', content: 'third' }],
+  });
   await rollOut('PUT', 'wiki', { ...exported.spec, revisionHistoryLimit: 2 });
   expect((await deployment('wiki')).spec.template).toEqual(before.spec.template);
   await call('DELETE', 'wiki?wait=applied');

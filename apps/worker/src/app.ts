@@ -5,6 +5,7 @@
  *     sync stream      → handleSync, compareWithCluster → PostgreSQL
  *     databases stream → advanceDatabase → Kubernetes, PostgreSQL
  *     sweeper          → revisions stream
+ *     other objects    → checkDrift → PostgreSQL
  *     namespaces       → copyTeams → PostgreSQL
  *     a restore        → runRecoveryLoop → PostgreSQL
  *
@@ -12,6 +13,7 @@
  * Read next: revisions/handle-wake.ts, revisions/attempt-revision.ts, sync/handle-sync.ts,
  * databases/advance-database.ts.
  */
+
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { newUuid, pause, systemClock } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
@@ -51,6 +53,7 @@ import { createWorkerMetrics } from './metrics.ts';
 import { runRecoveryLoop } from './recovery/check-loop.ts';
 import { type AttemptDeps, attemptRevision } from './revisions/attempt-revision.ts';
 import { handleWake } from './revisions/handle-wake.ts';
+import { checkDrift, saveDrift } from './sync/check-drift.ts';
 import { getReadingValidMs, readDeployments } from './sync/cluster-reading.ts';
 import { compareWithCluster } from './sync/compare.ts';
 import {
@@ -79,6 +82,7 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'otherInstallations'
     | 'ingressClass'
     | 'certificateIssuer'
+    | 'ignoreMissingMetrics'
   >;
   /** Tests pass shorter times. */
   readonly timing?: ReturnType<typeof toTiming>;
@@ -179,6 +183,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
     readDeployments(kube, observed, getReadingValidMs(settings), signal),
   );
 
+  runEvery('drift', { intervalMs }, (signal) => checkDrift({ ...settings, ...sync, signal }));
   const teams = runTeamSyncLoop(deps, lifetime.signal);
   lifetime.onStop('teams', () => teams);
 
@@ -242,6 +247,7 @@ function consumeRevisions(
                 teams,
                 findSpec: revisions.findSpec,
                 recordFound: (object) => recordFound(sync, claim, object),
+                saveDrift: (objects) => saveDrift({ ...settings, ...sync }, claim, objects),
                 catchUp: (object) => catchUp(sync, claim, object, claim),
                 isUnknown: async (object) =>
                   (await compareWithRecords(sync, claim, object)).kind === 'unknown',

@@ -70,13 +70,19 @@ export const settings = defineSettings(
       description:
         "Other installations of Windlass that use this cluster. `status` doesn't report their Deployments, or databases without a record.",
     }),
+    ignoreMissingMetrics: setting.boolean({
+      env: 'IGNORE_MISSING_METRICS',
+      default: false,
+      description:
+        "For a test cluster without a metrics server: doesn't report autoscalers that can't scale for this reason.",
+    }),
     statusSyncIntervalSeconds: setting.integer({
       env: 'STATUS_SYNC_INTERVAL',
       default: 30,
       min: 1,
       max: 86_400,
       description:
-        'Seconds between comparisons of all databases with the cluster, to find changes without an event.',
+        'Seconds between checks of all databases, and of the Services and other objects of all deployments.',
     }),
   },
 );

@@ -34,7 +34,7 @@ export function applyPatch(
   // The patch names all hosts and the path, and all limits. Otherwise, if an earlier change fails, the
   // result could be a combination that was never checked.
   const address = isObject(fields['ingress']) && {
-    ingress: { aliases: null, path: null, ...spec.ingress },
+    ingress: { aliases: null, path: null, ...spec.ingress, ...fields['ingress'] },
   };
   const limits = isObject(fields['autoscale']) && { autoscale: spec.autoscale };
   return ok({ spec, patch: { ...changes, ...address, ...limits } });

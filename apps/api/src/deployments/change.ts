@@ -1,6 +1,8 @@
 /** Changes an existing deployment: a patch, an operation or a deletion. Each one adds a revision. */
+
 import { fail, ok, type Result } from '@windlass/base';
 import {
+  dependencyProblems,
   Operation,
   operationChange,
   readRestored,
@@ -22,7 +24,7 @@ import type { Scope, Transaction } from '@windlass/postgres';
 import { requireKube } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
-import { applyPatch, checkReplicas, type SpecValidator } from './apply-patch.ts';
+import { applyPatch, checkReplicas, invalidChange, type SpecValidator } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -133,7 +135,10 @@ async function planChange(
       // Scaling to 0 turns an autoscaler off, and scaling from 0 turns it on again.
       const isSwitch = [change.body.replicas, spec.replicas, current.liveReplicas].includes(0);
       const error = isSwitch ? null : checkReplicas(spec);
-      return error ? fail(error) : admitIfAbsent(operationChange('SCALE', spec, change.body));
+      if (error !== null) return fail(error);
+      const scaled = operationChange('SCALE', spec, change.body);
+      const problems = dependencyProblems(scaled.spec);
+      return problems.length > 0 ? fail(invalidChange(problems)) : admitIfAbsent(scaled);
     }
     case Operation.Restart:
       return admitIfAbsent(operationChange('RESTART', spec, { nowMs: deps.nowMs() }));

@@ -3,6 +3,7 @@
  * them, including admission webhooks, and returns the resulting object, which is compared with the
  * current one. Nothing is written.
  */
+
 import {
   type DeploymentIdentity,
   type DesiredChange,
@@ -21,13 +22,17 @@ import {
   toReleaseCommandName,
   toService,
 } from '@windlass/deployment-model';
-import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
+import {
+  type DeploymentState,
+  makeRoomForJob,
+  readDeploymentState,
+  sendPlanned,
+} from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,
   fieldManager,
   isDenied,
-  jobs,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -136,7 +141,7 @@ async function dryRunReleaseCommand(
   );
   if (!job.ok) return [{ ...job.error, field: null }];
   const options = { fieldManager, dryRun: true, deadlineMs: clusterDeadlineMs };
-  return kube.create(jobs, job.value, options).then(() => [], toClusterProblems);
+  return makeRoomForJob(kube, job.value, options).then(() => [], toClusterProblems);
 }
 
 /** The worker needs `rbac.secrets` to write a database's URL. The API can only try its own permission. */

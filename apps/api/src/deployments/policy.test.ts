@@ -11,6 +11,7 @@ const admit = createAdmission({
   secretsShared: [],
   podFieldsAllowed: [],
   metadataAllowed: [],
+  ingressAnnotationsAllowed: [],
   serviceTypesAllowed: [],
 });
 const createIn = (namespace: string) => ({

@@ -2,8 +2,10 @@
  * Creates a deployment, or updates it if it differs from the body. `planPut` of deployment-model
  * decides what an update changes.
  */
+
 import {
   isDeleted,
+  needsRepair,
   Operation,
   planPut,
   RequestStatus,
@@ -15,10 +17,14 @@ import {
   checkRequestState,
   findPutRetry,
   lockRequest,
+  type RequestRecord,
+  readDeploymentState,
   readPutState,
   recordPutKey,
+  toIdentity,
 } from '@windlass/deployment-store';
-import { requireKube } from '../common/cluster/connection.ts';
+import { isDenied, KubeError } from '@windlass/kube';
+import { clusterDeadlineMs, requireKube } from '../common/cluster/connection.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { checkReplicas, immutableProblem, invalidChange } from './apply-patch.ts';
@@ -29,7 +35,7 @@ import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunCreation } from './dry-run.ts';
 import { identifierTaken, type Outcome } from './errors.ts';
 import { admitChange } from './policy.ts';
-import type { PutBody } from './schemas/request.ts';
+import type { CreateBody, PutBody } from './schemas/request.ts';
 
 /** Creates or changes it. An equal spec adds no revision. @throws WindlassError for a rejection */
 export async function putDeployment(
@@ -48,7 +54,14 @@ export async function putDeployment(
     isDryRun: command.isDryRun,
   };
   using slot = deps.waits.reserve(command);
-  let outcome = await updateExisting(deps, command, input, identifier, body);
+  const update = async () => {
+    const first = await updateExisting(deps, command, input, { ...body, identifier }, null);
+    if (first?.kind !== 'unchanged') return first;
+    // Outside of the transaction, which must not wait for the cluster.
+    const drifted = (await hasDrifted(deps, first.request)) ? [first.request.revision] : [];
+    return updateExisting(deps, command, input, { ...body, identifier }, drifted);
+  };
+  let outcome = await update();
   if (outcome === null) {
     checkPrecondition(command, 'deployment', null);
     const creation = await checkCreation(deps, command.caller, { ...body, identifier });
@@ -57,7 +70,7 @@ export async function putDeployment(
     outcome = await acceptCreation(deps, input, creation);
     if (outcome.kind === 'identifier-taken') {
       // Either a concurrent request has just created it, or it is outside the caller's scope.
-      outcome = await updateExisting(deps, command, input, identifier, body);
+      outcome = await update();
       if (outcome === null) throw identifierTaken(null);
     }
   }
@@ -68,14 +81,15 @@ export async function putDeployment(
  * The request is locked while it is compared with the body. So if several identical PUTs arrive
  * together, only the first one finds a difference.
  *
+ * @param drifted the revisions that differ from the cluster; null until that is checked
  * @returns null if the deployment doesn't exist, or was deleted
  */
 function updateExisting(
   deps: DeploymentDeps,
   command: Command,
   input: ChangeInput,
-  identifier: string,
-  { namespace, ...spec }: PutBody,
+  { identifier, namespace, ...spec }: CreateBody,
+  drifted: readonly number[] | null,
 ): Promise<Outcome | null> {
   return deps.requests.transaction(async (tx): Promise<Outcome | null> => {
     const locked = await lockRequest(tx, input.scope, { identifier });
@@ -92,9 +106,13 @@ function updateExisting(
     const conflict = checkReplicas(spec);
     if (conflict !== null) return { kind: 'rejected', error: conflict };
     const variables = await fillVariables(deps, command.caller, spec, record.namespace, tx);
-    const planned = planPut(variables.filled, await readPutState(tx, locked));
+    const state = await readPutState(tx, locked);
+    const planned = planPut(variables.filled, {
+      ...state,
+      hasDrifted: drifted?.includes(record.revision) ?? false,
+    });
     if (planned === null) {
-      await recordPutKey(tx, locked, input);
+      if (drifted !== null) await recordPutKey(tx, locked, input);
       return { kind: 'unchanged', request: record };
     }
     const blocked = checkRequestState(locked, input);
@@ -104,4 +122,37 @@ function updateExisting(
     if (error !== null) return { kind: 'rejected', error };
     return addRevision(tx, locked, input, change);
   });
+}
+
+/** If the cluster doesn't respond, this is true, so that a worker checks it. */
+async function hasDrifted(deps: DeploymentDeps, request: RequestRecord): Promise<boolean> {
+  const { kube, requests } = deps;
+  const { id, identifier, revision, spec, status } = request;
+  if (status !== RequestStatus.Success) return false;
+  const seen = await requests.getDeployment({ userId: null }, identifier);
+  if (seen?.drift.some(({ reason }) => reason !== 'AutoscalerInactive')) return true;
+  if (kube === null) return false;
+  const [adopted, installation] = await Promise.all([
+    requests.getAdopted(identifier),
+    deps.installation(),
+  ]);
+  const identity = toIdentity({ ...request, request: id, adopted, installation });
+  const change = {
+    ...request,
+    identity,
+    operation: Operation.Update,
+    patch: null,
+    applied: { revision, spec },
+    uid: seen?.uid ?? null,
+  };
+  try {
+    return needsRepair(
+      change,
+      await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs }),
+    );
+  } catch (error) {
+    if (!(error instanceof KubeError)) throw error;
+    // Without the permission, each PUT would add a revision. The workers' last check has to do.
+    return !isDenied(error);
+  }
 }

@@ -95,7 +95,10 @@ export async function readAdoption(
   // A Deployment that was unadopted still has its files.
   const isKnown = takeover || findFilesName(live.spec?.template) !== undefined;
   const own = isKnown ? await fromCluster(readRunningSpec(kube, names, live, options)) : podsSpec;
-  const spec = takeover ? own : { ...podsSpec, ...(own.files && { files: own.files }) };
+  // Without the opt-out, adding a Service would restart the pods.
+  const spec = takeover
+    ? own
+    : { ...podsSpec, preStopSleep: false, ...(own.files && { files: own.files }) };
   // An invalid spec would block all later changes. Values that the pods already have are allowed.
   if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;

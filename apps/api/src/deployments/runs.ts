@@ -19,7 +19,7 @@ import {
   toPod,
   toStopPatch,
 } from '@windlass/deployment-model';
-import { type RequestRecord, readJobs } from '@windlass/deployment-store';
+import { makeRoomForJob, type RequestRecord, readJobs } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs } from '@windlass/kube';
 import { type AuditData } from '@windlass/postgres';
@@ -39,7 +39,7 @@ import { requireRequest } from './find.ts';
 
 type RunContext = { deps: DeploymentDeps; caller: Caller; request: RequestRecord };
 type Run = ReturnType<typeof presentRun>;
-type RunBody = Partial<JobCommand> & { readonly job?: string };
+type RunBody = JobCommand & { readonly job?: string };
 
 const activeMax = 5;
 /** Each run leaves a Job and a pod in etcd. */
@@ -94,7 +94,7 @@ export async function startRun(context: RunContext, key: string, body: RunBody) 
   const detail = `Started ${body.job ? `job ${body.job}` : program} as ${name}`;
   const entry = { ...toEntry(context, 'run.start', detail), data: { name, job: body.job ?? null } };
   try {
-    await fromCluster(kube.create(jobs, object, { ...options, dryRun: true }));
+    await fromCluster(makeRoomForJob(kube, object, options));
     await deps.journal.auditIf(entry, since, (recent) => {
       if (recent.some((each) => each['name'] === name)) return false;
       checkLimits(existing.map(presentRun), recent, body.job);
@@ -140,18 +140,18 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   if (live === null) throw conflict('The deployment is not in the cluster, so nothing can run.');
   const { template = {}, selector } = live.spec ?? {};
   const { revision } = readOwnership(live.metadata);
-  const { command, ...rest } = await findCommand(context, revision, body);
+  const chosen = await findCommand(context, revision, body);
   const main = containerName(names);
   // Judged as the same change of the Deployment's pod, so a run grants no more than a PATCH.
-  const resources = rest.resources && { resources: rest.resources };
-  const fields = { ...readPod(template, main), command, ...resources };
+  const resources = chosen.resources && { resources: chosen.resources };
+  const fields = { ...readPod(template, main), command: chosen.command, ...resources };
   const isTeam = buildNamespaceContext(caller, namespace).team?.isOpen === true;
   // A run names no further Secrets or claims, so their owners don't matter.
   const access = { namespace, isTeam, databaseOwners: new Map(), present: [template] };
   const found = checkPod(toPod(fields, main), { ...access, main, isSpec: true }, deps.policy);
   const problems = found.map((each) => violationProblem({ ...each, field: formatPath(each.path) }));
   if (problems.length > 0) throw toPolicyError(problems);
-  const job = { ...rest, command, requestId, type: 'run', main, selector } as const;
+  const job = { ...chosen, requestId, type: 'run', main, selector } as const;
   const owner = { name: live.metadata.name ?? '', uid: live.metadata.uid ?? '' };
   const metadata = {
     name,

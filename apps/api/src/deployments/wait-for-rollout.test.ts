@@ -111,7 +111,13 @@ describe('a wait', () => {
   });
 
   it("doesn't report stale health from before a cluster outage", async () => {
-    const current = { requestId: accepted.id, revision: 1, generation: 1, observedGeneration: 1 };
+    const current = {
+      requestId: accepted.id,
+      revision: 1,
+      generation: 1,
+      drift: [] as DeploymentRecord['drift'],
+      observedGeneration: 1,
+    };
     const readings = [
       { ...current, health: 'Healthy', unreadSince: new Date(0) },
       { ...current, health: 'Degraded', healthSince: new Date(0), unreadSince: null },

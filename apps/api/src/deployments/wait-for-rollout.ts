@@ -51,7 +51,7 @@ export async function waitForRollout(
 ): Promise<{ readonly record: RequestRecord; readonly waited: Waited }> {
   let progress: Progress = { record: wait.record, deployment: null, outcome: null };
   const result = await slot.wait(wait.record.identifier, async () => {
-    const read = await nullIfUnavailable(readProgress(requests, wait, slot.until, progress.record));
+    const read = await nullIfUnavailable(readProgress(requests, wait, slot.until, progress));
     progress = read ?? { ...progress, deployment: null };
     if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
     return progress.outcome !== null;
@@ -70,7 +70,7 @@ async function readProgress(
   requests: Store,
   { caller, revision, isOwn }: RolloutWait,
   until: WaitSlot['until'],
-  known: RequestRecord,
+  { record: known, deployment: earlier }: Progress,
 ): Promise<Progress> {
   const record = (await requests.getRequest(getCurrentScope(caller), known.id)) ?? known;
   const withoutHealth = (outcome: WaitOutcome | null) => ({ record, deployment: null, outcome });
@@ -113,8 +113,18 @@ async function readProgress(
   if (isCurrent && isOwn && isRescaled && !isAutoscaled(deployment)) {
     return superseded(`The Deployment was scaled to ${deployment.replicas} outside of Windlass.`);
   }
-  const outcome = isCurrent ? outcomeByHealth[getShownHealth(deployment)] : null;
-  return { record, deployment, outcome };
+  // If an autoscaler such as KEDA held it at 0 before, the revision is only unverified.
+  const hadPods = isOwn ? deployment.scaledAt > own.createdAt : Boolean(earlier?.replicas);
+  if (isCurrent && replicas > 0 && deployment.replicas === 0 && hadPods)
+    return superseded('The Deployment was scaled to 0 before its pods were verified.');
+  return { record, deployment, outcome: isCurrent ? toOutcome(deployment) : null };
+}
+
+function toOutcome({ health, replicas, drift: [worst] }: DeploymentRecord): WaitOutcome | null {
+  const outcome = outcomeByHealth[getShownHealth({ health, replicas })];
+  if (health !== 'Healthy' || worst === undefined) return outcome;
+  if (worst.isCritical) return WaitOutcome.Drifted;
+  return replicas === 0 ? outcome : WaitOutcome.Applied;
 }
 
 /** Scaling by an autoscaler is intended, so it doesn't supersede a revision. */

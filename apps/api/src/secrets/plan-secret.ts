@@ -59,13 +59,14 @@ function countBytes(data: Iterable<readonly [string, string | null]>): number {
 }
 
 /** All that users may see of a Secret. */
-export function presentSecret({ metadata, data = {} }: Secret) {
+export function presentSecret({ metadata, type = 'Opaque', data = {} }: Secret) {
   const { name = '', namespace = '', annotations = {}, creationTimestamp = '' } = metadata;
   // A Secret that was labelled with kubectl has no annotations.
   const changedAtMs = Date.parse(annotations[changedAtName] ?? '') || Date.parse(creationTimestamp);
   return {
     name,
     namespace,
+    type,
     keys: Object.keys(data).sort(),
     changedAt: new Date(changedAtMs).toISOString(),
     changedBy: annotations[changedByName] ?? null,

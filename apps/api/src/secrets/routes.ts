@@ -25,6 +25,10 @@ import {
 const secretProperties = {
   name: Type.String(),
   namespace: Type.String(),
+  type: Type.String({
+    description:
+      'Opaque, unless it was created with `.dockerconfigjson`, or with `tls.crt` and `tls.key`.',
+  }),
   keys: Type.Array(Type.String()),
   changedAt: timestamp('When a value was last changed through Windlass.'),
   changedBy: nullableText('Who changed it.'),

@@ -2,6 +2,7 @@
  * The use cases for secrets. Values go straight to Kubernetes, and are never stored, hashed, logged
  * or returned. Read next: plan-secret.ts.
  */
+
 import { formatNames, shortName } from '@windlass/base';
 import { possibleResourceNames } from '@windlass/database-model';
 import type { SecretUserStore } from '@windlass/deployment-store';
@@ -33,6 +34,7 @@ import {
   secretLabel,
   type Values,
 } from './plan-secret.ts';
+import { chooseType } from './secret-type.ts';
 
 export type SecretDeps = Pick<
   DeploymentDeps,
@@ -116,7 +118,7 @@ async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, { values,
       annotations: { [changedAtName]: changedAt, [changedByName]: caller.userId },
       ...(live !== null && { resourceVersion: live.metadata.resourceVersion ?? '' }),
     };
-    const object = { metadata, data: Object.fromEntries(changes) };
+    const object = { metadata, type: chooseType(live, changes), data: Object.fromEntries(changes) };
     const write = (dryRun: boolean) => {
       const options = { fieldManager, deadlineMs, dryRun };
       if (live === null) return kube.create(secrets, object, options);

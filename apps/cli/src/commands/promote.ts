@@ -45,7 +45,12 @@ async function readSource(session: Session, text: string): Promise<Source> {
   if (request === null) throw notFound('deployment', text, session.namespace);
   const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', withId(name))));
   const isCurrent = live !== null && live.revision >= request.revision;
-  if (isCurrent && live.health === 'Healthy') return { url: endpoint.url, name, image: live.image };
+  // Minor drift, such as a suspended job, says nothing about the image.
+  const [drift] = live?.drift ?? [];
+  const hasMinorDrift =
+    drift?.isCritical === false && drift.reason === live?.healthReason && live.replicas > 0;
+  if (isCurrent && (live.health === 'Healthy' || hasMinorDrift))
+    return { url: endpoint.url, name, image: live.image };
   const state = isCurrent
     ? `its health is ${live.health}`
     : `revision ${request.revision} is not applied`;

@@ -39,7 +39,7 @@ export async function withReleaseCommandLog(
         shown = revision;
         const verb = revision === request.revision ? 'Running' : 'Queued behind';
         out.note(
-          `${verb} the release of revision ${revision}: ${spec?.release?.command.map(quote).join(' ')}`,
+          `${verb} the release of revision ${revision}: ${[spec?.release?.command ?? [], spec?.release?.args ?? []].flat().map(quote).join(' ')}`,
         );
         const print = (line: string) => io.stderr(`  | ${line}\n`);
         const run = await followRun(session, id, release.job, print, signal);

@@ -82,14 +82,15 @@ export async function finish(
   }
   const verb = changed ? verbs[operation] : 'unchanged';
   if (outcome === 'healthy') return view(last, `${verb}: revision ${last.revision} is healthy`);
-  if (outcome === 'unverified') {
-    const text = `revision ${last.revision} was not verified (0 pods)`;
-    if (request.spec.replicas === 0) return view(last, `${verb}: ${text}`);
-    throw new Failure(
-      'conflict',
-      `Deployment ${formatIdentifier(name)} is scaled to 0, so ${text}.`,
-    );
+  if (outcome === 'drifted') {
+    const text = `Revision ${last.revision} of ${formatIdentifier(name)} was rolled out, but is not healthy. ${last.waited.message}.`;
+    throw new Failure('conflict', text, {
+      notes: [`next: ${commandLine(session.endpoint, 'why', owner)}`],
+    });
   }
+  if (last.waited.health === 'Degraded') session.out.note(`warning: ${last.waited.message}.`);
+  if (outcome === 'unverified')
+    return view(last, `${verb}: revision ${last.revision} was not verified (0 pods)`);
   if (outcome !== 'suspended') return view(last, verb);
   const resume = commandLine(session.endpoint, 'resume', { name });
   // Kubernetes also scales a paused Deployment.

@@ -21,6 +21,7 @@ import { confirm, type WaitOptions } from './wait.ts';
 export type ChangeOptions = WaitOptions & { readonly restart: boolean };
 export type SetOptions = ChangeOptions & {
   readonly fromEnvFile?: readonly string[];
+  readonly registry?: string;
   readonly fromFile?: readonly string[];
 };
 
@@ -50,6 +51,7 @@ export async function set(
     entries.push({ key: named ?? basename(file), value, place: formatFile(file) });
   }
   if (key !== undefined) entries.push({ key, value: await readValue(session, key), place: key });
+  if (options.registry !== undefined) entries.push(await readLogin(session, options.registry));
   if (entries.length === 0) throw new Failure('usage', 'Nothing to set. Add a key, or a file.');
   await change(session, path, toValues(entries), options);
 }
@@ -154,7 +156,7 @@ async function awaitEarlierRestart(session: Session, restart: Restart, options: 
     const view = await finish(session, { request, changed: false }, options);
     if (!out.isData) out.print(view);
   } catch (error) {
-    // `conflict`: it is paused or has no pods, which only matters if the restart was never verified.
+    // `conflict`: it is paused or has drifted, which only matters if the restart was never verified.
     const ignored = last.healthy ? ['superseded', 'conflict'] : ['superseded'];
     if (!(error instanceof Failure && ignored.includes(error.code))) throw error;
   }
@@ -178,6 +180,19 @@ function toValues(entries: readonly Entry[]) {
 function checkKey(key: string, place: string): void {
   if (secretKeyPattern.test(key)) return;
   throw new Failure('usage', `The key must be ${secretKeyForm}.`).at(place);
+}
+
+/** @param login a user's name can have an `@` too */
+async function readLogin(session: Session, login: string): Promise<Entry> {
+  const [, user, host = ''] = /^([^:]+)@([^@\s]+)$/.exec(login) ?? [];
+  if (user === undefined)
+    throw new Failure('usage', '--registry must be USER@HOST, without the password.');
+  const auth = Buffer.from(`${user}:${await readValue(session, 'password')}`).toString('base64');
+  return {
+    key: '.dockerconfigjson',
+    value: JSON.stringify({ auths: { [host]: { auth } } }),
+    place: '--registry',
+  };
 }
 
 async function readValue(session: Session, key: string): Promise<string> {

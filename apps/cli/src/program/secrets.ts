@@ -27,9 +27,11 @@ export function addSecrets(program: Command, run: Run): void {
     'Set keys of a secret, and restart the deployments that use it\nThe value of [key] is read from a prompt or from stdin. Other keys are kept.',
     'secret set shop API_KEY -n shop-staging',
     'secret set shop --from-env-file .env --from-file tls.key=./key.pem',
+    'secret set pull --registry ci-bot@registry.example.com',
   )
     .option('--from-env-file <file>', 'file with lines of KEY=value; - for stdin', append)
     .option('--from-file <[key=]file>', 'file with one value; the default key is its name', append)
+    .option('--registry <user@host>', 'make it a pull secret; the password is read like a value')
     .option('--no-restart', restartHelp)
     // What users of kubectl and gh try. `rejectValues` handles it.
     .addOption(new Option('--from-literal <value>').hideHelp())

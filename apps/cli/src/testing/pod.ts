@@ -22,6 +22,7 @@ export async function startPod(
     DATABASE_URL: database.url,
     NATS_URL: nats.url,
     NATS_SUBJECT_PREFIX: nats.prefix,
+    IGNORE_MISSING_METRICS: 'true',
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
     ADMIN_USERS: 'admin',
     ...settings,

@@ -71,6 +71,7 @@ export const secrets: Table<Schemas['Secret']> = {
     NAME: (it) => it.name,
     CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
     BY: (it) => it.changedBy,
+    TYPE: (it) => it.type,
     KEYS: (it) => it.keys.join(', '),
   },
 };

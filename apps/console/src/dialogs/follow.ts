@@ -64,6 +64,8 @@ async function followRequest(
 
 function describeOutcome(subject: string, { waited, error }: WaitedRequest): Progress {
   const reason = waited.message ?? error?.message ?? '';
+  if (waited.health === 'Degraded' && waited.outcome !== 'degraded')
+    return { tone: 'warning', message: `${subject} is rolled out, but not healthy. ${reason}` };
   switch (waited.outcome) {
     case 'applied':
     case 'healthy':

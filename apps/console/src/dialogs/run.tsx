@@ -19,7 +19,8 @@ export function RunDialog({ name, job: preset = '' }: DialogProps<'run'>) {
   const [typed, setTyped] = useState('');
   const jobs = seen.data?.body.spec.jobs ?? [];
   const typedWords = splitWords(typed);
-  const words = (job ? jobs.find((each) => each.name === job)?.command : typedWords) ?? [];
+  const entry = jobs.find((each) => each.name === job);
+  const words = (job ? [entry?.command ?? [], entry?.args ?? []].flat() : typedWords) ?? [];
   const start = async (idempotencyKey: string) => {
     const params = { path: { id: name }, header: { 'X-Request-ID': idempotencyKey } };
     const body = job ? { job } : { command: words };

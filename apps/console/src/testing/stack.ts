@@ -45,6 +45,7 @@ export async function startStack() {
     KUBECONFIG: cluster.kubeconfigPath,
     DEFAULT_NAMESPACE: cluster.namespace,
     ADMIN_USERS: 'admin',
+    IGNORE_MISSING_METRICS: 'true',
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
   };
   const apps: App[] = [];

@@ -43,6 +43,7 @@ export function startPod(
       KUBECONFIG: cluster.kubeconfigPath,
       DEFAULT_NAMESPACE: cluster.namespace,
       RECONCILE_INTERVAL: '1',
+      IGNORE_MISSING_METRICS: 'true',
       BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
       ...env,
     },

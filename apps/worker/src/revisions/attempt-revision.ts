@@ -10,9 +10,7 @@
 
 import {
   checkHost,
-  type DeploymentIdentity,
   type DeploymentSpec,
-  type DesiredChange,
   dependencyProblems,
   dependentRows,
   findUnexpectedRevision,
@@ -29,6 +27,7 @@ import {
   type DeploymentState,
   readDeploymentState,
   sendPlanned,
+  toIdentity,
 } from '@windlass/deployment-store';
 import {
   classifyKubeError,
@@ -38,7 +37,6 @@ import {
   KubeError,
   type KubeObject,
   type PodTemplate,
-  toUserLabel,
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
 import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
@@ -70,6 +68,7 @@ export type AttemptDeps = RecordChecks &
      * edit yet, and a rollback must know that version. Never rejects.
      */
     readonly recordFound: (object: Deployment) => Promise<void>;
+    readonly saveDrift: (afterwards: DeploymentState) => Promise<void>;
     /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
     readonly backupSecret: string | null;
     readonly ingressSettings: IngressSettings;
@@ -106,7 +105,7 @@ export async function attemptRevision(
         : null;
       const planned = unreleased ?? (await plan());
       if (planned.kind !== 'planned') return planned;
-      const outcome = await send(deps, planned.change, planned.calls, planned.state.deployment);
+      const outcome = await send(deps, planned);
       const isGone = claim.operation === 'DELETE' || (isRemoval && !planned.state.deployment);
       return isGone && outcome.kind === 'done' ? await removeLeftovers(deps, claim) : outcome;
     } catch (error) {
@@ -217,12 +216,12 @@ async function readAndPlan(
 
 /** All or nothing: sends the later calls as dry runs before anything is written. */
 async function send(
-  { kube, signal }: AttemptDeps,
-  change: DesiredChange,
-  calls: readonly PlannedCall[],
-  live: Deployment | null,
+  { kube, signal, saveDrift }: AttemptDeps,
+  { change, calls, state }: Planned,
 ): Promise<AttemptOutcome> {
-  const { identity } = change;
+  const { identity, spec, applied } = change;
+  const live = state.deployment;
+  const dependents = { ...state.dependents };
   for (const call of calls.slice(1)) {
     await sendPlanned(kube, call, { identity, owner: live }, { signal, dryRun: true });
   }
@@ -230,7 +229,11 @@ async function send(
   let written: Deployment | null = null;
   for (const call of calls) {
     const object = await sendPlanned(kube, call, { identity, owner }, { signal });
-    if (call.kind !== 'Deployment') continue;
+    if (call.kind !== 'Deployment') {
+      const others = dependents[call.kind]?.filter(({ metadata }) => metadata.name !== call.name);
+      dependents[call.kind] = [others ?? [], object ?? []].flat();
+      continue;
+    }
     if (call.verb === 'delete') {
       const left = planDeletion(change, object);
       return left.kind === 'obstacle' ? toObstacleOutcome(left) : nothingToDo;
@@ -238,22 +241,14 @@ async function send(
     owner = object;
     written = object !== null && isDeployment(object) ? object : null;
   }
+  // Before the revision finishes, so that a waiting client sees what it has repaired, and what not.
+  const mayHaveDrift =
+    applied && dependentRows.some(({ field }) => spec[field] ?? applied.spec[field]);
+  if (mayHaveDrift && !['DELETE', 'UNADOPT'].includes(change.operation))
+    await saveDrift({ ...state, deployment: written ?? live, dependents });
   return { kind: 'done', written };
 }
 
 function isDeployment(object: KubeObject): object is Deployment {
   return object.kind === deployments.kind;
-}
-
-function toIdentity(claim: ClaimedRevision): DeploymentIdentity {
-  return {
-    identifier: claim.identifier,
-    adopted: claim.adopted,
-    namespace: claim.namespace,
-    userId: claim.userId,
-    userLabel: toUserLabel(claim.userId),
-    requestId: claim.request,
-    installation: claim.installation,
-    revision: claim.revision,
-  };
 }

@@ -462,6 +462,7 @@ function attemptAs(
     catchUp: async () => false,
     isUnknown: async () => false,
     mayBeFromBackup: async () => false,
+    saveDrift: async () => undefined,
     ingressSettings: { ingressClass: null, certificateIssuer: null },
     backupSecret: `${claim.namespace}/backups`,
     databases: fixture.databases,

@@ -1,4 +1,5 @@
 /** Carries out the steps of a release that `nextReleaseCommandStep` chooses. See ADR 0068. */
+
 import { hash } from 'node:crypto';
 import {
   containerName,
@@ -10,6 +11,7 @@ import {
   type PlannedCall,
   planReleaseCommand,
   type ReleaseCommandState,
+  readOwnership,
   selectorLabels,
   toReleaseCommandName,
   toReleaseCommandRecord,
@@ -17,6 +19,8 @@ import {
 import {
   type ClaimedRevision,
   type DeploymentState,
+  expireJob,
+  makeRoomForJob,
   type RevisionQueue,
   readJobs,
   sendPlanned,
@@ -50,6 +54,8 @@ export type Planned = {
 
 /** More than a release takes without waiting. */
 const stepsMax = 6;
+/** As many as a CronJob keeps. Finished Jobs count towards quotas, which CronJobs need too. */
+const keptMax = 3;
 
 /** Null once the release has succeeded. @param plan reads the cluster, and plans the whole change */
 export async function runReleaseCommand(
@@ -102,7 +108,7 @@ async function start(
     // No migration runs for a change that Kubernetes rejects.
     const target = { identity: change.identity, owner: state.deployment };
     for (const call of calls) await sendPlanned(kube, call, target, { signal, dryRun: true });
-    await kube.create(jobs, desired.value, { fieldManager, signal, dryRun: true });
+    await makeRoomForJob(kube, desired.value, { signal });
     // By name, because a restore of PostgreSQL can lose the request of a release that still runs.
     const matchLabels = { ...selectorLabels(claim), [jobLabelNames.type]: 'release' };
     const labelSelector = formatSelector({ matchLabels });
@@ -115,6 +121,10 @@ async function start(
       const isOwn = metadata.labels?.[jobLabelNames.request] === claim.request;
       if (isOwn && spec?.suspend) await remove(deps, jobs, metadata);
     }
+    const newestFirst = items.toSorted(
+      (a, b) => readOwnership(b.metadata).revision - readOwnership(a.metadata).revision,
+    );
+    for (const old of newestFirst.slice(keptMax - 1)) await expireJob(kube, old, { signal });
     for (const call of calls) if (call.isEarly) await sendPlanned(kube, call, target, { signal });
     job = await kube.create(jobs, desired.value, { fieldManager, signal });
   }

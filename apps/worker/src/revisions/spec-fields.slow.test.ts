@@ -199,6 +199,8 @@ it('uses no new kind for a spec without the fields of a whole application', asyn
   await update('plain', (spec) => ({ ...spec, image: 'nginx:1.28', replicas: 2 }));
   const deleted = await fixture.finished(await fixture.change('plain', 'DELETE'));
   expect(deleted.status).toBe('SUCCESS');
+  // The drift check lists the Ingresses of the other tests.
+  calls.delete('listAll ingresses');
   const old = / (?:deployments|services|replicasets|pods|events|namespaces)$/;
   expect([...calls].filter((call) => !old.test(call))).toEqual([
     'listAll horizontalpodautoscalers',

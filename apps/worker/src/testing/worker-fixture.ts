@@ -90,6 +90,7 @@ export const testSettings = {
   revisionConcurrency: 8,
   ingressClass: null,
   certificateIssuer: null,
+  ignoreMissingMetrics: true,
   attemptsMax: 4,
   claimLeaseMs: 60_000,
   shutdownGraceMs: 20_000,

@@ -12,10 +12,10 @@ rules:
     verbs: [get, create, patch, delete]
   - apiGroups: [""]
     resources: [services]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [list]
@@ -39,7 +39,10 @@ rules:
     verbs: [get, list, create, patch, delete]
   - apiGroups: [""]
     resources: [serviceaccounts]
-    verbs: [get, create]
+    verbs: [get, list, create]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get, list, create, patch]
   {{- if .Values.rbac.databases }}
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]
@@ -77,7 +80,7 @@ rules:
     verbs: [get, list, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [list, patch, delete]
+    verbs: [delete]
   {{- end }}
   {{- if .Values.rbac.secrets }}
   # For /secrets, and for the Secret with the URL of a KubeDB database.

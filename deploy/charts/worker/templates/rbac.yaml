@@ -11,10 +11,10 @@ rules:
     verbs: [get, create, patch, delete]
   - apiGroups: [""]
     resources: [services]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
-    verbs: [get, create, patch, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [list]
@@ -35,7 +35,10 @@ rules:
     verbs: [get, list, create, patch, delete]
   - apiGroups: [""]
     resources: [serviceaccounts]
-    verbs: [get, create]
+    verbs: [get, list, create]
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get, list, create, patch]
   {{- if .Values.rbac.databases }}
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]
@@ -72,10 +75,6 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims, secrets]
     verbs: [list, delete]
-  # For a dry run of `grow`.
-  - apiGroups: [""]
-    resources: [persistentvolumeclaims]
-    verbs: [patch]
   {{- end }}
   {{- if .Values.rbac.secrets }}
   # For the Secret with the URL of a KubeDB database.

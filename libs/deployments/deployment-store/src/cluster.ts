@@ -20,6 +20,8 @@ import {
   findFilesName,
   formatJobSelector,
   formerTemplate,
+  isInput,
+  isShared,
   objectName,
   type PlannedCall,
   type PlannedKind,
@@ -43,12 +45,14 @@ import {
   type KubeInput,
   type KubeObject,
   ownsField,
+  persistentVolumeClaims,
   podDisruptionBudgets,
   type ReplicaSet,
   type Resource,
   replicaSets,
   serviceAccounts,
   services,
+  toUserLabel,
 } from '@windlass/kube';
 
 type PodTemplate = NonNullable<ClusterState['formerTemplate']>;
@@ -63,6 +67,13 @@ type Query = {
   readonly spec: Partial<DeploymentSpec>;
   readonly scope: CallOptions & { readonly namespace: string };
 };
+
+/** What the labels and annotations of a revision's objects say. */
+export function toIdentity(
+  revision: Omit<DeploymentIdentity, 'requestId' | 'userLabel'> & { readonly request: string },
+): DeploymentIdentity {
+  return { ...revision, requestId: revision.request, userLabel: toUserLabel(revision.userId) };
+}
 
 /** Reads only what the change needs, so a spec needs no permission for the kinds that it doesn't use. */
 export async function readDeploymentState(
@@ -115,6 +126,38 @@ export async function readRunningSpec(
   return readOwnSpec(live, containerName(names), applied ? used : await addOtherKinds(query, used));
 }
 
+/**
+ * Reads the objects of many deployments, with one list for each kind that their specs use.
+ *
+ * @returns a function that finds the objects of one of them
+ */
+export async function listNamespace(
+  kube: Pick<KubeClient, 'listAll' | 'listMetadata'>,
+  specs: readonly DeploymentSpec[],
+  scope: Query['scope'],
+) {
+  const list = async (kind: PlannedKind, isMetadata = false) => {
+    const items = isMetadata
+      ? await kube.listMetadata(resources[kind], scope)
+      : (await kube.listAll(resources[kind], scope)).items;
+    return new Map(items.map((item) => [item.metadata.name, item]));
+  };
+  const rows = dependentRows.filter(({ field }) => specs.some((spec) => spec[field]));
+  const [live, ...lists] = await Promise.all([
+    list('Deployment'),
+    ...rows.map((row) => list(row.kind, isInput(row))),
+  ]);
+  return (identity: DeploymentIdentity, spec: DeploymentSpec) => {
+    const deployment: Deployment | null = live.get(objectName(identity)) ?? null;
+    const entries = rows.map((row, index) => {
+      const desired = deployment ? row.render(spec, identity, deployment) : [];
+      return [row.kind, desired.flatMap(({ metadata }) => lists[index]?.get(metadata.name) ?? [])];
+    });
+    const dependents: Dependents = Object.fromEntries(entries);
+    return { deployment, dependents };
+  };
+}
+
 async function readKinds(
   isWanted: (row: DependentRow) => unknown,
   read: (row: DependentRow) => Promise<readonly KubeObject[]>,
@@ -138,7 +181,7 @@ async function addOtherKinds(query: Query, known: Dependents): Promise<Dependent
       if (error instanceof KubeError && error.status === 403) return [];
       throw error;
     });
-  const others = await readKinds(({ kind, role }) => !known[kind] && role !== 'shared', read);
+  const others = await readKinds((row) => !known[row.kind] && !isShared(row), read);
   return { ...known, ...others };
 }
 
@@ -197,7 +240,12 @@ export function computePodHash({ spec }: Deployment): string {
  * ReplicaSet in the same field order.
  */
 export function hashPodSpec({ spec = { containers: [] } }: PodTemplate): string {
-  return hash('sha1', JSON.stringify(spec));
+  // Reloader restarts pods with such a variable, which doesn't make another version.
+  const containers = spec.containers.map(({ env = [], ...rest }) => [
+    rest,
+    env.filter(({ name }) => !name.startsWith('STAKATER_')),
+  ]);
+  return hash('sha1', JSON.stringify({ ...spec, containers }));
 }
 
 /** Filters by owner, because the selectors of several Deployments can overlap. */
@@ -232,6 +280,7 @@ const resources: Readonly<Record<PlannedKind, Resource>> = {
   ConfigMap: configMaps,
   ServiceAccount: serviceAccounts,
   CronJob: cronJobs,
+  PersistentVolumeClaim: persistentVolumeClaims,
 };
 
 /**
@@ -270,7 +319,7 @@ export function sendPlanned(
 
 function toOwnerReferences(kind: PlannedKind, owner: KubeObject | null) {
   const { name, uid } = owner?.metadata ?? {};
-  const isOwned = dependentRows.some((row) => row.kind === kind && row.role !== 'shared');
+  const isOwned = dependentRows.some((row) => row.kind === kind && !isShared(row));
   if (!isOwned || name === undefined || uid === undefined) return {};
   const reference = { apiVersion: 'apps/v1', kind: 'Deployment', name, uid, controller: true };
   return { ownerReferences: [reference] };

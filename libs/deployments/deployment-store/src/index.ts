@@ -4,13 +4,16 @@ export {
   type DeploymentState,
   hashPodSpec,
   isWindlassRevision,
+  listNamespace,
   listReplicaSets,
   readDeploymentState,
   readRunningSpec,
   sendPlanned,
+  toIdentity,
 } from './cluster.ts';
 export type * from './dead-letters/dead-letters.ts';
 export * from './dead-letters/replay-dead-letter.ts';
+export { expireJob, makeRoomForJob } from './job-quota.ts';
 export type * from './observed/observed.ts';
 export { readJobs } from './read-jobs.ts';
 export {

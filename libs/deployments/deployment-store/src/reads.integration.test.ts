@@ -145,6 +145,8 @@ describe('scopes', () => {
       'getAdopted',
       // Only for workers.
       'readReleaseCommand',
+      'listDriftNamespaces',
+      'listDriftCandidates',
       'listObservedVersions',
     ]);
     expect(others).toEqual(expect.arrayContaining(writes));

@@ -15,6 +15,7 @@ import {
 } from './dead-letters/read-dead-letters.ts';
 import { dropDeadLetter, recordDeadLetter } from './dead-letters/write-dead-letters.ts';
 import { catchUp } from './observed/catch-up.ts';
+import { listDriftCandidates, listDriftNamespaces, recordDrift } from './observed/drift.ts';
 import { recordCronJobResults, takeDueRechecks } from './observed/due-rechecks.ts';
 import { compareRevision, findHolder } from './observed/installation.ts';
 import {
@@ -110,6 +111,9 @@ export function createDeploymentStores(postgres: Postgres) {
         findHolder,
         takeDueRechecks,
         recordCronJobResults,
+        listDriftNamespaces,
+        listDriftCandidates,
+        recordDrift,
         listObservedVersions,
         newestObservedVersion,
         forgetObservedVersions,

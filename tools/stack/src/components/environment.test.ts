@@ -22,6 +22,7 @@ describe('appEnvironment', () => {
       LOG_FORMAT: 'json',
       NO_COLOR: '1',
       RECONCILE_INTERVAL: '10',
+      IGNORE_MISSING_METRICS: 'true',
       BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
       ADMIN_USERS: 'admin',
       GROUPS_HEADER: 'X-User-Groups',

@@ -58,6 +58,8 @@ export function appEnvironment(input: EnvironmentInput): Record<string, string> 
     RECONCILE_INTERVAL: '10',
     // The stand-in for KubeStash doesn't read this secret.
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
+    // The local cluster has no metrics server.
+    ...(connections.kubeconfig !== null && { IGNORE_MISSING_METRICS: 'true' }),
     ...(acceptsAnyUser(base) ? { ADMIN_USERS: localAdmin, GROUPS_HEADER: 'X-User-Groups' } : {}),
   };
   for (const [name, value] of Object.entries(base)) {

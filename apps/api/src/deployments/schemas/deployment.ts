@@ -62,6 +62,14 @@ const cronJobSchema = Type.Object({
   }),
 });
 
+const driftSchema = Type.Object({
+  reason: oneOf('What is wrong.', ['ObjectMissing', 'ObjectChanged', 'AutoscalerInactive']),
+  kind: Type.String(),
+  name: Type.String(),
+  message: Type.String(),
+  isCritical: Type.Boolean({ description: 'Whether requests or new pods may fail.' }),
+});
+
 const deploymentSchema = Type.Object(
   {
     identifier: Type.String({
@@ -91,6 +99,9 @@ const deploymentSchema = Type.Object(
     }),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
     healthSince: timestamp('When the health last changed. A new reason or message does not count.'),
+    drift: Type.Array(driftSchema, {
+      description: 'Problems of its other objects. Each one makes it Degraded.',
+    }),
     jobs: Type.Array(cronJobSchema, { description: 'Its scheduled jobs. Checked every minute.' }),
     conditions: Type.Array(conditionSchema, { description: "The Deployment's own conditions." }),
     labels: Type.Unsafe<Record<string, string>>({
@@ -144,6 +155,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
     availableReplicas: record.availableReplicas,
     paused: record.paused,
     ...presentHealth(record),
+    drift: [...record.drift],
     jobs: [...record.jobs],
     conditions: record.conditions.map((condition) => ({ ...condition })),
     labels: { ...record.labels },
@@ -160,21 +172,23 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
 /** The ETag also changes with the health and the jobs, even if the Deployment itself hasn't changed. */
 export function getDeploymentEtag(
   requestVersion: number,
-  { resourceVersion, healthVersion, unreadSince, jobs }: DeploymentRecord,
+  { resourceVersion, healthVersion, unreadSince, jobs, drift }: DeploymentRecord,
 ): string {
   const newest = BigInt(healthVersion) > BigInt(resourceVersion) ? healthVersion : resourceVersion;
-  const suffix = jobs.length === 0 ? '' : crc32(JSON.stringify(jobs)) % 1e6;
+  const suffix = jobs.length + drift.length === 0 ? '' : crc32(JSON.stringify([jobs, drift])) % 1e6;
   return entityTag(requestVersion, `${unreadSince?.getTime() ?? newest}${suffix}`);
 }
 
 export function presentHealth(
   record: DeploymentRecord,
 ): Pick<Deployment, 'health' | 'healthReason' | 'healthMessage' | 'healthSince'> {
-  const { healthReason, healthSince, unreadSince } = record;
+  const { healthSince, unreadSince } = record;
   const health = getShownHealth(record);
   if (unreadSince !== null)
     return { health: ShownHealth.Unknown, ...toUnknownHealth(unreadSince, health) };
-  const { healthMessage } = record;
+  const drift = record.health === ShownHealth.Healthy ? record.drift : [];
+  const healthReason = drift[0]?.reason ?? record.healthReason;
+  const healthMessage = drift.map(({ message }) => message).join('. ') || record.healthMessage;
   return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };
 }
 

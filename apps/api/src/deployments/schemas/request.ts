@@ -91,7 +91,7 @@ export const patchBodyReference = reference<PatchBody>('PatchDeploymentRequest')
 
 /** The result of a wait. */
 export const WaitOutcome = {
-  /** `wait=applied`: the request has the status SUCCESS. */
+  /** `wait=applied`: the request has the status SUCCESS. `wait=rollout`: the pods work, but there is minor drift. */
   Applied: 'applied',
   /** The request has the status FAILURE. */
   Failed: 'failed',
@@ -99,6 +99,8 @@ export const WaitOutcome = {
   Healthy: 'healthy',
   Degraded: 'degraded',
   Suspended: 'suspended',
+  /** The pods work, but an object that they or their requests need is missing or was changed. */
+  Drifted: 'drifted',
   /** The deployment has 0 replicas, so nothing shows whether the change works. */
   Unverified: 'unverified',
   /** The deployment was deleted, as requested. */

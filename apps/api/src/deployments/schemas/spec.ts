@@ -12,6 +12,9 @@ const portsMax = 64;
 const pathLengthMax = 1_024;
 const secondsMax = 86_400;
 const aliasesMax = 16;
+const annotationsMax = 32;
+const annotationLengthMax = 4_096;
+const claimsMax = 16;
 const filesMax = 32;
 const cronJobsMax = 16;
 export const replicasSchema = integer('Number of pods.', 0, 1_000);
@@ -59,6 +62,9 @@ const service = Type.Object(
           port: portNumber,
           targetPort: Type.Optional(targetPort),
           protocol: Type.Optional(protocol),
+          appProtocol: Type.Optional(
+            text('A hint for proxies, such as http or kubernetes.io/h2c.', 316, 1),
+          ),
         },
         closed,
       ),
@@ -88,6 +94,16 @@ const ingress = Type.Object(
         'x-form': "a path of letters, digits, '/', '-', '_' and '.', such as /shop",
       }),
     ),
+    annotations: Type.Optional(
+      Type.Unsafe<Record<string, string>>({
+        type: 'object',
+        description:
+          'For the ingress controller. INGRESS_ANNOTATION_ALLOW_LIST must have their names.',
+        maxProperties: annotationsMax,
+        additionalProperties: { type: 'string', maxLength: annotationLengthMax },
+      }),
+    ),
+    tlsSecret: Type.Optional(subdomain('A Secret with the certificate for all hosts.')),
   },
   { ...closed, description: 'An Ingress of the same name, for the first port of `service`.' },
 );
@@ -102,8 +118,34 @@ const autoscale = Type.Object(
 );
 
 const disruptionBudget = Type.Object(
-  { maxUnavailable: numberOrPercentage('Pods that may be evicted at a time; at least 1.') },
+  {
+    maxUnavailable: Type.Optional(
+      numberOrPercentage('Pods that may be evicted at a time; at least 1.'),
+    ),
+    minAvailable: Type.Optional(
+      numberOrPercentage('Instead: pods that must stay; not all of them.'),
+    ),
+  },
   { ...closed, description: 'A PodDisruptionBudget of the same name.' },
+);
+
+const volumeClaims = Type.Array(
+  Type.Object(
+    {
+      name: label('Name of the claim in its namespace.'),
+      size: text('Such as 10Gi. It can only grow.', 32, 1),
+      storageClassName: Type.Optional(subdomain("Default: the cluster's default class.")),
+      accessMode: Type.Optional(
+        oneOf('ReadWriteOnce by default.', ['ReadWriteOnce', 'ReadWriteMany']),
+      ),
+    },
+    closed,
+  ),
+  {
+    maxItems: claimsMax,
+    description:
+      "PersistentVolumeClaims for `volumes`, in a team's namespace. They are never deleted.",
+  },
 );
 
 export const files = Type.Array(
@@ -117,14 +159,14 @@ export const files = Type.Array(
   { maxItems: filesMax, description: 'Read-only text files; at most 64 KiB together.' },
 );
 
+const words = (description: string) =>
+  Type.Optional(Type.Array(Type.String(), { description, minItems: 1, maxItems: 256 }));
+
 /** The fields of a release, a job and a run. */
 export function jobCommand(timeoutDefault: string, timeoutSecondsMax: number) {
   return {
-    command: Type.Array(Type.String(), {
-      description: "Replaces the main container's command and arguments.",
-      minItems: 1,
-      maxItems: 256,
-    }),
+    command: words("Replaces the main container's command and arguments."),
+    args: words("Arguments for `command`, or without it, for the image's ENTRYPOINT."),
     resources: Type.Optional(
       Type.Unsafe<NonNullable<JobCommand['resources']>>({ ...podProperties['resources'] }),
     ),
@@ -181,6 +223,10 @@ export const specProperties: Readonly<Record<string, object>> = {
   ingress,
   autoscale,
   disruptionBudget,
+  preStopSleep: Type.Boolean({
+    description: 'With `service`, containers sleep for 5 s before they stop, unless this is false.',
+  }),
+  volumeClaims,
   files,
   createServiceAccount: Type.Boolean({
     description:

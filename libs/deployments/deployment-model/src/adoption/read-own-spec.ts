@@ -1,11 +1,14 @@
 /** Rebuilds the spec of a deployment that Windlass created, but no longer has a record of. */
 
 import { canonicalJson, isObject } from '@windlass/base';
-import type { ConfigMap, Deployment } from '@windlass/kube-types';
+import type { ConfigMap, Deployment, Ingress } from '@windlass/kube-types';
 import { type ClusterState, createdFor, readCronJobEntries } from '../changes/index.ts';
-import { compact, type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
+import { getOwnedFields } from '../changes/lost-fields.ts';
+import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import { findFilesName, listFilesMounts } from '../spec/files.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
+import { needsPreStop, withoutPreStop } from '../spec/pre-stop.ts';
+import { issuerAnnotation } from '../spec/service-manifest.ts';
 import { readSpec } from './read-spec.ts';
 
 /** Like `readSpec`, but also reads the dependent objects, `paused` and `restartedAt`. */
@@ -19,25 +22,58 @@ export function readOwnSpec(
       .filter((object) => createdFor(live, object) !== null)
       .map((object) => toFields(toFields(object)['spec']));
   const [service] = readSpecs('Service');
-  const [rule, ...rules] = toItems(readSpecs('Ingress')[0]?.['rules']);
+  const ingress: Ingress | undefined = dependents.Ingress?.find((object) =>
+    createdFor(live, object),
+  );
+  const [rule, ...rules] = toItems(ingress?.spec?.rules);
   const cronJobs = dependents.CronJob?.filter((object) => createdFor(live, object)) ?? [];
   const [autoscaler] = readSpecs('HorizontalPodAutoscaler');
-  const { maxUnavailable } = readSpecs('PodDisruptionBudget')[0] ?? {};
+  const { maxUnavailable, minAvailable } = readSpecs('PodDisruptionBudget')[0] ?? {};
+  const disruptionBudget = unlessEmpty(compact({ maxUnavailable, minAvailable }));
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
   const spec = {
-    ...readSpec(live, container),
+    ...(service ? readServingSpec : readSpec)(live, container),
     ...readFiles(live, container, dependents.ConfigMap),
     ...(live.spec?.['paused'] === true && { paused: true }),
     ...readReleaseCommand(live),
     ...(restartedAt !== undefined && { restartedAt }),
     ...(service && { service: readService(service) }),
-    ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule, rules) }),
-    ...(cronJobs.length > 0 && { jobs: readCronJobEntries(cronJobs, live) }),
+    ...(service &&
+      typeof rule?.['host'] === 'string' && {
+        ingress: { ...readRule(rule, rules), ...readIngressOptions(ingress) },
+      }),
+    ...(cronJobs.length > 0 && { jobs: readCronJobEntries(cronJobs, live, container) }),
     ...(autoscaler && readAutoscaler(autoscaler)),
-    ...(maxUnavailable !== undefined && { disruptionBudget: { maxUnavailable } }),
+    ...(disruptionBudget && { disruptionBudget }),
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
   return spec as DeploymentSpec;
+}
+
+/** For pods behind a Service. If they lack the default hook, the spec must not add it. */
+function readServingSpec(live: Deployment, container: string): DeploymentSpec {
+  const spec = readSpec(live, container);
+  if (!live.spec || !needsPreStop({ ...spec, service: { ports: [] } })) return spec;
+  const template = withoutPreStop(live.spec.template);
+  return template
+    ? readSpec({ ...live, spec: { ...live.spec, template } }, container)
+    : { ...spec, preStopSleep: false };
+}
+
+/** Omits the annotations of others, and the certificates of cert-manager. */
+function readIngressOptions({ metadata, spec }: Ingress = { metadata: {} }): object {
+  const owned = getOwnedFields({ metadata })?.['f:metadata']?.['f:annotations'] ?? {};
+  const all = Object.entries(metadata.annotations ?? {});
+  const ours = all.filter(
+    ([name]) =>
+      `f:${name}` in owned && name !== issuerAnnotation && !name.startsWith('windlass.dev/'),
+  );
+  const isOwn =
+    spec?.tls?.length === 1 && !all.some(([name]) => name.startsWith('cert-manager.io/'));
+  return compact({
+    annotations: unlessEmpty(Object.fromEntries(ours)),
+    tlsSecret: isOwn ? spec.tls?.[0]?.secretName : undefined,
+  });
 }
 
 function readFiles({ spec }: Deployment, container: string, all: readonly ConfigMap[] = []) {
@@ -52,7 +88,9 @@ function readFiles({ spec }: Deployment, container: string, all: readonly Config
 function readReleaseCommand({ metadata }: Deployment): object {
   try {
     const release: unknown = JSON.parse(metadata.annotations?.[annotationNames.release] ?? '{}');
-    return Array.isArray(toFields(release)['command']) ? { release } : {};
+    return Array.isArray(toFields(release)['command'] ?? toFields(release)['args'])
+      ? { release }
+      : {};
   } catch {
     // Somebody has edited the annotation.
     return {};
@@ -63,11 +101,12 @@ function readReleaseCommand({ metadata }: Deployment): object {
 function readService({ type, ports }: Fields): object {
   return {
     ...(type !== 'ClusterIP' && { type }),
-    ports: toItems(ports).map(({ name, port, targetPort, protocol }) => ({
+    ports: toItems(ports).map(({ name, port, targetPort, protocol, appProtocol }) => ({
       ...(name !== undefined && { name }),
       port,
       ...(targetPort !== port && { targetPort }),
       ...(protocol !== 'TCP' && { protocol }),
+      ...(appProtocol !== undefined && { appProtocol }),
     })),
   };
 }

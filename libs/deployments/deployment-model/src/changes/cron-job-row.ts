@@ -22,6 +22,7 @@ export const cronJobRow: DependentRow<CronJob> = {
   kind: 'CronJob',
   field: 'jobs',
   role: 'pods',
+  isAuxiliary: true,
   select: ({ jobs = [] }, identity) => ({
     names: jobs.map(({ name }) => toName(identity.identifier, name)),
     labels: toCronJobLabels(identity),
@@ -78,12 +79,21 @@ function toName(identifier: string, job: string): string {
 }
 
 /** The items of `jobs` that these CronJobs run, by name, and without defaults. */
-export function readCronJobEntries(cronJobs: readonly Partial<CronJob>[], live: Deployment) {
+export function readCronJobEntries(
+  cronJobs: readonly Partial<CronJob>[],
+  live: Deployment,
+  container: string,
+) {
   const containers = live.spec?.template.spec?.containers;
   return cronJobs
     .map(({ metadata, spec }) => {
       const pod = spec?.jobTemplate.spec?.template.spec;
-      const { name: main, command, resources } = pod?.containers[0] ?? {};
+      const {
+        name: main,
+        command,
+        args,
+        resources,
+      } = pod?.containers.find(({ name }) => name === container) ?? {};
       const shared = containers?.find(({ name }) => name === main)?.resources;
       const seconds = pod?.activeDeadlineSeconds;
       return {
@@ -93,6 +103,7 @@ export function readCronJobEntries(cronJobs: readonly Partial<CronJob>[], live: 
           timeZone: spec?.timeZone === 'UTC' ? undefined : spec?.timeZone,
           suspend: spec?.suspend || undefined,
           command,
+          args,
           resources: isEquivalent(resources, shared, 'resources') ? undefined : resources,
           timeoutSeconds: seconds === timeoutSecondsDefault.job ? undefined : seconds,
         }),

@@ -7,10 +7,12 @@ import type { DependentRow } from './objects.ts';
 import { filesRow, serviceAccountRow } from './pod-rows.ts';
 import { autoscalerRow, budgetRow } from './scaling-rows.ts';
 import { ingressRow, serviceRow } from './service-rows.ts';
+import { volumeClaimRow } from './volume-claim-row.ts';
 
 /** In the order in which they are written. */
 export const dependentRows: readonly DependentRow[] = [
   serviceAccountRow,
+  volumeClaimRow,
   filesRow,
   serviceRow,
   ingressRow,
@@ -20,7 +22,7 @@ export const dependentRows: readonly DependentRow[] = [
 ];
 
 export function isInput({ role }: DependentRow): boolean {
-  return role === 'input' || role === 'shared';
+  return role !== undefined && role !== 'pods';
 }
 
 /** The fields of a spec that describe objects other than the Deployment and what its pods need. */

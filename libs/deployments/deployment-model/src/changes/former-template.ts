@@ -35,7 +35,10 @@ export function formerTemplate(
     .toSorted((left, right) => getRevision(right) - getRevision(left))
     .map(getTemplate)
     .filter((template) => hashPod(template) === restored?.podHash)
-    .find((template) => toMetadataKey(readPod(template, '')) === toMetadataKey(spec));
+    .find(
+      (template) =>
+        toMetadataKey(readPod(template, '')) === toMetadataKey({ ...spec, ...restored }),
+    );
   if (found === undefined || !restored?.isNamed) return found ?? null;
   // The user named this revision, so its spec overrides outside changes, except for `restartedAt`.
   const { restartedAt: _restartedAt, ...fields } = spec;

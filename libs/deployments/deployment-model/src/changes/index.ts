@@ -2,7 +2,8 @@
 
 export { podSelector } from './calls.ts';
 export { readCronJobEntries, toCronJobLabels } from './cron-job-row.ts';
-export { dependentRows, pickDependentFields } from './dependents.ts';
+export { dependentRows, isInput, pickDependentFields } from './dependents.ts';
+export { type Drift, findAutoscalerProblem, findDrift, needsRepair } from './drift.ts';
 export { formerTemplate } from './former-template.ts';
 export type {
   ClusterState,
@@ -11,7 +12,7 @@ export type {
   PlannedCall,
   PlannedKind,
 } from './objects.ts';
-export { createdFor, getPodRevision } from './ownership.ts';
+export { createdFor, getPodRevision, isShared } from './ownership.ts';
 export { Obstacle, obstacleCodes, type Plan, planDeletion } from './plan-change.ts';
 export { findLive } from './plan-dependents.ts';
 export { findUnexpectedRevision } from './plan-deployment.ts';

@@ -56,6 +56,7 @@ type DependentKind =
   | 'PodDisruptionBudget'
   | 'ConfigMap'
   | 'ServiceAccount'
+  | 'PersistentVolumeClaim'
   | 'CronJob';
 
 export type PlannedKind = 'Deployment' | DependentKind;
@@ -68,9 +69,12 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   /**
    * - `input`: the pods need it, so it is created first. It is never patched.
    * - `shared`: an input that others may use too. It gets no owner, and is never deleted.
+   * - `storage`: like `shared`, but it can grow. If it is missing, only a change of its field creates an empty one.
    * - `pods`: it runs the Deployment's pod. Every revision creates it if it is missing, unless paused.
    */
-  readonly role?: 'input' | 'shared' | 'pods';
+  readonly role?: 'input' | 'shared' | 'storage' | 'pods';
+  /** Whether the application serves requests, and starts new pods, without these objects. */
+  readonly isAuxiliary?: true;
   /** The names and labels by which its objects are found. By default, the deployment's short name. */
   select?(spec: Partial<DeploymentSpec>, identity: DeploymentIdentity): Selection;
   /** @param deployment as it will be after the change @param settings only for a new object */
@@ -80,8 +84,8 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
     deployment: Deployment,
     settings?: IngressSettings,
   ): Kind[];
-  /** Adds live fields that the merge would drop, because it replaces lists. */
-  keep?(this: void, manifest: Kind, live: Kind, isPaused: boolean): Kind;
+  /** Adds live fields that the merge would drop, because it replaces lists. `old` is the last manifest. */
+  keep?(this: void, manifest: Kind, live: Kind, isPaused: boolean, old: Kind | null): Kind;
   /**
    * The fields of the object's `spec` that are set even if they are unchanged; a null replaces the
    * whole field. By default all, if the change names the row's field.

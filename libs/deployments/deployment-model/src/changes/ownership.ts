@@ -1,6 +1,7 @@
 import { isManaged } from '@windlass/base';
 import type { KubeObject, ReplicaSet } from '@windlass/kube-types';
 import { isOurs, readOwnership } from '../spec/index.ts';
+import { getOwnedFields } from './lost-fields.ts';
 import type { DependentRow, DesiredChange } from './objects.ts';
 
 /** Whether Windlass owns this Deployment, and may write to it. */
@@ -13,16 +14,23 @@ export function canWrite(
   return !isUnadopted && isOurs(metadata, { ...identity, uid });
 }
 
+/** Whether the row's objects have no owner, and outlive the deployment. */
+export function isShared({ role }: DependentRow): boolean {
+  return role === 'shared' || role === 'storage';
+}
+
 export function canWriteDependent(
-  { field, role }: DependentRow,
+  row: DependentRow,
   { metadata }: KubeObject,
-  { identity, uid, spec }: DesiredChange,
+  { identity, uid, spec }: Pick<DesiredChange, 'identity' | 'uid' | 'spec'>,
 ): boolean {
-  if (role === 'shared') return false;
+  if (isShared(row)) return false;
+  const { field, role } = row;
   const isThisRequest = readOwnership(metadata).requestId === identity.requestId;
   const owner = metadata.ownerReferences?.find((reference) => reference.kind === 'Deployment');
-  // `kubectl expose` copies the labels of the Deployment, but sets no owner.
-  if (owner === undefined) return role === 'input' && isThisRequest;
+  // A copy of our manifest has our labels and annotations, but no owner, and we never wrote to it.
+  if (owner === undefined)
+    return isThisRequest && (role === 'input' || getOwnedFields({ metadata }) !== undefined);
   // The files of an earlier deployment with this name may be another user's. A dry run would show them.
   if (role === 'input' && !isThisRequest && owner.uid !== uid) return false;
   // An adoption only covers the Deployment. An existing object, such as one left by an unadoption,

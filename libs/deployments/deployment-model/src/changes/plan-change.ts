@@ -26,7 +26,7 @@ import type {
   PlannedCall,
   PlannedKind,
 } from './objects.ts';
-import { canWrite, canWriteDependent } from './ownership.ts';
+import { canWrite, canWriteDependent, isShared } from './ownership.ts';
 import {
   type Dependent,
   listDependents,
@@ -34,6 +34,7 @@ import {
   toMergedDeployment,
 } from './plan-dependents.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
+import { findClaimConflict } from './volume-claim-row.ts';
 
 export const Obstacle = {
   /** An object with this name exists, and this installation didn't create it. */
@@ -50,6 +51,8 @@ export const Obstacle = {
   Missing: 'missing',
   /** The pod template has changed since it was checked for adoption. */
   Unchecked: 'unchecked',
+  /** An existing volume claim can't be changed as requested. */
+  VolumeClaim: 'volume-claim',
 } as const;
 export type Obstacle = (typeof Obstacle)[keyof typeof Obstacle];
 
@@ -58,6 +61,7 @@ export const obstacleCodes: Readonly<Record<Obstacle, string>> = {
   [Obstacle.Foreign]: 'foreign-object',
   [Obstacle.Autoscaled]: 'autoscaled',
   [Obstacle.NodeAccess]: 'policy-violation',
+  [Obstacle.VolumeClaim]: 'volume-claim-conflict',
   [Obstacle.Missing]: 'object-missing',
   [Obstacle.Unchecked]: 'object-changed',
   [Obstacle.Terminating]: 'object-terminating',
@@ -73,6 +77,8 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
   if (foreign !== null) return foreign;
   const former = findPrivilegeObstacle(change, state);
   if (former !== null) return former;
+  const message = findClaimConflict(change, state);
+  if (message !== null) return { kind: 'obstacle', obstacle: Obstacle.VolumeClaim, message };
   const baseline = findBaseline(change, state);
   const call =
     deployment === null
@@ -159,8 +165,8 @@ function findDependentObstacle(
   { row, desired, live }: Dependent,
   change: DesiredChange,
 ): Plan | null {
-  if (desired === null || live === null || row.role === 'shared') return null;
-  const remedy = `${row.isRival ? 'Delete it' : 'Choose another identifier'}, or remove \`${row.field}\` from the spec`;
+  if (desired === null || live === null || isShared(row)) return null;
+  const remedy = `${row.isRival || change.applied?.spec[row.field] ? 'Delete it' : 'Choose another identifier'}, or remove \`${row.field}\` from the spec`;
   return canWriteDependent(row, live, change)
     ? findTerminatingObstacle(row.kind, live, change.identity)
     : toForeignObstacle(row.kind, live, change.identity, remedy);

@@ -3,12 +3,14 @@
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import { toFields } from '../pod/fields.ts';
 import { applyMergePatch, readOwnership, toDeployment } from '../spec/index.ts';
+import { issuerAnnotation } from '../spec/service-manifest.ts';
 import { toDeleteCall, toPatchCall, withOwnMetadata } from './calls.ts';
 import { dependentRows, isInput } from './dependents.ts';
 import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DependentRow, DesiredChange, PlannedCall } from './objects.ts';
 import { canWriteDependent } from './ownership.ts';
 import type { Baseline } from './plan-deployment.ts';
+import { planGrowth } from './volume-claim-row.ts';
 
 /** One object that is desired, or live, or both. */
 export type Dependent = {
@@ -20,14 +22,17 @@ export type Dependent = {
 
 /** @param deployment the Deployment after the change; null only lists the live objects */
 export function listDependents(
-  { spec, identity, ingressSettings }: DesiredChange,
-  { dependents }: ClusterState,
+  { spec, identity, ingressSettings, applied }: Omit<DesiredChange, 'operation' | 'patch'>,
+  { dependents }: Pick<ClusterState, 'dependents'>,
   deployment: Deployment | null,
 ): readonly Dependent[] {
   return dependentRows.flatMap((row) => {
     const live = dependents[row.kind] ?? [];
-    // Another class or certificate could take an existing Ingress offline.
-    const settings = live.length === 0 ? ingressSettings : undefined;
+    // Another class or certificate could take an existing Ingress offline, unless it loses its own certificate.
+    const certificateIssuer =
+      (applied?.spec.ingress?.tlsSecret && ingressSettings?.certificateIssuer) || null;
+    const settings =
+      live.length === 0 ? ingressSettings : { ingressClass: null, certificateIssuer };
     const desired = deployment === null ? [] : row.render(spec, identity, deployment, settings);
     const names = new Set([...desired, ...live].map(({ metadata }) => metadata.name ?? ''));
     return [...names].map((name) => ({
@@ -94,29 +99,41 @@ function planWrite({ row, name, desired, live }: Dependent, input: PlanInput): P
   if (desired === null) return null;
   if (live === null)
     return staysMissing(row, input) ? null : { kind, name, verb: 'create', object: desired };
-  if (isInput(row)) return null;
+  if (isInput(row)) return row.role === 'storage' ? planGrowth(desired, live) : null;
   const { change, state, baseline, isPaused } = input;
   const { before, named } = baseline;
   const { identity } = change;
   const deployment = state.deployment ?? toDeployment(before, identity);
   const old = findByName(row.render(before, identity, deployment), name);
+  const { labels, annotations } = named[field] ? desired.metadata : {};
+  // cert-manager would overwrite the user's Secret.
+  const issuer = kind === 'Ingress' &&
+    change.spec.ingress?.tlsSecret && { [issuerAnnotation]: null };
   const sides = {
-    before: old && keep(old, live, isPaused),
-    after: keep(desired, live, isPaused),
+    before: old && keep(old, live, isPaused, old),
+    after: keep(desired, live, isPaused, old),
     named: {
-      metadata: withOwnMetadata(identity, { labels: named['labels'] }),
+      metadata: withOwnMetadata(identity, {
+        labels: { ...toFields(named['labels']), ...labels },
+        annotations: { ...issuer, ...annotations },
+      }),
       spec: row.toNamed?.(desired, named) ?? (named[field] && toFields(desired)['spec']),
     },
   };
   return toPatchCall(kind, live, toMergePatch(live, merge(live, sides)));
 }
 
-/** Without a role, an object that others have deleted is only recreated by a change that sets its field. */
+/**
+ * An object that others have deleted is only recreated by a change that sets its field: an Ingress
+ * would lack the authentication that they had added. A new Deployment gets all its objects.
+ */
 function staysMissing({ field, role }: DependentRow, input: PlanInput): boolean {
-  if (role !== undefined) return role === 'pods' && input.isPaused;
+  if (role !== undefined && role !== 'storage') return role === 'pods' && input.isPaused;
   const { patch, applied } = input.change;
-  const { revision } = readOwnership(input.state.deployment?.metadata ?? {});
-  const wasRemoved = applied?.spec[field] !== undefined && revision === applied.revision;
+  const { metadata = {} } = input.state.deployment ?? {};
+  const isOld =
+    readOwnership(metadata).revision === applied?.revision || (metadata.generation ?? 0) > 1;
+  const wasRemoved = applied?.spec[field] !== undefined && (isOld || role === 'storage');
   return wasRemoved && patch !== null && !(field in patch);
 }
 

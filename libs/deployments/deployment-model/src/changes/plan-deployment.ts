@@ -1,6 +1,7 @@
 import type { Deployment, PodTemplate } from '@windlass/kube-types';
-import { type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
+import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import { isUserName } from '../pod/user-names.ts';
+import { canGrantPrivileges } from '../policy/allow-lists.ts';
 import { withFiles } from '../spec/files.ts';
 import {
   applyMergePatch,
@@ -11,6 +12,7 @@ import {
   toDeployment,
   toDeploymentSpec,
 } from '../spec/index.ts';
+import { needsPreStop, withPreStop } from '../spec/pre-stop.ts';
 import { podSelector, toPatchCall, withOwnMetadata } from './calls.ts';
 import { inLiveOrder, merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
@@ -62,8 +64,9 @@ export function planDeployment(
   // Deployment's own metadata only gets the entries that changed.
   const describesPods = Boolean(identity.adopted) || formerTemplate !== null;
   const sides = {
-    before: toDeployment(before, identity, podSelector(live)),
-    after: toDeployment(spec, identity, podSelector(live)),
+    // The default hook isn't merged, so that it never replaces one that others have set.
+    before: toDeployment({ ...before, preStopSleep: false }, identity, podSelector(live)),
+    after: toDeployment({ ...spec, preStopSleep: false }, identity, podSelector(live)),
     named: {
       metadata: withOwnMetadata(identity, describesPods ? {} : named),
       spec: toNamedSpec(named, main),
@@ -77,12 +80,19 @@ export function planDeployment(
   const { template, replicas, ...settings } = toFields(merged['spec']);
   // The files' volume and mounts only fit each other, so a change replaces all of them.
   const pods = 'files' in named ? withFiles(toFields(template), spec.files, identity) : template;
+  const next = formerTemplate
+    ? withoutRemovedMetadata(formerTemplate, live, spec)
+    : withMountedVolumes(pods, live);
+  // If others have removed the hook, a change such as a scale must not replace the pods for it.
+  const setsHook = needsPreStop(spec)
+    ? !needsPreStop(before) ||
+      'service' in named ||
+      toMergePatch(live.spec?.template, next) !== undefined
+    : needsPreStop(before) || (formerTemplate !== null && spec.preStopSleep !== false);
   const desired = {
     ...settings,
     replicas: autoscaled ?? replicas,
-    template: formerTemplate
-      ? withoutRemovedLabels(formerTemplate, live)
-      : withMountedVolumes(pods, live),
+    template: setsHook ? withPreStop(toFields(next), spec, main) : next,
   };
   return toPatchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
 }
@@ -103,13 +113,31 @@ function toNamedSpec(named: Fields, main: string): Fields {
   return toDeploymentSpec(Object.fromEntries(fields), main);
 }
 
-/** Only reserved labels that the pods still have come back. With others, they could get a database's connections. */
-function withoutRemovedLabels(former: PodTemplate, live: Deployment): PodTemplate {
-  const present = live.spec?.template.metadata?.labels ?? {};
-  const labels = Object.entries(former.metadata?.labels ?? {}).filter(
-    ([name, value]) => isUserName(name) || present[name] === value,
-  );
-  return { ...former, metadata: { ...former.metadata, labels: Object.fromEntries(labels) } };
+/**
+ * Reserved labels only come back if the pods still have them. With others, they could get a
+ * database's connections. The same goes for annotations that the policy hasn't seen in the spec.
+ */
+function withoutRemovedMetadata(
+  former: PodTemplate,
+  live: Deployment,
+  spec: DeploymentSpec,
+): Fields {
+  const restore = (field: 'labels' | 'annotations', isAllowed: (name: string) => boolean) => {
+    const present = live.spec?.template.metadata?.[field] ?? {};
+    const entries = Object.entries(former.metadata?.[field] ?? {});
+    return unlessEmpty(
+      Object.fromEntries(
+        entries.filter(([name, value]) => isAllowed(name) || present[name] === value),
+      ),
+    );
+  };
+  const isChecked = (name: string) =>
+    !isUserName(name) || !canGrantPrivileges(name) || name in (spec.annotations ?? {});
+  const kept = {
+    labels: restore('labels', isUserName),
+    annotations: restore('annotations', isChecked),
+  };
+  return { ...former, metadata: compact({ ...former.metadata, ...kept }) };
 }
 
 /** A removed volume stays as long as others mount it. */

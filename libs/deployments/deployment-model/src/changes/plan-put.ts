@@ -31,6 +31,8 @@ export type PutState = {
   readonly last: DeploymentSpec;
   /** Whether the newest revision has failed. */
   readonly hasFailed: boolean;
+  /** Whether the cluster is known to differ from that spec. See drift.ts. */
+  readonly hasDrifted?: boolean;
   /** The spec that was applied last; null if there is none. */
   readonly applied: DeploymentSpec | null;
   /** The revisions that are accepted, but haven't finished. */
@@ -47,7 +49,8 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   const { replicas = last.replicas, ...fields } = body;
   const spec = { ...fields, replicas, ...split(last, operated)[0] };
   const isSame = isSameSpec(spec, last);
-  if (isSame && !state.hasFailed && !differsInCluster(fields, state)) return null;
+  if (isSame && !state.hasFailed && !state.hasDrifted && !differsInCluster(fields, state))
+    return null;
   // An open revision may fail and leave its removed fields in place, so remove those here too.
   const earlier = [last, applied, ...open.map((each) => each.spec)];
   const [, patch] = split(withRemovals(fields, earlier), new Set(['replicas', ...operated]));

@@ -7,6 +7,7 @@ import type { DependentRow } from './objects.ts';
 export const autoscalerRow: DependentRow<HorizontalPodAutoscaler> = {
   kind: 'HorizontalPodAutoscaler',
   field: 'autoscale',
+  isAuxiliary: true,
   render(spec, identity) {
     if (spec.autoscale === undefined) return [];
     const { min: minReplicas, max: maxReplicas, cpu } = spec.autoscale;
@@ -30,6 +31,7 @@ export const autoscalerRow: DependentRow<HorizontalPodAutoscaler> = {
 export const budgetRow: DependentRow<PodDisruptionBudget> = {
   kind: 'PodDisruptionBudget',
   field: 'disruptionBudget',
+  isAuxiliary: true,
   render(spec, identity, deployment) {
     if (spec.disruptionBudget === undefined) return [];
     const selector = deployment.spec?.selector ?? {};
@@ -38,7 +40,10 @@ export const budgetRow: DependentRow<PodDisruptionBudget> = {
     return [{ metadata: toMetadata(spec, identity), spec: { ...budget, selector } }];
   },
   // A budget can't have both limits.
-  toNamed: ({ spec }, named) => (named['disruptionBudget'] ? { ...spec, minAvailable: null } : {}),
+  toNamed: ({ spec }, named) =>
+    named['disruptionBudget']
+      ? { minAvailable: null, maxUnavailable: null, ...spec, selector: null }
+      : {},
   // Kubernetes never evicts a pod that has two budgets.
   isRival({ spec }, deployment) {
     const labels = new Map(Object.entries(deployment.spec?.template.metadata?.labels ?? {}));

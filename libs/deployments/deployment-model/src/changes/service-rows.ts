@@ -1,7 +1,7 @@
 /** The Service and the Ingress of a deployment. */
 
 import type { Ingress, Service } from '@windlass/kube-types';
-import { toFields, toItems } from '../pod/fields.ts';
+import { compact, toFields, toItems } from '../pod/fields.ts';
 import { toIngress, toService } from '../spec/index.ts';
 import { podSelector } from './calls.ts';
 import type { DependentRow } from './objects.ts';
@@ -14,7 +14,13 @@ export const serviceRow: DependentRow<Service> = {
   keep: withForeignPorts,
   // The default type must not overwrite a type that was set outside of Windlass.
   toNamed: ({ spec }, { service }) =>
-    service ? { type: toFields(service)['type'], ports: spec?.ports } : {},
+    service
+      ? {
+          type: toFields(service)['type'],
+          selector: null,
+          ports: spec?.ports?.map((port) => ({ targetPort: port.port, ...port })),
+        }
+      : {},
 };
 
 export const ingressRow: DependentRow<Ingress> = {
@@ -30,7 +36,12 @@ export const ingressRow: DependentRow<Ingress> = {
  * would break an external load balancer. Ports are matched by name, number or target port; the name
  * takes precedence.
  */
-function withForeignPorts(manifest: Service, { spec }: Service): Service {
+function withForeignPorts(
+  manifest: Service,
+  { spec }: Service,
+  _isPaused: boolean,
+  old: Service | null,
+): Service {
   const { ports = [] } = manifest.spec ?? {};
   const live = toItems(spec?.['ports']);
   const former = new Map<(typeof ports)[number], (typeof live)[number]>();
@@ -47,13 +58,22 @@ function withForeignPorts(manifest: Service, { spec }: Service): Service {
   }
   const merged = ports.map((port) => {
     const { name: _name, targetPort: _targetPort, ...foreign } = former.get(port) ?? {};
-    return { ...foreign, ...port };
+    const wasOurs = old?.spec?.ports?.some(
+      (each) => each.port === foreign['port'] && each.appProtocol,
+    );
+    return { ...compact({ ...foreign, ...(wasOurs && { appProtocol: undefined }) }), ...port };
   });
   return { ...manifest, spec: { ...manifest.spec, ports: merged } };
 }
 
-/** A spec can't name a certificate, so each host keeps its own. New hosts get the first one. */
-function withCertificates(manifest: Ingress, { spec }: Ingress): Ingress {
+/** Unless the spec names a certificate, or did so, each host keeps its own. New hosts get the first one. */
+function withCertificates(
+  manifest: Ingress,
+  { spec }: Ingress,
+  _isPaused: boolean,
+  old: Ingress | null,
+): Ingress {
+  if ([manifest, old].some((each) => each?.spec?.tls?.[0]?.secretName)) return manifest;
   const [first, ...others] = spec?.tls ?? [];
   const desired = manifest.spec?.tls?.[0]?.hosts ?? [];
   const kept = others.map((each) => ({

@@ -418,7 +418,7 @@ it('reports a release as releasing, and only as stuck after its timeout', () => 
   expect(summarizeDeployments({}, [first], nowMs).summary).toBe('1 in total, 1 releasing');
 });
 
-it('reports failed, overdue and missing jobs', () => {
+it('reports failed and overdue jobs', () => {
   const at = ago(12).toISOString();
   const lastRun = {
     name: 'web-a-1',
@@ -445,6 +445,5 @@ it('reports failed, overdue and missing jobs', () => {
     'A run was due 12 min ago (0 3 * * *, UTC), but Kubernetes has not started it',
     'Run a now; /runbooks/job-failed',
   ]);
-  expect(withJob('missing')[0]).toBe('warning: The job a is not scheduled');
   expect(withJob('suspended')[0]).toBe('none: Only runs jobs');
 });

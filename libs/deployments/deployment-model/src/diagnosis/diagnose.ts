@@ -1,4 +1,5 @@
 /** Explains the state of a deployment. Every severity comes from problems.ts. */
+
 import { formatCount, toNameArguments } from '@windlass/base';
 import {
   addCause,
@@ -32,6 +33,7 @@ import {
   isNamespaceDeleted,
   isReleasing,
   listCronJobProblems,
+  listDriftProblems,
 } from './problems.ts';
 import { adviseOnSecret, getSteps, getTitle, isQuotaError } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
@@ -59,7 +61,12 @@ function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
   const health = deployment === null ? explainAbsence(context) : explainHealth(deployment, context);
   const change = explainChange(context);
   const jobs = listCronJobProblems(details).map((each) => explainCronJobProblem(each, nowMs));
-  const [main = change ?? health, ...others] = [health, change ?? [], jobs]
+  const [main = change ?? health, ...others] = [
+    health,
+    listDriftProblems(details).map(explainDrift),
+    change ?? [],
+    jobs,
+  ]
     .flat()
     .filter(({ severity }) => severity !== 'none');
   return toDiagnosis(subject, change ? main : addPendingRevision(main, details), others);
@@ -102,6 +109,32 @@ export function summarizeDeployments(
       [counts.unknown, 'quiet', 'unknown'],
     ]),
   };
+}
+
+function explainDrift({
+  drift,
+  ...problem
+}: ReturnType<typeof listDriftProblems>[number]): Finding {
+  const { reason, kind, name, message: summary } = drift;
+  const repair = "To repair it, apply the deployment's file again";
+  const [symptom, advice] = (
+    {
+      ObjectMissing: [
+        'is missing',
+        `${repair}. That doesn't restore ${kind === 'PersistentVolumeClaim' ? 'its data' : 'what others had added to it'}`,
+      ],
+      ObjectChanged: [
+        'differs from the spec',
+        `${repair}. To keep the change, add it to the file first`,
+      ],
+      AutoscalerInactive: [
+        'is inactive',
+        'Check that the cluster has a metrics server, and that every container has a CPU request',
+      ],
+    } as const
+  )[reason];
+  const title = `The ${kind} ${name} ${symptom}`;
+  return { ...problem, state: 'degraded', title, summary, advice, next: [runbook('object-drift')] };
 }
 
 /** Without this, the health would seem to apply to a revision that isn't applied yet. */
@@ -327,7 +360,8 @@ function describeReadyPods({ deployment, pods }: DeploymentDetails): string | nu
   const ready = pods?.filter((pod) => pod.ready && pod.deletedAt === null);
   const count = ready?.length ?? deployment.readyReplicas;
   if (count === 0) return null;
+  const state = deployment.drift?.[0]?.isCritical ? 'ready' : 'serving traffic';
   const [revision = null, ...others] = new Set(ready?.map((pod) => pod.revision));
   const which = revision === null || others.length > 0 ? '' : ` of revision ${revision}`;
-  return `${formatCount(count, 'pod')}${which} ${count === 1 ? 'is' : 'are'} serving traffic`;
+  return `${formatCount(count, 'pod')}${which} ${count === 1 ? 'is' : 'are'} ${state}`;
 }

@@ -21,11 +21,6 @@ export function explainCronJobProblem(
       summary: `A run was due ${age} ago (${schedule}, ${timeZone}), but Kubernetes has not started it`,
       step: run,
     },
-    missing: {
-      title: `The job ${name} is not scheduled`,
-      summary: 'Its CronJob was deleted outside of Windlass',
-      step: { action: 'restart', label: 'Restart to recreate it' } as const,
-    },
   }[kind];
   const next = [step, run, runbook('job-failed')];
   return { severity: 'warning', state: `job-${kind}`, since, ...texts, next };

@@ -2,8 +2,10 @@
  * The only rule for what counts as a problem of a deployment. It needs few fields, so the overview
  * can apply it to thousands of candidates, and read the details only for those that it shows.
  */
+
 import { namespaceDeletedReason } from '@windlass/base';
 import { problemThresholds } from '@windlass/diagnosis';
+import { type Drift } from '../changes/index.ts';
 import type { Health } from '../health/index.ts';
 import type { CronJobStatus } from '../jobs/index.ts';
 import { timeoutSecondsDefault } from '../jobs/index.ts';
@@ -27,6 +29,7 @@ export type DeploymentFacts = {
     readonly replicas: number;
     readonly readyReplicas: number;
     readonly jobs: readonly CronJobStatus[];
+    readonly drift?: readonly Drift[];
   } | null;
   /** Newest first. Only the oldest open one is required. */
   readonly revisions: readonly {
@@ -120,8 +123,21 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
   return nowMs - since.getTime() < problemThresholds.failureMs ? { kind: 'failed', since } : null;
 }
 
+/** Kubernetes deletes the other objects with their Deployment, which is then the only problem. */
+export function listDriftProblems({ deployment }: DeploymentFacts) {
+  if (deployment === null || ['Missing', 'Deleting'].includes(deployment.health)) return [];
+  return (deployment.drift ?? []).map(
+    (drift) =>
+      ({
+        drift,
+        severity: drift.isCritical ? 'critical' : 'warning',
+        since: deployment.healthSince,
+      }) as const,
+  );
+}
+
 export type CronJobProblem = {
-  readonly kind: 'failed' | 'overdue' | 'missing';
+  readonly kind: 'failed' | 'overdue';
   readonly job: CronJobStatus;
   readonly since: Date;
 };
@@ -131,7 +147,7 @@ export function listCronJobProblems({ deployment }: DeploymentFacts): readonly C
   if (deployment === null || ['Missing', 'Deleting'].includes(deployment.health)) return [];
   return deployment.jobs.flatMap((job): CronJobProblem[] => {
     const { state, nextRunAt, lastRun } = job;
-    if (state === 'overdue' || state === 'missing') {
+    if (state === 'overdue') {
       const since = new Date(nextRunAt ?? lastRun?.at ?? deployment.healthSince);
       return [{ kind: state, job, since }];
     }
@@ -167,6 +183,8 @@ function getPriority(facts: DeploymentFacts, nowMs: number) {
     const isOutage = severity === 'critical' && deployment.readyReplicas === 0;
     return { rank: isOutage ? ranks.outage : ranks[severity], since };
   }
+  const [drift] = listDriftProblems(facts);
+  if (drift) return { rank: ranks[drift.severity], since: drift.since };
   const change = findChangeProblem(facts, nowMs);
   // The overview shows all dead letters together, as one problem.
   const problem =

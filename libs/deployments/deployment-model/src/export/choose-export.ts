@@ -3,6 +3,7 @@ import { pickDependentFields } from '../changes/index.ts';
 import { compact, toFields } from '../pod/fields.ts';
 import { readPod, toPod } from '../pod/index.ts';
 import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
+import { withPreStop } from '../spec/pre-stop.ts';
 
 /**
  * Exports the stored spec if it matches the Deployment, because it keeps the user's notation.
@@ -13,11 +14,13 @@ export function chooseExport(
   live: DeploymentSpec,
   storedName = 'the stored spec',
 ): { readonly spec: DeploymentSpec; readonly warnings: readonly SpecProblem[] } {
-  // The cluster doesn't show who has created an account.
+  // The cluster doesn't show who has created an account or a claim.
   const creates =
     stored.createServiceAccount && stored.serviceAccountName === live.serviceAccountName;
   const spec = {
     ...restoreDatabases(live, stored),
+    ...(stored.volumeClaims && { volumeClaims: stored.volumeClaims }),
+    ...(stored.preStopSleep === false && !live.service && { preStopSleep: false }),
     ...(creates && { createServiceAccount: true }),
   };
   const [before, after] = [toComparable(stored), toComparable(live)];
@@ -37,6 +40,6 @@ function toComparable(spec: DeploymentSpec): object {
   const rollout = { strategy, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit };
   const replicas = spec.autoscale ? undefined : spec.replicas;
   const jobs = spec.jobs?.toSorted((left, right) => compareText(left.name, right.name));
-  const pod = { ...readPod(toPod(spec, ''), ''), files: spec.files };
+  const pod = { ...readPod(withPreStop(toPod(spec, ''), spec, ''), ''), files: spec.files };
   return { ...pod, ...rollout, replicas, ...pickDependentFields(spec), jobs };
 }

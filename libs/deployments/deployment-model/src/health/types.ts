@@ -35,15 +35,19 @@ export type ShownHealth = (typeof ShownHealth)[keyof typeof ShownHealth];
 
 export const stoppedMessage = 'Scaled to 0 replicas, so the rollout was not verified';
 
-/** A rollout without pods is complete, but that doesn't show that it works. */
+/** Healthy pods aren't enough if another object has drifted. And no pods prove nothing. */
 export function getShownHealth({
   health,
   replicas,
+  drift = [],
 }: {
   readonly health: Health;
   readonly replicas: number;
+  readonly drift?: readonly unknown[];
 }) {
-  return health === Health.Healthy && replicas === 0 ? ShownHealth.Stopped : health;
+  if (health !== Health.Healthy) return health;
+  if (drift.length > 0) return Health.Degraded;
+  return replicas === 0 ? ShownHealth.Stopped : health;
 }
 
 export type RolloutHealth = {

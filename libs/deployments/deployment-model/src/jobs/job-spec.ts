@@ -1,5 +1,7 @@
 /** Derives the Job of a release, a one-off command or a scheduled job from a Deployment's pod. */
+
 import type { JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-types';
+import { compact } from '../pod/fields.ts';
 import type { JobCommand } from '../spec/types.ts';
 
 export const jobTypes = ['release', 'run', 'job'] as const;
@@ -49,16 +51,21 @@ export function formatJobSelector(requestId: string, type?: JobType): string {
 
 /** Takes the Deployment's template, with the fields that others have set. */
 export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions): JobSpec {
-  const { type, command, resources, timeoutSeconds = timeoutSecondsDefault[type] } = options;
+  const { type, command, args, resources, timeoutSeconds = timeoutSecondsDefault[type] } = options;
   const { containers = [], initContainers = [], affinity, ...pod } = spec ?? {};
   const main = containers.find(({ name }) => name === options.main) ?? containers[0];
-  const kept = main && omit(main, ['args', ...restartFields, ...servingFields, ...messageFields]);
+  const kept =
+    main && omit(main, ['command', 'args', ...restartFields, ...servingFields, ...messageFields]);
   const sidecars = containers
     .filter((container) => container !== main)
     .map((container) => ({ ...omit(container, restartFields), restartPolicy: 'Always' }));
   const before = [...initContainers.map((init) => omit(init, ['resizePolicy'])), ...sidecars];
   // With one replica on each node, no node would be left for the job.
-  const attraction = omit(affinity ?? {}, ['podAntiAffinity']);
+  const attraction = {
+    ...(spec?.volumes?.some((each) => each.persistentVolumeClaim) &&
+      preferNodeOf(options.selector)),
+    ...omit(affinity ?? {}, ['podAntiAffinity']),
+  };
   // Otherwise, autoscalers and disruption budgets would count the pod.
   const { matchLabels = {}, matchExpressions = [] } = options.selector ?? {};
   const selected = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
@@ -71,7 +78,7 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
       ...pod,
       ...(Object.keys(attraction).length > 0 && { affinity: attraction }),
       ...(before.length > 0 && { initContainers: before }),
-      containers: kept ? [{ ...kept, command, ...(resources && { resources }) }] : [],
+      containers: kept ? [{ ...kept, ...compact({ command, args, resources }) }] : [],
       restartPolicy: 'Never',
       // Unlike the Job's deadline, the pod's keeps the pod and its log.
       activeDeadlineSeconds: timeoutSeconds,
@@ -85,6 +92,16 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
     // A CronJob deletes its own old Jobs.
     ...(type !== 'job' && { ttlSecondsAfterFinished: keptSeconds }),
     template,
+  };
+}
+
+/** A ReadWriteOnce volume can only be mounted on the node that has it. There may be no such node. */
+function preferNodeOf(labelSelector: LabelSelector = {}) {
+  const podAffinityTerm = { labelSelector, topologyKey: 'kubernetes.io/hostname' };
+  return {
+    podAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }],
+    },
   };
 }
 

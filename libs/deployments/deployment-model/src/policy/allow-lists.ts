@@ -37,7 +37,7 @@ export function checkMetadata(
 }
 
 /** A prefix without a dot, as in checksum/config, isn't a domain. */
-function canGrantPrivileges(name: string): boolean {
+export function canGrantPrivileges(name: string): boolean {
   return name === identityLabel || (/\..*\//.test(name) && !matchesAny(harmlessMetadata, name));
 }
 
@@ -51,4 +51,25 @@ export function checkServiceType(
   if (['ClusterIP', ...serviceTypesAllowed, ...kept].includes(type)) return [];
   const message = `must be ClusterIP, or a type that SERVICE_TYPES lists, not ${type}`;
   return [{ rule: 'Service Types', field: 'service.type', message }];
+}
+
+/** A snippet can read the secrets of the ingress controller, so only its exact name allows it. */
+export function checkIngressAnnotations(
+  { ingress }: DeploymentSpec,
+  present: Present,
+  { ingressAnnotationsAllowed: allowed }: SafetyPolicy,
+): readonly Violation[] {
+  const isAllowed = (name: string) =>
+    /snippet|^windlass\.dev\//i.test(name) ? allowed.includes(name) : matchesAny(allowed, name);
+  const message = `must be in INGRESS_ANNOTATION_ALLOW_LIST, which has ${allowed.join(', ') || 'no entries'}`;
+  return Object.entries(ingress?.annotations ?? {})
+    .filter(
+      ([name, value]) =>
+        !isAllowed(name) && !present.some((each) => each.ingress?.annotations?.[name] === value),
+    )
+    .map(([name]) => ({
+      rule: 'Ingress Annotations',
+      field: `ingress.annotations[${JSON.stringify(name)}]`,
+      message,
+    }));
 }

@@ -2,11 +2,11 @@ import type { PodTemplate } from '@windlass/kube-types';
 import type { Fields } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
-import { checkMetadata, checkServiceType } from './allow-lists.ts';
+import { checkIngressAnnotations, checkMetadata, checkServiceType } from './allow-lists.ts';
 import { checkPod } from './check-pod.ts';
 import { checkHost } from './hosts.ts';
 import { checkNamespace, type NamespaceContext } from './namespaces.ts';
-import { checkConfigMaps, checkServiceAccount } from './own-objects.ts';
+import { checkConfigMaps, checkServiceAccount, checkVolumeClaims } from './own-objects.ts';
 import type { SafetyPolicy, Violation } from './policy.ts';
 import type { ReferenceContext } from './references.ts';
 import { toSpecField } from './spec-field.ts';
@@ -56,6 +56,8 @@ export function checkPolicy(
     ...(ofSpec.length === 0 ? (ofPods() ?? []) : ofSpec),
     ...checkConfigMaps(spec, rendered),
     ...checkServiceAccount(spec, context),
+    ...checkVolumeClaims(spec, context),
+    ...checkIngressAnnotations(spec, present, policy),
     ...checkMetadata(spec, present, policy),
     ...checkServiceType(spec, present, policy),
     ...checkHost(spec, context),

@@ -1,11 +1,16 @@
 /** The rules for the objects that Windlass creates for a pod. */
+
 import type { PodTemplate } from '@windlass/kube-types';
 import { filesVolume } from '../spec/files.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
+import { isEquivalent } from '../spec/same-spec.ts';
 import type { NamespaceContext } from './namespaces.ts';
 import { find } from './paths.ts';
 import type { Violation } from './policy.ts';
+import { type ReferenceContext, toOwnerNames } from './references.ts';
 import { toSpecField } from './spec-field.ts';
+
+type Context = NamespaceContext & { readonly present: readonly Partial<DeploymentSpec>[] };
 
 const configMapNames = [
   'containers|initContainers.*.env.*.valueFrom.configMapKeyRef.name',
@@ -25,7 +30,7 @@ export function checkConfigMaps(spec: DeploymentSpec, pod: PodTemplate): readonl
 
 export function checkServiceAccount(
   { createServiceAccount, serviceAccountName }: DeploymentSpec,
-  { team, present }: NamespaceContext & { readonly present: readonly Partial<DeploymentSpec>[] },
+  { team, present }: Context,
 ): readonly Violation[] {
   const isKept = present.some(
     (each) => each.createServiceAccount && each.serviceAccountName === serviceAccountName,
@@ -33,4 +38,22 @@ export function checkServiceAccount(
   if (!createServiceAccount || team?.isOpen === true || isKept) return [];
   const message = 'can only be set in a namespace of your team';
   return [{ rule: 'Service Accounts', field: 'createServiceAccount', message }];
+}
+
+export function checkVolumeClaims(
+  { volumeClaims = [] }: DeploymentSpec,
+  { team, present, databaseOwners }: Context & Pick<ReferenceContext, 'databaseOwners'>,
+): readonly Violation[] {
+  const had = present.flatMap((each) => each.volumeClaims ?? []);
+  return volumeClaims.flatMap((claim, index) => {
+    const [rule, field] = ['Volume Claims', `volumeClaims[${index}]`];
+    if (toOwnerNames({ value: claim.name }).some((name) => databaseOwners.has(name)))
+      return {
+        rule,
+        field: `${field}.name`,
+        message: `must not be ${claim.name}, which belongs to a database`,
+      };
+    const isAllowed = team?.isOpen === true || had.some((old) => isEquivalent(old, claim, ''));
+    return isAllowed ? [] : { rule, field, message: 'can only be set in a namespace of your team' };
+  });
 }

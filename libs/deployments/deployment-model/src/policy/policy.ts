@@ -27,6 +27,8 @@ export type SafetyPolicy = PodPolicy & {
   readonly ownNamespace: string | null;
   /** Names of labels and annotations with a domain, such as `sidecar.istio.io/*`. */
   readonly metadataAllowed: readonly string[];
+  /** Names of the annotations that an Ingress can have. `*` never matches a snippet. */
+  readonly ingressAnnotationsAllowed: readonly string[];
   /** Types of Services in addition to ClusterIP, such as `LoadBalancer`. */
   readonly serviceTypesAllowed: readonly string[];
 };

@@ -48,6 +48,7 @@ export function listObjectNames(fields: Fields): readonly string[] {
     ...listSecrets(pod).map(({ name }) => name),
     ...find(pod.spec, 'serviceAccountName').map(({ value }) => String(value)),
     ...listClaims(pod).flatMap(toOwnerNames),
+    ...find({ path: [], value: fields }, 'volumeClaims.*.name').flatMap(toOwnerNames),
   ];
 }
 
@@ -121,7 +122,7 @@ function listClaims({ spec }: Pod): readonly Found[] {
 /**
  * A StatefulSet prefixes a claim with its template's name, as in KubeDB's `data-orders-x7k2p-0`.
  */
-function toOwnerNames({ value }: Found): readonly string[] {
+export function toOwnerNames({ value }: Pick<Found, 'value'>): readonly string[] {
   return [String(value), String(value).replace(/^[^-]*-/, '')];
 }
 

@@ -78,6 +78,7 @@ function readPolicy({ named, positional }: Directive): SafetyPolicy {
     ownNamespace: named.get('own')?.[0] ?? null,
     secretsShared: named.get('shared') ?? [],
     podFieldsAllowed: named.get('fields') ?? [],
+    ingressAnnotationsAllowed: [],
     metadataAllowed: named.get('metadata') ?? [],
     serviceTypesAllowed: named.get('services') ?? [],
   };

@@ -63,7 +63,7 @@ export function toReleaseCommandRecord(
 
 /** The Job, with the pod that the Deployment will have after these calls. It is suspended: see next-step.ts. */
 export function planReleaseCommand(
-  { identity, spec: { release = { command: [] } } }: DesiredChange,
+  { identity, spec: { release } }: DesiredChange,
   { deployment: live }: ClusterState,
   calls: readonly PlannedCall[],
   name: string,

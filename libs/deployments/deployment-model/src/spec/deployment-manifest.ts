@@ -2,6 +2,7 @@
  * Converts a spec into a Kubernetes Deployment. The result only has the fields that the user or
  * Windlass sets, so it doesn't overwrite the defaults of Kubernetes or the fields of others.
  */
+
 import { canonicalJson, isObject } from '@windlass/base';
 import { compact, type Fields, toFields } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
@@ -15,6 +16,7 @@ import {
   ownLabels,
   selectorLabels,
 } from './names.ts';
+import { withPreStop } from './pre-stop.ts';
 import type { DeploymentIdentity, DeploymentSpec } from './types.ts';
 
 /** Written unless the spec has the field. */
@@ -38,6 +40,7 @@ export function toDeployment(
   const podLabels = selector === undefined ? labels : { ...selector, ...spec.labels };
   const fields = { ...specDefaults, ...spec, labels: podLabels };
   const rendered = toDeploymentSpec(fields, containerName(identity));
+  const template = withFiles(toFields(rendered['template']), spec.files, identity);
   const release = spec.release && { [annotationNames.release]: canonicalJson(spec.release) };
   const manifest = {
     apiVersion: 'apps/v1',
@@ -51,7 +54,7 @@ export function toDeployment(
     spec: {
       selector: { matchLabels: selector ?? selectorLabels(identity) },
       ...rendered,
-      template: withFiles(toFields(rendered['template']), spec.files, identity),
+      template: spec.service ? withPreStop(template, spec, containerName(identity)) : template,
     },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a whole spec has all required fields

@@ -143,7 +143,7 @@ function flatten(value: unknown, path = ''): readonly Field[] {
       formatSource(variable),
     ]);
   }
-  if ((path === 'jobs' || path === 'containers') && Array.isArray(value))
+  if (['jobs', 'containers', 'volumeClaims'].includes(path) && Array.isArray(value))
     return value.flatMap(({ name: key, ...rest }) => flatten(rest, `${path}.${key}`));
   if (path === 'files' && Array.isArray(value))
     return sortFiles(value).map((file) => [`files.${file.path}`, file.content]);

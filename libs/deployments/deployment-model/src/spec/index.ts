@@ -48,6 +48,7 @@ export {
   findRollbackTarget,
   type NewestRevision,
   type RunningSpec,
+  toOwnSpec,
 } from './rollback-target.ts';
 export { readRolloutFields } from './running-fields.ts';
 export { hasSamePodFields, isEquivalent, isSameSpec, toNormalForm } from './same-spec.ts';

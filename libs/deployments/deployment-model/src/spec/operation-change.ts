@@ -1,7 +1,9 @@
 /** How the operations on a deployment change its spec. Each one creates a new revision. */
+
 import { unreachable } from '@windlass/base';
 import { getMember, split } from '../pod/fields.ts';
 import { listMissingCpuRequests } from './checks/scaling.ts';
+import { findExclusiveClaim } from './checks/volume-claims.ts';
 import { applyMergePatch } from './merge-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
@@ -19,6 +21,8 @@ export type SpecChange = {
 export type Restored = {
   /** Identifies the replica set. Null: unknown. */
   readonly podHash: string | null;
+  /** The annotations of its pods, including those of others. */
+  readonly annotations?: Readonly<Record<string, string>>;
   /** Whether the user has named the revision. */
   readonly isNamed: boolean;
   /** The revision that introduced the pods, or the named one. */
@@ -46,7 +50,7 @@ export type OperationCall =
  * - RESTART sets restartedAt, which replaces the pods.
  * - PAUSE pauses the rollout, RESUME continues it.
  * - ROLLBACK restores the pods of an earlier spec, like `kubectl rollout undo`. For a named revision, it also
- *   restores the other fields, except the number of replicas and whether the rollout is paused.
+ *   restores the other fields, except the claims, the number of replicas and whether the rollout is paused.
  */
 export function operationChange(...[operation, current, args]: OperationCall): SpecChange {
   switch (operation) {
@@ -105,6 +109,8 @@ const nonPodFields: ReadonlySet<string> = new Set([
   'ingress',
   'autoscale',
   'disruptionBudget',
+  'volumeClaims',
+  'preStopSleep',
   'strategy',
   'minReadySeconds',
   'progressDeadlineSeconds',
@@ -115,7 +121,12 @@ const nonPodFields: ReadonlySet<string> = new Set([
 function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNamed: boolean) {
   const absent = [...Object.keys(current), ...nonPodFields].map((name) => [name, null] as const);
   const fields = { ...Object.fromEntries(absent), ...restored };
-  const [, patch] = split(fields, isNamed ? new Set(['replicas', 'paused']) : nonPodFields);
+  // Claims stay, and so does what they require.
+  const required = findExclusiveClaim(current) ? ['strategy', 'autoscale'] : [];
+  const [, patch] = split(
+    fields,
+    isNamed ? new Set(['replicas', 'paused', 'volumeClaims', ...required]) : nonPodFields,
+  );
   // An autoscaler can't scale pods without a CPU request, and that must not block the rollback.
   const isUnscalable = current.autoscale && listMissingCpuRequests(restored).length > 0;
   return isUnscalable ? { ...patch, autoscale: null } : patch;

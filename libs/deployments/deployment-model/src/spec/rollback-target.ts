@@ -8,11 +8,16 @@ export type RunningSpec = {
   readonly spec: DeploymentSpec;
   /** Hash of the whole pod spec, including outside changes. Null if unknown. */
   readonly podHash: string | null;
+  /** The revision's own annotations. By default, all of the spec. */
+  readonly ownAnnotations?: Readonly<Record<string, string>>;
+  /** Whether it came from an edit outside of Windlass, and not from a revision. */
+  readonly isEdited?: boolean;
 };
 
 export type NewestRevision = {
   readonly operation: string;
   readonly running: RunningSpec;
+  readonly isDegraded?: boolean;
   /** Whether the Deployment was edited outside of Windlass since this revision. */
   readonly isEdited: boolean;
   /** Whether a later change with a release has failed or is still waiting for it, so these pods still run. */
@@ -30,13 +35,14 @@ export type NewestRevision = {
  * @param worked the versions that worked, newest first
  */
 export function findRollbackTarget(
-  { operation, running, isEdited, isReleaseBlocked }: NewestRevision,
+  { operation, running, isEdited, isDegraded, isReleaseBlocked }: NewestRevision,
   worked: readonly RunningSpec[],
 ): RunningSpec | null {
   const today = worked.find((one) =>
     one.podHash === null || running.podHash === null
       ? hasSamePodFields(one.spec, running.spec)
-      : toKey(one) === toKey(running),
+      : // An annotation of others can break the pods too.
+        toKey(one) === toKey(running) && (!isDegraded || hasSamePodFields(one.spec, running.spec)),
   );
   if (today === undefined) return worked[0] ?? null;
   if (isReleaseBlocked || (operation === 'ROLLBACK' && !isEdited))
@@ -61,17 +67,47 @@ export function findPodHash(
   return found?.podHash ?? null;
 }
 
-/** The hash doesn't cover the metadata of the pods. */
-function toKey({ podHash, spec }: RunningSpec): string {
-  return canonicalJson([podHash ?? spec, spec.labels ?? {}, spec.annotations ?? {}]);
+/** Without the annotations of others, which the policy may reject, and the next PUT would remove. */
+export function toOwnSpec({
+  spec,
+  ownAnnotations = spec.annotations ?? {},
+}: RunningSpec): DeploymentSpec {
+  const { annotations: _all, ...fields } = spec;
+  return Object.keys(ownAnnotations).length > 0
+    ? { ...fields, annotations: ownAnnotations }
+    : fields;
+}
+
+/** The hash doesn't cover the metadata of the pods. Many tools add an annotation to restart them. */
+function toKey(version: RunningSpec): string {
+  const spec = toOwnSpec(version);
+  return canonicalJson([version.podHash ?? spec, spec.labels ?? {}, spec.annotations ?? {}]);
+}
+
+/**
+ * A revision can get other pods although it changes none of their fields, for example from a new
+ * webhook. A rollback couldn't undo that, so they count as the version that had these fields last.
+ */
+function listKeys(history: readonly RunningSpec[]): readonly string[] {
+  const keys = new Map<string, string>();
+  return history.map((version, index) => {
+    const isAlike = (each: RunningSpec) =>
+      version.isEdited === false && hasSamePodFields(toOwnSpec(each), toOwnSpec(version));
+    const own = toKey(version);
+    const key =
+      keys.get(own) ?? keys.get(toKey(history.slice(0, index).findLast(isAlike) ?? version)) ?? own;
+    keys.set(own, key);
+    return key;
+  });
 }
 
 /** @param history the versions in the order in which they ran; a return to an earlier one removes those after it */
 function findPrevious(history: readonly RunningSpec[]): RunningSpec | null {
   let versions: readonly { readonly key: string; readonly version: RunningSpec }[] = [];
   let isReturn = false;
-  for (const version of history) {
-    const key = toKey(version);
+  const keys = listKeys(history);
+  for (const [index, version] of history.entries()) {
+    const key = keys[index] ?? '';
     const place = versions.findIndex((each) => each.key === key);
     const isNewest = place >= 0 && place === versions.length - 1;
     if (!isNewest) isReturn = place >= 0;

@@ -17,6 +17,7 @@ import type { DeploymentSpec } from './types.ts';
  * unchanged PUT may add a revision.
  */
 const implied: Readonly<Record<string, readonly unknown[]>> = {
+  accessMode: ['ReadWriteOnce'],
   createServiceAccount: [false],
   effect: [''],
   enableServiceLinks: [true],
@@ -31,6 +32,7 @@ const implied: Readonly<Record<string, readonly unknown[]>> = {
   optional: [false],
   path: [''],
   paused: [false],
+  preStopSleep: [true],
   readOnly: [false],
   serviceAccount: ['default'],
   serviceAccountName: ['default'],
@@ -78,7 +80,7 @@ function normalize(value: unknown, name: string, parent = ''): unknown {
     return name === 'files' ? sortFiles(value) : value.map((item) => normalize(item, name));
   if (
     typeof value === 'string' &&
-    (/^(?:sizeLimit|divisor)$/.test(name) || /^(?:requests|limits)$/.test(parent))
+    (/^(?:size|sizeLimit|divisor)$/.test(name) || /^(?:requests|limits)$/.test(parent))
   ) {
     return String(parseQuantityNanos(value) ?? value);
   }
@@ -88,6 +90,9 @@ function normalize(value: unknown, name: string, parent = ''): unknown {
     .filter(([key, member]) => {
       if (Array.isArray(member)) return member.length > 0;
       if (isObject(member)) return Object.keys(member).length > 0 || !sameIfEmpty.test(key);
+      // A disruption budget has no default.
+      if (key === 'maxUnavailable' && name !== 'strategy') return true;
+      if (key === 'preStopSleep' && !value['service']) return false;
       if (key === 'targetPort') return member !== value['port'];
       if (name === 'jobs' && key === 'timeoutSeconds') return member !== timeoutSecondsDefault.job;
       if (name === 'ingress' && key === 'path') return member !== '/';

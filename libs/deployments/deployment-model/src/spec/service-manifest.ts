@@ -33,7 +33,7 @@ export function toService(
 
 /**
  * Null if the spec has no Ingress.
- * It doesn't get the user's annotations, because they would configure the controller that all teams share.
+ * It doesn't get the pods' annotations, because they would configure the controller that all teams share.
  */
 export function toIngress(
   spec: DeploymentSpec,
@@ -42,20 +42,21 @@ export function toIngress(
 ): IngressManifest | null {
   const [port] = spec.service?.ports ?? [];
   if (spec.ingress === undefined || port === undefined) return null;
-  const { host, aliases = [], path = '/' } = spec.ingress;
+  const { host, aliases = [], path = '/', annotations, tlsSecret } = spec.ingress;
   const hosts = [host, ...aliases];
   const { ingressClass, certificateIssuer: issuer } = settings ?? {};
   const metadata = toMetadata(spec, identity);
-  const issued = issuer && { 'cert-manager.io/cluster-issuer': issuer };
+  const issued = issuer && !tlsSecret && { [issuerAnnotation]: issuer };
+  // cert-manager would overwrite a Secret with a common name such as `web-tls`.
+  const secretName = issued ? `${metadata.name}-windlass-tls` : tlsSecret;
   const backend = { service: { name: metadata.name, port: { number: port.port } } };
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
-    metadata: { ...metadata, annotations: { ...metadata.annotations, ...issued } },
+    metadata: { ...metadata, annotations: { ...issued, ...annotations, ...metadata.annotations } },
     spec: {
       ...(ingressClass && { ingressClassName: ingressClass }),
-      // cert-manager would overwrite a Secret with a common name such as `web-tls`.
-      tls: [{ hosts, ...(issuer && { secretName: `${metadata.name}-windlass-tls` }) }],
+      tls: [{ hosts, ...(secretName && { secretName }) }],
       rules: hosts.map((each) => ({
         host: each,
         http: { paths: [{ path, pathType: 'Prefix', backend }] },
@@ -63,6 +64,8 @@ export function toIngress(
     },
   };
 }
+
+export const issuerAnnotation = 'cert-manager.io/cluster-issuer';
 
 /** The settings INGRESS_CLASS and CERTIFICATE_ISSUER. Null: the cluster's default. */
 export type IngressSettings = {

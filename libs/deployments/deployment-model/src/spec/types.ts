@@ -15,7 +15,13 @@ export type DeploymentSpec = PodFields & {
   /** A HorizontalPodAutoscaler of the same name. It sets the replicas. */
   readonly autoscale?: Autoscale;
   /** A PodDisruptionBudget of the same name. */
-  readonly disruptionBudget?: { readonly maxUnavailable: number | string };
+  readonly disruptionBudget?: Readonly<
+    Partial<Record<'maxUnavailable' | 'minAvailable', number | string>>
+  >;
+  /** PersistentVolumeClaims, which outlive the deployment. `volumes` mounts them. */
+  readonly volumeClaims?: readonly VolumeClaim[];
+  /** False turns the default hook of pre-stop.ts off. */
+  readonly preStopSleep?: boolean;
   /** Text files in the main container, from a ConfigMap. */
   readonly files?: readonly { readonly path: string; readonly content: string }[];
   /** Whether to create the account that `serviceAccountName` names, if it is missing. */
@@ -30,13 +36,23 @@ export type DeploymentSpec = PodFields & {
   readonly restartedAt?: string;
 };
 
+type VolumeClaim = {
+  readonly name: string;
+  /** A quantity, such as 10Gi. */
+  readonly size: string;
+  readonly storageClassName?: string;
+  /** ReadWriteOnce by default. */
+  readonly accessMode?: 'ReadWriteOnce' | 'ReadWriteMany';
+};
+
 /** `cpu` is the target in percent of the pods' CPU requests. */
 type Autoscale = { readonly min: number; readonly max: number; readonly cpu: number };
 
 /** A command that runs to its end, in a pod like those of the Deployment. */
 export type JobCommand = {
-  /** Replaces the main container's command and arguments. */
-  readonly command: readonly string[];
+  /** These two replace the main container's. With only `args`, the image's ENTRYPOINT runs. */
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
   /** Replaces the main container's resources. */
   readonly resources?: NonNullable<PodFields['resources']>;
   readonly timeoutSeconds?: number;
@@ -67,6 +83,7 @@ type ServiceSpec = {
     readonly port: number;
     readonly targetPort?: number | string;
     readonly protocol?: 'TCP' | 'UDP' | 'SCTP';
+    readonly appProtocol?: string;
   }[];
 };
 
@@ -76,6 +93,9 @@ export type IngressSpec = {
   readonly aliases?: readonly string[];
   /** Matches this path and all below it; `/` by default. */
   readonly path?: string;
+  readonly annotations?: Readonly<Record<string, string>>;
+  /** The Secret with the certificate, instead of one from CERTIFICATE_ISSUER. */
+  readonly tlsSecret?: string;
 };
 
 /** The deployment that a spec belongs to, and the spec's revision. */

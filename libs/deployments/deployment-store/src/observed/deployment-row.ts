@@ -70,6 +70,8 @@ export const writeNewer = sql`
          rechecks = CASE WHEN d.resource_version = excluded.resource_version THEN d.rechecks ELSE 0 END,
          recheck_at = excluded.recheck_at,
          cron_job_results = CASE WHEN d.request_id = excluded.request_id THEN d.cron_job_results END,
+         drift = CASE WHEN d.request_id = excluded.request_id THEN d.drift ELSE '[]' END,
+         scaled_at = CASE WHEN d.replicas = excluded.replicas THEN d.scaled_at ELSE now() END,
          shown_txid = CASE
            WHEN d.tombstone AND excluded.tombstone THEN d.shown_txid
            WHEN d.tombstone <> excluded.tombstone
@@ -85,3 +87,11 @@ export const writeNewer = sql`
               AND (excluded.recheck_at IS NULL
                    OR (d.health, d.health_reason) <> (excluded.health, excluded.health_reason))))
      AND d.first_revision <= excluded.first_revision`;
+
+const hasOnlyDrifted = sql`w.health = 'Healthy' AND w.drift <> '[]'`;
+
+/** SQL: the data of the event `deployment.changed`, for the row `w`. */
+export const changedData = sql`jsonb_build_object(
+  'health', CASE WHEN ${hasOnlyDrifted} THEN 'Degraded' ELSE w.health END,
+  'reason', CASE WHEN ${hasOnlyDrifted} THEN w.drift -> 0 ->> 'reason' ELSE w.health_reason END,
+  'revision', w.revision, 'replicas', w.replicas, 'readyReplicas', w.ready_replicas)`;

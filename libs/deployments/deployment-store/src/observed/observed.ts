@@ -7,6 +7,8 @@ export type ObservedDeployment = Omit<
   DeploymentRecord,
   | 'changedAt'
   | 'changedBy'
+  | 'drift'
+  | 'scaledAt'
   | 'failedRevision'
   | 'healthSince'
   | 'jobs'

@@ -52,7 +52,13 @@ describe('recordObserved', () => {
     } = observed;
     const time = expect.any(Date);
     const read = { syncedAt: time, healthSince: time, unreadSince: null, url: null, jobs: [] };
-    const changed = { changedBy: 'alice', changedAt: time, failedRevision: null };
+    const changed = {
+      changedBy: 'alice',
+      changedAt: time,
+      failedRevision: null,
+      scaledAt: time,
+      drift: [],
+    };
     expect(record).toEqual({ ...shown, ...read, ...changed, userId: 'alice' });
   });
 

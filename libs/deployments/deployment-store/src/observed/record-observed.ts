@@ -7,7 +7,7 @@ import { assert } from '@windlass/base';
 import { isCrash } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { createStatementBatcher, limitItems, sql, toSanitizedJson } from '@windlass/postgres/sql';
-import { holderColumns, listReadingColumns, writeNewer } from './deployment-row.ts';
+import { changedData, holderColumns, listReadingColumns, writeNewer } from './deployment-row.ts';
 import { firstRecheckSeconds } from './due-rechecks.ts';
 import { isOurs } from './installation.ts';
 import type { ObservedDeployment } from './observed.ts';
@@ -136,12 +136,10 @@ WITH input AS MATERIALIZED (
   ${writeNewer}
   RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.ready_replicas, d.health, d.health_reason,
             d.revision, d.image, d.running, d.pod_hash, (d.running_before_edits <> d.running) IS TRUE AS edited,
-            d.shown_txid = pg_current_xact_id() AS shown
+            d.drift, d.running_before_edits, d.outside_changes, d.shown_txid = pg_current_xact_id() AS shown
 ), ${recordWorkingSpecs}, announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
-  SELECT w.user_id, w.namespace, w.identifier, x.request_id, 'deployment.changed',
-         jsonb_build_object('health', w.health, 'reason', w.health_reason, 'revision', w.revision,
-                            'replicas', w.replicas, 'readyReplicas', w.ready_replicas)
+  SELECT w.user_id, w.namespace, w.identifier, x.request_id, 'deployment.changed', ${changedData}
     FROM written w JOIN identifiers x ON x.identifier = w.identifier
    WHERE w.shown
 )

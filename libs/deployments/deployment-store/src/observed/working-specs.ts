@@ -11,7 +11,7 @@
  *
  * Rows with the same pods share their state.
  */
-import { type Alias, raw, sql } from '@windlass/postgres/sql';
+import { type Alias, raw, type Sql, sql } from '@windlass/postgres/sql';
 
 /** Maximum working specs kept per request. A rollback can restore any of them. */
 const workingSpecsMax = 50;
@@ -29,12 +29,30 @@ const hasRunLong = sql`coalesce(s.ready_since <= now() - ${provenAfter}, false)`
 export const hasCrashed = sql`(s.state = 'crashed' AND NOT ${hasRunLong})`;
 
 /**
+ * SQL: the image of the revision `r`, unless another writer has changed it. A webhook that pins a
+ * digest or picks a mirror does so within our own write.
+ */
+const selectImage = (row: Sql) => sql`CASE
+  WHEN ${row}.running_before_edits ->> 'image' NOT IN (${row}.image, split_part(${row}.image, '@', 1))
+    OR jsonb_path_exists(${row}.outside_changes, '$[*].fields[*] ? (@ like_regex "[]][.]image$")')
+  THEN ${row}.image ELSE r.spec ->> 'image' END`;
+
+/**
  * SQL: the spec of the revision `r`, with the image, labels and annotations of the deployment's row. Other changes with
  * kubectl stay out of specs, or the next PUT would remove them. The replica set has them.
  */
 export const selectVersionSpec = (row: Alias) => sql`jsonb_strip_nulls(r.spec || jsonb_build_object(
-  'image', ${raw(row)}.running -> 'image', 'labels', ${raw(row)}.running -> 'labels',
+  'image', ${selectImage(raw(row))}, 'labels', ${raw(row)}.running -> 'labels',
   'annotations', ${raw(row)}.running -> 'annotations'))`;
+
+const selectMarkers = (pod: Sql) => sql`(${pod} -> 'annotations',
+  jsonb_path_query_array(${pod}, '$.**.env[*] ? (@.name starts with "STAKATER_")'))`;
+
+/** Others have only restarted the pods. If these differ in more, a webhook has done that. */
+const isRestart = sql`(
+  ${selectMarkers(sql`w.running`)} IS DISTINCT FROM ${selectMarkers(sql`w.running_before_edits`)}
+  AND NOT jsonb_path_exists(w.outside_changes,
+    '$[*].fields[*] ? (@ starts with "spec.template.spec" && !(@ like_regex "=STAKATER_"))'))`;
 
 /** The hash doesn't cover the metadata of the pods. */
 const hasSamePods = sql`(
@@ -48,8 +66,10 @@ const hasSamePods = sql`(
 export const recordWorkingSpecs = sql`
 seen AS MATERIALIZED (
   SELECT w.identifier, r.request_id, ${selectVersionSpec('w')} AS spec, w.pod_hash,
-         w.ready_replicas, i.crashed, h.works,
-         CASE WHEN h.works AND r.spec ->> 'image' = w.image AND NOT w.edited AND NOT r.healthy
+         w.ready_replicas, i.crashed, h.works, w.edited AND NOT ${isRestart} AS edited,
+         r.spec -> 'annotations' AS annotations,
+         CASE WHEN h.works AND r.spec ->> 'image' = ${selectImage(sql`w`)}
+               AND NOT w.edited AND NOT r.healthy
               THEN ARRAY[w.revision] ELSE '{}' END AS confirmed
     FROM written w
     JOIN input i ON i.identifier = w.identifier AND i.namespace = w.namespace
@@ -80,8 +100,10 @@ seen AS MATERIALIZED (
    WHERE s.request_id = w.request_id AND s.state <> 'proven'
      AND (${hasSamePods} OR s.ready_since IS NOT NULL)
 ), kept AS (
-  INSERT INTO working_specs AS s (request_id, number, spec, pod_hash, state, ready_since, revisions)
-  SELECT w.request_id, coalesce(l.number, 0) + 1, w.spec, w.pod_hash, w.state, now(), w.confirmed
+  INSERT INTO working_specs AS s
+         (request_id, number, spec, pod_hash, state, ready_since, revisions, annotations, edited)
+  SELECT w.request_id, coalesce(l.number, 0) + 1, w.spec, w.pod_hash, w.state, now(), w.confirmed,
+         w.annotations, w.edited
     FROM judged w
     LEFT JOIN LATERAL (
       SELECT s.number, s.spec, s.pod_hash FROM working_specs s
@@ -94,7 +116,8 @@ seen AS MATERIALIZED (
          IS DISTINCT FROM (l.spec - ${nonVersionFields}, l.pod_hash)
       ON CONFLICT (request_id, number)
       DO UPDATE SET spec = excluded.spec, pod_hash = excluded.pod_hash, state = excluded.state,
-                    ready_since = excluded.ready_since, revisions = excluded.revisions
+                    ready_since = excluded.ready_since, revisions = excluded.revisions,
+                    annotations = excluded.annotations, edited = excluded.edited
   RETURNING s.request_id, s.number
 ), forgotten AS (
   DELETE FROM working_specs s USING kept k

@@ -43,7 +43,7 @@ export const deploymentColumns = sql`
   d.request_id AS "requestId", d.image, d.replicas, d.ready_replicas AS "readyReplicas",
   d.updated_replicas AS "updatedReplicas", d.available_replicas AS "availableReplicas", d.paused,
   d.health, d.health_reason AS "healthReason", d.health_message AS "healthMessage",
-  d.health_version AS "healthVersion", d.conditions, d.labels,
+  d.health_version AS "healthVersion", d.conditions, d.labels, d.drift, d.scaled_at AS "scaledAt",
   d.outside_changes AS "outsideChanges", d.created_at AS "createdAt", d.synced_at AS "syncedAt",
   d.health_since AS "healthSince", ${deploymentsUnreadSince} AS "unreadSince",
   (SELECT r.created_by ${ofRevision}) AS "changedBy",
@@ -55,6 +55,7 @@ export const deploymentColumns = sql`
 /** SQL on deployments as d: the health that users see, as in `getShownHealth`. */
 export const shownHealth = sql`
   CASE WHEN ${deploymentsUnreadSince} IS NOT NULL THEN 'Unknown'
+       WHEN d.health = 'Healthy' AND d.drift <> '[]' THEN 'Degraded'
        WHEN d.health = 'Healthy' AND d.replicas = 0 THEN 'Stopped'
        ELSE d.health END`;
 
@@ -74,6 +75,7 @@ export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
     health: oneOf(Health, row.health),
     healthVersion: row.healthVersion.toFixed(),
     conditions: fromJson(row.conditions),
+    drift: fromJson(row.drift),
     labels: fromJson(row.labels),
     outsideChanges: fromJson(row.outsideChanges),
   };

@@ -10,6 +10,7 @@ import {
   type ReleaseCommandRecord,
   type Restored,
   type RunningSpec,
+  toOwnSpec,
 } from '@windlass/deployment-model';
 import { fromJson, type Queryable } from '@windlass/postgres/sql';
 import { hasCrashed, selectVersionSpec } from '../observed/working-specs.ts';
@@ -27,7 +28,8 @@ export async function findRollbackSpec(
   revision: number | null,
 ): Promise<(Restored & { readonly spec: DeploymentSpec }) | 'unreleased' | null> {
   const versions = await tx.$queryRaw<Version[]>`
-    SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrashed} AS "hasCrashed"
+    SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrashed} AS "hasCrashed",
+           coalesce(annotations, '{}') AS "ownAnnotations", edited AS "isEdited"
       FROM working_specs s
      WHERE request_id = ${id}
      ORDER BY number DESC`;
@@ -55,7 +57,7 @@ export async function findRollbackSpec(
       SELECT revision FROM revisions WHERE identifier = ${identifier} AND status = 'OPEN'
          AND release IS NOT NULL
     )
-    SELECT r.operation,
+    SELECT r.operation, d.health = 'Degraded' AS "isDegraded",
            (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",
            EXISTS (SELECT FROM releasing) OR
            (SELECT status = 'FAILURE' AND spec ? 'release' AND NOT patch ? 'restores' FROM revisions
@@ -64,7 +66,8 @@ export async function findRollbackSpec(
              ORDER BY revision DESC LIMIT 1) AS "isReleaseBlocked",
            jsonb_build_object('spec', CASE WHEN d.running IS NULL THEN r.spec
              ELSE ${selectVersionSpec('d')} END,
-                              'podHash', d.pod_hash) AS running
+                              'podHash', d.pod_hash,
+                              'ownAnnotations', coalesce(r.spec -> 'annotations', '{}')) AS running
       FROM revisions r
       LEFT JOIN deployments d
         ON d.identifier = r.identifier AND NOT d.tombstone
@@ -81,7 +84,14 @@ export async function findRollbackSpec(
   );
   if (target === null) return null;
   const restored = findRevision(target, versions);
-  return { spec: target.spec, podHash: target.podHash, isNamed: false, revision: restored };
+  const { annotations = {} } = target.spec;
+  return {
+    spec: toOwnSpec(target),
+    annotations,
+    podHash: target.podHash,
+    isNamed: false,
+    revision: restored,
+  };
 }
 
 /** A version that was made with kubectl has no revision, so it gets that of an older one, or 0. */

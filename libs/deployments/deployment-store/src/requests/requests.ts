@@ -3,6 +3,7 @@ import type {
   Adopted,
   CronJobStatus,
   DeploymentSpec,
+  Drift,
   Health,
   Operation,
   ReleaseCommandRecord,
@@ -96,6 +97,11 @@ export type DeploymentRecord = {
   readonly updatedReplicas: number;
   readonly availableReplicas: number;
   readonly paused: boolean;
+  /** When a change of `replicas` was last observed. */
+  readonly scaledAt: Date;
+  /** Problems of its other objects, as they were last checked. */
+  readonly drift: readonly Drift[];
+  /** Of the Deployment and its pods. Users see the result of `getShownHealth`. */
   readonly health: Health;
   readonly healthReason: string;
   readonly healthMessage: string;

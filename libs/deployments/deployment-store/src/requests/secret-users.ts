@@ -83,6 +83,9 @@ export function restartSecretUsers(postgres: Postgres, input: RestartInput) {
   return visitUsers(postgres, input.namespace, input.secrets, async (tx, locked) => {
     // A revision would create the Deployment, and must therefore pass the policy.
     if (!locked.current.isDeployed) return null;
+    // An ingress controller loads a new certificate by itself.
+    const used = [locked.current.spec, locked.current.running].flatMap(secretNames);
+    if (!input.secrets.some((name) => used.includes(name))) return null;
     const { identifier, id: request } = locked.record;
     return { identifier, request, ...(await restart(tx, locked, input)) };
   });
@@ -136,7 +139,8 @@ async function visitUsers<Result>(
       postgres.prisma.$transaction(async (tx) => {
         const locked = await lockRequest(tx, { userId: null }, { request: id });
         if (locked === null || isDeleted(locked.state)) return null;
-        const used = [locked.current.spec, locked.current.running].flatMap(secretNames);
+        const { spec, running } = locked.current;
+        const used = [...[spec, running].flatMap(secretNames), spec.ingress?.tlsSecret];
         return secrets.some((name) => used.includes(name)) ? visit(tx, locked) : null;
       }),
     );

@@ -26,7 +26,7 @@ export async function listCandidates(
       SELECT identifier FROM deployments d
        WHERE NOT tombstone AND ${inFilter('d', scope)}
          AND (health <> 'Healthy' OR cron_job_results @> '[{"lastRun": {"state": "failed"}}]'
-              OR cron_job_results @> '[{"state": "overdue"}]' OR cron_job_results @> '[{"state": "missing"}]')
+              OR cron_job_results @> '[{"state": "overdue"}]' OR drift <> '[]')
       UNION
       SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inFilter('q', scope)}
       UNION
@@ -38,7 +38,7 @@ export async function listCandidates(
            d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
            d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
            o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
-           coalesce(d.cron_job_results, '[]') AS jobs, l.id AS "deadLetter"
+           coalesce(d.cron_job_results, '[]') AS jobs, d.drift, l.id AS "deadLetter"
       FROM candidates c
       JOIN identifiers x ON x.identifier = c.identifier AND x.released_at IS NULL
       JOIN deployment_requests q ON q.id = x.request_id

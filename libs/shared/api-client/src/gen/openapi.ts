@@ -1329,6 +1329,8 @@ export interface components {
                      * @enum {string}
                      */
                     protocol?: "TCP" | "UDP" | "SCTP";
+                    /** @description A hint for proxies, such as http or kubernetes.io/h2c. */
+                    appProtocol?: string;
                 }[];
             };
             /** @description An Ingress of the same name, for the first port of `service`. */
@@ -1339,6 +1341,12 @@ export interface components {
                 aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
+                /** @description For the ingress controller. INGRESS_ANNOTATION_ALLOW_LIST must have their names. */
+                annotations?: {
+                    [key: string]: string;
+                };
+                /** @description A Secret with the certificate for all hosts. */
+                tlsSecret?: string;
             };
             /** @description An autoscaler of the same name. Excludes `replicas`. */
             autoscale?: {
@@ -1352,8 +1360,26 @@ export interface components {
             /** @description A PodDisruptionBudget of the same name. */
             disruptionBudget?: {
                 /** @description Pods that may be evicted at a time; at least 1. */
-                maxUnavailable: number | string;
+                maxUnavailable?: number | string;
+                /** @description Instead: pods that must stay; not all of them. */
+                minAvailable?: number | string;
             };
+            /** @description With `service`, containers sleep for 5 s before they stop, unless this is false. */
+            preStopSleep?: boolean;
+            /** @description PersistentVolumeClaims for `volumes`, in a team's namespace. They are never deleted. */
+            volumeClaims?: {
+                /** @description Name of the claim in its namespace. */
+                name: string;
+                /** @description Such as 10Gi. It can only grow. */
+                size: string;
+                /** @description Default: the cluster's default class. */
+                storageClassName?: string;
+                /**
+                 * @description ReadWriteOnce by default.
+                 * @enum {string}
+                 */
+                accessMode?: "ReadWriteOnce" | "ReadWriteMany";
+            }[];
             /** @description Read-only text files; at most 64 KiB together. */
             files?: {
                 /** @description Absolute path in the main container. */
@@ -1366,7 +1392,9 @@ export interface components {
             /** @description A command that must succeed before pods with a new image start. */
             release?: {
                 /** @description Replaces the main container's command and arguments. */
-                command: string[];
+                command?: string[];
+                /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                args?: string[];
                 resources?: components["schemas"]["KubeResourceRequirements"];
                 /** @description Seconds until the command is stopped; 10 minutes by default. */
                 timeoutSeconds?: number;
@@ -1382,7 +1410,9 @@ export interface components {
                 /** @description If true, no new runs start. */
                 suspend?: boolean;
                 /** @description Replaces the main container's command and arguments. */
-                command: string[];
+                command?: string[];
+                /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                args?: string[];
                 resources?: components["schemas"]["KubeResourceRequirements"];
                 /** @description Seconds until the command is stopped; one hour by default. */
                 timeoutSeconds?: number;
@@ -1676,6 +1706,8 @@ export interface components {
                      * @enum {string}
                      */
                     protocol?: "TCP" | "UDP" | "SCTP";
+                    /** @description A hint for proxies, such as http or kubernetes.io/h2c. */
+                    appProtocol?: string;
                 }[];
             };
             /** @description An Ingress of the same name, for the first port of `service`. */
@@ -1686,6 +1718,12 @@ export interface components {
                 aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
+                /** @description For the ingress controller. INGRESS_ANNOTATION_ALLOW_LIST must have their names. */
+                annotations?: {
+                    [key: string]: string;
+                };
+                /** @description A Secret with the certificate for all hosts. */
+                tlsSecret?: string;
             };
             /** @description An autoscaler of the same name. Excludes `replicas`. */
             autoscale?: {
@@ -1699,8 +1737,26 @@ export interface components {
             /** @description A PodDisruptionBudget of the same name. */
             disruptionBudget?: {
                 /** @description Pods that may be evicted at a time; at least 1. */
-                maxUnavailable: number | string;
+                maxUnavailable?: number | string;
+                /** @description Instead: pods that must stay; not all of them. */
+                minAvailable?: number | string;
             };
+            /** @description With `service`, containers sleep for 5 s before they stop, unless this is false. */
+            preStopSleep?: boolean;
+            /** @description PersistentVolumeClaims for `volumes`, in a team's namespace. They are never deleted. */
+            volumeClaims?: {
+                /** @description Name of the claim in its namespace. */
+                name: string;
+                /** @description Such as 10Gi. It can only grow. */
+                size: string;
+                /** @description Default: the cluster's default class. */
+                storageClassName?: string;
+                /**
+                 * @description ReadWriteOnce by default.
+                 * @enum {string}
+                 */
+                accessMode?: "ReadWriteOnce" | "ReadWriteMany";
+            }[];
             /** @description Read-only text files; at most 64 KiB together. */
             files?: {
                 /** @description Absolute path in the main container. */
@@ -1713,7 +1769,9 @@ export interface components {
             /** @description A command that must succeed before pods with a new image start. */
             release?: {
                 /** @description Replaces the main container's command and arguments. */
-                command: string[];
+                command?: string[];
+                /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                args?: string[];
                 resources?: components["schemas"]["KubeResourceRequirements"];
                 /** @description Seconds until the command is stopped; 10 minutes by default. */
                 timeoutSeconds?: number;
@@ -1729,7 +1787,9 @@ export interface components {
                 /** @description If true, no new runs start. */
                 suspend?: boolean;
                 /** @description Replaces the main container's command and arguments. */
-                command: string[];
+                command?: string[];
+                /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                args?: string[];
                 resources?: components["schemas"]["KubeResourceRequirements"];
                 /** @description Seconds until the command is stopped; one hour by default. */
                 timeoutSeconds?: number;
@@ -1968,6 +2028,8 @@ export interface components {
                      * @enum {string}
                      */
                     protocol?: "TCP" | "UDP" | "SCTP";
+                    /** @description A hint for proxies, such as http or kubernetes.io/h2c. */
+                    appProtocol?: string;
                 }[];
             };
             /** @description An Ingress of the same name, for the first port of `service`. */
@@ -1978,6 +2040,12 @@ export interface components {
                 aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
+                /** @description For the ingress controller. INGRESS_ANNOTATION_ALLOW_LIST must have their names. */
+                annotations?: {
+                    [key: string]: string;
+                };
+                /** @description A Secret with the certificate for all hosts. */
+                tlsSecret?: string;
             };
             /** @description An autoscaler of the same name. Excludes `replicas`. */
             autoscale?: {
@@ -1991,8 +2059,26 @@ export interface components {
             /** @description A PodDisruptionBudget of the same name. */
             disruptionBudget?: {
                 /** @description Pods that may be evicted at a time; at least 1. */
-                maxUnavailable: number | string;
+                maxUnavailable?: number | string;
+                /** @description Instead: pods that must stay; not all of them. */
+                minAvailable?: number | string;
             };
+            /** @description With `service`, containers sleep for 5 s before they stop, unless this is false. */
+            preStopSleep?: boolean;
+            /** @description PersistentVolumeClaims for `volumes`, in a team's namespace. They are never deleted. */
+            volumeClaims?: {
+                /** @description Name of the claim in its namespace. */
+                name: string;
+                /** @description Such as 10Gi. It can only grow. */
+                size: string;
+                /** @description Default: the cluster's default class. */
+                storageClassName?: string;
+                /**
+                 * @description ReadWriteOnce by default.
+                 * @enum {string}
+                 */
+                accessMode?: "ReadWriteOnce" | "ReadWriteMany";
+            }[];
             /** @description Read-only text files; at most 64 KiB together. */
             files?: {
                 /** @description Absolute path in the main container. */
@@ -2005,7 +2091,9 @@ export interface components {
             /** @description A command that must succeed before pods with a new image start. */
             release?: {
                 /** @description Replaces the main container's command and arguments. */
-                command: string[];
+                command?: string[];
+                /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                args?: string[];
                 resources?: components["schemas"]["KubeResourceRequirements"];
                 /** @description Seconds until the command is stopped; 10 minutes by default. */
                 timeoutSeconds?: number;
@@ -2021,7 +2109,9 @@ export interface components {
                 /** @description If true, no new runs start. */
                 suspend?: boolean;
                 /** @description Replaces the main container's command and arguments. */
-                command: string[];
+                command?: string[];
+                /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                args?: string[];
                 resources?: components["schemas"]["KubeResourceRequirements"];
                 /** @description Seconds until the command is stopped; one hour by default. */
                 timeoutSeconds?: number;
@@ -2384,12 +2474,18 @@ export interface components {
                      * @enum {string}
                      */
                     protocol?: "TCP" | "UDP" | "SCTP";
+                    /** @description A hint for proxies, such as http or kubernetes.io/h2c. */
+                    appProtocol?: string;
                 }[] | null;
             } | null;
             ingress?: {
                 host?: string | null;
                 aliases?: string[] | null;
                 path?: string | null;
+                annotations?: {
+                    [key: string]: string | null;
+                } | null;
+                tlsSecret?: string | null;
             } | null;
             autoscale?: {
                 min?: number | null;
@@ -2398,7 +2494,22 @@ export interface components {
             } | null;
             disruptionBudget?: {
                 maxUnavailable?: number | string | null;
+                minAvailable?: number | string | null;
             } | null;
+            preStopSleep?: boolean | null;
+            volumeClaims?: {
+                /** @description Name of the claim in its namespace. */
+                name: string;
+                /** @description Such as 10Gi. It can only grow. */
+                size: string;
+                /** @description Default: the cluster's default class. */
+                storageClassName?: string;
+                /**
+                 * @description ReadWriteOnce by default.
+                 * @enum {string}
+                 */
+                accessMode?: "ReadWriteOnce" | "ReadWriteMany";
+            }[] | null;
             files?: {
                 /** @description Absolute path in the main container. */
                 path: string;
@@ -2408,6 +2519,7 @@ export interface components {
             createServiceAccount?: boolean | null;
             release?: {
                 command?: string[] | null;
+                args?: string[] | null;
                 resources?: {
                     claims?: components["schemas"]["KubeResourceClaim"][] | null;
                     limits?: {
@@ -2429,7 +2541,9 @@ export interface components {
                 /** @description If true, no new runs start. */
                 suspend?: boolean;
                 /** @description Replaces the main container's command and arguments. */
-                command: string[];
+                command?: string[];
+                /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                args?: string[];
                 resources?: components["schemas"]["KubeResourceRequirements"];
                 /** @description Seconds until the command is stopped; one hour by default. */
                 timeoutSeconds?: number;
@@ -2577,7 +2691,7 @@ export interface components {
                  * @description The result of the wait.
                  * @enum {string}
                  */
-                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
+                outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "drifted" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
                 /** @description The deployment's health, if known. */
                 health?: string;
                 /** @description Why it has that health. */
@@ -2692,6 +2806,19 @@ export interface components {
              * @description When the health last changed. A new reason or message does not count.
              */
             healthSince: string;
+            /** @description Problems of its other objects. Each one makes it Degraded. */
+            drift: {
+                /**
+                 * @description What is wrong.
+                 * @enum {string}
+                 */
+                reason: "ObjectMissing" | "ObjectChanged" | "AutoscalerInactive";
+                kind: string;
+                name: string;
+                message: string;
+                /** @description Whether requests or new pods may fail. */
+                isCritical: boolean;
+            }[];
             /** @description Its scheduled jobs. Checked every minute. */
             jobs: {
                 name: string;
@@ -5080,6 +5207,8 @@ export interface components {
         Secret: {
             name: string;
             namespace: string;
+            /** @description Opaque, unless it was created with `.dockerconfigjson`, or with `tls.crt` and `tls.key`. */
+            type: string;
             keys: string[];
             /**
              * Format: date-time
@@ -5100,6 +5229,8 @@ export interface components {
         ChangedSecret: {
             name: string;
             namespace: string;
+            /** @description Opaque, unless it was created with `.dockerconfigjson`, or with `tls.crt` and `tls.key`. */
+            type: string;
             keys: string[];
             /**
              * Format: date-time

@@ -2,10 +2,13 @@
  * Fields that require other fields. Kubernetes would accept them alone, but with a different
  * effect.
  */
+
 import type { SpecProblem } from '@windlass/base';
 import { type ContainerFields, listOtherContainers } from '../../pod/index.ts';
 import { within } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
+import { drainProblems } from './scaling.ts';
+import { secondPodProblems } from './volume-claims.ts';
 
 /**
  * The worker checks this again, because queued changes lose the fields of an earlier change that
@@ -15,7 +18,9 @@ export function dependencyProblems(spec: DeploymentSpec): readonly SpecProblem[]
   return [
     ...unknownVolumes(spec),
     ...incompleteIngress(spec),
-    ...incompleteRelease(spec),
+    ...missingCommands(spec),
+    ...secondPodProblems(spec),
+    ...drainProblems(spec),
     ...unnamedAccount(spec),
   ];
 }
@@ -26,9 +31,13 @@ function unnamedAccount(spec: DeploymentSpec): readonly SpecProblem[] {
     : [];
 }
 
-function incompleteRelease({ release }: DeploymentSpec): readonly SpecProblem[] {
-  const isComplete = release === undefined || Object.hasOwn(release, 'command');
-  return isComplete ? [] : [{ field: 'release.command', message: 'is required' }];
+function missingCommands({ release, jobs = [] }: DeploymentSpec): readonly SpecProblem[] {
+  return [
+    ['release', release] as const,
+    ...jobs.map((job, index) => [`jobs[${index}]`, job] as const),
+  ]
+    .filter(([, job]) => job && !job.command && !job.args)
+    .map(([field]) => ({ field: `${field}.command`, message: 'is required, unless args is set' }));
 }
 
 function incompleteIngress({ ingress, service }: DeploymentSpec): readonly SpecProblem[] {

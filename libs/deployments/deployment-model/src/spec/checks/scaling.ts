@@ -1,6 +1,8 @@
 /** The autoscaler and the disruption budget. */
+
 import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
 import { listOtherContainers } from '../../pod/index.ts';
+import { exactlyOneProblem } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 
 export function autoscaleProblems(spec: DeploymentSpec): readonly SpecProblem[] {
@@ -36,4 +38,24 @@ export function budgetProblems({ disruptionBudget }: DeploymentSpec): readonly S
     return [{ field, message: 'must be at least 1 or 1%, so that nodes can drain', limit: 1 }];
   const isOver = text.endsWith('%') && value > 100;
   return isOver ? [{ field, message: 'must be at most 100%', limit: '100%' }] : [];
+}
+
+/** A budget must allow one eviction, even at the lowest number of pods. */
+export function drainProblems({
+  disruptionBudget: budget,
+  autoscale,
+  replicas,
+}: DeploymentSpec): readonly SpecProblem[] {
+  if (budget === undefined) return [];
+  const { minAvailable = 0 } = budget;
+  const pods = autoscale?.min ?? replicas;
+  // Kubernetes rounds a percentage up.
+  const needed =
+    typeof minAvailable === 'number'
+      ? minAvailable
+      : Math.ceil((Number.parseInt(minAvailable, 10) * pods) / 100);
+  const message = `must be fewer pods than ${autoscale ? 'autoscale.min' : 'replicas'} (${pods}), so that nodes can drain`;
+  if (pods > 0 && needed >= pods)
+    return [{ field: 'disruptionBudget.minAvailable', message, limit: pods - 1 }];
+  return exactlyOneProblem(budget, ['maxUnavailable', 'minAvailable'], 'disruptionBudget');
 }

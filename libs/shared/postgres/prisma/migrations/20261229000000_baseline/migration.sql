@@ -149,7 +149,9 @@ CREATE TABLE deployments (
   running_before_edits jsonb,
   health_since         timestamptz(3) NOT NULL DEFAULT now(),
   exit_code            integer,
-  cron_job_results     jsonb
+  cron_job_results     jsonb,
+  drift                jsonb          NOT NULL DEFAULT '[]',
+  scaled_at            timestamptz(3) NOT NULL DEFAULT now()
 ) WITH (fillfactor = 80);
 CREATE INDEX deployments_shown_idx ON deployments (user_id, identifier) WHERE NOT tombstone;
 CREATE INDEX deployments_recheck_idx ON deployments (recheck_at)
@@ -335,6 +337,8 @@ CREATE TABLE working_specs (
   pod_hash    text,
   state       text           NOT NULL CHECK (state IN ('new', 'crashed', 'proven')),
   ready_since timestamptz(3),
+  annotations jsonb,
+  edited      boolean        NOT NULL DEFAULT false,
   revisions   bigint[]       NOT NULL DEFAULT '{}',
   PRIMARY KEY (request_id, number)
 );

@@ -1,0 +1,64 @@
+/**
+ * The type of a Secret follows from its first keys, and can't change. A kubelet silently ignores a
+ * pull secret with another type.
+ */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { isObject } from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
+import type { Secret } from '@windlass/kube';
+
+const pullKey = '.dockerconfigjson';
+const pullType = 'kubernetes.io/dockerconfigjson';
+const tlsType = 'kubernetes.io/tls';
+
+/**
+ * @param changes from `planSecret`
+ * @throws WindlassError `validation-failed` if the values don't fit the type. It quotes none of them
+ */
+export function chooseType(
+  live: Secret | null,
+  changes: ReadonlyMap<string, string | null>,
+): string {
+  const data = new Map([...Object.entries(live?.data ?? {}), ...changes]);
+  const [config = '', certificate = '', key = ''] = [pullKey, 'tls.crt', 'tls.key'].map((name) =>
+    atob(data.get(name) ?? ''),
+  );
+  const type = live?.type ?? (config ? pullType : certificate && key ? tlsType : 'Opaque');
+  if (changes.get(pullKey) && type !== pullType)
+    throw invalid(pullKey, `needs a new secret, because this one has the type ${type}`);
+  if (
+    type === pullType &&
+    !holds(() => Object.values(JSON.parse(config).auths).some(hasCredentials))
+  )
+    throw invalid(
+      pullKey,
+      "must be a Docker config with credentials in auths. A credential helper can't be used",
+    );
+  if (
+    type === tlsType &&
+    !holds(() => new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
+  )
+    throw invalid(
+      'tls.key',
+      'must be the unencrypted key of the certificate in tls.crt, both in PEM. Set them together',
+    );
+  return type;
+}
+
+function hasCredentials(entry: unknown): boolean {
+  return isObject(entry) && Boolean(entry['auth'] || entry['password']);
+}
+
+/** The errors of the parsers quote their input. */
+function holds(check: () => boolean): boolean {
+  try {
+    return check();
+  } catch {
+    return false;
+  }
+}
+
+function invalid(key: string, message: string): WindlassError {
+  const fields = [{ field: `values.${key}`, message }];
+  return new WindlassError('validation-failed', 'A value of the secret is not valid.', { fields });
+}

@@ -1,0 +1,138 @@
+/** Compares the objects of a deployment with the spec that was applied last. See ADR 0074. */
+import { formatNames, shortName } from '@windlass/base';
+import type { Deployment, HorizontalPodAutoscaler, KubeObject } from '@windlass/kube-types';
+import { getMember, split, toFields } from '../pod/fields.ts';
+import {
+  containerName,
+  hasFiles,
+  ownAnnotations,
+  toDeployment,
+  toDeploymentSpec,
+} from '../spec/index.ts';
+import { needsPreStop, withPreStop } from '../spec/pre-stop.ts';
+import { podSelector } from './calls.ts';
+import { isInput } from './dependents.ts';
+import { listLostFields } from './lost-fields.ts';
+import type { ClusterState, DesiredChange } from './objects.ts';
+import { canWriteDependent, isShared } from './ownership.ts';
+import { type Dependent, listDependents } from './plan-dependents.ts';
+
+/** An object that is missing, was changed by others, or doesn't work. */
+export type Drift = {
+  readonly reason: 'ObjectMissing' | 'ObjectChanged' | 'AutoscalerInactive';
+  readonly kind: string;
+  readonly name: string;
+  /** Names fields, but no values. */
+  readonly message: string;
+  /** Whether requests or new pods may fail because of it. */
+  readonly isCritical: boolean;
+};
+
+type Applied = Pick<DesiredChange, 'identity' | 'spec' | 'uid'>;
+type Objects = Pick<ClusterState, 'deployment' | 'dependents'>;
+
+/** The first metrics of a new pod take about a minute. */
+const metricsDelayMs = 90_000;
+
+/** The dependent objects that are missing or changed, critical ones first. */
+export function findDrift({ identity, spec, uid }: Applied, state: Objects): readonly Drift[] {
+  const { deployment } = state;
+  if (deployment === null) return [];
+  const applied = { identity, spec, uid, applied: null };
+  return listDependents(applied, state, deployment)
+    .filter(({ row }) => row.role !== 'pods' || !deployment.spec?.paused)
+    .flatMap((dependent) => assess(dependent, applied, deployment) ?? [])
+    .toSorted((left, right) => Number(right.isCritical) - Number(left.isCritical));
+}
+
+function assess(
+  { row, name, desired, live }: Dependent,
+  applied: Applied,
+  deployment: Deployment,
+): Drift | null {
+  if (desired === null) return null;
+  const { kind } = row;
+  const { identity, spec } = applied;
+  const toDrift = (reason: Drift['reason'], text: string, isCritical = !row.isAuxiliary) => ({
+    reason,
+    kind,
+    name,
+    message: `The ${kind} ${name} ${text}`,
+    isCritical,
+  });
+  if (live === null) return toDrift('ObjectMissing', 'was deleted outside of Windlass');
+  if (live.metadata.deletionTimestamp) return toDrift('ObjectMissing', 'is being deleted');
+  if (isShared(row)) return null;
+  if (!canWriteDependent(row, live, applied))
+    return toDrift('ObjectChanged', "was replaced by one that Windlass didn't create");
+  // Without its owner, it would outlive the deployment.
+  const fields = live.metadata.ownerReferences ? [] : ['metadata.ownerReferences'];
+  const listLost = (manifest: KubeObject) => {
+    const kept = toFields(row.keep?.(manifest, live, false, null) ?? manifest)['spec'];
+    const named = Object.entries(row.toNamed?.(manifest, spec) ?? toFields(kept));
+    const declared = named.map(([key, value]) => [
+      key,
+      value === null ? getMember(kept, key) : value,
+    ]);
+    const { labels, annotations } = manifest.metadata;
+    const [, own] = split(annotations, new Set(Object.keys(ownAnnotations(identity))));
+    return listLostFields(
+      { metadata: { labels, annotations: own }, spec: Object.fromEntries(declared) },
+      live,
+    );
+  };
+  const lost = isInput(row) ? [] : listLost(desired);
+  // A CronJob only gets what others add to the Deployment's pod with the next revision.
+  const isDeclared = (field: string) =>
+    row
+      .render(spec, identity, toDeployment(spec, identity, podSelector(deployment)))
+      .some((each) => each.metadata.name === name && listLost(each).includes(field));
+  fields.push(...(row.role === 'pods' ? lost.filter(isDeclared) : lost));
+  if (fields.length === 0) return null;
+  const isCritical = !row.isAuxiliary && fields.some((field) => field.startsWith('spec.'));
+  return toDrift(
+    'ObjectChanged',
+    `was changed outside of Windlass: ${formatNames(fields)}`,
+    isCritical,
+  );
+}
+
+/** @param ignoresMetrics for a cluster that is known to have no metrics server */
+export function findAutoscalerProblem(
+  { spec, identity }: Applied,
+  { deployment, dependents }: Objects,
+  nowMs: number,
+  ignoresMetrics: boolean,
+): readonly Drift[] {
+  const [kind, name] = ['HorizontalPodAutoscaler', shortName(identity.identifier)] as const;
+  const live: Partial<HorizontalPodAutoscaler> | undefined = dependents[kind]?.find(
+    ({ metadata }) => metadata.name === name,
+  );
+  const failed = live?.status?.conditions?.find(
+    ({ type, status, reason }) =>
+      type === 'ScalingActive' && status === 'False' && reason !== 'ScalingDisabled',
+  );
+  if (!spec.autoscale || !failed || !deployment?.spec?.replicas) return [];
+  const { reason = '', message: cause = '', lastTransitionTime = '' } = failed;
+  const isRecent = nowMs - Date.parse(lastTransitionTime) < metricsDelayMs;
+  if (reason.endsWith('Metric') && isRecent) return [];
+  if (ignoresMetrics && cause.includes('pods.metrics.k8s.io')) return [];
+  const message = `The ${kind} ${name} can't scale (${reason}): ${cause}`;
+  return [{ reason: 'AutoscalerInactive', kind, name, message, isCritical: false }];
+}
+
+/** Whether applying the same spec again would change an object. The number of replicas doesn't count. */
+export function needsRepair(applied: Applied, state: Objects): boolean {
+  const { deployment: live } = state;
+  if (live === null || findDrift(applied, state).length > 0) return true;
+  const { identity, spec } = applied;
+  const { replicas: _replicas, paused: _paused, restartedAt: _restartedAt, ...fields } = spec;
+  const [main, template] = [containerName(identity), live.spec?.template ?? {}];
+  const metadata = identity.adopted ? {} : { labels: spec.labels, annotations: spec.annotations };
+  const declared = [
+    { metadata, spec: toDeploymentSpec(fields, main) },
+    needsPreStop(spec) ? { spec: { template: withPreStop(template, spec, main) } } : {},
+  ];
+  const lacksFiles = Boolean(spec.files?.length) && !hasFiles(template, spec.files, identity);
+  return lacksFiles || declared.some((each) => listLostFields(each, live).length > 0);
+}

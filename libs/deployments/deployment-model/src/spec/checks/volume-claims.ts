@@ -1,0 +1,48 @@
+/** Volume claims, and what they require of the rollout. */
+import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import { duplicateProblems } from '../spec-problem.ts';
+import type { DeploymentSpec } from '../types.ts';
+
+const sizeMin = '1Mi';
+
+export function toSizeNanos(size: string | undefined): bigint {
+  return parseQuantityNanos(size ?? '0') ?? 0n;
+}
+
+export function claimProblems({ volumeClaims = [] }: DeploymentSpec): readonly SpecProblem[] {
+  const names = volumeClaims.map(({ name }) => name);
+  const message = `must be a quantity such as 10Gi, at least ${sizeMin}`;
+  return [
+    ...duplicateProblems('name', names, (index) => `volumeClaims[${index}].name`),
+    ...volumeClaims.flatMap(({ size }, index) =>
+      toSizeNanos(size) < toSizeNanos(sizeMin)
+        ? { field: `volumeClaims[${index}].size`, message, limit: sizeMin }
+        : [],
+    ),
+  ];
+}
+
+/** A claim that only one node can mount. */
+export function findExclusiveClaim({ volumeClaims }: DeploymentSpec) {
+  return volumeClaims?.find(({ accessMode }) => accessMode !== 'ReadWriteMany');
+}
+
+/** A second pod would wait forever on another node, or write to the same files on the same one. */
+export function secondPodProblems(spec: DeploymentSpec): readonly SpecProblem[] {
+  const claim = findExclusiveClaim(spec);
+  if (claim === undefined) return [];
+  const { strategy, autoscale, replicas } = spec;
+  const reason = `because the volume claim ${claim.name} is ReadWriteOnce`;
+  const field = autoscale ? 'autoscale.max' : 'replicas';
+  return [
+    strategy?.type !== 'Recreate' && {
+      field: 'strategy.type',
+      message: `must be Recreate, ${reason}`,
+    },
+    (autoscale?.max ?? replicas) > 1 && {
+      field,
+      message: `must be at most 1, ${reason}`,
+      limit: 1,
+    },
+  ].filter((problem) => problem !== false);
+}

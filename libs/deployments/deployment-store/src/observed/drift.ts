@@ -1,0 +1,64 @@
+/** Selects the deployments whose other objects are checked, and stores the results. */
+import { type DeploymentSpec, type Drift, dependentRows } from '@windlass/deployment-model';
+import type { Postgres } from '@windlass/postgres';
+import { sql, toSanitizedJson } from '@windlass/postgres/sql';
+import type { ClaimedRevision } from '../revisions/revisions.ts';
+import { changedData } from './deployment-row.ts';
+
+type Checked = Pick<ClaimedRevision, 'identifier' | 'request' | 'revision'>;
+/** `revision` is the newest one, and `spec` is the one that was applied last. */
+type Candidate = Checked &
+  Pick<ClaimedRevision, 'namespace' | 'userId' | 'adopted' | 'installation' | 'uid'> & {
+    readonly spec: DeploymentSpec;
+    readonly drift: readonly Drift[];
+  };
+
+/** While a revision is open, the cluster may have a part of it. Its worker then reports the drift. */
+const candidates = sql`
+  deployments d
+  JOIN identifiers x ON x.identifier = d.identifier AND x.request_id::text = d.request_id
+  JOIN deployment_requests q ON q.id = x.request_id AND q.status <> 'CREATED'
+  JOIN LATERAL (SELECT spec FROM revisions r
+                 WHERE r.identifier = d.identifier AND r.request_id = q.id AND r.status = 'SUCCESS'
+                 ORDER BY r.revision DESC
+                 LIMIT 1) a ON d.drift <> '[]' OR a.spec ?| ${dependentRows.map(({ field }) => field)}
+  WHERE NOT d.tombstone AND d.health NOT IN ('Missing', 'Deleting')`;
+
+export async function listDriftNamespaces({ prisma }: Postgres): Promise<readonly string[]> {
+  const rows = await prisma.$queryRaw<
+    { namespace: string }[]
+  >`SELECT DISTINCT d.namespace FROM ${candidates}`;
+  return rows.map(({ namespace }) => namespace);
+}
+
+export function listDriftCandidates({ prisma }: Postgres, namespace: string) {
+  return prisma.$queryRaw<Candidate[]>`
+    SELECT d.identifier, d.namespace, d.user_id AS "userId", d.request_id AS request, d.uid, d.drift,
+           x.adopted, x.last_revision::int AS revision, a.spec,
+           (SELECT id FROM installation WHERE singleton) AS installation
+      FROM ${candidates} AND d.namespace = ${namespace}`;
+}
+
+/** True if it has changed. The result is dropped if a worker has claimed a later revision since. */
+export async function recordDrift(
+  { prisma }: Postgres,
+  { identifier, request, revision }: Checked,
+  drift: readonly Drift[],
+): Promise<boolean> {
+  const json = sql`${toSanitizedJson(drift)}::jsonb`;
+  const count = await prisma.$executeRaw`
+    WITH written AS (
+      UPDATE deployments
+         SET drift = ${json},
+             health_since = CASE WHEN health = 'Healthy' AND '[]' IN (drift, ${json}) THEN now()
+                                 ELSE health_since END
+       WHERE identifier = ${identifier} AND request_id = ${request} AND NOT tombstone AND drift <> ${json}
+         AND NOT EXISTS (SELECT FROM revisions r
+                          WHERE r.identifier = ${identifier} AND r.revision > ${revision} AND r.claims > 0)
+      RETURNING *
+    )
+    INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
+    SELECT user_id, namespace, identifier, request_id::uuid, 'deployment.changed', ${changedData}
+      FROM written w`;
+  return count > 0;
+}
