@@ -22,7 +22,10 @@ const migrations = {
 const folder = temporaryFolder();
 let shop: Windlass;
 
-installForTeams([namespace], '--set=settings.INGRESS_CLASS=nginx,settings.CERTIFICATE_ISSUER=acme');
+installForTeams(
+  [namespace],
+  '--set=settings.INGRESS_CLASS=nginx,settings.CERTIFICATE_ISSUER=acme,settings.IGNORE_MISSING_METRICS=true',
+);
 beforeAll(async () => {
   cpSync(join(root, 'examples/shop'), folder.path, { recursive: true });
   edit('shop.yaml', 'ghcr.io/acme/shop', repository);
