@@ -29,6 +29,7 @@ export { plainEnv, startProcess } from './servers/keeper.ts';
 export { type RunningKinesis, startKinesis } from './servers/kinesis.ts';
 export { startKubeDbStandIn } from './servers/kubedb.ts';
 export { prepareCredentials } from './servers/kubernetes/credentials.ts';
+export { type KubeRequester, kubeRequester } from './servers/kubernetes/kube-request.ts';
 export { startKubernetes } from './servers/kubernetes/kubernetes.ts';
 export { killLeftovers } from './servers/leftovers.ts';
 export { releaseLock, takeLock } from './servers/lock-file.ts';

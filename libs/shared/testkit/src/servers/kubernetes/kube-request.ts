@@ -10,7 +10,7 @@ import type { Kubeconfig } from './credentials.ts';
 export type KubeResponse = { readonly status: number; readonly text: string };
 
 export type KubeRequester = {
-  /** Rejects only if there is no response. */
+  /** Rejects only if there is no response. A PATCH is a strategic merge patch, as with kubectl. */
   readonly send: (method: string, path: string, body?: unknown) => Promise<KubeResponse>;
   readonly close: () => void;
 };
@@ -40,7 +40,10 @@ export function kubeRequester(kubeconfigPath: string): KubeRequester {
         {
           method,
           agent,
-          headers: { accept: 'application/json', 'content-type': 'application/json' },
+          headers: {
+            accept: 'application/json',
+            'content-type': `application/${method === 'PATCH' ? 'strategic-merge-patch+' : ''}json`,
+          },
           signal: AbortSignal.timeout(requestDeadlineMs),
         },
         (response) => {

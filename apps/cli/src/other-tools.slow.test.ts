@@ -1,0 +1,220 @@
+/** Cases with other tools, and with bad input, that search.slow.test.ts doesn't generate. */
+import {
+  eventually,
+  type KubeRequester,
+  kubeRequester,
+  testAuthority,
+  testKubernetes,
+  testNats,
+  testPostgres,
+} from '@windlass/testkit';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startPod } from './testing/pod.ts';
+import { runWindlass } from './testing/run.ts';
+import { type Kind, toPath } from './testing/search/objects.ts';
+
+const cleanups = new AsyncDisposableStack();
+let kube: KubeRequester;
+let [url, namespace] = ['', ''];
+
+beforeAll(async () => {
+  const servers = await Promise.all([testPostgres(), testNats(), testKubernetes()]);
+  for (const { drop } of servers) cleanups.defer(drop);
+  const [database, nats, cluster] = servers;
+  namespace = cluster.namespace;
+  kube = cleanups.adopt(kubeRequester(cluster.kubeconfigPath), ({ close }) => close());
+  const annotations = { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': '*.example.com' };
+  await kube.send('PATCH', `/api/v1/namespaces/${namespace}`, {
+    metadata: { labels: { 'windlass.dev/team': namespace }, annotations },
+  });
+  // No periodic check runs, so each command must look for itself.
+  const settings = {
+    KUBECONFIG: cluster.kubeconfigPath,
+    RATE_LIMIT_MAX: '0',
+    STATUS_SYNC_INTERVAL: '3600',
+    CERTIFICATE_ISSUER: 'acme',
+  };
+  ({ url } = cleanups.adopt(await startPod(database, nats, settings), ({ stop }) => stop()));
+  await eventually(async () => expect(await run('secret list')).toMatch(/^0 /));
+}, 240_000);
+
+afterAll(() => cleanups.disposeAsync());
+
+/** Returns the exit code, followed by all output. */
+async function run(line: string, stdin?: string) {
+  const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada', WINDLASS_NAMESPACE: namespace };
+  const { code, stdout, stderr } = await runWindlass(line, env, stdin);
+  return `${code} ${stdout}${stderr}`;
+}
+
+function apply(deployment: string, spec: object = {}) {
+  const base = { deployment, image: 'shop:1.0', readinessProbe: { tcpSocket: { port: 80 } } };
+  return run('apply -f -', JSON.stringify({ ...base, ...spec }));
+}
+
+async function send(method: string, kind: Kind, name: string, body?: object) {
+  return JSON.parse(
+    (await kube.send(method, toPath({ kube, namespace, name }, kind, name), body)).text,
+  );
+}
+
+const exposed = (name: string, more = {}) => ({
+  service: { ports: [{ port: 80 }] },
+  ingress: { host: `${name}.example.com`, ...more },
+});
+const stored = (name: string, more = {}) => ({
+  strategy: { type: 'Recreate' },
+  volumeClaims: [{ name, size: '2Gi', ...more }],
+});
+const awaitHealth = (name: string, health: string) =>
+  eventually(async () => expect(await run(`why ${name}`)).toContain(health));
+
+it('recreates an Ingress with apply, but with no other change', async () => {
+  await apply('door', exposed('door'));
+  await send('DELETE', 'ingresses', 'door');
+  expect(await apply('door', exposed('door'))).toMatch(/^0 .*updated: revision 2 is healthy/);
+  expect(
+    (await send('GET', 'deployments', 'door')).metadata.annotations[
+      'deployment.kubernetes.io/revision'
+    ],
+  ).toBe('1');
+  await send('DELETE', 'ingresses', 'door');
+  expect(await run('deploy door --image shop:1.1')).toMatch(
+    /^3 .*not healthy. The Ingress door was deleted/s,
+  );
+  for (const line of ['why door', 'status'])
+    expect(await run(line)).toContain('The Ingress door is missing');
+  expect(await send('GET', 'ingresses', 'door')).toMatchObject({ code: 404 });
+});
+
+it('only warns of minor drift', async () => {
+  await apply('minor', { disruptionBudget: { maxUnavailable: 1 } });
+  await send('DELETE', 'poddisruptionbudgets', 'minor');
+  expect(await run('restart minor')).toMatch(
+    /^0 .* restarted\n.*warning: The PodDisruptionBudget minor/s,
+  );
+});
+
+it.each([
+  [
+    'variable',
+    (value: string) => ({
+      spec: { containers: [{ name: 'variable', env: [{ name: 'STAKATER_A', value }] }] },
+    }),
+  ],
+  [
+    'annotation',
+    (value: string) => ({
+      metadata: { annotations: { 'reloader.stakater.com/last-reloaded-from': value } },
+    }),
+  ],
+])("rolls back past Reloader's %s", async (name, toTemplate) => {
+  for (const image of ['shop:1.0', 'shop:1.1']) {
+    await apply(name, { image });
+    const { metadata } = await send('PATCH', 'deployments', name, {
+      spec: { template: toTemplate(image) },
+    });
+    await eventually(async () =>
+      expect(await run(`get deployment ${name} -o json`)).toContain(
+        `"generation": ${metadata.generation}`,
+      ),
+    );
+    await awaitHealth(name, 'Healthy');
+  }
+  expect(await run(`rollback ${name}`)).toMatch(/^0 /);
+  expect((await send('GET', 'deployments', name)).spec.template.spec.containers[0].image).toBe(
+    'shop:1.0',
+  );
+});
+
+it('fails if the pods are stopped during the wait, but not if they were stopped before', async () => {
+  const waiting = apply('keda', { minReadySeconds: 300 });
+  await awaitHealth('keda', 'Progressing');
+  await send('PATCH', 'deployments', 'keda', { spec: { replicas: 0 } });
+  expect(await waiting).toMatch(/^3 .*scaled to 0/s);
+  expect(await run('deploy keda --image shop:1.1')).toMatch(/^0 .*not verified/);
+});
+
+it.each([
+  [{ volumeClaims: [{ name: 'a', size: '1Gi' }] }, 'strategy.type must be Recreate'],
+  [{ ...stored('a'), replicas: 2 }, 'replicas must be at most 1'],
+  [stored('a', { size: '10' }), 'volumeClaims[0].size must be a quantity'],
+  [{ ...stored('a'), namespace: 'default' }, 'can only be set in a namespace of your team'],
+  [{ disruptionBudget: { minAvailable: 1 } }, 'minAvailable must be fewer pods than replicas (1)'],
+  [{ disruptionBudget: {} }, 'must set exactly one of maxUnavailable, minAvailable'],
+  [{ jobs: [{ name: 'a', schedule: '@daily' }] }, 'jobs[0].command is required, unless args'],
+  [
+    exposed('a', { annotations: { 'nginx.ingress.kubernetes.io/server-snippet': '' } }),
+    'must be in INGRESS_ANNOTATION_ALLOW_LIST',
+  ],
+  [
+    exposed('a', { annotations: { 'nginx.org/client-max-body-size': '1m; root /' } }),
+    'must be a number',
+  ],
+])('rejects %j', async (spec, message) => {
+  expect(await apply('bad', spec)).toContain(message);
+});
+
+it('grows a claim, and never shrinks, shares or deletes it', async () => {
+  await apply('disk');
+  const classes = '/apis/storage.k8s.io/v1/storageclasses';
+  await kube.send('POST', classes, {
+    metadata: { name: namespace },
+    provisioner: 'example.com/none',
+    allowVolumeExpansion: true,
+  });
+  cleanups.defer(async () => void (await kube.send('DELETE', `${classes}/${namespace}`)));
+  await apply('disk', stored('disk', { storageClassName: namespace }));
+  await send('PATCH', 'persistentvolumeclaims', 'disk/status', { status: { phase: 'Bound' } });
+  expect(await apply('disk', stored('disk', { size: '3Gi' }))).toMatch(/^0 /);
+  expect(await apply('disk', stored('disk'))).toContain('size must be at least 3Gi');
+  expect(await run('scale disk 2')).toContain('<replicas> must be at most 1');
+  for (const line of ['rollback disk 1', 'delete disk --yes'])
+    expect(await run(line)).toMatch(/^0 /);
+  const { metadata, spec } = await send('GET', 'persistentvolumeclaims', 'disk');
+  expect([metadata.ownerReferences, spec.resources.requests.storage]).toEqual([undefined, '3Gi']);
+  await send('PATCH', 'persistentvolumeclaims', 'disk', { metadata: { labels: null } });
+  expect(await apply('disk', stored('disk', { size: '4Gi' }))).toContain(
+    "Windlass didn't create it",
+  );
+});
+
+it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', async () => {
+  const authority = await testAuthority('test');
+  const [own, other] = [await authority.issue('a'), await authority.issue('b')];
+  const setPair = (key: string) =>
+    run('secret set cert --from-env-file -', `tls.crt="${own.certificate}"\ntls.key="${key}"`);
+  expect(await setPair(other.key)).toContain('must be the unencrypted key of the certificate');
+  await setPair(own.key);
+  await run('secret set pull --registry ci@example.com', 'password');
+  expect(await run('secret list')).toMatch(/kubernetes.io\/tls.*kubernetes.io\/dockerconfigjson/s);
+  expect(await run('secret set cert --registry ci@example.com', 'password')).toContain(
+    'needs a new secret',
+  );
+  expect(await run('secret set pull .dockerconfigjson', '{"auths": {"a": {}}}')).toContain(
+    'credential helper',
+  );
+
+  const applyWith = async (more: object) => {
+    await apply('tls', exposed('tls', more));
+    const { metadata, spec } = await send('GET', 'ingresses', 'tls');
+    return [metadata.annotations['cert-manager.io/cluster-issuer'], spec.tls[0].secretName];
+  };
+  expect(await applyWith({})).toEqual(['acme', 'tls-windlass-tls']);
+  expect(await applyWith({ tlsSecret: 'cert' })).toEqual([undefined, 'cert']);
+  expect(await run('secret delete cert --yes')).toContain('is used by tls');
+  expect(await applyWith({})).toEqual(['acme', 'tls-windlass-tls']);
+});
+
+it('deletes finished Jobs that fill the quota', { timeout: 120_000 }, async () => {
+  await send('POST', 'resourcequotas', '', {
+    metadata: { name: 'jobs' },
+    spec: { hard: { 'count/jobs.batch': 1 } },
+  });
+  await eventually(async () =>
+    expect((await send('GET', 'resourcequotas', 'jobs')).status.used).toBeDefined(),
+  );
+  for (const name of ['first', 'second'])
+    expect(await apply(name, { release: { args: ['migrate'] } })).toMatch(/^0 /);
+  expect(await run('run second -- report')).toMatch(/^0 /);
+});

@@ -1,0 +1,133 @@
+/**
+ * Searches for a sequence of steps after which Windlass reports something untrue, after the idea of
+ * Acto (SOSP 2023). Users and others change the same deployment, on a real control plane.
+ *
+ * 1. After exit code 0, the cluster has what was requested, in every object.
+ * 2. The same file gives the same objects, whatever came before, except for what others have added.
+ * 3. A second apply writes nothing.
+ * 4. Nothing fails without a cause. Once it is gone, the last good file can be applied.
+ * 5. A deployment isn't healthy for long while one of its objects is missing or changed.
+ * 6. A revision that was reported as healthy is also healthy in the history.
+ *
+ * The short run has fixed seeds. SEARCH_MINUTES=30 searches with new ones, and shrinks a failure to
+ * a few steps. SEARCH_SEED repeats a seed that it has printed.
+ */
+
+import { randomBytes, randomInt } from 'node:crypto';
+import {
+  eventually,
+  kubeRequester,
+  testKubernetes,
+  testNats,
+  testPostgres,
+} from '@windlass/testkit';
+import * as fc from 'fast-check';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startPod } from './testing/pod.ts';
+import { type Admission, startWebhook } from './testing/search/admission.ts';
+import { apply, type Model, type Step, type World, windlass } from './testing/search/checks.ts';
+import { anyFields, type Fields } from './testing/search/files.ts';
+import { readComparable, toPath } from './testing/search/objects.ts';
+import { otherSteps, setQuota, templateSteps } from './testing/search/others.ts';
+import { applyFile, remove, userSteps, versionSteps } from './testing/search/users.ts';
+
+const searchMs = Number(process.env['SEARCH_MINUTES'] ?? 0) * 60_000;
+const firstSeed = Number(process.env['SEARCH_SEED'] ?? (searchMs > 0 ? randomInt(2 ** 30) : 1));
+/** Most steps wait, so several searches run at once, each in its own namespace. */
+const seeds = [0, 1, 2, 3].map((offset) => firstSeed + offset);
+/** Damage makes the target of a rollback uncertain, so some searches leave it out (swarm testing). */
+const mixes = [
+  [...userSteps, ...versionSteps, ...templateSteps, ...otherSteps],
+  [...userSteps, ...otherSteps],
+  [...userSteps, ...versionSteps, ...versionSteps, ...templateSteps],
+  [...versionSteps, ...templateSteps],
+];
+const worlds: World[] = [];
+const cleanups = new AsyncDisposableStack();
+
+beforeAll(async () => {
+  const use = <Server extends { drop: () => Promise<void> }>(server: Server) =>
+    cleanups.adopt(server, () => server.drop());
+  const [database, nats] = [use(await testPostgres()), use(await testNats())];
+  const { kubeconfigPath, namespace: source } = use(await testKubernetes());
+  const kube = cleanups.adopt(kubeRequester(kubeconfigPath), ({ close }) => close());
+  const admissions = new Map<string, Admission>();
+  for (const _seed of seeds)
+    admissions.set(use(await testKubernetes()).namespace, { active: new Set(), writes: [] });
+  cleanups.defer(await startWebhook(kube, source, admissions));
+  for (const namespace of [source, ...admissions.keys()]) {
+    const annotations = { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': '*.example.com' };
+    const metadata = { labels: { 'windlass.dev/team': source }, annotations };
+    await kube.send('PATCH', `/api/v1/namespaces/${namespace}`, { metadata });
+  }
+  const { url, stop } = await startPod(database, nats, {
+    KUBECONFIG: kubeconfigPath,
+    RATE_LIMIT_MAX: '0',
+    STATUS_SYNC_INTERVAL: '1',
+  });
+  cleanups.defer(stop);
+  for (const [namespace, admission] of admissions) {
+    const world = { kube, namespace, name: '', url, admission, source };
+    await eventually(async () => (await windlass(world, 'secret set keys KEY', 'a')).code === 0);
+    worlds.push(world);
+  }
+}, 240_000);
+
+afterAll(() => cleanups.disposeAsync());
+
+const withNewName = (world: World) => ({ ...world, name: `app${randomBytes(4).toString('hex')}` });
+
+async function runSteps(lane: World, fields: Fields, steps: Iterable<Step>): Promise<void> {
+  const [world, twin] = [withNewName(lane), withNewName(lane)];
+  const first = { ...fields, image: 'shop:1.0' };
+  const model: Model = {
+    file: null,
+    previous: null,
+    hasWorked: false,
+    revisions: new Map(),
+    isDamaged: false,
+    hasQuota: false,
+    counter: 0,
+  };
+  try {
+    await applyFile(model, world, first);
+    await fc.asyncModelRun(() => ({ model, real: world }), steps);
+    await setQuota(model, world, null);
+    const last = model.file ?? first;
+    await applyFile(model, world, last);
+    await apply(twin, last);
+    expect(await readComparable(world), 'check 2: the same file gives the same objects').toEqual(
+      await readComparable(twin),
+    );
+  } finally {
+    lane.admission.active.clear();
+    await setQuota(model, world, null);
+    for (const each of [world, twin]) {
+      // Either may not exist after a failure, which must not be hidden.
+      await remove(each).catch(() => undefined);
+      for (const kind of ['serviceaccounts', 'persistentvolumeclaims'] as const)
+        await lane.kube.send('DELETE', toPath(each, kind, each.name));
+    }
+  }
+}
+
+it.concurrent.for(seeds)(
+  'finds nothing with the seed %i',
+  { timeout: searchMs + 600_000 },
+  async (seed) => {
+    const lane = worlds[seeds.indexOf(seed)] ?? expect.unreachable();
+    const steps = fc.commands(mixes[seed % mixes.length] ?? [], { maxCommands: 30, size: 'max' });
+    let count = 0;
+    const property = fc.asyncProperty(anyFields, steps, (fields, sequence) => {
+      count += 1;
+      return runSteps(lane, fields, sequence);
+    });
+    const limits =
+      searchMs > 0
+        ? { numRuns: 1e6, plugins: [fc.unbiased(), fc.interruptAfterTimeLimit(searchMs)] }
+        : { numRuns: 2, plugins: [fc.unbiased()], endOnFailure: true };
+    await fc.assert(property, { seed, ...limits });
+    if (searchMs > 0) process.stdout.write(`Seed ${seed}: ${count} sequences\n`);
+    expect(count).toBeGreaterThan(1);
+  },
+);

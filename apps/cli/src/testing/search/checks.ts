@@ -1,0 +1,119 @@
+/** The model of the search, and its checks. The numbers are those in ../../search.slow.test.ts. */
+import { eventually } from '@windlass/testkit';
+import type * as fc from 'fast-check';
+import { expect } from 'vitest';
+import { runWindlass } from '../run.ts';
+import type { Admission } from './admission.ts';
+import { type Fact, type File, toFacts, toSpec } from './files.ts';
+import { readFacts, type Target } from './objects.ts';
+
+/** What a user knows, from the commands and their results. */
+export type Model = {
+  /** What the successful commands have requested. Null while there is no deployment. */
+  file: File | null;
+  /** What a rollback restores. Null if a user couldn't be sure. */
+  previous: File | null;
+  /** Whether the pods of `file` were reported as healthy. */
+  hasWorked: boolean;
+  /** The files of earlier revisions, by their number. */
+  revisions: Map<number, File>;
+  /** Whether others have deleted or changed something since the last apply. */
+  isDamaged: boolean;
+  hasQuota: boolean;
+  counter: number;
+};
+export type World = Target & {
+  readonly url: string;
+  readonly admission: Admission;
+  readonly source: string;
+};
+export type Step = fc.AsyncCommand<Model, World>;
+
+/** The drift check runs every second here. The rest is for a busy machine. */
+export const soon = { deadlineMs: 20_000 };
+
+/** After each step, the reported health must come to match the cluster. */
+export function toStep(
+  title: string,
+  run: (model: Model, world: World, file: File) => Promise<unknown>,
+  isPossible: (model: Model) => boolean = () => true,
+): Step {
+  return {
+    toString: () => `\n${title}`,
+    check: (model) => model.file !== null && isPossible(model),
+    run: async (model, world) => {
+      if (model.file !== null) await run(model, world, model.file);
+      await eventually(() => expectTrueHealth(model, world), soon);
+    },
+  };
+}
+
+export function windlass({ url, namespace }: World, line: string, stdin?: string) {
+  const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada', WINDLASS_NAMESPACE: namespace };
+  return runWindlass(line, env, stdin);
+}
+
+export function apply(world: World, file: File) {
+  const document = { deployment: world.name, ...toSpec(file, world.name) };
+  return windlass(world, 'apply -f - --timeout 60s', JSON.stringify(document));
+}
+
+export async function callApi({ url }: World, path: string, patch?: object) {
+  const headers = { 'x-user-id': 'ada', 'content-type': 'application/json' };
+  const write = patch && { method: 'PATCH', body: JSON.stringify(patch) };
+  return JSON.parse(
+    await (await fetch(`${url}/api/v1/deployments/${path}`, { headers, ...write })).text(),
+  );
+}
+
+export const readReported = (world: World, path = '') =>
+  callApi(world, `${world.name}.${world.namespace}${path}`);
+
+/** Check 1. @param names all by default */
+export async function expectFacts(
+  world: World,
+  file: File,
+  names?: readonly Fact[],
+  check = '1: the cluster has what was requested',
+) {
+  // Accounts and claims are never deleted.
+  const expected = Object.entries(toFacts(file, world.name)).filter(
+    ([name, value]) =>
+      (names?.some((each) => each === name) ?? true) &&
+      (value || !/^(?:createServiceAccount|hasClaim)$/.test(name)),
+  );
+  const facts: Record<string, unknown> = await readFacts(world);
+  const found = expected.map(([name]) => [name, facts[name]]);
+  expect(Object.fromEntries(found), `check ${check}`).toEqual(Object.fromEntries(expected));
+}
+
+/** Check 3. */
+export async function expectNoWrites(world: World, file: File) {
+  world.admission.writes = [];
+  const { stdout, stderr } = await apply(world, file);
+  expect(
+    [stdout + stderr, world.admission.writes],
+    'check 3: a second apply writes nothing',
+  ).toEqual([expect.stringContaining(' unchanged: '), []]);
+}
+
+const otherObjects = [
+  'files',
+  'service',
+  'ingress',
+  'autoscale',
+  'disruptionBudget',
+  'jobs',
+  'createServiceAccount',
+  'hasClaim',
+] as const;
+
+/** Check 5. */
+async function expectTrueHealth({ file, isDamaged }: Model, world: World) {
+  if (file === null) return;
+  const { health, healthMessage } = await readReported(world);
+  const accepted = isDamaged ? /^(?!Progressing)/ : /^(?:Healthy|Stopped)/;
+  expect(`${health}: ${healthMessage}`, 'check 5: no false alarm').toMatch(accepted);
+  if (health === 'Healthy')
+    await expectFacts(world, file, otherObjects, '5: healthy means healthy');
+}
