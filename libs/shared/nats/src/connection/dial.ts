@@ -1,7 +1,10 @@
 /** One attempt to connect. Read next: link.ts, which retries. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
+import { Socket } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, isObject, ok, type Result } from '@windlass/base';
 import {
   type Authenticator,
   type ConnectionOptions,
@@ -58,7 +61,7 @@ export type DialFailure = {
  */
 export async function dial(options: DialOptions): Promise<Result<NatsClients, DialFailure>> {
   try {
-    const connection = await connect(toConnectionOptions(options));
+    const connection = await connectWithoutLeaks(toConnectionOptions(options));
     const jetstream = connection.jetstream({ timeout: apiTimeoutMs });
     const manager = await connection.jetstreamManager({ timeout: apiTimeoutMs, checkAPI: false });
     return ok({ connection, jetstream, manager });
@@ -66,6 +69,28 @@ export async function dial(options: DialOptions): Promise<Result<NatsClients, Di
     const error =
       thrown instanceof Error ? thrown : new Error('connection failed', { cause: thrown });
     return fail({ isPermanent: isPermanentFailure(error), error });
+  }
+}
+
+/** Tells the sockets of an attempt from others that the process opens at the same time. */
+const attempt = new AsyncLocalStorage<Socket[]>();
+
+/** If a server doesn't greet it in time, the client neither closes nor exposes the socket. */
+async function connectWithoutLeaks(options: ConnectionOptions): Promise<NatsConnection> {
+  const sockets: Socket[] = [];
+  const collect = (message: unknown) => {
+    const socket = isObject(message) && message['socket'];
+    if (socket instanceof Socket && attempt.getStore() === sockets) sockets.push(socket);
+  };
+  subscribe('net.client.socket', collect);
+  try {
+    const connection = await attempt.run(sockets, connect, options);
+    // The client tries one address after the other, so it uses the last socket.
+    sockets.pop();
+    return connection;
+  } finally {
+    unsubscribe('net.client.socket', collect);
+    for (const socket of sockets) socket.destroy();
   }
 }
 
