@@ -7,10 +7,10 @@ import type { LeaseConsumerSettings } from '../config.ts';
 export const messageBytesMax = 11 * 1024 * 1024;
 
 /**
- * The fence on each subject prevents duplicates. IDs only help when messages are published by hand.
- * The server keeps the IDs in memory for this long.
+ * The fence on each subject prevents duplicates. The server also rejects known IDs for this long,
+ * even after a purge, which delays a replay. That can't be turned off: 0 means two minutes.
  */
-const duplicateWindowMs = 30_000;
+const duplicateWindowMs = 1_000;
 
 export function recordStream(
   settings: Pick<

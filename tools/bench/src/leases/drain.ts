@@ -98,7 +98,7 @@ async function makeLoopStream(url: string): Promise<void> {
   const connection = await connect({ servers: url });
   const manager = await connection.jetstreamManager();
   const subjects = [`${loopSubject}.*`];
-  const stream = { name: loopStream, subjects, duplicate_window: 30e9, allow_atomic: true };
+  const stream = { name: loopStream, subjects, duplicate_window: 1e9, allow_atomic: true };
   await manager.streams.add(stream);
   await connection.close();
 }

@@ -74,7 +74,9 @@ export function planStream(definition: StreamDefinition, current: StreamConfig):
   for (const { field, desired, unlimited } of listBounds(definition)) {
     const present = current[field];
     const isEnough = present === unlimited || (desired !== unlimited && present >= desired);
-    if (!isEnough) changes[field] = desired;
+    // Batches are fenced, so a longer window would only delay a replay.
+    const isExact = field === 'duplicate_window' && definition.atomicBatches === true;
+    if (isExact ? present !== desired : !isEnough) changes[field] = desired;
     else if (present !== desired) kept.push(field);
   }
   const names = Object.keys(changes).sort();
