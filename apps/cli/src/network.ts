@@ -5,21 +5,15 @@
  */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import http, { type IncomingMessage } from 'node:http';
-import https, { type RequestOptions } from 'node:https';
-import { isIP, type Socket } from 'node:net';
+import { type ClientRequest, type IncomingMessage } from 'node:http';
+import { type RequestOptions } from 'node:https';
 import { delimiter, join } from 'node:path';
-import { unescape as decode } from 'node:querystring';
 import tls from 'node:tls';
 import { isObject } from '@windlass/base';
+import { describeRejection, openRequest, openTunnel, toProxyLogin } from '@windlass/proxy';
 import type { Io } from './io.ts';
-import { getHost, getPort } from './proxy.ts';
 
 export type Fetch = (request: Request) => Promise<Response>;
-
-/** Unused connections are closed before a server would close them. */
-const agentOptions = { keepAlive: true, timeout: 4_000 };
-const agents = { http: new http.Agent(agentOptions), https: new https.Agent(agentOptions) };
 
 /** OpenSSL's codes for a certificate from an unknown authority. */
 const untrustedCodes = /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/;
@@ -41,7 +35,8 @@ export function createFetch(proxy: URL | null, { env, version }: Io): Fetch {
     };
     const attempt = async () => {
       const options = { method, headers, signal, path: `${url.pathname}${url.search}`, ...trust };
-      const sent = proxy === null ? open(url, options) : await openThrough(proxy, url, options);
+      const sent =
+        proxy === null ? openRequest(url, options) : await openThrough(proxy, url, options);
       const [message] = await once(sent.end(body), 'response');
       return toResponse(message);
     };
@@ -61,48 +56,24 @@ export function createFetch(proxy: URL | null, { env, version }: Io): Fetch {
   };
 }
 
-function open(server: URL, options: RequestOptions): http.ClientRequest {
-  const host = getHost(server);
-  const address = { host, port: getPort(server), servername: isIP(host) === 0 ? host : '' };
-  const request =
-    server.protocol === 'https:'
-      ? https.request({ ...address, agent: agents.https, ...options })
-      : http.request({ ...address, agent: agents.http, ...options });
-  // After the response has begun, its body reports the error.
-  return request.on('error', () => undefined);
-}
-
 type Options = Omit<RequestOptions, 'headers'> & {
   headers: Record<string, string>;
   signal: AbortSignal;
 };
 
-async function openThrough(proxy: URL, url: URL, options: Options): Promise<http.ClientRequest> {
+async function openThrough(proxy: URL, url: URL, options: Options): Promise<ClientRequest> {
   if (proxy.protocol.startsWith('socks')) {
     const { SocksProxyAgent } = await import('socks-proxy-agent');
     // As in kubectl, the proxy resolves the name.
     const agent = new SocksProxyAgent(proxy.href.replace(/^socks5:/, 'socks5h:'));
-    return open(url, { ...options, agent });
+    return openRequest(url, { ...options, agent });
   }
-  const password = Buffer.from(decode(`${proxy.username}:${proxy.password}`)).toString('base64');
-  const login = proxy.username === '' ? {} : { 'proxy-authorization': `Basic ${password}` };
   if (url.protocol === 'http:') {
-    return open(proxy, { ...options, path: url.href, headers: { ...options.headers, ...login } });
+    const headers = { ...options.headers, ...toProxyLogin(proxy) };
+    return openRequest(proxy, { ...options, path: url.href, headers });
   }
-  const path = `${url.hostname}:${getPort(url)}`;
-  const tunnel = { ...options, method: 'CONNECT', path, headers: { host: path, ...login } };
-  const [{ statusCode }, socket] = await once(open(proxy, tunnel).end(), 'connect');
-  if (statusCode === 200) {
-    const connection: { socket: Socket } = { socket };
-    return open(url, { ...options, ...connection, agent: false });
-  }
-  socket.destroy();
-  throw describeRejection(statusCode);
-}
-
-function describeRejection(status: number): Error {
-  const advice = status === PROXY_LOGIN_REQUIRED ? '. Check the proxy username and password' : '';
-  return new Error(`the proxy responded with HTTP ${status}${advice}`);
+  const connection = await openTunnel(proxy, url, options);
+  return openRequest(url, { ...options, ...connection, agent: false });
 }
 
 function toResponse(message: IncomingMessage): Response {

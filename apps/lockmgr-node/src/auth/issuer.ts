@@ -3,13 +3,12 @@
  * and in the data folder. So clients aren't affected while the issuer is down, even if this node
  * restarts.
  */
+
 import { readFile } from 'node:fs/promises';
-import { get as httpGet, type IncomingMessage } from 'node:http';
-import { get as httpsGet } from 'node:https';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { isObject, pause } from '@windlass/base';
 import { LockCode } from '@windlass/lock-wire';
+import { sendGet } from '@windlass/proxy';
 import type { Log } from '@windlass/telemetry';
 import { createLocalJWKSet, errors, type JWTPayload, jwtVerify } from 'jose';
 import { replaceFile, unlessMissing } from '../base/files.ts';
@@ -139,7 +138,6 @@ export class Issuer {
     this.#deps.onKeys();
   }
 
-  /** Not fetch(), which can't be given a CA. */
   async #get(url: string, signal: AbortSignal): Promise<Readonly<Record<string, unknown>>> {
     const { caFile, getToken } = this.#source;
     const token = getToken?.();
@@ -148,12 +146,9 @@ export class Issuer {
       headers: token ? { authorization: `Bearer ${token}` } : {},
       ...(caFile ? { ca: await readFile(caFile) } : {}),
     };
-    const get = url.startsWith('https:') ? httpsGet : httpGet;
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get(url, options, resolve).on('error', reject);
-    });
-    const body = await json(response).catch(() => null);
-    if (response.statusCode === 200 && isObject(body)) return body;
-    throw new Error(`${url} responded with status ${response.statusCode}, and not with the keys`);
+    const response = await sendGet(url, options);
+    const body = await response.json().catch(() => null);
+    if (response.status === 200 && isObject(body)) return body;
+    throw new Error(`${url} responded with status ${response.status}, and not with the keys`);
   }
 }

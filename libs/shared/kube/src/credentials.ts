@@ -3,8 +3,10 @@
  * (certificates, tokens, rotating files, exec plugins, OIDC). Running them for each request would
  * cost more than the request itself, so the result is cached for a few seconds.
  */
+
 import type { RequestOptions } from 'node:https';
 import { type Clock, formatDuration, raceDeadline } from '@windlass/base';
+import { findEgressProxy } from '@windlass/proxy';
 import { type Connections, createConnections } from './connections.ts';
 import type { KubeconfigSource } from './kubeconfig-source.ts';
 import { credentialsDeadlineMs, credentialsMaxAgeMs, credentialsReloadMs } from './limits.ts';
@@ -54,7 +56,8 @@ export async function openCredentials(
     }
     const options = await authenticate(login);
     const { server, proxyUrl } = login.cluster;
-    connections.configure(options, proxyUrl);
+    const isDecided = source.kubeconfigPath === null || Boolean(proxyUrl);
+    connections.configure(options, isDecided ? proxyUrl : findEgressProxy(new URL(server))?.href);
     const access = {
       server: new URL(server).href.replace(/\/$/, ''),
       headers: toAuthorizationHeader(options),

@@ -2,10 +2,12 @@
  * OpenTelemetry's SDK with an exporter for OTLP/HTTP. This is a separate file because it is only
  * loaded if traces are exported. Without it, a process needs about 10 MiB less.
  */
+
 import type { Tracer } from '@opentelemetry/api';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import { BasicTracerProvider, BatchSpanProcessor } from '@opentelemetry/sdk-trace-node';
+import { EgressAgent, findEgressProxy } from '@windlass/proxy';
 
 /** Spans that wait for export. More are dropped, so that a slow collector can't fill the memory. */
 const queuedSpansMax = 2_048;
@@ -19,9 +21,11 @@ export function createOtlpTracer(
   app: string,
   endpoint: string,
 ): { readonly tracer: Tracer; readonly shutdown: () => Promise<void> } {
+  const proxy = findEgressProxy(new URL(endpoint));
   const exporter = new OTLPTraceExporter({
     url: `${endpoint.replace(/\/+$/, '')}/v1/traces`,
     timeoutMillis: exportTimeoutMs,
+    ...(proxy && { httpAgentOptions: () => new EgressAgent({ keepAlive: true }) }),
   });
   const provider = new BasicTracerProvider({
     resource: resourceFromAttributes({ 'service.name': app }),

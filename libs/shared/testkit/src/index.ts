@@ -25,6 +25,7 @@ export { findOnPath, locateServers, ServersMissingError } from './servers/binari
 export { getServerTls, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
+export { startEgressProxy } from './servers/egress-proxy.ts';
 export { plainEnv, startProcess } from './servers/keeper.ts';
 export { type RunningKinesis, startKinesis } from './servers/kinesis.ts';
 export { startKubeDbStandIn } from './servers/kubedb.ts';

@@ -6,8 +6,8 @@
  * So a dead or slow connection affects only one shard. See docs/design-decisions/0024.
  */
 import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
 import { NodeHttp2Handler, NodeHttpHandler } from '@smithy/node-http-handler';
+import { EgressAgent, openEgress } from '@windlass/proxy';
 
 const connectTimeoutMs = 3_000;
 /** Less than 60 s, after which the load balancers of Kinesis close idle connections. */
@@ -22,7 +22,6 @@ type Handle = NodeHttpHandler['handle'];
 export class KinesisHandler extends NodeHttpHandler {
   /** The Date header of the last response, in ms since 1970. */
   #serviceMs: number | null = null;
-  readonly #overHttp2 = new NodeHttp2Handler();
   readonly #plain = new NodeHttpHandler({
     connectionTimeout: connectTimeoutMs,
     httpAgent: new HttpAgent({ keepAlive: false, maxSockets: plainSubscriptionsMax }),
@@ -33,7 +32,7 @@ export class KinesisHandler extends NodeHttpHandler {
     super({
       connectionTimeout: connectTimeoutMs,
       httpAgent: new HttpAgent(agentOptions),
-      httpsAgent: new HttpsAgent(agentOptions),
+      httpsAgent: new EgressAgent(agentOptions),
     });
   }
 
@@ -49,19 +48,22 @@ export class KinesisHandler extends NodeHttpHandler {
     return handled;
   }
 
-  #send(...[request, options]: Parameters<Handle>): ReturnType<Handle> {
+  async #send(...[request, options]: Parameters<Handle>): ReturnType<Handle> {
     const target = request.headers['x-amz-target'] ?? '';
     if (!target.endsWith('.SubscribeToShard')) return super.handle(request, options);
     if (request.protocol !== 'https:') return this.#plain.handle(request, options);
     // HTTP/2 sends the host in this header. The signature has it as `host`.
     const { host = request.hostname, ...headers } = request.headers;
     request.headers = { ...headers, ':authority': host };
-    return this.#overHttp2.handle(request, { ...options, isEventStream: true });
+    const tunnel = await openEgress(new URL(`https://${host}`));
+    // The handler wouldn't close it, because it rejects an aborted request before it connects.
+    if (options?.abortSignal?.aborted) tunnel?.socket.destroy();
+    const overHttp2 = new NodeHttp2Handler({ nodeHttp2ConnectOptions: { ...tunnel } });
+    return overHttp2.handle(request, { ...options, isEventStream: true });
   }
 
   override destroy(): void {
     super.destroy();
     this.#plain.destroy();
-    this.#overHttp2.destroy();
   }
 }

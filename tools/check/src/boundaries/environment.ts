@@ -22,6 +22,8 @@ export function environmentFindings(project: Project, module: ParsedModule): rea
 }
 
 function mayRead(node: ts.Node, path: string, kind: Kind | null): boolean {
+  // The proxy belongs to the machine, and also applies to programs that use kinesis-consumer.
+  if (path === 'libs/shared/proxy/src/index.ts') return true;
   // A library can contain a program in a folder of its own, such as the migrations.
   const isLibraryProgram = kind === Kind.Library && /\/src\/.+\//.test(path);
   if (kind !== Kind.App && kind !== Kind.SinglePod && !isLibraryProgram) return false;

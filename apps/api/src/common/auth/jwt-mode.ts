@@ -3,10 +3,13 @@
  * expiry and signature are checked against the provider's published keys. Only the configured
  * algorithms are accepted, and all of them are asymmetric.
  */
+
 import { WindlassError } from '@windlass/errors';
+import { sendGet } from '@windlass/proxy';
 import type { FastifyRequest } from 'fastify';
 import {
   createRemoteJWKSet,
+  customFetch,
   decodeJwt,
   errors,
   type JWTPayload,
@@ -64,6 +67,8 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
     timeoutDuration: jwksTimeoutMs,
     cacheMaxAge: jwksCacheAgeMs,
     cooldownDuration: jwksCooldownMs,
+    [customFetch]: (url, init) =>
+      sendGet(url, { ...init, headers: Object.fromEntries(init.headers) }),
   });
 
   return async (request: FastifyRequest): Promise<Identity> => {

@@ -1,9 +1,9 @@
 /** The connection to DynamoDB: HTTP/1.1 with keep-alive, named timeouts, and one retry policy. */
 import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
 import { DynamoDBClient, type DynamoDBClientConfig } from '@aws-sdk/client-dynamodb';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import { rereadFiles, unusedMiddleware, withFreshCredentials } from '@windlass/kinesis/aws';
+import { EgressAgent } from '@windlass/proxy';
 import { type Caller, type CallerOptions, newCaller } from './calls.ts';
 import { attemptDeadlineMs, connectDeadlineMs, socketsMax } from './limits.ts';
 
@@ -41,7 +41,7 @@ export function connectDynamodb(options: DynamodbOptions = {}): Dynamodb {
       requestTimeout: options.attemptDeadlineMs ?? attemptDeadlineMs,
       throwOnRequestTimeout: true,
       httpAgent: new HttpAgent({ keepAlive: true, maxSockets: socketsMax }),
-      httpsAgent: new HttpsAgent({ keepAlive: true, maxSockets: socketsMax }),
+      httpsAgent: new EgressAgent({ keepAlive: true, maxSockets: socketsMax }),
     }),
   });
   for (const name of unusedMiddleware) client.middlewareStack.remove(name);
