@@ -84,6 +84,13 @@ describe('the API', () => {
   });
 });
 
+it('the hosts of the Ingress are no setting in jwt mode, where the API would reject it', async () => {
+  const jwt = ['AUTH_MODE=jwt', 'JWT_ISSUER=a', 'JWT_AUDIENCE=b', 'JWT_JWKS_URL=https://c'];
+  const set = [...jwt.map((each) => `settings.${each}`), 'ingress.hosts={windlass.example.com}'];
+  const container = getContainer(only(await render('api', { set }), 'Deployment'));
+  expect(getEnvironment(container)).not.toHaveProperty('ALLOWED_HOSTS');
+});
+
 it('the API and the single pod know their own namespace', async () => {
   const file = join(repositoryDir, 'deploy/kubernetes/kubedb-dbaas.yaml');
   const installations = [

@@ -225,6 +225,7 @@ describe('the image', () => {
       folder: folder.path,
       env: {
         ...env,
+        STATEFULSET_NAME: '',
         WORKER_ID: `${name}-0`,
         AWS_ENDPOINT_URL_KINESIS: kinesis.current().url,
         AWS_ENDPOINT_URL_DYNAMODB: dynamodb.current().url,

@@ -80,3 +80,18 @@ describe('the settings', () => {
     expect(listProblems({ ...env, JWT_JWKS_URL: 'http://127.0.0.1:9/keys' })).toEqual([]);
   });
 });
+
+const jwt = { AUTH_MODE: 'jwt', JWT_ISSUER: 'a', JWT_AUDIENCE: 'b', JWT_JWKS_URL: 'https://c' };
+
+it.each([
+  { JWT_GROUPS_CLAIM: 'teams' },
+  { CONSOLE_SCOPE: 'openid' },
+  { LOCKS_TOKEN: 'token' },
+  { LOCKS_CA_FILE: 'ca.crt' },
+  { ...jwt, GROUPS_HEADER: 'X-Groups' },
+  { ...jwt, ALLOWED_HOSTS: 'example.com' },
+  { ...jwt, PROXY_SHARED_SECRET: 'a secret of some length' },
+  { ...jwt, JWT_EMAIL_VERIFIED_REQUIRED: 'false' },
+])('the last setting of %j has no effect, and is rejected', (env) => {
+  expect(listProblems(env)).toEqual(Object.keys(env).slice(-1));
+});

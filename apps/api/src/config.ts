@@ -45,6 +45,7 @@ const accessSettings = {
   }),
   proxySharedSecret: setting.secret({
     env: 'PROXY_SHARED_SECRET',
+    needs: ['AUTH_MODE=header'],
     optional: true,
     minLength: sharedSecretLengthMin,
     description:
@@ -52,6 +53,7 @@ const accessSettings = {
   }),
   allowedHosts: setting.list({
     env: 'ALLOWED_HOSTS',
+    needs: ['AUTH_MODE=header'],
     default: ['localhost'],
     itemPattern: allowedHostPattern,
     itemForm: 'host names, such as `windlass.example.com` or `*.example.com`',
@@ -89,6 +91,7 @@ const accessSettings = {
   }),
   groupsHeader: setting.string({
     env: 'GROUPS_HEADER',
+    needs: ['AUTH_MODE=header'],
     optional: true,
     maxLength: 128,
     pattern: /^[A-Za-z][A-Za-z0-9-]*$/,
@@ -115,24 +118,28 @@ const accessSettings = {
   }),
   jwtIdTokensAllowed: setting.boolean({
     env: 'JWT_ID_TOKENS_ALLOWED',
+    needs: ['AUTH_MODE=jwt'],
     default: false,
     description:
       'Also accept ID tokens, which oauth2-proxy sends, and which Dex also uses as access tokens. Every app that gets ID tokens with this audience can then act as its users.',
   }),
   jwtUserClaim: setting.string({
     env: 'JWT_USER_CLAIM',
+    needs: ['AUTH_MODE=jwt'],
     default: 'sub',
     maxLength: 128,
     description: 'Claim with the user ID. `a.b` is the field `b` of the claim `a`.',
   }),
   jwtEmailVerifiedRequired: setting.boolean({
     env: 'JWT_EMAIL_VERIFIED_REQUIRED',
+    needs: ['JWT_USER_CLAIM'],
     default: true,
     description:
       "With `JWT_USER_CLAIM=email`, rejects tokens without `email_verified`. Turn it off only if your provider never sends this claim, and users can't choose their address.",
   }),
   jwtRolesClaim: setting.string({
     env: 'JWT_ROLES_CLAIM',
+    needs: ['AUTH_MODE=jwt'],
     default: 'roles',
     maxLength: 128,
     description:
@@ -140,6 +147,7 @@ const accessSettings = {
   }),
   jwtGroupsClaim: setting.string({
     env: 'JWT_GROUPS_CLAIM',
+    needs: ['AUTH_MODE=jwt'],
     default: 'groups',
     maxLength: 128,
     description: "Claim with the groups, which determine the user's teams: a list, or one group.",

@@ -54,6 +54,16 @@ describe('settings', () => {
     [{ RETRIEVAL_MODE: 'fanout', CONSUMER_ARN: 'orders' }],
     [{ STREAM_NAME: streamArn, INITIAL_SHARD_COUNT: '30' }],
     [{ RETRIEVAL_MODE: 'fanout', APPLICATION_NAME: 'a'.repeat(129) }],
+    [{ INITIAL_TIMESTAMP: '2026-11-21T12:00:00Z' }],
+    [{ MAX_LEASES_PER_WORKER: '5' }],
+    [{ CHECKPOINT_MS: '5s' }],
+    [{ CONSUMER_ARN: consumerArn }],
+    [{ RETRIEVAL_MODE: 'fanout', READS_PER_SECOND_MAX: '2' }],
+    [{ RETRIEVAL_MODE: 'fanout', IDLE_READ_MS: '3s' }],
+    [{ STATEFULSET_NAME: 'orders' }],
+    [{ NATS_CREDENTIALS_FILE: 'user.creds', NATS_TOKEN: 'token' }],
+    [{ NATS_TLS_KEY_FILE: 'tls.key' }],
+    [{ CHECKPOINT_MS: '5s', LEASE_RENEWAL: 'invalid' }],
   ])('reject %j', (env) => {
     const parsed = parseSettings(settings, { ...needed, ...env });
     const named = parsed.ok ? [] : parsed.error.map((problem) => problem.env);
@@ -64,6 +74,7 @@ describe('settings', () => {
 
   it.each([
     [{ SURVEY_MS: '3s' }],
+    [{ CHECKPOINT_MS: '30s' }],
     [{ STREAM_NAME: streamArn }],
     [{ RETRIEVAL_MODE: 'fanout', APPLICATION_NAME: 'a'.repeat(128) }],
     [{ RETRIEVAL_MODE: 'fanout', APPLICATION_NAME: 'a'.repeat(129), CONSUMER_ARN: consumerArn }],

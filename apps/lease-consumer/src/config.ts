@@ -68,6 +68,7 @@ export const settings = defineSettings(
     }),
     statefulSetName: setting.string({
       env: 'STATEFULSET_NAME',
+      needs: ['STATEFULSET_NAMESPACE'],
       default: 'kds-consumer',
       description: 'The StatefulSet whose replica count is the number of workers.',
     }),
@@ -91,6 +92,7 @@ export const settings = defineSettings(
     }),
     maxLeasesPerWorker: setting.integer({
       env: 'MAX_LEASES_PER_WORKER',
+      needs: ['ENABLE_DYNAMIC_MAX_LEASES=false'],
       default: leasesPerWorkerMax,
       min: 1,
       max: 10_000,
@@ -118,6 +120,7 @@ export const settings = defineSettings(
     }),
     initialTimestamp: setting.string({
       env: 'INITIAL_TIMESTAMP',
+      needs: ['INITIAL_POSITION=at-timestamp'],
       optional: true,
       description: 'The time for at-timestamp, in ISO 8601.',
     }),
@@ -145,6 +148,7 @@ export const settings = defineSettings(
     }),
     checkpointMs: setting.durationMs({
       env: 'CHECKPOINT_MS',
+      needs: ['LEASE_RENEWAL=worker'],
       default: 30_000,
       min: 1_000,
       max: 600_000,
@@ -159,6 +163,7 @@ export const settings = defineSettings(
     }),
     consumerArn: setting.string({
       env: 'CONSUMER_ARN',
+      needs: ['RETRIEVAL_MODE=fanout'],
       optional: true,
       pattern: /^arn:[^:]+:kinesis:[^:]*:\d{12}:stream\/[^/]+\/consumer\/[^:]+:\d+$/,
       form: 'the ARN of a consumer of the stream',
@@ -167,6 +172,7 @@ export const settings = defineSettings(
     }),
     readsPerSecondMax: setting.integer({
       env: 'READS_PER_SECOND_MAX',
+      needs: ['RETRIEVAL_MODE=polling'],
       default: 3,
       min: 1,
       max: 5,
@@ -175,6 +181,7 @@ export const settings = defineSettings(
     }),
     idleReadMs: setting.durationMs({
       env: 'IDLE_READ_MS',
+      needs: ['RETRIEVAL_MODE=polling'],
       default: 1_000,
       min: 200,
       max: 60_000,

@@ -8,7 +8,10 @@ import { testServers } from './testing/servers.ts';
 const servers = testServers();
 
 it('two workers with fan-out store every record once, through a split and a handover', async () => {
-  const fleet = await testFleet(servers, { shards: 2, env: { RETRIEVAL_MODE: 'fanout' } });
+  const fleet = await testFleet(servers, {
+    shards: 2,
+    env: { RETRIEVAL_MODE: 'fanout', READS_PER_SECOND_MAX: '' },
+  });
   const { source } = fleet;
   await source.put({ entries: 100 });
   const first = await fleet.start('consumer-0');

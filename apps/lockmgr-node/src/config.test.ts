@@ -1,7 +1,7 @@
 import { parseSettings } from '@windlass/config';
 import { describe, expect, it } from 'vitest';
 import { findMissingRegionSetting } from './base/settings.ts';
-import { settings as definition } from './config.ts';
+import { settings as definition, serverSettings } from './config.ts';
 
 const mutualTls = {
   GRPC_TLS_CERT_FILE: 'tls.crt',
@@ -17,7 +17,6 @@ describe('a node that other machines can reach', () => {
     ['::', {}],
     ['10.0.0.9', {}],
     ['0.0.0.0', mutualTls],
-    ['0.0.0.0', names],
     ['0.0.0.0', { ADMIN_TOKEN: 'a-token-of-operators' }],
   ])("at %s can't start if anyone could act as a node: %j", (host, env) => {
     expect(parseSettings(definition, { ...env, GRPC_HOST: host })).toMatchObject({
@@ -43,7 +42,7 @@ it.each(['ADMIN_TOKEN', 'PEER_TOKEN', 'REGION_TOKEN'])('%s must work as a bearer
 
 it.each([
   ['REGION_PEERS', {}],
-  ['REGION_TOKEN', { REGION_PEERS: 'west=lockmgr.west:9091', ...names }],
+  ['REGION_TOKEN', { REGION_PEERS: 'west=lockmgr.west:9091', ...mutualTls }],
   [null, { REGION_PEERS: 'west=lockmgr.west:9091', REGION_TOKEN: 'a-token-of-the-regions' }],
   [null, { REGION_PEERS: 'west=lockmgr.west:9091', ...mutualTls, ...names }],
 ])('GLOBAL locks are disabled without %s', (missing, env) => {
@@ -57,10 +56,21 @@ const issuer = { CLIENT_AUTH_OIDC_ISSUER: 'https://id.example.com' };
 it.each([
   [{ CLIENT_AUTH_MODE: 'audit', PEER_TOKEN: 'a-token-of-the-nodes' }, 'CLIENT_AUTH_OIDC_ISSUER'],
   [{ CLIENT_AUTH_MODE: 'enforce', ...issuer }, 'needs PEER_TOKEN'],
+  [issuer, 'has no effect unless CLIENT_AUTH_MODE=audit or CLIENT_AUTH_MODE=enforce'],
+  [{ CLIENT_AUTH_OIDC_AUDIENCE: 'locks' }, 'has no effect unless CLIENT_AUTH_OIDC_ISSUER'],
+  [names, 'has no effect unless GRPC_TLS_CLIENT_CERTIFICATES=true'],
   [{ CLIENT_AUTH_SHARES: 'shop=0' }, 'from 1 to 100'],
   [{ CLIENT_AUTH_SHARED_PREFIXES: '=shop' }, 'such as invoices/=shop billing'],
   [{ CLIENT_AUTH_GLOBAL_TENANTS: 'shop' }, 'such as us-west/shop'],
 ])('rejects the client authentication %j', (env, text) => {
   const error = [{ message: expect.stringContaining(text) }];
   expect(parseSettings(definition, env)).toMatchObject({ ok: false, error });
+});
+
+it('a CA without a certificate is only for operator commands', () => {
+  const env = { GRPC_TLS_CA_FILE: 'ca.crt' };
+  expect(parseSettings(definition, env).ok).toBe(true);
+  expect(parseSettings(serverSettings, env)).toMatchObject({
+    error: [{ env: 'GRPC_TLS_CA_FILE' }],
+  });
 });

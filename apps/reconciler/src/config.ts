@@ -51,6 +51,7 @@ export const settings = defineSettings(
     }),
     lockmgrTokenFile: setting.string({
       env: 'LOCKMGR_TOKEN_FILE',
+      needs: ['LOCKMGR_ADDRESS'],
       optional: true,
       description:
         "File with the token for the lock manager. The election's key then starts with the token's tenant.",

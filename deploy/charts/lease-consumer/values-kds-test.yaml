@@ -13,7 +13,7 @@ settings:
   APPLICATION_NAME: kds-consumer
   AWS_REGION: us-east-1
   NATS_URL: nats://nats.dep-manager:4222
-  # Less than the defaults, because the stand-in for Kinesis needs much CPU time for each read.
+  # Less than the defaults, because the stand-in for Kinesis needs much CPU time for each read. With fanout, remove both.
   READS_PER_SECOND_MAX: 2
   IDLE_READ_MS: 3s
 extraEnv:

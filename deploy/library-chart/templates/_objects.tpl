@@ -30,7 +30,10 @@ proxies may forward requests for the hosts of the Ingress.
 {{- with .Values.settings.ALLOWED_HOSTS -}}
 {{- $hosts = append $hosts (include "windlass.text" .) -}}
 {{- end -}}
-{{- $settings := set (deepCopy .Values.settings) "ALLOWED_HOSTS" $hosts -}}
+{{- $settings := deepCopy .Values.settings -}}
+{{- if ne (default "header" $settings.AUTH_MODE) "jwt" -}}
+{{- $_ := set $settings "ALLOWED_HOSTS" $hosts -}}
+{{- end -}}
 {{- $values := deepCopy .Values | merge (dict "settings" $settings "extraEnv" (prepend .Values.extraEnv $own)) -}}
 {{- include "windlass.deployment" (dict "Values" $values "Chart" .Chart "Release" .Release "Capabilities" .Capabilities) -}}
 {{- end -}}

@@ -17,6 +17,7 @@ export const lockSettings = {
   }),
   locksToken: setting.secret({
     env: 'LOCKS_TOKEN',
+    needs: ['LOCKS_ADDRESS'],
     optional: true,
     description:
       "Sent with each call to the lock manager: its ADMIN_TOKEN, or a client's token, which can't force-release locks.",

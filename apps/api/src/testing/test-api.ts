@@ -95,7 +95,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
     HTTP_PORT: '0',
     ADMIN_USERS: 'root',
     VIEWER_USERS: 'viewer',
-    GROUPS_HEADER: 'X-User-Groups',
+    GROUPS_HEADER: options.env?.['AUTH_MODE'] === 'jwt' ? '' : 'X-User-Groups',
     RATE_LIMIT_MAX: '0',
     ...(nats === null ? {} : { NATS_URL: nats.url, NATS_SUBJECT_PREFIX: nats.prefix }),
     ...(cluster === null ? {} : { DEFAULT_NAMESPACE: cluster.namespace }),

@@ -167,7 +167,7 @@ it('denies nothing in audit mode, but logs each kind of violation once', async (
 });
 
 it('logs the holder of a key that is now denied, and lets it and its waiter finish', async () => {
-  const env = { CLIENT_AUTH_MODE: 'off' };
+  const env = { CLIENT_AUTH_MODE: 'off', CLIENT_AUTH_OIDC_ISSUER: '' };
   const { calls, issuer, node, withToken } = await start(env);
   const token = await issuer.issue('shop');
   const options = { addresses: [node.address], token, ttlMs: 120_000 };
@@ -184,7 +184,7 @@ it('logs the holder of a key that is now denied, and lets it and its waiter fini
   const waiting = waiter.acquire('legacy', { waitMs: 120_000, onQueued: queued.resolve });
   await queued.promise;
 
-  env.CLIENT_AUTH_MODE = 'enforce';
+  Object.assign(env, issuer.env);
   await node.stop();
   await node.start();
   await eventually(async () => {

@@ -15,6 +15,7 @@ export const clientAuthSettings = {
   }),
   kubernetesUrl: setting.url({
     env: 'CLIENT_AUTH_KUBERNETES_URL',
+    needs: ['CLIENT_AUTH_MODE=audit', 'CLIENT_AUTH_MODE=enforce'],
     protocols: ['https:'],
     optional: true,
     description:
@@ -22,16 +23,19 @@ export const clientAuthSettings = {
   }),
   kubernetesCaFile: setting.string({
     env: 'CLIENT_AUTH_KUBERNETES_CA_FILE',
+    needs: ['CLIENT_AUTH_KUBERNETES_URL'],
     optional: true,
     description: "PEM file with the CA that signs the API server's certificate.",
   }),
   kubernetesToken: setting.secret({
     env: 'CLIENT_AUTH_KUBERNETES_TOKEN',
+    needs: ['CLIENT_AUTH_KUBERNETES_URL'],
     optional: true,
     description: "Token of any service account, to read the API server's public keys.",
   }),
   oidcIssuer: setting.url({
     env: 'CLIENT_AUTH_OIDC_ISSUER',
+    needs: ['CLIENT_AUTH_MODE=audit', 'CLIENT_AUTH_MODE=enforce'],
     protocols: ['https:', 'http:'],
     optional: true,
     description:
@@ -39,16 +43,19 @@ export const clientAuthSettings = {
   }),
   oidcAudience: setting.string({
     env: 'CLIENT_AUTH_OIDC_AUDIENCE',
+    needs: ['CLIENT_AUTH_OIDC_ISSUER'],
     default: 'lockmgr',
     description: "Audience of that issuer's tokens.",
   }),
   oidcTenantClaim: setting.string({
     env: 'CLIENT_AUTH_OIDC_TENANT_CLAIM',
+    needs: ['CLIENT_AUTH_OIDC_ISSUER'],
     default: 'tenant',
     description: "Claim with the tenant in that issuer's tokens.",
   }),
   sharedPrefixes: setting.list({
     env: 'CLIENT_AUTH_SHARED_PREFIXES',
+    needs: ['CLIENT_AUTH_MODE=audit', 'CLIENT_AUTH_MODE=enforce'],
     default: [],
     itemPattern: new RegExp(`^.+=(?:\\*|${tenant}(?: ${tenant})*)$`),
     itemForm: 'prefixes with their tenants, such as invoices/=shop billing',
@@ -56,6 +63,7 @@ export const clientAuthSettings = {
   }),
   readers: setting.list({
     env: 'CLIENT_AUTH_READERS',
+    needs: ['CLIENT_AUTH_MODE=audit', 'CLIENT_AUTH_MODE=enforce'],
     default: [],
     itemPattern: tenantPattern,
     itemForm: 'tenants',
@@ -63,6 +71,7 @@ export const clientAuthSettings = {
   }),
   shares: setting.list({
     env: 'CLIENT_AUTH_SHARES',
+    needs: ['CLIENT_AUTH_MODE=audit', 'CLIENT_AUTH_MODE=enforce'],
     default: [],
     itemPattern: new RegExp(`^(?:\\*|${tenant})=(?:[1-9]\\d?|100)$`),
     itemForm: 'tenants with a percentage from 1 to 100, such as shop=30',
@@ -71,6 +80,7 @@ export const clientAuthSettings = {
   }),
   globalTenants: setting.list({
     env: 'CLIENT_AUTH_GLOBAL_TENANTS',
+    needs: ['CLIENT_AUTH_MODE=audit', 'CLIENT_AUTH_MODE=enforce'],
     default: [],
     itemPattern: new RegExp(`^[^/]+/(?:\\*|${tenant})$`),
     itemForm: 'regions with a tenant, such as us-west/shop',

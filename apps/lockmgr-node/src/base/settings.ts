@@ -115,6 +115,7 @@ const grpcSettings = {
   }),
   adminNames: setting.list({
     env: 'ADMIN_CERTIFICATE_NAMES',
+    needs: ['GRPC_TLS_CLIENT_CERTIFICATES=true'],
     default: [],
     holdsNames: true,
     description: 'Names in client certificates that identify operators.',
@@ -127,6 +128,7 @@ const grpcSettings = {
   }),
   peerNames: setting.list({
     env: 'PEER_CERTIFICATE_NAMES',
+    needs: ['GRPC_TLS_CLIENT_CERTIFICATES=true'],
     default: [],
     holdsNames: true,
     description: 'With mutual TLS: names in the certificates of the nodes.',

@@ -1,4 +1,5 @@
 /** Defines all settings of an app, and the rules between them. */
+import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@windlass/base';
 import type { AnySettings, SettingValues } from './setting.ts';
 
@@ -70,4 +71,25 @@ function makeRule(
   // parseSettings checks a rule only if all its keys have valid values of their types.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the types are RuleMaker's
   return { keys, check: (values) => check(values as never) };
+}
+
+/** Finds values other than the default that have no effect. @param values only the valid ones */
+export function findIneffective(settings: AnySettings, values: Readonly<Record<string, unknown>>) {
+  const byName = new Map(Object.entries(settings).map(([key, { env }]) => [env, key]));
+  const isSet = (key: string) =>
+    !isDeepStrictEqual(settings[key]?.absent, { kind: 'value', value: values[key] });
+  return Object.entries(settings).flatMap(([key, { env, needs }]): SettingProblem[] => {
+    const unmet: string[] = [];
+    for (const need of needs) {
+      const [, not, name = '', value] = /^(!?)(\w+)=?(.*)$/.exec(need) ?? [];
+      const other = byName.get(name);
+      // A shared setting can name settings that only some of its apps have.
+      if (other === undefined) continue;
+      const isMet = value ? String(values[other]) === value : isSet(other) === !not;
+      if (isMet || !(other in values)) return [];
+      unmet.push(value ? need : `${name} is ${not ? 'unset' : 'set'}`);
+    }
+    if (needs.length === 0 || !(key in values) || !isSet(key)) return [];
+    return [{ env, message: `has no effect unless ${unmet.join(' or ')}` }];
+  });
 }

@@ -66,17 +66,20 @@ export const postgresSettings = {
 export const lockTlsSettings = {
   locksCaFile: setting.string({
     env: 'LOCKS_CA_FILE',
+    needs: ['LOCKS_ADDRESS', 'LOCKMGR_ADDRESS'],
     optional: true,
     description:
       "PEM file of the authority that signs the lock manager's certificates. Enables TLS.",
   }),
   locksCertFile: setting.string({
     env: 'LOCKS_CERT_FILE',
+    needs: ['LOCKS_ADDRESS', 'LOCKMGR_ADDRESS'],
     optional: true,
     description: 'PEM file of the client certificate for the lock manager (mutual TLS).',
   }),
   locksKeyFile: setting.string({
     env: 'LOCKS_KEY_FILE',
+    needs: ['LOCKS_ADDRESS', 'LOCKMGR_ADDRESS'],
     optional: true,
     description: 'PEM file of the private key of this certificate.',
   }),
@@ -112,11 +115,13 @@ export const natsSettings = {
   }),
   natsTlsCertFile: setting.string({
     env: 'NATS_TLS_CERT_FILE',
+    needs: ['NATS_TLS_KEY_FILE'],
     optional: true,
     description: 'PEM file of the client certificate for NATS (mutual TLS).',
   }),
   natsTlsKeyFile: setting.string({
     env: 'NATS_TLS_KEY_FILE',
+    needs: ['NATS_TLS_CERT_FILE'],
     optional: true,
     description: 'PEM file of the private key of this certificate.',
   }),
@@ -127,6 +132,7 @@ export const natsSettings = {
   }),
   natsToken: setting.secret({
     env: 'NATS_TOKEN',
+    needs: ['!NATS_CREDENTIALS_FILE'],
     optional: true,
     description: 'Token for NATS, if it requires one.',
   }),

@@ -1,7 +1,7 @@
 /** Converts environment variables into typed settings, or a list of all problems. */
 import { readFileSync, statSync } from 'node:fs';
 import { decodeText, fail, ok, type Result } from '@windlass/base';
-import type { SettingProblem, SettingsDefinition } from './definition.ts';
+import { findIneffective, type SettingProblem, type SettingsDefinition } from './definition.ts';
 import type { AnySettings, Setting, SettingValues } from './setting.ts';
 import { configFileVariable, type FileSettings, readSettingsFile } from './settings-file.ts';
 
@@ -37,6 +37,7 @@ export function parseSettings<const Map extends AnySettings>(
   for (const rule of definition.rules) {
     if (rule.keys.every((key) => Object.hasOwn(values, key))) problems.push(...rule.check(values));
   }
+  problems.push(...findIneffective(definition.settings, values));
   const all = [
     ...file.problems,
     ...problems.map((problem) => withLocation(problem, environment, file)),

@@ -19,6 +19,8 @@ export type Setting<Value> = {
   readonly defaultText: string;
   /** Never printed. Can also come from the file in `<env>_FILE`. */
   readonly secret: boolean;
+  /** Has an effect only if one of these holds: `MODE=jwt`, `URL` (is set), `!URL` (is unset). */
+  readonly needs: readonly string[];
   /** Parses non-empty text. An error is shown after the variable name. */
   readonly parse: (text: string) => Result<Value, string>;
 };
@@ -29,7 +31,7 @@ export type SettingValues<Map extends AnySettings> = {
   readonly [Key in keyof Map]: Map[Key] extends Setting<infer Value> ? Value : never;
 };
 
-type Common = { readonly env: string; readonly description: string };
+type Common = { readonly env: string; readonly description: string; readonly needs?: string[] };
 /** Without `default` or `optional`, the setting is required. `optional`: null if unset. */
 type Presence<Value> = { readonly default?: Value; readonly optional?: boolean };
 type ValueType<Value, Options> = Options extends { readonly optional: true } ? Value | null : Value;
@@ -207,6 +209,7 @@ function build<Value, Options extends Common & Presence<Value>>(
     absent,
     defaultText: options.default === undefined ? '' : show(options.default),
     secret: isSecret,
+    needs: options.needs ?? [],
     parse,
   };
   // The value can only be null if `optional` is true, which matches ValueType.

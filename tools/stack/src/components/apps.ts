@@ -108,8 +108,7 @@ export function componentEnvironment(
   const app = getComponentApp(name);
   if (app === 'lockmgr') return memberEnvironment(folder, plan, name);
   // Identifies the process when it is the leader. In a pod, Kubernetes sets this variable.
-  const own = { HOSTNAME: name };
-  return app === 'api' || app === 'app' ? { ...own, ...lockClientEnvironment(plan) } : own;
+  return { HOSTNAME: name, ...lockClientEnvironment(plan) };
 }
 
 function nodeComponent(

@@ -43,10 +43,11 @@ export function getLockAddresses({ plan }: Pick<StackState, 'plan'>): readonly s
   return plan.lockmgr.kind === 'own' ? lockManagerAddresses(plan) : null;
 }
 
-/** Connects the API to the stack's lock managers, or to the user's. */
+/** Connects an app to the stack's lock managers, or to the user's. */
 export function lockClientEnvironment(plan: StackPlan): Record<string, string> {
   if (plan.lockmgr.kind === 'external') return { LOCKS_ADDRESS: plan.lockmgr.shown };
-  return { LOCKS_ADDRESS: lockManagerAddresses(plan).join(','), LOCKS_CA_FILE: '' };
+  const plainText = { LOCKS_CA_FILE: '', LOCKS_CERT_FILE: '', LOCKS_KEY_FILE: '' };
+  return { LOCKS_ADDRESS: lockManagerAddresses(plan).join(','), ...plainText };
 }
 
 /** The ports that the plan's lock managers use to reach each other. */
@@ -113,6 +114,8 @@ function nodeEnvironment(
     GRPC_TLS_KEY_FILE: '',
     GRPC_TLS_CA_FILE: '',
     GRPC_TLS_CLIENT_CERTIFICATES: '',
+    ADMIN_CERTIFICATE_NAMES: '',
+    PEER_CERTIFICATE_NAMES: '',
     DATA_FOLDER: join(folder.data, name),
     GRPC_HOST: loopbackHost,
     GRPC_PORT: String(grpcPort),

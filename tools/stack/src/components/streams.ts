@@ -99,7 +99,7 @@ export function streamsEnvironment(
 ): Record<string, string> {
   const withAws = plan.aws.kind === 'own' ? withStandIns(base, plan.ports) : base;
   return appEnvironment({
-    base: { ...throttledReads, ...withAws },
+    base: { ...(base['RETRIEVAL_MODE'] === 'fanout' ? {} : throttledReads), ...withAws },
     connections,
     folder: folder.path,
     port: plan.ports.streams,

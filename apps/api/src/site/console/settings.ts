@@ -5,6 +5,7 @@ import { isLoopback } from '../../common/auth/trusted-proxies.ts';
 export const consoleSettings = {
   consoleClientId: setting.string({
     env: 'CONSOLE_CLIENT_ID',
+    needs: ['AUTH_MODE=jwt'],
     optional: true,
     maxLength: 256,
     description:
@@ -12,6 +13,7 @@ export const consoleSettings = {
   }),
   consoleScope: setting.string({
     env: 'CONSOLE_SCOPE',
+    needs: ['CONSOLE_CLIENT_ID'],
     default: 'openid profile email',
     maxLength: 1_024,
     // RFC 6749, section 3.3.
@@ -70,10 +72,7 @@ function parseRegion(entry: string): Region {
 }
 
 export function consoleSignInProblems(given: SignInSettings): readonly SettingProblem[] {
-  if (given.consoleClientId === null) return [];
-  if (given.authMode !== 'jwt') {
-    return [{ env: 'CONSOLE_CLIENT_ID', message: 'needs AUTH_MODE=jwt' }];
-  }
+  if (given.consoleClientId === null || given.authMode !== 'jwt') return [];
   // Another rule reports a missing issuer.
   if (given.jwtIssuer === null) return [];
   const url = URL.parse(given.jwtIssuer);

@@ -75,6 +75,8 @@ export async function connectNats(options: ConnectOptions): Promise<Bus> {
   const parsed = parseNatsUrls(options.url);
   assert(parsed.ok, parsed.ok ? '' : parsed.error);
   const { addresses, credentials, requiresTls } = parsed.value;
+  const conflict = 'credentials in NATS_URL have no effect with NATS_TOKEN or a credentials file';
+  assert(credentials === null || options.credentials === null, conflict);
   const { log } = options;
   const metrics = createNatsMetrics(options.metrics);
   const tls = options.tls ?? (requiresTls ? { caFile: null, certFile: null, keyFile: null } : null);

@@ -89,6 +89,12 @@ describe('the first connection', () => {
     expect(performance.now() - startedMs).toBeLessThan(25_000);
   });
 
+  it('rejects credentials in the URL that others would replace', async () => {
+    const url = (await testPrefix()).url.replace('//', '//ada:secret@');
+    const connecting = openBus(url, { credentials: { kind: 'token', token: 'other' } });
+    await expect(connecting.then(() => 'connected')).rejects.toThrow('have no effect');
+  });
+
   it('uses whichever server in a list responds', async () => {
     const [port = 0] = await freePorts(1);
     const { url } = await testPrefix();
