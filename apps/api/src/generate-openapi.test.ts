@@ -56,6 +56,13 @@ it('describes each pattern in words, like the errors do', async () => {
   expect(schemas.filter((schema) => schema['x-form'] === undefined)).toEqual([]);
 }, 120_000);
 
+it('has no defaults in bodies, because generated clients would send them as values', async () => {
+  const { paths, components } = await assembled;
+  const operations = Object.values(paths).flatMap((methods) => Object.values(methods));
+  const schemas = [components.schemas, operations.map(({ requestBody }) => requestBody)];
+  expect(JSON.stringify(schemas).match(/.{80}"default":/g)).toBeNull();
+}, 120_000);
+
 type Schema = Readonly<Record<string, unknown>>;
 
 function withPattern(node: unknown): readonly Schema[] {

@@ -1,4 +1,5 @@
 /** Finds the programs that some tests need from the machine. Nothing is downloaded. */
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { findOnPath } from './servers/binaries.ts';
@@ -27,6 +28,12 @@ export function findRedis(): string | null {
   return findProgram('redis-server');
 }
 
+/** Python 3.11 or later. On Debian, it can't create environments without a further package. */
+function findPython(): string | null {
+  const check = 'import ensurepip, sys; assert sys.version_info >= (3, 11)';
+  return spawnSync('python3', ['-c', check]).status === 0 ? 'python3' : null;
+}
+
 /** Debian puts servers into /usr/sbin, which is only on root's PATH. */
 function findProgram(name: string): string | null {
   return findOnPath(name, { PATH: `${process.env['PATH'] ?? ''}${delimiter}/usr/sbin` });
@@ -37,6 +44,7 @@ const finders = {
   'chromium-headless-shell': findChromium,
   'postgresql-15': findDebianPostgres,
   pgbouncer: findPgBouncer,
+  'python3-venv': findPython,
   'redis-server': findRedis,
   'util-linux': () => findProgram('prlimit'),
 };

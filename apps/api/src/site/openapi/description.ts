@@ -1,5 +1,6 @@
 /** The parts of the OpenAPI document that don't come from the routes. */
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
+import { isObject } from '@windlass/base';
 import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
 import { runningBuild } from '@windlass/telemetry';
 
@@ -71,13 +72,28 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
     security: [{ userHeader: [] }, { bearer: [] }],
   },
   // Relative to this document, for a proxy with a path prefix. The plugin only takes absolute URLs.
-  transformObject: (document) => ({ ...completeOperations(document), servers: [{ url: '.' }] }),
+  transformObject: (document) => ({
+    ...JSON.parse(JSON.stringify(completeOperations(document)), markOmittable),
+    servers: [{ url: '.' }],
+  }),
   refResolver: {
     // Names the components after the `$id` of their schemas.
     buildLocalReference: (json, _baseUri, _fragment, index) =>
       typeof json.$id === 'string' ? json.$id : `schema-${index}`,
   },
 };
+
+/** Without `x-omitempty`, oapi-codegen sends null for an unset field, which removes its value. */
+function markOmittable(_name: string, schema: unknown): unknown {
+  if (!isObject(schema) || !isObject(schema['properties'])) return schema;
+  for (const [name, field] of Object.entries(schema['properties'])) {
+    if (!isObject(field) || [schema['required']].flat().includes(name)) continue;
+    const forms = [field, field['anyOf'], field['oneOf']].flat().filter(isObject);
+    if (forms.flatMap(({ type }) => type).includes('null'))
+      Object.assign(field, { 'x-omitempty': true });
+  }
+  return schema;
+}
 
 type Body = {
   required?: boolean;
