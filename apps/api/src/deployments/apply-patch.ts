@@ -23,7 +23,7 @@ export function applyPatch(
     .map((field) => immutableProblem(field, current[field]));
   if (immutable.length > 0) return fail(invalidChange(immutable));
   const { autoscale = current.spec.autoscale } = fields;
-  const conflict = checkReplicas({ autoscale, replicas });
+  const conflict = checkNulls(current.spec, patch) ?? checkReplicas({ autoscale, replicas });
   if (conflict !== null) return fail(conflict);
   // With an autoscaler, `replicas: null` has nothing to remove.
   const changes = autoscale || replicas === undefined ? fields : { ...fields, replicas };
@@ -38,6 +38,24 @@ export function applyPatch(
   };
   const limits = isObject(fields['autoscale']) && { autoscale: spec.autoscale };
   return ok({ spec, patch: { ...changes, ...address, ...limits } });
+}
+
+/** Nobody writes more by hand. Some generated clients send null for each field that isn't set. */
+const needlessNullsMax = 19;
+
+function checkNulls(spec: DeploymentSpec, patch: PatchBody): WindlassError | null {
+  const needless = Object.keys(patch).filter((name) => patch[name] === null && !(name in spec));
+  if (needless.length <= needlessNullsMax) return null;
+  const fields = listRemoved(spec, patch).map((field) => ({ field, message: 'would be removed' }));
+  const detail = `The patch has null for ${needless.length} fields that aren't set, so its other nulls may be a mistake. Make your client omit the fields that it doesn't change.`;
+  return fields.length === 0 ? null : new WindlassError('validation-failed', detail, { fields });
+}
+
+function listRemoved(target: unknown, patch: unknown): string[] {
+  if (!isObject(target) || !isObject(patch)) return [];
+  return Object.entries(target).flatMap(([name, value]) =>
+    patch[name] === null ? name : listRemoved(value, patch[name]).map((path) => `${name}.${path}`),
+  );
 }
 
 /** Null unless a request sets the number of replicas of a deployment that has an autoscaler. */

@@ -10,6 +10,7 @@ import {
   finishOldestRevision,
   showDeployment,
 } from '../testing/worker-stand-in.ts';
+import { specProperties } from './schemas/spec.ts';
 
 const requests = '/api/v1/deployments/requests';
 const image = 'nginx:1.27';
@@ -291,4 +292,21 @@ it('rejects a copy whose resourceFieldRef names the container of the original', 
     'volumes[0].downwardAPI.items[0].resourceFieldRef.containerName',
   ]);
   expect((await create({ ...spec, identifier: 'original' })).status).toBe(202);
+});
+
+it('rejects a PATCH with a null for each unset field, if it would remove something', async () => {
+  const spec = { image, args: ['serve'], labels: { tier: 'web' } };
+  const { id } = (await create({ identifier: 'nulls', ...spec })).body;
+  const absent = Object.keys(specProperties).filter(
+    (name) => !(name in spec) && name !== 'replicas',
+  );
+  const toNulls = (count: number) =>
+    Object.fromEntries(absent.slice(0, count).map((name) => [name, null]));
+  expect(await patch(id, { ...toNulls(20), args: null, labels: { tier: null } })).toMatchObject({
+    status: 400,
+    body: { errors: [{ field: 'args' }, { field: 'labels.tier' }] },
+  });
+  expect((await patch(id, { ...toNulls(20), image: 'nginx:1.28' })).status).toBe(202);
+  expect((await patch(id, { ...toNulls(19), args: null })).status).toBe(202);
+  expect((await patch(id, { labels: { ...toNulls(20), tier: null } })).status).toBe(202);
 });
