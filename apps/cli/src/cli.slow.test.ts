@@ -435,6 +435,23 @@ items:
     }
   });
 
+  it.each([
+    ['deployment', { image: 'shop:1' }, 'restart'],
+    ['database', { engine: 'postgres' }, 'db restart'],
+  ])("needs -n to change another user's %s with a plain name", async (kind, spec, restart) => {
+    const { namespace } = servers[4];
+    const name = `adas-${kind}`;
+    await fetch(`${pod.url}/api/v1/${kind}s/${name}`, {
+      method: 'PUT',
+      headers: { 'x-user-id': 'ada', 'content-type': 'application/json' },
+      body: JSON.stringify({ ...spec, namespace }),
+    });
+    const file = JSON.stringify({ [kind]: name, ...spec });
+    for (const line of ['apply -f -', `${restart} ${name}`, 'delete -f - --yes'])
+      expect(await failing(`${line} --no-wait`, file)).toMatch(/^2 .*add -n/);
+    expect(await windlass(`apply -f - -n ${namespace}`, file)).toContain(name);
+  });
+
   it('prints empty lists, and acts as another user', async () => {
     expect(JSON.parse(await windlass('get dead-letters -o json'))).toEqual({ items: [] });
     expect(await windlass('get streams -o yaml')).toBe('items: []\n');

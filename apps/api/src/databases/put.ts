@@ -1,5 +1,6 @@
 /** Creates or updates a database. `planPut` decides, and the store accepts all of it or nothing. */
 
+import { splitIdentifier } from '@windlass/base';
 import { type Offer, OperationType, planPut } from '@windlass/database-model';
 import {
   type AcceptedPut,
@@ -20,6 +21,7 @@ import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
+import { checkPutTarget } from '../common/use-cases/names.ts';
 import { findOffer } from './catalogue.ts';
 import { requireAllowedExtensions, requireNoConflict } from './check-operation.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
@@ -99,6 +101,10 @@ async function acceptPut(
       const isTaken =
         method === 'POST' && (database.status === 'present' || body.restore !== undefined);
       if (isTaken) return { kind: 'name-taken', own: isOwn(database, context) ? database : null };
+      if (body.namespace === undefined && command.precondition.kind !== 'absent') {
+        const meant = splitIdentifier(name).namespace ?? deps.defaultNamespace;
+        checkPutTarget(command.caller, meant, database);
+      }
       requireAllowedExtensions(deps, database.spec, body);
       return updateExisting(tx, command, context, database, body, offer?.offers ?? null);
     }

@@ -26,7 +26,7 @@ import {
 import { isDenied, KubeError } from '@windlass/kube';
 import { clusterDeadlineMs, requireKube } from '../common/cluster/connection.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
-import { chooseNamespace } from '../common/use-cases/names.ts';
+import { checkPutTarget, chooseNamespace } from '../common/use-cases/names.ts';
 import { checkReplicas, immutableProblem, invalidChange } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation, checkCreation } from './create.ts';
@@ -103,6 +103,8 @@ function updateExisting(
     if (namespace !== undefined && namespace !== record.namespace) {
       throw invalidChange([immutableProblem('namespace', record.namespace)]);
     }
+    const meant = chooseNamespace(identifier, namespace) ?? deps.defaultNamespace;
+    checkPutTarget(command.caller, meant, record);
     const conflict = checkReplicas(spec);
     if (conflict !== null) return { kind: 'rejected', error: conflict };
     const variables = await fillVariables(deps, command.caller, spec, record.namespace, tx);

@@ -69,6 +69,26 @@ it.each([
   expect(response.status).toBe(status);
 });
 
+it.each([
+  ['deployments', { image: 'nginx:1.27' }],
+  ['databases', { engine: 'postgres' }],
+])("requires the namespace in an admin's PUT of others' %s", async (kind, spec) => {
+  for (const [namespace, status] of [
+    ['shop', 400],
+    ['sandbox', 400],
+    ['default', 202],
+  ] as const) {
+    const put = async (user: string, fields: object) => {
+      const body = { ...spec, ...fields };
+      return (await api.call(user, 'PUT', `/api/v1/${kind}/${kind}-${namespace}`, { body })).status;
+    };
+    expect(await put('ada', { namespace })).toBe(202);
+    expect(await put('root', { replicas: 2 })).toBe(status);
+    expect(await put('root', { replicas: 3, namespace })).toBe(202);
+    expect(await put('ada', { replicas: 1 })).toBe(202);
+  }
+});
+
 it("lists the caller's namespaces in a rejection", async () => {
   const body = { identifier: 'lost', namespace: 'other', image: 'nginx:1.27' };
   const { errors } = (await api.call('ada', 'POST', createPath, { body })).body;

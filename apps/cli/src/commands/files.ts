@@ -55,10 +55,13 @@ async function listFiles(path: string): Promise<readonly string[]> {
 
 /** Replaces the names with identifiers, and puts databases first. */
 export async function resolveDocuments(session: Session, documents: readonly Document[]) {
-  const resolve = async (each: Document) => ({
-    ...each,
-    name: await resolveDocument(session, each),
-  });
+  const resolve = async (each: Document) => {
+    const name = await resolveDocument(session, each);
+    const namespace = splitIdentifier(each.name).namespace ?? session.namespace;
+    // A plain identifier doesn't tell the API which namespace is meant.
+    const isPlain = namespace !== null && !name.includes('.');
+    return { ...each, name, body: isPlain ? { namespace, ...each.body } : each.body };
+  };
   const resolved: Document[] = [];
   for await (const each of mapDocuments(session, documents, resolve)) resolved.push(each);
   return orderDocuments(resolved);
@@ -71,7 +74,7 @@ async function resolveDocument(session: Session, { kind, name, body }: Document)
     return resolveName(inNamespace(session, namespace), kind, name);
   }
   const identifier = await resolveName(session, kind, name);
-  if (session.namespace !== null || identifier === name) return identifier;
+  if (session.namespace !== null || identifier === name || name.includes('.')) return identifier;
   // The same file serves all namespaces, so a forgotten -n must not choose one.
   const detail = `The ${kind} exists in ${splitIdentifier(identifier).namespace}, but no namespace was given. Add -n.`;
   throw new Failure('usage', detail);

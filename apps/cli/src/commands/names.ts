@@ -145,7 +145,9 @@ export async function resolveName(
     return match.name;
   if (me.role === 'viewer')
     throw new Failure('forbidden', `You have read-only access to ${match.namespace}.`);
-  if (me.role === 'admin' && session.namespace === null && match.name.startsWith(`${name}.`)) {
+  const hasNamespace = session.namespace !== null || name.includes('.');
+  const isInDefault = match.name === name && match.namespace === me.defaultNamespace;
+  if (me.role === 'admin' && !hasNamespace && !isInDefault) {
     const detail = `The ${kind} "${name}" belongs to others. To change it, add -n ${match.namespace}.`;
     throw new Failure('usage', detail);
   }

@@ -1,6 +1,7 @@
-/** The rule for the long form `name.namespace`, which deployments and databases share. */
+/** The rules for names and namespaces, which deployments and databases share. */
 import { splitIdentifier } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
+import type { Caller } from '../http/caller.ts';
 
 /**
  * The namespace of a long identifier, or else that of the body. It reads nothing, so its error can't
@@ -18,5 +19,24 @@ export function chooseNamespace(
   const message = `must be ${namespace}, as in the name ${identifier}, or be left out`;
   throw new WindlassError('validation-failed', 'The name contains another namespace.', {
     fields: [{ field: 'namespace', message }],
+  });
+}
+
+/**
+ * Plain names are global, and admins can change everything. So a PUT that is meant to create `web`
+ * in the default namespace could replace the `web` of a team.
+ *
+ * @param meant the namespace in which the request would create the resource
+ * @throws WindlassError `validation-failed` if the resource is elsewhere, and belongs to others
+ */
+export function checkPutTarget(
+  { userId, teams }: Caller,
+  meant: string,
+  { namespace, userId: creator }: { readonly namespace: string; readonly userId: string },
+): void {
+  const isOwn = teams.all.includes(namespace) ? teams.own.includes(namespace) : creator === userId;
+  if (isOwn || meant === namespace) return;
+  throw new WindlassError('validation-failed', `The name is used by others in ${namespace}.`, {
+    fields: [{ field: 'namespace', message: `must be ${namespace} to change their resource` }],
   });
 }
