@@ -9,6 +9,8 @@ export type Io = {
   readonly isTerminal: boolean;
   /** Prompts on stderr, and returns the user's input. Null without a terminal. */
   readonly prompt: ((question: string, options?: { isHidden: true }) => Promise<string>) | null;
+  /** From now on, the process continues even if stdout is closed. */
+  readonly beginChange: () => void;
   /** On Ctrl+C, prints the text that `finish` returns, and exits. Returns a function that cancels this. */
   readonly onInterrupt: (finish: () => Promise<string>) => () => void;
 };

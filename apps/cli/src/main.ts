@@ -12,13 +12,17 @@ const PIPE_CLOSED = 141;
 
 const { stdin, stdout, stderr } = process;
 
-stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code === 'EPIPE') process.exit(PIPE_CLOSED);
-  stderr.write(`error: cannot write to stdout: ${error.message}\n`);
-  process.exit(1);
+let mustFinish = false;
+
+// Lost output must not abort a change, or a command that holds a lock.
+for (const stream of [stdout, stderr]) stream.on('error', () => undefined);
+stdout.once('error', (error: NodeJS.ErrnoException) => {
+  const isClosed = error.code === 'EPIPE';
+  if (!isClosed) stderr.write(`error: cannot write to stdout: ${error.message}\n`);
+  if (!mustFinish) process.exit(isClosed ? PIPE_CLOSED : 1);
+  // With a full disk, for example, somebody still needs the output.
+  if (!isClosed) process.once('exit', (code) => process.exit(code || 1));
 });
-// A closed stderr must not abort a change, or a command that holds a lock.
-stderr.on('error', () => undefined);
 
 async function prompt(question: string, { isHidden = false } = {}): Promise<string> {
   const { createInterface } = await import('node:readline');
@@ -44,6 +48,9 @@ const exitCode = await runProgram(process.argv.slice(2), {
   readStdin: async () => (await import('node:stream/consumers')).buffer(stdin),
   isTerminal: stdout.isTTY,
   prompt: stdin.isTTY && stderr.isTTY ? prompt : null,
+  beginChange: () => {
+    mustFinish = true;
+  },
   onInterrupt: (finish) => {
     const end = () => {
       exitWithSigint();

@@ -370,3 +370,32 @@ it('exits quietly if stdout is closed', async () => {
   child.stdout.destroy();
   expect([await exited, seen.stderr]).toEqual([[141, null], '']);
 });
+
+it.each([
+  ['apply -f - --no-wait', 202, 0],
+  ['apply -f - --no-wait', 409, 3],
+  ['drop a b c', 204, 0],
+])(
+  'finishes `%s` without stdout and stderr, if the last response is %i',
+  async (line, last, code) => {
+    const api = await standIn((url) => {
+      if (url.includes('?')) return url.includes('dryRun') ? dryRun() : found();
+      return url.endsWith('/c') ? [last, { ...request, code: 'conflict' }] : [202, request];
+    });
+    const { child, exited } = start(line.split(' '), api.env);
+    child.stdout.destroy();
+    child.stderr.destroy();
+    child.stdin.end('items: [{deployment: a}, {deployment: b}, {deployment: c}]');
+    expect([await exited, api.calls.at(-1)?.url]).toEqual([
+      [code, null],
+      expect.stringMatching(/\/c$/),
+    ]);
+  },
+);
+
+it('stops watching if stdout is closed', async () => {
+  const api = await standIn([[200, { items: [] }]]);
+  const { child, exited } = start(['get', 'deployments', '--watch', '-o', 'json'], api.env);
+  child.stdout.destroy();
+  expect(await exited).toEqual([141, null]);
+});

@@ -17,6 +17,8 @@ export function isCommand(argument: string): argument is Command {
 }
 
 export async function runCommand(command: Command, settings: ReconcilerSettings): Promise<void> {
+  // A closed pipe must not abort the change.
+  if (command === '--clear-leader') process.stdout.on('error', () => undefined);
   const app = 'reconciler';
   const level = command === '--dry-run' ? 'info' : 'warn';
   const log = createLog({ app, level, format: settings.logFormat ?? 'text' });

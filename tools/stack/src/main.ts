@@ -32,11 +32,12 @@ for (const name of servers) delete process.env[name];
 const environmentFile = join(repositoryDir, '.env');
 if (existsSync(environmentFile)) process.loadEnvFile(environmentFile);
 
-// A reader that closes early, such as head, is not an error.
+// A reader that closes early, such as head, is not an error. Only `logs` has nothing left to do.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code === 'EPIPE') process.exit(0);
-  throw error;
+  if (error.code !== 'EPIPE') throw error;
+  if (command === 'logs') process.exit(0);
 });
+process.stderr.on('error', () => undefined);
 try {
   const settings = loadSettings(stackSettings, { argv, env: process.env });
   const folder = stackFolder(settings.stack);

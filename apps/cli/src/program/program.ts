@@ -18,6 +18,9 @@ const locks = () => import('../commands/locks.ts');
 /** ExitCode.Usage. Importing it would load the whole registry of errors. */
 const USAGE = 2;
 
+/** These stop when nobody reads their output. All others must finish their work. */
+const readOnlyCommands = ['status', 'why', 'get', 'logs', 'whoami', 'export', 'list'];
+
 const moreHelp = `
 Examples:
   windlass status
@@ -97,6 +100,7 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
   });
   program.hook('preAction', (root, command) => {
     options = { ...root.opts(), ...command.opts() };
+    if (!readOnlyCommands.includes(command.name())) io.beginChange();
     for (const each of command.registeredArguments) terms.set(each.name(), `<${each.name()}>`);
     for (const each of command.options) terms.set(each.attributeName(), `--${each.name()}`);
   });

@@ -28,6 +28,7 @@ export async function runWindlass(
     readStdin: async () => Buffer.from(stdin),
     isTerminal: false,
     prompt: null,
+    beginChange: () => undefined,
     onInterrupt: () => () => undefined,
     ...io,
   });

@@ -26,6 +26,8 @@ export async function runCommand(
   command: OperatorCommand,
   readSettings: () => LockmgrSettings,
 ): Promise<number> {
+  // A closed pipe must not abort a recovery, or change its exit code.
+  process.stderr.on('error', () => undefined);
   switch (command.kind) {
     case 'help':
       process.stdout.write(`${commandUsage.join('\n')}\n`);

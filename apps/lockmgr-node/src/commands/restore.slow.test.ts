@@ -1,4 +1,6 @@
 /** Backup and restore by an operator, with real processes. Tokens must increase across restores. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createLockClient } from '@windlass/lock-client';
@@ -6,6 +8,7 @@ import { nodeClients } from '@windlass/lock-client/testing';
 import {
   eventually,
   freePorts,
+  lockmgrProgram,
   startLockmgr,
   type TemporaryFolder,
   temporaryFolder,
@@ -236,4 +239,10 @@ it('restores to one node, then grows to three and survives the loss of the first
   const { locks } = connect(addresses[1] ?? '');
   const { lock } = await eventually(() => locks.get({ key: 'a' }, { deadlineMs }), patiently);
   expect(lock?.holderCount).toBe(1);
+});
+
+it('keeps its exit code if stderr is closed', async () => {
+  const child = spawn(process.execPath, [await lockmgrProgram(), 'restore']);
+  child.stderr.destroy();
+  expect(await once(child, 'close')).toEqual([2, null]);
 });
