@@ -101,6 +101,10 @@ describe.concurrent('windlass', () => {
       'created: revision 1 is',
     );
     expect(await windlass('deploy web --image nginx:1.27')).toContain('unchanged: revision 1 is');
+    for (const line of ['deploy web --image nginx:1.27', 'apply -f -'])
+      expect(await failing(line, 'deployment: web\nimage: nginx:1.27')).toMatch(
+        /^0 .*`windlass restart web -n/s,
+      );
     expect(await windlass('scale deployment/web 2')).toContain('scaled: revision 2 is healthy');
     await windlass('deploy web --image nginx:1.28');
     expect(await windlass('get deployments')).toMatch(/web .* healthy +nginx:1.28 +2\/2 +3 +admin/);

@@ -13,6 +13,7 @@ import { type Document, databaseBody, deploymentBody, formatDocument } from '../
 import { finishOperation, warnIfArchiveEnds } from './databases.ts';
 import { checkFirst, createDryRun } from './dry-run.ts';
 import { mapDocuments, resolveDocuments } from './files.ts';
+import { suggestRestart } from './image.ts';
 import { fetchDatabase } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
@@ -49,6 +50,7 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
       return finish(session, change, { ...options, wait: true, until: 'applied' });
     });
     await soak(session, changes, options);
+    suggestRestart(session, changes);
   } catch (error) {
     if (!options.rollbackOnFailure || !(error instanceof Failure)) throw error;
     if (error.podCauses) throw await undoChanges(session, changes, error, options);

@@ -5,7 +5,7 @@ import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
-import { patchImage } from './image.ts';
+import { patchImage, suggestRestart } from './image.ts';
 import {
   defined,
   fetchRequest,
@@ -52,6 +52,7 @@ export async function deploy(session: Session, text: string, options: DeployOpti
   const view = await finish(session, change, options);
   await soak(session, [change], options);
   session.out.print(view);
+  suggestRestart(session, [change]);
 }
 
 async function setImage(

@@ -4,7 +4,9 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
 import { Failure, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { commandLine } from '../text/next-steps.ts';
 import { withId } from './names.ts';
+import type { Change } from './rollout.ts';
 
 type Request = Schemas['DeploymentRequest'];
 type Patch = Pick<Request['spec'], 'image' | 'initContainers' | 'containers'>;
@@ -49,6 +51,20 @@ export async function patchImage(
     out.note(`Also updating ${nouns[list]} ${name} to ${body.image}.`);
   }
   return response;
+}
+
+/** If nothing has changed, the user may have pushed a new image with the same tag. */
+export function suggestRestart({ out, endpoint }: Session, changes: readonly Change[]): void {
+  if (changes.some(({ changed }) => changed)) return;
+  const commands = changes
+    .filter(({ request }) => !request.spec.image.includes('@'))
+    .map(({ request: { identifier: name, namespace } }) =>
+      commandLine({ ...endpoint, namespace }, 'restart', { name }),
+    );
+  if (commands.length === 0) return;
+  out.note(
+    `If you pushed the same tag again, run \`${commands.join('`, `')}\`. Pods only pull it with imagePullPolicy: Always.`,
+  );
 }
 
 /** @throws Failure if the lists in the patch would undo changes made with kubectl */
