@@ -39,10 +39,19 @@ export function observeReleases(kube: KubeClient, prefix: string): Observer {
     for (const { spec } of (await kube.listAll(cronJobs, { ...scheduled, signal })).items)
       record('CronJob', spec?.jobTemplate?.spec?.template?.spec?.containers[0]?.image);
   };
+  // Windlass only keeps the last Jobs of each deployment.
+  const known = new Map<string, ReleaseJob>();
+  const readJobs = async () => {
+    for (const job of await listReleaseJobs(kube, prefix))
+      if (!known.get(job.name)?.run) known.set(job.name, job);
+    return [...known.values()];
+  };
   const polled = (async () => {
     while (!signal.aborted) {
       // The API server is one of the targets of the faults.
-      await readImages().catch(() => undefined);
+      await readImages()
+        .then(readJobs)
+        .catch(() => undefined);
       await pause(pollMs, signal);
     }
   })();
@@ -51,7 +60,7 @@ export function observeReleases(kube: KubeClient, prefix: string): Observer {
     read: async () => {
       // Copied first, so that each image's release is among the Jobs.
       const seen = [...sightings.values()];
-      return { sightings: seen, uidsByJob, jobs: await listReleaseJobs(kube, prefix) };
+      return { sightings: seen, uidsByJob, jobs: await readJobs() };
     },
     stop: async () => {
       stopping.abort();

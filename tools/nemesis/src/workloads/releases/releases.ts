@@ -21,7 +21,7 @@ export type ReleasesOptions = {
 };
 
 const usersCount = 4;
-/** Jobs stay for a week, so their number needs a limit. */
+/** The observer remembers each Job, so their number needs a limit. */
 const changesPerUserMax = 200;
 /** Shorter than some releases, so that changes also queue up behind them. */
 const pauseMsMax = 12_000;
