@@ -6,7 +6,7 @@ import type { Scene } from './scene.ts';
 
 function secret(name: string, keys: string, usedBy: string[], minutes: number): Schemas['Secret'] {
   const changed = { changedAt: ago(minutes), changedBy: 'alice' };
-  return { name, namespace: 'shop', keys: keys.split(' '), usedBy, ...changed };
+  return { name, namespace: 'shop', type: 'Opaque', keys: keys.split(' '), usedBy, ...changed };
 }
 
 const spec = {

@@ -25,6 +25,7 @@ export function deployment(
     namespace: 'shop',
     team: 'shop',
     userId: 'alice',
+    drift: [],
     requestId: 'r1',
     revision: 3 + ((index * 7) % 30),
     changedBy: users[index % users.length] ?? null,
