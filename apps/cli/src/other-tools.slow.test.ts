@@ -35,7 +35,7 @@ beforeAll(async () => {
     CERTIFICATE_ISSUER: 'acme',
   };
   ({ url } = cleanups.adopt(await startPod(database, nats, settings), ({ stop }) => stop()));
-  await eventually(async () => expect(await run('secret list')).toMatch(/^0 /));
+  await eventually(async () => (await run('secret list')).startsWith('0 '));
 }, 240_000);
 
 afterAll(() => cleanups.disposeAsync());

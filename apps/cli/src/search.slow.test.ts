@@ -14,6 +14,7 @@
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
+import { required } from '@windlass/base';
 import {
   eventually,
   kubeRequester,
@@ -115,7 +116,7 @@ it.concurrent.for(seeds)(
   'finds nothing with the seed %i',
   { timeout: searchMs + 600_000 },
   async (seed) => {
-    const lane = worlds[seeds.indexOf(seed)] ?? expect.unreachable();
+    const lane = required(worlds[seeds.indexOf(seed)], 'a namespace');
     const steps = fc.commands(mixes[seed % mixes.length] ?? [], { maxCommands: 30, size: 'max' });
     let count = 0;
     const property = fc.asyncProperty(anyFields, steps, (fields, sequence) => {

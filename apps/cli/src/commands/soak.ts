@@ -52,20 +52,15 @@ const isLive = (pod: Pods[number]) => pod.deletedAt === null && !hasEnded(pod);
 async function checkPods({ api, endpoint }: Session, name: string, seen: Map<string, Pods>) {
   const { items } = await bodyOf(api.GET('/api/v1/deployments/{id}/pods', withId(name)));
   const earlier = seen.get(name) ?? items;
-  const failure = (text: string, next: string) =>
-    new Failure('change-failed', `${text} during the soak.`, {
-      notes: [`next: ${next}`],
-      podCauses: [],
-    });
   for (const pod of items.filter(({ deletedAt }) => deletedAt === null)) {
     const before = earlier.find((each) => each.name === pod.name);
     if (hasEnded(pod) && !hasEnded(before))
-      throw failure(
+      throw toSoakFailure(
         `The pod ${pod.name} was evicted`,
         commandLine(endpoint, 'get', 'events', { name }),
       );
     if (pod.restarts > (before?.restarts ?? 0))
-      throw failure(
+      throw toSoakFailure(
         `A container of pod ${pod.name} restarted`,
         commandLine(endpoint, 'logs', { name }, '--pod', pod.name, '--previous'),
       );
@@ -76,4 +71,11 @@ async function checkPods({ api, endpoint }: Session, name: string, seen: Map<str
       `All pods of ${formatIdentifier(name)} were stopped during the soak.`,
     );
   seen.set(name, items);
+}
+
+function toSoakFailure(text: string, next: string): Failure {
+  return new Failure('change-failed', `${text} during the soak.`, {
+    notes: [`next: ${next}`],
+    podCauses: [],
+  });
 }

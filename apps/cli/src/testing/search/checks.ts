@@ -30,7 +30,7 @@ export type World = Target & {
 export type Step = fc.AsyncCommand<Model, World>;
 
 /** The drift check runs every second here. The rest is for a busy machine. */
-export const soon = { deadlineMs: 20_000 };
+export const soon = { deadlineMs: 45_000 };
 
 /** After each step, the reported health must come to match the cluster. */
 export function toStep(

@@ -165,25 +165,23 @@ const setSecret = toStep('secret set', async (model, world, file) => {
   await settle(model, world, result, file, []);
 });
 
-const exportAndApply = toStep(
-  'export, and apply that',
-  async (model, world, file) => {
-    const read = async () =>
-      (await list<Deployment>(world, 'deployments'))[0]?.metadata.annotations?.[
-        'deployment.kubernetes.io/revision'
-      ];
-    const before = await read();
-    const { stdout } = await windlass(world, `export ${world.name}`);
-    await settle(model, world, await windlass(world, 'apply -f -', stdout), file);
-    // A new webhook changes the pods at any write.
-    if (world.admission.active.size === 0)
-      expect(await read(), 'check 3: an export restarts nothing').toBe(before);
-    // The spec now has what others have added.
-    Object.assign(model, { previous: null, hasWorked: false });
-    await applyFile(model, world, file);
-  },
-  ({ isDamaged }) => !isDamaged,
-);
+async function applyExport(model: Model, world: World, file: File) {
+  const read = async () =>
+    (await list<Deployment>(world, 'deployments'))[0]?.metadata.annotations?.[
+      'deployment.kubernetes.io/revision'
+    ];
+  const before = await read();
+  const { stdout } = await windlass(world, `export ${world.name}`);
+  await settle(model, world, await windlass(world, 'apply -f -', stdout), file);
+  // A new webhook changes the pods at any write.
+  if (world.admission.active.size === 0)
+    expect(await read(), 'check 3: an export restarts nothing').toBe(before);
+  // The spec now has what others have added.
+  Object.assign(model, { previous: null, hasWorked: false });
+  await applyFile(model, world, file);
+}
+
+const exportAndApply = toStep('export, and apply that', applyExport, ({ isDamaged }) => !isDamaged);
 
 const recreate = toStep(
   'delete, and apply again',
