@@ -179,6 +179,36 @@ it('grows a claim, and never shrinks, shares or deletes it', async () => {
   );
 });
 
+it('keeps the pods that keep a deleted claim alive', async () => {
+  await apply('doomed', stored('doomed'));
+  await send('PATCH', 'persistentvolumeclaims', 'doomed', {
+    metadata: { finalizers: ['example.com/in-use'] },
+  });
+  await send('DELETE', 'persistentvolumeclaims', 'doomed');
+  expect(await apply('doomed', stored('doomed'))).toMatch(/^3 .*is being deleted/s);
+  expect(await run('why doomed')).toContain('Copy its data now');
+  expect(await run('restart doomed')).toMatch(/^1 .*would lose its data/s);
+  await send('PATCH', 'persistentvolumeclaims', 'doomed', { metadata: { finalizers: null } });
+});
+
+it('repairs a Service that points elsewhere, and reports forged files', async () => {
+  const spec = { ...exposed('forged'), files: [{ path: '/a', content: 'ours' }] };
+  await apply('forged', spec);
+  await send('PATCH', 'services', 'forged', {
+    spec: { type: 'ExternalName', externalName: 'a.test' },
+  });
+  await apply('forged', spec);
+  expect((await send('GET', 'services', 'forged')).spec.type).toBe('ClusterIP');
+  const [{ metadata }] = (await send('GET', 'configmaps', '?labelSelector=windlass.dev/files'))
+    .items;
+  await send('DELETE', 'configmaps', metadata.name);
+  await send('POST', 'configmaps', '', {
+    metadata: { ...metadata, resourceVersion: '' },
+    data: { 'file-0': 'theirs' },
+  });
+  expect(await apply('forged', spec)).toMatch(/^3 .*was replaced/s);
+});
+
 it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', async () => {
   const authority = await testAuthority('test');
   const [own, other] = [await authority.issue('a'), await authority.issue('b')];
@@ -201,6 +231,9 @@ it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', 
     return [metadata.annotations['cert-manager.io/cluster-issuer'], spec.tls[0].secretName];
   };
   expect(await applyWith({})).toEqual(['acme', 'tls-windlass-tls']);
+  expect(await apply('tls', exposed('tls', { tlsSecret: 'pull' }))).toMatch(
+    /^1 .*with a certificate/s,
+  );
   expect(await applyWith({ tlsSecret: 'cert' })).toEqual([undefined, 'cert']);
   expect(await run('secret delete cert --yes')).toContain('is used by tls');
   expect(await applyWith({})).toEqual(['acme', 'tls-windlass-tls']);

@@ -70,6 +70,7 @@ beforeAll(async () => {
   for (const [namespace, admission] of admissions) {
     const world = { kube, namespace, name: '', url, admission, source };
     await eventually(async () => (await windlass(world, 'secret set keys KEY', 'a')).code === 0);
+    await windlass(world, 'secret set certificate tls.crt', 'a');
     worlds.push(world);
   }
 }, 240_000);

@@ -58,7 +58,7 @@ export async function putDeployment(
     const first = await updateExisting(deps, command, input, { ...body, identifier }, null);
     if (first?.kind !== 'unchanged') return first;
     // Outside of the transaction, which must not wait for the cluster.
-    const drifted = (await hasDrifted(deps, first.request)) ? [first.request.revision] : [];
+    const drifted = (await hasDrifted(deps, first.request, body)) ? [first.request.revision] : [];
     return updateExisting(deps, command, input, { ...body, identifier }, drifted);
   };
   let outcome = await update();
@@ -127,7 +127,11 @@ function updateExisting(
 }
 
 /** If the cluster doesn't respond, this is true, so that a worker checks it. */
-async function hasDrifted(deps: DeploymentDeps, request: RequestRecord): Promise<boolean> {
+async function hasDrifted(
+  deps: DeploymentDeps,
+  request: RequestRecord,
+  { service }: PutBody,
+): Promise<boolean> {
   const { kube, requests } = deps;
   const { id, identifier, revision, spec, status } = request;
   if (status !== RequestStatus.Success) return false;
@@ -143,6 +147,8 @@ async function hasDrifted(deps: DeploymentDeps, request: RequestRecord): Promise
     ...request,
     identity,
     operation: Operation.Update,
+    // An explicit ClusterIP equals the default, but also undoes a change of the type.
+    spec: { ...spec, ...(service && { service }) },
     patch: null,
     applied: { revision, spec },
     uid: seen?.uid ?? null,

@@ -33,10 +33,13 @@ import {
   classifyKubeError,
   type Deployment,
   deployments,
+  findObject,
   type Ingress,
+  isDenied,
   KubeError,
   type KubeObject,
   type PodTemplate,
+  secrets,
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
 import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
@@ -177,6 +180,29 @@ async function checkLostHost(
   return toPermanent(FailureCode.PolicyViolation, message);
 }
 
+/** With a misspelt name, the controller would serve its default certificate. Needs `rbac.secrets`. */
+async function checkCertificate(
+  { kube, signal }: AttemptDeps,
+  { namespace, operation, spec, applied }: ClaimedRevision,
+): Promise<AttemptOutcome | null> {
+  const name = spec.ingress?.tlsSecret;
+  const isNew =
+    name !== applied?.spec.ingress?.tlsSecret &&
+    !['DELETE', 'ADOPT', 'UNADOPT'].includes(operation);
+  if (name === undefined || !isNew) return null;
+  try {
+    if ((await findObject(kube, secrets, { namespace, name, signal }))?.data?.['tls.crt'])
+      return null;
+  } catch (error) {
+    if (isDenied(error)) return null;
+    throw error;
+  }
+  return toPermanent(
+    FailureCode.ObjectMissing,
+    `ingress.tlsSecret must name a secret with a certificate in tls.crt, not ${name}.`,
+  );
+}
+
 async function readAndPlan(
   deps: AttemptDeps,
   claim: ClaimedRevision,
@@ -207,8 +233,9 @@ async function readAndPlan(
   const plan = planRevision(change, unexpectedSpec === null ? state : { ...state, unexpectedSpec });
   if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
-  const lostHost = await checkLostHost(deps, claim, state, plan.calls);
-  if (lostHost !== null) return lostHost;
+  const rejected =
+    (await checkLostHost(deps, claim, state, plan.calls)) ?? (await checkCertificate(deps, claim));
+  if (rejected !== null) return rejected;
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
   if (!(await deps.holdsClaim())) return nothingToDo;
   return { kind: 'planned', change, state, calls: plan.calls };

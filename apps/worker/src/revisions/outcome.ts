@@ -25,7 +25,7 @@ export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 export const FailureCode = {
   /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',
-  /** An adopted Deployment was deleted with another tool. */
+  /** An adopted Deployment was deleted with another tool, or a certificate doesn't exist. */
   ObjectMissing: 'object-missing',
   /** PostgreSQL has lost later revisions, which the cluster has. */
   RecordsOutdated: 'records-outdated',

@@ -17,6 +17,7 @@ import {
   type DeploymentSpec,
   type DesiredChange,
   dependentRows,
+  filesLabel,
   findFilesName,
   formatJobSelector,
   formerTemplate,
@@ -140,7 +141,15 @@ export async function listNamespace(
     const items = isMetadata
       ? await kube.listMetadata(resources[kind], scope)
       : (await kube.listAll(resources[kind], scope)).items;
-    return new Map(items.map((item) => [item.metadata.name, item]));
+    const byName = new Map(items.map((item) => [item.metadata.name, item]));
+    // The contents of files are only needed if somebody else has written them, as in a restore.
+    const isCopy = (item: KubeObject) =>
+      item.metadata.labels?.[filesLabel] && !ownsField(item, fieldManager, ['data']);
+    if (kind === 'ConfigMap' && items.some(isCopy)) {
+      const full = await kube.listAll(configMaps, { ...scope, labelSelector: filesLabel });
+      for (const item of full.items) byName.set(item.metadata.name, item);
+    }
+    return byName;
   };
   const rows = dependentRows.filter(({ field }) => specs.some((spec) => spec[field]));
   const [live, ...lists] = await Promise.all([

@@ -63,7 +63,13 @@ const cronJobSchema = Type.Object({
 });
 
 const driftSchema = Type.Object({
-  reason: oneOf('What is wrong.', ['ObjectMissing', 'ObjectChanged', 'AutoscalerInactive']),
+  reason: oneOf('What is wrong.', [
+    'ObjectMissing',
+    'ObjectDeleting',
+    'ObjectReplaced',
+    'ObjectChanged',
+    'AutoscalerInactive',
+  ]),
   kind: Type.String(),
   name: Type.String(),
   message: Type.String(),

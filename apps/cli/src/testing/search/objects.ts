@@ -98,7 +98,7 @@ export async function readFacts(target: Target): Promise<Record<Fact, unknown>> 
     })),
     preStop: lifecycle?.preStop?.sleep?.seconds,
     service: service && {
-      selectsPods: selects(service.spec?.selector),
+      selectsPods: service.spec?.type === 'ClusterIP' && selects(service.spec.selector),
       ports: service.spec?.ports?.map(({ protocol: _protocol, ...port }) => port),
     },
     ingress: ingress && {

@@ -32,6 +32,7 @@ const deletions = (
 const changes: readonly Edit[] = [
   ['services', { spec: { selector: { app: 'wrong' } } }],
   ['services', { spec: { selector: null } }],
+  ['services', { spec: { type: 'ExternalName', externalName: 'wrong.example.com' } }],
   [
     'services',
     { spec: { ports: [{ $patch: 'replace' }, { name: 'http', port: 80, targetPort: 1 }] } },

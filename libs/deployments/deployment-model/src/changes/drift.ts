@@ -19,7 +19,12 @@ import { type Dependent, listDependents } from './plan-dependents.ts';
 
 /** An object that is missing, was changed by others, or doesn't work. */
 export type Drift = {
-  readonly reason: 'ObjectMissing' | 'ObjectChanged' | 'AutoscalerInactive';
+  readonly reason:
+    | 'ObjectMissing'
+    | 'ObjectDeleting'
+    | 'ObjectReplaced'
+    | 'ObjectChanged'
+    | 'AutoscalerInactive';
   readonly kind: string;
   readonly name: string;
   /** Names fields, but no values. */
@@ -61,15 +66,17 @@ function assess(
     isCritical,
   });
   if (live === null) return toDrift('ObjectMissing', 'was deleted outside of Windlass');
-  if (live.metadata.deletionTimestamp) return toDrift('ObjectMissing', 'is being deleted');
+  if (live.metadata.deletionTimestamp) return toDrift('ObjectDeleting', 'is being deleted');
   if (isShared(row)) return null;
-  if (!canWriteDependent(row, live, applied))
-    return toDrift('ObjectChanged', "was replaced by one that Windlass didn't create");
+  // A ConfigMap is immutable, so one with other contents isn't ours.
+  const hasOtherData = listLostFields({ data: getMember(desired, 'data') }, live).length > 0;
+  if (hasOtherData || !canWriteDependent(row, live, applied))
+    return toDrift('ObjectReplaced', "was replaced by one that Windlass didn't create");
   // Without its owner, it would outlive the deployment.
   const fields = live.metadata.ownerReferences ? [] : ['metadata.ownerReferences'];
   const listLost = (manifest: KubeObject) => {
     const kept = toFields(row.keep?.(manifest, live, false, null) ?? manifest)['spec'];
-    const named = Object.entries(row.toNamed?.(manifest, spec) ?? toFields(kept));
+    const named = Object.entries(row.toNamed?.(manifest, spec, live) ?? toFields(kept));
     const declared = named.map(([key, value]) => [
       key,
       value === null ? getMember(kept, key) : value,

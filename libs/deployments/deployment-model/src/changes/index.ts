@@ -18,6 +18,7 @@ export { findLive } from './plan-dependents.ts';
 export { findUnexpectedRevision } from './plan-deployment.ts';
 export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
+export { filesLabel } from './pod-rows.ts';
 export { predictPods } from './predict-pod.ts';
 export { autoscalerRow } from './scaling-rows.ts';
 export {

@@ -90,7 +90,7 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
    * The fields of the object's `spec` that are set even if they are unchanged; a null replaces the
    * whole field. By default all, if the change names the row's field.
    */
-  toNamed?(manifest: Kind, named: Fields): Fields;
+  toNamed?(manifest: Kind, named: Fields, live: Kind): Fields;
   /** What an adoption changes, besides our labels and annotations. */
   toAdoptPatch?(identity: DeploymentIdentity): Fields;
   /** Whether an object with another name already does the same, so that ours can't be created. */

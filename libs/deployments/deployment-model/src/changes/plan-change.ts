@@ -34,7 +34,7 @@ import {
   toMergedDeployment,
 } from './plan-dependents.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
-import { findClaimConflict } from './volume-claim-row.ts';
+import { findClaimConflict, findDoomedClaim } from './volume-claim-row.ts';
 
 export const Obstacle = {
   /** An object with this name exists, and this installation didn't create it. */
@@ -77,14 +77,14 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
   if (foreign !== null) return foreign;
   const former = findPrivilegeObstacle(change, state);
   if (former !== null) return former;
-  const message = findClaimConflict(change, state);
-  if (message !== null) return { kind: 'obstacle', obstacle: Obstacle.VolumeClaim, message };
   const baseline = findBaseline(change, state);
   const call =
     deployment === null
       ? planCreation(change)
       : planDeployment(change, baseline, deployment, state, findAutoscaledReplicas(change, state));
   const merged = toMergedDeployment(deployment, [call]);
+  const message = findDoomedClaim(state, merged) ?? findClaimConflict(change, state);
+  if (message !== null) return { kind: 'obstacle', obstacle: Obstacle.VolumeClaim, message };
   const dependents = listDependents(change, state, merged);
   const isPaused = merged.spec?.paused === true;
   const calls = planDependents(dependents, call, { change, state, baseline, isPaused });

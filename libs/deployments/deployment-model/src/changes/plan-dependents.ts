@@ -117,7 +117,7 @@ function planWrite({ row, name, desired, live }: Dependent, input: PlanInput): P
         labels: { ...toFields(named['labels']), ...labels },
         annotations: { ...issuer, ...annotations },
       }),
-      spec: row.toNamed?.(desired, named) ?? (named[field] && toFields(desired)['spec']),
+      spec: row.toNamed?.(desired, named, live) ?? (named[field] && toFields(desired)['spec']),
     },
   };
   return toPatchCall(kind, live, toMergePatch(live, merge(live, sides)));

@@ -7,6 +7,8 @@ import { findFilesName, hasFiles, toFilesData, toFilesName } from '../spec/files
 import { type DeploymentIdentity, ownAnnotations, ownLabels } from '../spec/index.ts';
 import type { DependentRow } from './objects.ts';
 
+export const filesLabel = 'windlass.dev/files';
+
 export const filesRow: DependentRow<ConfigMap> = {
   kind: 'ConfigMap',
   field: 'files',
@@ -32,7 +34,7 @@ export const filesRow: DependentRow<ConfigMap> = {
 
 /** Unlike the request ID, the name survives a takeover. */
 function toFilesLabels({ identifier }: DeploymentIdentity) {
-  return { 'windlass.dev/files': shortName(identifier) };
+  return { [filesLabel]: shortName(identifier) };
 }
 
 /** It gets no labels or annotations, because it doesn't belong to the deployment. */

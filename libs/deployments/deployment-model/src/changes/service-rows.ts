@@ -13,10 +13,12 @@ export const serviceRow: DependentRow<Service> = {
     [toService(spec, identity, podSelector(deployment))].filter((each) => each !== null),
   keep: withForeignPorts,
   // The default type must not overwrite a type that was set outside of Windlass.
-  toNamed: ({ spec }, { service }) =>
+  toNamed: ({ spec }, { service }, live) =>
     service
       ? {
           type: toFields(service)['type'],
+          // With this type, requests never reach the pods.
+          ...(live.spec?.type === 'ExternalName' && { type: spec?.type, externalName: null }),
           selector: null,
           ports: spec?.ports?.map((port) => ({ targetPort: port.port, ...port })),
         }

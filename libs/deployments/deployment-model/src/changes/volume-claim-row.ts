@@ -1,5 +1,5 @@
 /** A PersistentVolumeClaim for each item of `volumeClaims`. Windlass never deletes one. */
-import type { PersistentVolumeClaim } from '@windlass/kube-types';
+import type { Deployment, PersistentVolumeClaim } from '@windlass/kube-types';
 import { toSizeNanos } from '../spec/checks/volume-claims.ts';
 import { isEquivalent } from '../spec/index.ts';
 import { toPatchCall } from './calls.ts';
@@ -51,4 +51,17 @@ export function findClaimConflict(
       return must(`storageClassName must be ${liveClass || 'unset'}`);
   }
   return null;
+}
+
+/** Kubernetes only keeps a deleted claim while a pod uses it. Null unless new pods would end that. */
+export function findDoomedClaim(
+  { deployment, dependents }: ClusterState,
+  next: Deployment,
+): string | null {
+  const claim = dependents.PersistentVolumeClaim?.find(
+    ({ metadata }) => metadata.deletionTimestamp,
+  );
+  if (!claim || isEquivalent(deployment?.spec?.template, next.spec?.template, 'template'))
+    return null;
+  return `The PersistentVolumeClaim ${claim.metadata.name} is being deleted, and replacing the pods would lose its data. Copy the data, then scale to 0.`;
 }

@@ -123,6 +123,16 @@ function explainDrift({
         'is missing',
         `${repair}. That doesn't restore ${kind === 'PersistentVolumeClaim' ? 'its data' : 'what others had added to it'}`,
       ],
+      ObjectDeleting: [
+        'is being deleted',
+        kind === 'PersistentVolumeClaim'
+          ? 'Copy its data now: it is lost when its last pod stops'
+          : `${repair}, once it is gone`,
+      ],
+      ObjectReplaced: [
+        'was replaced',
+        "Delete it with kubectl, then apply the deployment's file again",
+      ],
       ObjectChanged: [
         'differs from the spec',
         `${repair}. To keep the change, add it to the file first`,

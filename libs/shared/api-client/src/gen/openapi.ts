@@ -2812,7 +2812,7 @@ export interface components {
                  * @description What is wrong.
                  * @enum {string}
                  */
-                reason: "ObjectMissing" | "ObjectChanged" | "AutoscalerInactive";
+                reason: "ObjectMissing" | "ObjectDeleting" | "ObjectReplaced" | "ObjectChanged" | "AutoscalerInactive";
                 kind: string;
                 name: string;
                 message: string;
