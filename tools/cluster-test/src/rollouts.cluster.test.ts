@@ -97,7 +97,13 @@ it.concurrent("pulls with a secret, and runs the image's ENTRYPOINT with args", 
     terminationGracePeriodSeconds: 1,
     initContainers: [{ name: 'pack', image: images.busybox, command: pack, volumeMounts }],
     containers: [
-      { name: 'serve', image: images.node, command: ['node', '-e', source], env, volumeMounts },
+      {
+        name: 'serve',
+        image: images.node,
+        command: ['node', '--input-type=module', '-e', source],
+        env,
+        volumeMounts,
+      },
     ],
     volumes: [{ name: 'layer', emptyDir: {} }],
   };
@@ -115,7 +121,9 @@ it.concurrent("pulls with a secret, and runs the image's ENTRYPOINT with args", 
     imagePullPolicy: 'Always',
     nodeSelector: { 'kubernetes.io/hostname': node },
   };
-  expect(await deploy('private', app)).toMatch(/^1 .*ImagePull/s);
+  expect(await deploy('private', app)).toMatch(
+    /^1 .*(?:credentials|[Uu]nauthorized|authorization)/s,
+  );
 
   await windlass.pipe(
     password,
