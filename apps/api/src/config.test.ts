@@ -85,6 +85,7 @@ const jwt = { AUTH_MODE: 'jwt', JWT_ISSUER: 'a', JWT_AUDIENCE: 'b', JWT_JWKS_URL
 
 it.each([
   { JWT_GROUPS_CLAIM: 'teams' },
+  { CONSOLE_CLIENT_ID: 'console' },
   { CONSOLE_SCOPE: 'openid' },
   { LOCKS_TOKEN: 'token' },
   { LOCKS_CA_FILE: 'ca.crt' },

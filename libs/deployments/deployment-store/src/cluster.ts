@@ -143,9 +143,7 @@ export async function listNamespace(
       : (await kube.listAll(resources[kind], scope)).items;
     const byName = new Map(items.map((item) => [item.metadata.name, item]));
     // The contents of files are only needed if somebody else has written them, as in a restore.
-    const isCopy = (item: KubeObject) =>
-      item.metadata.labels?.[filesLabel] && !ownsField(item, fieldManager, ['data']);
-    if (kind === 'ConfigMap' && items.some(isCopy)) {
+    if (kind === 'ConfigMap' && items.some(isCopyOfFiles)) {
       const full = await kube.listAll(configMaps, { ...scope, labelSelector: filesLabel });
       for (const item of full.items) byName.set(item.metadata.name, item);
     }
@@ -165,6 +163,10 @@ export async function listNamespace(
     const dependents: Dependents = Object.fromEntries(entries);
     return { deployment, dependents };
   };
+}
+
+function isCopyOfFiles(item: KubeObject): boolean {
+  return filesLabel in (item.metadata.labels ?? {}) && !ownsField(item, fieldManager, ['data']);
 }
 
 async function readKinds(
