@@ -349,6 +349,7 @@ const withoutRows = [
   'GET /api/v1/overview',
   'GET /api/v1/why/{name}',
   'GET /api/v1/unknown-objects',
+  'GET /api/v1/login',
   'GET /api/v1/ping',
   'GET /api/v1/me',
   'GET /api/v1/databases/engines',

@@ -180,7 +180,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     overview: buildOverviewReader(deps, { inspectNats: messaging.inspect, locks, streams }),
     journal,
     nowMs,
-    access: createAccess(settings, nowMs),
+    access: createAccess(settings, nowMs, deps),
     console: toConsoleOptions(settings),
     teams,
     namespaces: { ...rules, defaultNamespace: settings.defaultNamespace },

@@ -4,6 +4,9 @@ import { settings } from './config.ts';
 
 const database = { DATABASE_URL: 'postgres://u:p@127.0.0.1/db' };
 
+const JWT_ISSUERS = '[{"url": "kubernetes", "audience": "windlass"}]';
+const jwt = { AUTH_MODE: 'jwt', JWT_ISSUERS };
+
 function listProblems(env: Readonly<Record<string, string>>): readonly string[] {
   const parsed = parseSettings(settings, { ...database, ...env });
   return parsed.ok ? [] : parsed.error.map((problem) => problem.env);
@@ -25,15 +28,7 @@ describe('the settings', () => {
   it.each([
     ['a range of proxies', { TRUSTED_PROXIES: '10.0.0.0/8' }],
     ['a shared secret', { PROXY_SHARED_SECRET: 'a secret of some length' }],
-    [
-      'jwt mode',
-      {
-        AUTH_MODE: 'jwt',
-        JWT_ISSUER: 'https://id.example.com',
-        JWT_AUDIENCE: 'windlass',
-        JWT_JWKS_URL: 'https://id.example.com/keys',
-      },
-    ],
+    ['jwt mode', jwt],
   ])('allow all addresses with %s', (_what, env) => {
     expect(listProblems({ HTTP_HOST: '0.0.0.0', ...env })).toEqual([]);
   });
@@ -41,8 +36,6 @@ describe('the settings', () => {
   it.each([
     ['TRUSTED_PROXIES', { TRUSTED_PROXIES: '0.0.0.0/0' }],
     ['TRUSTED_PROXIES', { TRUSTED_PROXIES: '10.0.0.1,::/0', AUTH_MODE: 'header' }],
-    ['AUTH_MODE', { JWT_ISSUER: 'https://id.example.com' }],
-    ['AUTH_MODE', { TRUSTED_PROXIES: '10.0.0.1', JWT_JWKS_URL: 'https://id.example.com/keys' }],
     ['ADMIN_USERS', { ADMIN_USERS: 'CN=root,OU=People' }],
     ['VIEWER_USERS', { VIEWER_USERS: 'uid=ada, dc=acme' }],
     ['ALLOWED_HOSTS', { ALLOWED_HOSTS: 'localhost,https://windlass.example.com' }],
@@ -67,32 +60,37 @@ describe('the settings', () => {
     expect([...listProblems(env)].sort()).toEqual(expected);
   });
 
-  it('need issuer, audience and keys in jwt mode, and keys over https', () => {
-    expect(listProblems({ AUTH_MODE: 'jwt' })).toEqual([
-      'JWT_ISSUER',
-      'JWT_AUDIENCE',
-      'JWT_JWKS_URL',
-    ]);
-    const env = { AUTH_MODE: 'jwt', JWT_ISSUER: 'i', JWT_AUDIENCE: 'a' };
-    expect(listProblems({ ...env, JWT_JWKS_URL: 'http://id.example.com/keys' })).toEqual([
-      'JWT_JWKS_URL',
-    ]);
-    expect(listProblems({ ...env, JWT_JWKS_URL: 'http://127.0.0.1:9/keys' })).toEqual([]);
+  it('need an issuer in jwt mode', () => {
+    expect(listProblems({ AUTH_MODE: 'jwt' })).toEqual(['JWT_ISSUERS']);
   });
 });
 
-const jwt = { AUTH_MODE: 'jwt', JWT_ISSUER: 'a', JWT_AUDIENCE: 'b', JWT_JWKS_URL: 'https://c' };
-
 it.each([
-  { JWT_GROUPS_CLAIM: 'teams' },
-  { CONSOLE_CLIENT_ID: 'console' },
-  { CONSOLE_SCOPE: 'openid' },
+  { JWT_ISSUERS },
   { LOCKS_TOKEN: 'token' },
   { LOCKS_CA_FILE: 'ca.crt' },
   { ...jwt, GROUPS_HEADER: 'X-Groups' },
   { ...jwt, ALLOWED_HOSTS: 'example.com' },
   { ...jwt, PROXY_SHARED_SECRET: 'a secret of some length' },
-  { ...jwt, JWT_EMAIL_VERIFIED_REQUIRED: 'false' },
 ])('the last setting of %j has no effect, and is rejected', (env) => {
   expect(listProblems(env)).toEqual(Object.keys(env).slice(-1));
+});
+
+const issuer = { url: 'https://id.example.com', audience: 'windlass' };
+const second = { ...issuer, url: 'https://gitlab.com' };
+
+it.each([
+  [issuer, 'must be array'],
+  [[{ url: issuer.url }], '/0 must have required properties audience'],
+  [[{ ...issuer, requiredClaim: {} }], '/0/requiredClaim is not a known field'],
+  [[{ ...issuer, url: 'http://id.example.com' }], '/0/url must be an https URL'],
+  [[issuer, { ...issuer, prefix: 'a:' }], '/1/url is listed twice'],
+  [[issuer, second], '/1/prefix must be unique'],
+  [[{ ...issuer, prefix: 'a:b:' }], '/0/prefix must match'],
+  [[{ ...issuer, prefix: 'system:' }], '/0/prefix is reserved'],
+  [[{ ...second, allowAllUsers: true }], 'anybody can get a token'],
+  [[{ ...issuer, url: 'kubernetes', allowAllUsers: true }], "/0/allowAllUsers can't be set"],
+])('rejects the issuers %j', (issuers, text) => {
+  const env = { ...database, ...jwt, JWT_ISSUERS: JSON.stringify(issuers) };
+  expect(JSON.stringify(parseSettings(settings, env))).toContain(text);
 });

@@ -2,6 +2,7 @@
  * The settings of the API server. No other file reads its environment. The table in README.md is
  * generated from this file. Read next: app.ts.
  */
+
 import {
   defineSettings,
   httpSettings,
@@ -17,13 +18,10 @@ import {
 } from '@windlass/config';
 import { checkImagePattern } from '@windlass/deployment-model';
 import { allowedHostPattern } from './common/auth/allowed-hosts.ts';
+import { issuersSchema, parseIssuers } from './common/auth/issuers.ts';
 import { isAddressRange, isLoopback } from './common/auth/trusted-proxies.ts';
 import { lockSettings, lockTlsProblems } from './locks/settings.ts';
-import {
-  consoleRegionProblems,
-  consoleSettings,
-  consoleSignInProblems,
-} from './site/console/settings.ts';
+import { consoleRegionProblems, consoleSettings } from './site/console/settings.ts';
 
 /** Shorter secrets are too easy to guess. */
 const sharedSecretLengthMin = 16;
@@ -34,7 +32,7 @@ const accessSettings = {
     values: ['header', 'jwt'],
     default: 'header',
     description:
-      '`header`: a trusted proxy sends the user ID in X-User-ID. `jwt`: clients send bearer tokens from an OpenID Connect provider.',
+      '`header`: a trusted proxy sends the user ID in X-User-ID. `jwt`: clients send bearer tokens from JWT_ISSUERS.',
   }),
   trustedProxies: setting.list({
     env: 'TRUSTED_PROXIES',
@@ -99,59 +97,16 @@ const accessSettings = {
     description:
       "Header with the user's groups, separated by commas or as a JSON list, such as X-Forwarded-Groups (header mode). The proxy must set or remove it in each request. Unset: users have no groups.",
   }),
-  jwtIssuer: setting.string({
-    env: 'JWT_ISSUER',
-    optional: true,
-    description: 'The `iss` that tokens must have. Required in jwt mode.',
-  }),
-  jwtAudience: setting.string({
-    env: 'JWT_AUDIENCE',
-    optional: true,
-    description: 'The `aud` that tokens must have. Required in jwt mode.',
-  }),
-  jwtJwksUrl: setting.url({
-    env: 'JWT_JWKS_URL',
-    protocols: ['https:', 'http:'],
-    optional: true,
-    description:
-      "URL of the provider's key set. Required in jwt mode. Must be https, except on loopback.",
-  }),
-  jwtIdTokensAllowed: setting.boolean({
-    env: 'JWT_ID_TOKENS_ALLOWED',
-    needs: ['AUTH_MODE=jwt'],
-    default: false,
-    description:
-      'Also accept ID tokens, which oauth2-proxy sends, and which Dex also uses as access tokens. Every app that gets ID tokens with this audience can then act as its users.',
-  }),
-  jwtUserClaim: setting.string({
-    env: 'JWT_USER_CLAIM',
-    needs: ['AUTH_MODE=jwt'],
-    default: 'sub',
-    maxLength: 128,
-    description: 'Claim with the user ID. `a.b` is the field `b` of the claim `a`.',
-  }),
-  jwtEmailVerifiedRequired: setting.boolean({
-    env: 'JWT_EMAIL_VERIFIED_REQUIRED',
-    needs: ['JWT_USER_CLAIM'],
-    default: true,
-    description:
-      "With `JWT_USER_CLAIM=email`, rejects tokens without `email_verified`. Turn it off only if your provider never sends this claim, and users can't choose their address.",
-  }),
-  jwtRolesClaim: setting.string({
-    env: 'JWT_ROLES_CLAIM',
-    needs: ['AUTH_MODE=jwt'],
-    default: 'roles',
-    maxLength: 128,
-    description:
-      'Claim with the roles, such as `realm_access.roles`: a list, or a string with spaces.',
-  }),
-  jwtGroupsClaim: setting.string({
-    env: 'JWT_GROUPS_CLAIM',
-    needs: ['AUTH_MODE=jwt'],
-    default: 'groups',
-    maxLength: 128,
-    description: "Claim with the groups, which determine the user's teams: a list, or one group.",
-  }),
+  jwtIssuers: setting.objects(
+    {
+      env: 'JWT_ISSUERS',
+      needs: ['AUTH_MODE=jwt'],
+      schema: issuersSchema,
+      description:
+        'Issuers whose tokens are accepted, such as `[{"url": "kubernetes", "audience": "windlass"}]`. docs/authentication.md lists the fields.',
+    },
+    parseIssuers,
+  ),
 };
 
 const safetySettings = {
@@ -289,8 +244,6 @@ const safetySettings = {
   }),
 };
 
-const streamSettings = {};
-
 export const settings = defineSettings(
   'api',
   'REST API of the deployment manager: accepts requests, stores them, and passes them to the worker.',
@@ -299,7 +252,6 @@ export const settings = defineSettings(
     ...accessSettings,
     ...consoleSettings,
     ...safetySettings,
-    ...streamSettings,
     ...lockSettings,
     ...postgresSettings,
     ...natsSettings,
@@ -313,8 +265,11 @@ export const settings = defineSettings(
       rule(['authMode', 'httpHost', 'trustedProxies', 'proxySharedSecret'], headerModeProblems),
       rule(['trustedProxies'], addressProblems),
       rule(['imageAllowList'], imagePatternProblems),
-      rule(['authMode', 'jwtIssuer', 'jwtAudience', 'jwtJwksUrl'], jwtModeProblems),
-      rule(['authMode', 'jwtIssuer', 'consoleClientId'], consoleSignInProblems),
+      rule(['authMode', 'jwtIssuers'], ({ authMode, jwtIssuers }) =>
+        authMode === 'jwt' && jwtIssuers.length === 0
+          ? [{ env: 'JWT_ISSUERS', message: 'must have an issuer in jwt mode' }]
+          : [],
+      ),
       rule(['consoleRegions'], consoleRegionProblems),
       rule(['locksCaFile', 'locksCertFile', 'locksKeyFile'], lockTlsProblems),
     ],
@@ -356,31 +311,4 @@ function imagePatternProblems(given: {
     if (problem === null) return [];
     return [{ env: 'IMAGE_ALLOW_LIST', message: `${JSON.stringify(pattern)} ${problem}` }];
   });
-}
-
-function jwtModeProblems(given: {
-  readonly authMode: 'header' | 'jwt';
-  readonly jwtIssuer: string | null;
-  readonly jwtAudience: string | null;
-  readonly jwtJwksUrl: string | null;
-}): readonly SettingProblem[] {
-  const required = {
-    JWT_ISSUER: given.jwtIssuer,
-    JWT_AUDIENCE: given.jwtAudience,
-    JWT_JWKS_URL: given.jwtJwksUrl,
-  };
-  if (given.authMode === 'header') {
-    const [found] = Object.entries(required).find(([, value]) => value !== null) ?? [];
-    if (found === undefined) return [];
-    const message = `must be jwt if ${found} is set: in header mode, the API ignores tokens and trusts X-User-ID`;
-    return [{ env: 'AUTH_MODE', message }];
-  }
-  const problems: SettingProblem[] = Object.entries(required)
-    .filter(([, value]) => value === null)
-    .map(([env]) => ({ env, message: 'must be set in jwt mode' }));
-  const url = given.jwtJwksUrl === null ? null : new URL(given.jwtJwksUrl);
-  if (url?.protocol === 'http:' && !isLoopback(url.hostname)) {
-    problems.push({ env: 'JWT_JWKS_URL', message: 'must be https, except on loopback' });
-  }
-  return problems;
 }

@@ -45,7 +45,7 @@ it('every operation has a unique ID, a summary, a tag and a problem document', a
   for (const operation of operations) {
     expect(operation.summary).not.toBe('');
     expect(operation.tags).toHaveLength(1);
-    if (operation.operationId === 'ping') continue;
+    if (['ping', 'getLoginMethod'].includes(operation.operationId)) continue;
     expect(operation.responses['401']?.content).toHaveProperty('application/problem+json');
   }
 }, 120_000);

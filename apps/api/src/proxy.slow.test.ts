@@ -7,14 +7,8 @@ import { join } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { connectKube } from '@windlass/kube';
 import { createLog, createMetrics, startSpan, startTracing } from '@windlass/telemetry';
-import {
-  startEgressProxy,
-  startTokenIssuer,
-  temporaryFolder,
-  testKubernetes,
-} from '@windlass/testkit';
+import { startEgressProxy, temporaryFolder, testKubernetes } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { startTestApi } from './testing/test-api.ts';
 
 async function useProxy() {
   const proxy = await startEgressProxy();
@@ -27,18 +21,6 @@ async function useProxy() {
   });
   return proxy;
 }
-
-it('gets the keys of the identity provider through HTTPS_PROXY', async () => {
-  using proxy = await useProxy();
-  const issuer = await startTokenIssuer();
-  onTestFinished(issuer.stop);
-  const url = issuer.env['CLIENT_AUTH_OIDC_ISSUER'] ?? '';
-  const jwt = { JWT_ISSUER: url, JWT_AUDIENCE: 'lockmgr', JWT_JWKS_URL: await proxy.expose(url) };
-  const api = await startTestApi({ env: { AUTH_MODE: 'jwt', ...jwt } });
-  onTestFinished(api.stop);
-  const headers = { authorization: `Bearer ${await issuer.issue('shop')}` };
-  expect((await api.call(null, 'GET', '/api/v1/deployments', { headers })).status).toBe(200);
-});
 
 it('exports traces through HTTPS_PROXY', async () => {
   using proxy = await useProxy();

@@ -12,6 +12,7 @@ import { auditRejections, type RejectionAudit } from './audit/rejections.ts';
 import { auditSchemas, listAuditRoute } from './audit/route.ts';
 import type { Access } from './common/auth/authenticate.ts';
 import { guardRoutes } from './common/auth/guard.ts';
+import { loginRoute } from './common/auth/login-route.ts';
 import type { ApiServer } from './common/http/api-server.ts';
 import { pingRoute } from './common/http/ping.ts';
 import { toRelativeUrl } from './common/http/relative-url.ts';
@@ -102,6 +103,7 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   serveStartPage(server);
   serveRunbooks(server);
   await serveConsole(server, options.console, options.access);
+  loginRoute(server.withTypeProvider<TypeBoxTypeProvider>(), options.access.describeLogin);
   pingRoute(server.withTypeProvider<TypeBoxTypeProvider>(), options.nowMs);
   await server.register(async (api) => {
     api.decorateRequest('caller');

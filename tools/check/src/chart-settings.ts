@@ -151,7 +151,7 @@ export function chartValues(definition: SettingsDefinition<AnySettings>): readon
       const schema = { $ref: '#/definitions/source' };
       return { path: `files.${setting.env}`, setting, schema, form: fileForm, fallback };
     }
-    const schema = valueSchema(setting.type);
+    const schema: Json = JSON.parse(JSON.stringify(setting.schema ?? valueSchema(setting.type)));
     return { path: `settings.${setting.env}`, setting, schema, form: setting.type, fallback };
   });
 }

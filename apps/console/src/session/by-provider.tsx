@@ -1,5 +1,5 @@
 /** Sign-in on the login page of an OpenID Connect provider. Read next: oidc.ts. */
-import { Button } from '@mantine/core';
+import { Anchor, Button } from '@mantine/core';
 import { getErrorMessage } from '@windlass/base';
 import { type ReactNode, useEffect, useState } from 'react';
 import { Notice } from './notice.tsx';
@@ -50,6 +50,7 @@ export function ByProvider({ provider, regions, children }: ByProviderProps) {
       return (
         <Notice title="Sign-in failed" problem={state.problem}>
           {again}
+          <Anchor href="?login=token">Sign in with a token</Anchor>
         </Notice>
       );
     case 'signed-out':

@@ -8,10 +8,7 @@ export type Provider = {
 };
 
 export type ConsoleSettings = {
-  readonly signIn:
-    | { readonly kind: 'proxy' }
-    | { readonly kind: 'name' }
-    | ({ readonly kind: 'provider' } & Provider);
+  readonly signIn: { readonly kind: 'proxy' | 'name' | 'token'; readonly provider?: Provider };
   readonly regions: readonly { readonly name: string; readonly url: string }[];
 };
 

@@ -1,7 +1,7 @@
 /** Signs the user in as the API requires, and then shows its children. */
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { ByName } from './by-name.tsx';
+import { ByInput, prefersToken } from './by-input.tsx';
 import { ByProvider } from './by-provider.tsx';
 import { Notice } from './notice.tsx';
 import { readSettings } from './settings.ts';
@@ -21,23 +21,9 @@ export function SignIn({ children }: { readonly children: ReactNode }) {
     if (errorUpdateCount === 0) return null;
     return <Notice title="No connection" problem="The API is unreachable. Retrying…" />;
   }
-  const { signIn, regions } = settings;
-  switch (signIn.kind) {
-    case 'proxy':
-      return (
-        <SignedIn credentials={noCredentials} regions={regions} signOut={null}>
-          {children}
-        </SignedIn>
-      );
-    case 'name':
-      return <ByName regions={regions}>{children}</ByName>;
-    case 'provider':
-      return (
-        <ByProvider provider={signIn} regions={regions}>
-          {children}
-        </ByProvider>
-      );
-    default:
-      return signIn satisfies never;
-  }
+  const { kind, provider } = settings.signIn;
+  const props = { regions: settings.regions, children };
+  if (kind === 'proxy') return <SignedIn credentials={noCredentials} signOut={null} {...props} />;
+  if (provider === undefined || prefersToken) return <ByInput kind={kind} {...props} />;
+  return <ByProvider provider={provider} {...props} />;
 }

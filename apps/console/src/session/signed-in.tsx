@@ -99,7 +99,7 @@ function NoSession({
     <Notice title="Access denied" problem={problem.detail}>
       {signOut === null && (
         <Text>
-          The console needs a proxy that signs you in, or CONSOLE_CLIENT_ID in the API's settings.
+          The console needs a proxy that signs you in, or AUTH_MODE=jwt in the API's settings.
         </Text>
       )}
       <Button variant="filled" onClick={signOut ?? (() => location.reload())}>

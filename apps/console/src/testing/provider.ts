@@ -1,8 +1,8 @@
-/** A real OpenID Connect provider, set up as docs/console.md says. */
+/** A real OpenID Connect provider, set up as docs/authentication.md says. */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Provider } from 'oidc-provider';
+import { interactionPolicy, Provider } from 'oidc-provider';
 
 const audience = 'https://windlass.example.com';
 
@@ -10,27 +10,39 @@ export async function startProvider(apiUrl: string) {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  // Only a native client can use any port on loopback. By default, it would prompt at each login.
+  const policy = interactionPolicy.base();
+  policy.get('consent')?.checks.remove('native_client_prompt');
   const provider = new Provider(issuer, {
     clients: [
       {
         client_id: 'console',
         token_endpoint_auth_method: 'none',
-        grant_types: ['authorization_code', 'refresh_token'],
-        redirect_uris: [`${apiUrl}/console/`],
+        grant_types: [
+          'authorization_code',
+          'refresh_token',
+          'urn:ietf:params:oauth:grant-type:device_code',
+        ],
+        application_type: 'native',
+        redirect_uris: [`${apiUrl}/console/`, 'http://127.0.0.1/callback'],
       },
     ],
     clientBasedCORS: (_context, origin) => origin === new URL(apiUrl).origin,
     issueRefreshToken: () => true,
+    interactions: { policy },
     findAccount: (_context, accountId) => ({ accountId, claims: () => ({ sub: accountId }) }),
     ttl: {
       AccessToken: 600,
       IdToken: 3_600,
       RefreshToken: 3_600,
+      DeviceCode: 600,
       Grant: 3_600,
       Interaction: 3_600,
       Session: 3_600,
     },
     features: {
+      deviceFlow: { enabled: true },
+      revocation: { enabled: true },
       devInteractions: { enabled: false },
       resourceIndicators: {
         defaultResource: () => audience,
@@ -45,15 +57,11 @@ export async function startProvider(apiUrl: string) {
       ? logIn(provider, request, response)
       : handle(request, response));
   });
+  const entry = { url: issuer, audience, clientId: 'console' };
   return {
-    issuer,
-    env: {
-      AUTH_MODE: 'jwt',
-      JWT_ISSUER: issuer,
-      JWT_AUDIENCE: audience,
-      JWT_JWKS_URL: `${issuer}/jwks`,
-      CONSOLE_CLIENT_ID: 'console',
-    },
+    entry,
+    events: provider,
+    env: { AUTH_MODE: 'jwt', JWT_ISSUERS: JSON.stringify([entry]) },
     stop: () => {
       server.closeAllConnections();
       server.close();
@@ -75,7 +83,7 @@ async function logIn(
     await provider.interactionFinished(request, response, { error: 'access_denied' });
   } else {
     const grant = new provider.Grant({ accountId: choice, clientId: 'console' });
-    grant.addOIDCScope('openid profile email');
+    grant.addOIDCScope('openid profile email offline_access');
     grant.addResourceScope(audience, 'openid');
     const result = { login: { accountId: choice }, consent: { grantId: await grant.save() } };
     await provider.interactionFinished(request, response, result);

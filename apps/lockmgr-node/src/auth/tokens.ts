@@ -2,15 +2,18 @@
  * Verifies the tokens of clients: those of Kubernetes' service accounts, and those of one other
  * OpenID Connect issuer. Each token is verified once, and then cached until it expires.
  *
- * Read next: issuer.ts (the keys), rights.ts (what a client may do), ../services/callers.ts.
+ * Read next: issuers.ts (the keys), rights.ts (what a client may do), ../services/callers.ts.
  */
+
 import { status } from '@grpc/grpc-js';
 import { isObject } from '@windlass/base';
 import { GrpcError } from '@windlass/grpc';
+import { LockCode } from '@windlass/lock-wire';
 import { decodeJwt, errors, type JWTPayload } from 'jose';
 import { tenantPattern } from '../base/client-auth-settings.ts';
 import type { LockmgrDeps } from '../base/deps.ts';
-import { Issuer } from './issuer.ts';
+import { LockFailure } from '../base/lock-failure.ts';
+import { startIssuers } from './issuers.ts';
 import type { Identity } from './rights.ts';
 
 /** About 15 MB. Further tokens replace the oldest ones, which are then verified again. */
@@ -18,9 +21,6 @@ const cachedTokensMax = 10_000;
 
 /** Identities are stored with each session, and shown in lists. */
 const nameLengthMax = 255;
-
-/** The audience of the projected tokens. Tokens for the API server itself aren't accepted. */
-const kubernetesAudience = 'lockmgr';
 
 export type VerifiedToken = Identity & { readonly expiresAtMs: number };
 
@@ -34,44 +34,25 @@ export type Tokens = {
 };
 
 /** The data folder must exist. */
-export async function openTokens({ log, lifetime, settings }: LockmgrDeps): Promise<Tokens> {
-  const { dataFolder, kubernetesUrl, oidcIssuer, oidcTenantClaim, readers, regionId } = settings;
+export async function openTokens(deps: LockmgrDeps): Promise<Tokens> {
+  const { kubernetesUrl, oidcIssuer, oidcTenantClaim, readers, regionId } = deps.settings;
   const cache = new Map<string, VerifiedToken>();
   const ready = Promise.withResolvers<void>();
-  const onKeys = () => {
+  const { kubernetes, oidc } = await startIssuers(deps, () => {
     cache.clear();
     ready.resolve();
-  };
-  const start = async (source: ConstructorParameters<typeof Issuer>[0]) => {
-    const issuer = new Issuer(source, { dataFolder, log, onKeys });
-    await issuer.load();
-    issuer.watch(lifetime.signal).catch(lifetime.fail);
-    return issuer;
-  };
-  const kubernetes =
-    kubernetesUrl === null
-      ? null
-      : await start({
-          name: 'kubernetes',
-          url: kubernetesUrl,
-          // Its `jwks_uri` is often an address outside the cluster.
-          keysUrl: `${kubernetesUrl.replace(/\/$/, '')}/openid/v1/jwks`,
-          audience: kubernetesAudience,
-          caFile: settings.kubernetesCaFile,
-          getToken: () => settings.kubernetesToken,
-        });
-  const oidc =
-    oidcIssuer === null
-      ? null
-      : await start({ name: 'oidc', url: oidcIssuer, audience: settings.oidcAudience });
+  });
 
   async function verify(token: string): Promise<VerifiedToken> {
     const isOidc = decodeJwt(token).iss === oidcIssuer;
     const issuer = isOidc ? oidc : kubernetes;
     if (issuer === null) throw invalidToken('unexpected "iss" claim value');
-    const payload = await issuer.verify(token);
+    const payload = (await issuer.verify(token))?.payload;
+    if (payload === undefined) {
+      const message = `the token can't be verified, because this node can't get the public keys from ${isOidc ? oidcIssuer : kubernetesUrl}`;
+      throw new LockFailure(LockCode.Unavailable, message);
+    }
     const expiresAtMs = (payload.exp ?? 0) * 1000;
-    if (expiresAtMs <= Date.now()) throw invalidToken('it has expired');
     const tenant = isOidc ? payload[oidcTenantClaim] : getNamespace(payload);
     if (typeof tenant !== 'string' || !tenantPattern.test(tenant)) {
       const claim = isOidc ? oidcTenantClaim : 'kubernetes.io';

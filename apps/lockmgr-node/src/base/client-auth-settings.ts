@@ -39,7 +39,7 @@ export const clientAuthSettings = {
     protocols: ['https:', 'http:'],
     optional: true,
     description:
-      'OpenID Connect issuer whose tokens are also accepted, for clients outside Kubernetes.',
+      'OpenID Connect issuer whose tokens are also accepted, for clients outside Kubernetes. Must be https, except on loopback.',
   }),
   oidcAudience: setting.string({
     env: 'CLIENT_AUTH_OIDC_AUDIENCE',

@@ -21,6 +21,8 @@ export type Setting<Value> = {
   readonly secret: boolean;
   /** Has an effect only if one of these holds: `MODE=jwt`, `URL` (is set), `!URL` (is unset). */
   readonly needs: readonly string[];
+  /** For charts: the JSON Schema of a structured value. */
+  readonly schema?: object;
   /** Parses non-empty text. An error is shown after the variable name. */
   readonly parse: (text: string) => Result<Value, string>;
 };
@@ -184,8 +186,24 @@ function url<const Options extends UrlOptions>(
   });
 }
 
+/** A JSON list of objects, empty by default. `parse` checks it against the JSON Schema, and more. */
+function objects<Item>(
+  options: Common & { readonly schema: object },
+  parse: (value: unknown) => Result<readonly Item[], string>,
+): Setting<readonly Item[]> {
+  const parseText = (text: string) => {
+    try {
+      return parse(JSON.parse(text));
+    } catch {
+      return fail(`must be a JSON list, not ${quote(text)}`);
+    }
+  };
+  const built = build({ ...options, default: [] }, 'text', 'JSON list', false, () => '', parseText);
+  return { ...built, schema: options.schema };
+}
+
 /** Functions that create settings: `setting.integer({ env: 'HTTP_PORT', default: 8000, … })`. */
-export const setting = { string, secret, integer, durationMs, boolean, oneOf, list, url };
+export const setting = { string, secret, integer, durationMs, boolean, oneOf, list, url, objects };
 
 function build<Value, Options extends Common & Presence<Value>>(
   options: Options,

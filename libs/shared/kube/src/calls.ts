@@ -250,6 +250,15 @@ export const versionCall: Call<KubeVersion> = {
   isExpected: (info): info is KubeVersion => has(info, 'gitVersion') && Boolean(info.gitVersion),
 };
 
+export function documentCall(path: string): Call<string> {
+  return {
+    subject: { verb: 'get', resource: path, kind: '', target: '' },
+    method: 'GET',
+    send: ({ readText }) => readText(path, logBytesMax),
+    isExpected: (text) => typeof text === 'string',
+  };
+}
+
 /** Lists the kinds that the API server has for a group and version. */
 export function discoveryCall({ group, version, plural, kind }: Resource): Call<V1APIResourceList> {
   return {

@@ -14,6 +14,7 @@ import {
   type DeleteOptions,
   deleteCall,
   discoveryCall,
+  documentCall,
   type FollowLogOptions,
   followLogsRequest,
   getCall,
@@ -115,6 +116,8 @@ export type KubeClient = {
     resource: Resource,
     options?: { readonly namespace?: string | null } & CallOptions,
   ) => Promise<boolean>;
+  /** Reads a path that isn't a resource, such as /openid/v1/jwks. */
+  readonly getDocument: (path: string, options: CallOptions) => Promise<string>;
   /** For readiness: checks that the API server responds. */
   readonly version: (options?: CallOptions) => Promise<KubeVersion>;
   /** Closes all sockets, even those in use. Calls in flight fail, and so do later ones. */
@@ -159,7 +162,7 @@ function createReadMethods(
   transport: Transport,
 ): Pick<
   KubeClient,
-  'get' | 'list' | 'listAll' | 'listMetadata' | 'podLogs' | 'serves' | 'version'
+  'get' | 'list' | 'listAll' | 'listMetadata' | 'podLogs' | 'serves' | 'version' | 'getDocument'
 > {
   const readAll = async <Kind extends KubeObject>(
     resource: Resource<Kind>,
@@ -197,6 +200,7 @@ function createReadMethods(
         throw error;
       }
     },
+    getDocument: (path, options) => transport.call(documentCall(path), toLimits(options)),
     version: (options = {}) => transport.call(versionCall, toLimits(options)),
   };
 }

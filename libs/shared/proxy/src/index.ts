@@ -49,6 +49,12 @@ function getPort({ port, protocol }: URL): string {
   return port || (protocol === 'https:' ? '443' : '80');
 }
 
+/** Whether credentials and keys are safe from the network on the way to and from this URL. */
+export function isSecureUrl(text: string): boolean {
+  const url = URL.parse(text);
+  return url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url));
+}
+
 function isLoopback(url: URL): boolean {
   return ['localhost', '127.0.0.0/8', '::1'].some((each) => matches(url, each));
 }

@@ -1,23 +1,23 @@
 /** Selects the authentication mode from the settings. */
-import { required } from '@windlass/base';
+
 import type { FastifyRequest } from 'fastify';
 import type { ApiSettings } from '../../config.ts';
 import type { Authenticate } from '../http/caller.ts';
 import { claimedUser, createAnyNameCheck, createHeaderMode } from './header-mode.ts';
-import { claimedTokenUser, createJwtMode } from './jwt-mode.ts';
+import { claimedTokenUser, createJwtMode, type JwtDeps } from './jwt-mode.ts';
+import type { DescribeLogin } from './login-route.ts';
 import { isLoopback } from './trusted-proxies.ts';
 
 export type Access = {
   readonly authenticate: Authenticate;
   /** The user ID in the request, for the log. It isn't checked, and empty if there is none. */
   readonly claimedUser: (request: FastifyRequest) => string;
-  /** Whether this client may sign in to the console by just entering a name. */
-  readonly acceptsAnyName: (request: FastifyRequest) => boolean;
+  readonly describeLogin: DescribeLogin;
   /** WWW-Authenticate header of a 401; null: none. */
   readonly challenge: string | null;
 };
 
-export function createAccess(settings: ApiSettings, nowMs: () => number): Access {
+export function createAccess(settings: ApiSettings, nowMs: () => number, deps: JwtDeps): Access {
   const { adminUsers, adminRole, viewerUsers, viewerRole } = settings;
   const roles = { adminUsers, adminRole, viewerUsers, viewerRole };
   switch (settings.authMode) {
@@ -34,30 +34,30 @@ export function createAccess(settings: ApiSettings, nowMs: () => number): Access
         nowMs,
         ...roles,
       };
+      const acceptsAnyName = createAnyNameCheck(options);
       return {
         authenticate: createHeaderMode(options),
         claimedUser,
-        acceptsAnyName: createAnyNameCheck(options),
+        describeLogin: (request) => ({ kind: acceptsAnyName(request) ? 'name' : 'proxy' }),
         challenge: null,
       };
     }
-    case 'jwt':
+    case 'jwt': {
+      const { jwtIssuers } = settings;
+      const [provider] = jwtIssuers.flatMap(({ url, clientId, scope = 'openid profile email' }) =>
+        clientId === undefined ? [] : { issuer: url, clientId, scope },
+      );
       return {
-        authenticate: createJwtMode({
-          issuer: required(settings.jwtIssuer, 'JWT_ISSUER'),
-          audience: required(settings.jwtAudience, 'JWT_AUDIENCE'),
-          jwksUrl: required(settings.jwtJwksUrl, 'JWT_JWKS_URL'),
-          userClaim: settings.jwtUserClaim,
-          rolesClaim: settings.jwtRolesClaim,
-          groupsClaim: settings.jwtGroupsClaim,
-          idTokensAllowed: settings.jwtIdTokensAllowed,
-          emailVerifiedRequired: settings.jwtEmailVerifiedRequired,
-          ...roles,
-        }),
-        claimedUser: (request) => claimedTokenUser(request, settings.jwtUserClaim),
-        acceptsAnyName: () => false,
+        authenticate: createJwtMode(jwtIssuers, roles, deps),
+        claimedUser: (request) => claimedTokenUser(request, jwtIssuers),
+        // Clients ask without a token, so a proxy has added it.
+        describeLogin: ({ headers }) =>
+          headers.authorization
+            ? { kind: 'proxy' }
+            : { kind: 'token', ...(provider && { provider }) },
         challenge: 'Bearer realm="windlass"',
       };
+    }
     default:
       return settings.authMode satisfies never;
   }

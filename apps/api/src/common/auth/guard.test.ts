@@ -29,7 +29,9 @@ function guarded(env: Headers, nowMs = () => 0) {
   void server.register(async (api) => {
     api.decorateRequest('caller');
     const getTeams = () => testCaller('alice').teams;
-    guardRoutes(api, createAccess(settings, nowMs), createFailedLogins({ nowMs, log, metrics }), {
+    const lifetime = { signal: AbortSignal.abort(), fail: () => undefined };
+    const access = createAccess(settings, nowMs, { log, lifetime, kube: null });
+    guardRoutes(api, access, createFailedLogins({ nowMs, log, metrics }), {
       getTeams,
       getLastKnownTeams: getTeams,
     });
@@ -145,9 +147,7 @@ it('logs failed logins with address, claimed user and reason', async () => {
 it('logs the user of a rejected token, but not the token, and prevents log injection', async () => {
   const { call, lines } = guarded({
     AUTH_MODE: 'jwt',
-    JWT_ISSUER: 'https://id.example.com',
-    JWT_AUDIENCE: 'windlass',
-    JWT_JWKS_URL: 'http://127.0.0.1:9/keys',
+    JWT_ISSUERS: '[{"url": "https://id.example.com", "audience": "windlass"}]',
   });
   const part = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url');
   const sub = `bob\n\u001b[2K\u009b${'x'.repeat(1_000)}`;

@@ -21,6 +21,9 @@ export function guardRoutes(
       const role = identity.role === 'viewer' && !isOpenToViewers(request) ? 'user' : identity.role;
       if (role !== identity.role) viewersAsUsers.add(request);
       const enter = (found: CallerTeams) => {
+        if (identity.needsTeam && role === 'user' && found.own.length === 0) {
+          return reject(notInTeam(identity));
+        }
         request.caller = { ...identity, role, teams: found };
         done();
       };
@@ -60,6 +63,13 @@ export function guardRoutes(
     if (identity instanceof Promise) identity.then(accept, reject);
     else accept(identity);
   });
+}
+
+function notInTeam({ userId, groups }: Identity): WindlassError {
+  const orGroup =
+    groups.length > 0 ? `, or one of these to windlass.dev/groups: ${groups.join(', ')}` : '';
+  const advice = `Ask an admin to add this name to the annotation windlass.dev/users of your team's namespace${orGroup}.`;
+  return new WindlassError('forbidden', `${userId} is not a member of any team. ${advice}`);
 }
 
 /** Adds a hint to the 404 that a viewer gets for changing a resource that they can read. */

@@ -9,9 +9,8 @@ it.each([
   ['ext.email', true, { ext: { email_verified: true } }, true],
   ['ext.email', true, { ext: { email_verified: false }, email_verified: true }, false],
   ['sub', true, { email_verified: false }, true],
-])(
-  'checks the claim %s (required: %s) of %j',
-  (userClaim, emailVerifiedRequired, payload, isOk) => {
-    expect(emailProblem(payload, { userClaim, emailVerifiedRequired }) === null).toBe(isOk);
-  },
-);
+])('checks the claim %s (required: %s) of %j', (userClaim, isRequired, payload, isOk) => {
+  expect(emailProblem(payload, { userClaim, assumeEmailVerified: !isRequired }) === null).toBe(
+    isOk,
+  );
+});

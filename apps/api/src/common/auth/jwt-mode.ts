@@ -1,171 +1,129 @@
-/**
- * JWT mode: a bearer token from an OpenID Connect provider (RFC 6750, RFC 8725). Issuer, audience,
- * expiry and signature are checked against the provider's published keys. Only the configured
- * algorithms are accepted, and all of them are asymmetric.
- */
-
+/** JWT mode: a bearer token (RFC 6750) from one of the issuers in issuers.ts. */
+import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { sendGet } from '@windlass/proxy';
+import type { KubeClient } from '@windlass/kube';
+import type { Lifetime } from '@windlass/lifecycle';
+import { Issuer } from '@windlass/oidc';
+import type { Log } from '@windlass/telemetry';
 import type { FastifyRequest } from 'fastify';
-import {
-  createRemoteJWKSet,
-  customFetch,
-  decodeJwt,
-  errors,
-  type JWTPayload,
-  type JWTVerifyResult,
-  jwtVerify,
-} from 'jose';
-import { type Authenticate, getClientAddress, type Identity, parseUserId } from '../http/caller.ts';
+import { decodeJwt, errors, type JWTPayload } from 'jose';
+import { type Authenticate, getClientAddress, parseUserId } from '../http/caller.ts';
 import { getTokenGroups } from './groups.ts';
+import { clusterUrl, createNamer, type TrustedIssuer } from './issuers.ts';
 import { type RoleSettings, resolveRole } from './roles.ts';
 import { tokenTypeProblem } from './token-type.ts';
 
-type JwtModeOptions = RoleSettings & {
-  readonly issuer: string;
-  readonly audience: string;
-  readonly jwksUrl: string;
-  /** Claim with the user ID: a name such as `sub`, or a path such as `ext.user`. */
-  readonly userClaim: string;
-  /** Claim with the roles, a list or a string with spaces: a path such as `realm_access.roles`. */
-  readonly rolesClaim: string;
-  /** Claim with the groups: a path, or a name with dots, such as `https://example.com/groups`. */
-  readonly groupsClaim: string;
-  readonly idTokensAllowed: boolean;
-  /** False: a token without `email_verified` counts as verified. */
-  readonly emailVerifiedRequired: boolean;
+export type JwtDeps = {
+  readonly log: Log;
+  readonly lifetime: Pick<Lifetime, 'signal' | 'fail'>;
+  readonly kube: Pick<KubeClient, 'getDocument'> | null;
 };
 
-/** Allowed difference to the provider's clock. */
-const clockToleranceMs = 30_000;
+/** By then, the issuer has been asked for its keys again. */
+const retryAfterMs = 5_000;
 
-/** `none` and symmetric algorithms are not allowed. */
-const algorithms = [
-  'RS256',
-  'RS384',
-  'RS512',
-  'PS256',
-  'PS384',
-  'PS512',
-  'ES256',
-  'ES384',
-  'ES512',
-  'EdDSA',
-  'Ed25519',
-] as const;
-
-/** A provider that takes longer counts as unavailable. */
-const jwksTimeoutMs = 3_000;
-/** Keys are fetched again after this time, so that revoked keys stop working. */
-const jwksCacheAgeMs = 10 * 60_000;
-/** Minimum time between requests to the provider, even if tokens have unknown key IDs. */
-const jwksCooldownMs = 10_000;
-
-/** Verifies bearer tokens (RFC 7519). The result throws `unauthenticated` for a bad one. */
-export function createJwtMode(options: JwtModeOptions): Authenticate {
-  const keys = createRemoteJWKSet(new URL(options.jwksUrl), {
-    timeoutDuration: jwksTimeoutMs,
-    cacheMaxAge: jwksCacheAgeMs,
-    cooldownDuration: jwksCooldownMs,
-    [customFetch]: (url, init) =>
-      sendGet(url, { ...init, headers: Object.fromEntries(init.headers) }),
+export function createJwtMode(
+  issuers: readonly TrustedIssuer[],
+  roleSettings: RoleSettings,
+  { log, lifetime, kube }: JwtDeps,
+): Authenticate {
+  const readFromCluster = (path: string, signal: AbortSignal) =>
+    required(kube, 'access to a cluster').getDocument(path, { signal });
+  const running = issuers.map((each) => {
+    const keys = new Issuer(each.url === clusterUrl ? { ...each, readFromCluster } : each, { log });
+    keys.watch(lifetime.signal).catch(lifetime.fail);
+    return { ...each, keys, toName: createNamer(each, issuers) };
   });
 
-  return async (request: FastifyRequest): Promise<Identity> => {
+  async function verify(token: string) {
+    const issuer = findIssuer(running, decodeJwt(token));
+    if (issuer === undefined) throw new errors.JWTInvalid('unexpected "iss" claim value');
+    const verified = await issuer.keys.verify(token);
+    if (verified !== null) return { issuer, ...verified };
+    const detail = `The signing keys of the issuer ${issuer.url} could not be fetched.`;
+    throw new WindlassError('unavailable', detail, { retryAfterMs });
+  }
+
+  return async (request) => {
     const token = bearerToken(request.headers.authorization);
-    if (token === null) {
-      throw new WindlassError('unauthenticated', 'No bearer token was provided.');
-    }
-    const { payload, protectedHeader } = await verify(token);
+    if (token === null) throw new WindlassError('unauthenticated', 'No bearer token was provided.');
+    const { issuer, payload, protectedHeader } = await verify(token).catch(explain);
+    const { toName, userClaim = 'sub', groupsClaim = 'groups', rolesClaim = 'roles' } = issuer;
+    const [userId = ''] = toName(getClaim(payload, userClaim));
     const problem =
-      tokenTypeProblem(protectedHeader, payload, options.idTokensAllowed) ??
-      emailProblem(payload, options);
+      tokenTypeProblem(protectedHeader, payload, issuer.allowIdTokens === true) ??
+      emailProblem(payload, issuer) ??
+      requiredClaimProblem(payload, issuer) ??
+      (parseUserId(userId).ok ? null : `The token's claim ${userClaim} is not a valid user ID.`);
     if (problem !== null) throw new WindlassError('unauthenticated', problem);
-    const userId = getClaim(payload, options.userClaim);
-    const parsed = typeof userId === 'string' ? parseUserId(userId) : null;
-    if (parsed === null || !parsed.ok) {
-      throw new WindlassError(
-        'unauthenticated',
-        `The token's claim ${options.userClaim} is not a valid user ID.`,
-      );
-    }
-    const groups = payload[options.groupsClaim] ?? getClaim(payload, options.groupsClaim);
+    const groups = [getClaim(payload, groupsClaim)].flat().flatMap(toName);
+    const claim = getClaim(payload, rolesClaim);
     // A single group is one name, so "Shop admin" must not give the role "admin".
-    const areGroups = options.rolesClaim === options.groupsClaim;
-    const roles = parseRoles(areGroups ? [groups].flat() : getClaim(payload, options.rolesClaim));
+    const isSplit = typeof claim === 'string' && rolesClaim !== groupsClaim;
+    const roles = (isSplit ? claim.split(' ') : [claim].flat()).flatMap(toName);
     return {
-      userId: parsed.value,
-      role: resolveRole(options, parsed.value, roles),
+      userId,
+      role: resolveRole(roleSettings, userId, roles),
+      needsTeam: issuer.allowAllUsers !== true,
       remoteAddress: getClientAddress(request),
-      expiresAtMs: payload.exp === undefined ? null : payload.exp * 1000,
+      expiresAtMs: (payload.exp ?? 0) * 1000,
       ...getTokenGroups(groups, payload),
     };
   };
+}
 
-  async function verify(token: string): Promise<JWTVerifyResult> {
-    try {
-      return await jwtVerify(token, keys, {
-        issuer: options.issuer,
-        audience: options.audience,
-        algorithms: [...algorithms],
-        clockTolerance: clockToleranceMs / 1000,
-        requiredClaims: ['exp'],
-      });
-    } catch (error) {
-      throw toAuthError(error);
-    }
-  }
+/** Only the cluster knows its own `iss`, so it gets all other tokens. */
+function findIssuer<Found extends TrustedIssuer>(issuers: readonly Found[], { iss }: JWTPayload) {
+  return issuers.find(({ url }) => url === iss) ?? issuers.find(({ url }) => url === clusterUrl);
 }
 
 /** The unverified user ID in the request's token. Empty if there is none. */
-export function claimedTokenUser({ headers }: FastifyRequest, userClaim: string): string {
+export function claimedTokenUser({ headers }: FastifyRequest, issuers: readonly TrustedIssuer[]) {
   try {
-    const userId = getClaim(decodeJwt(bearerToken(headers.authorization) ?? ''), userClaim);
-    return typeof userId === 'string' ? userId : '';
+    const payload = decodeJwt(bearerToken(headers.authorization) ?? '');
+    const { prefix = '', userClaim = 'sub' } = findIssuer(issuers, payload) ?? {};
+    const userId = getClaim(payload, userClaim);
+    return typeof userId === 'string' ? `${prefix}${userId}` : '';
   } catch {
     return '';
   }
 }
 
+function requiredClaimProblem(payload: JWTPayload, { requiredClaims = {} }: TrustedIssuer) {
+  const unmet = Object.entries(requiredClaims).find(
+    ([name, value]) => ![getClaim(payload, name) ?? []].flat().map(String).includes(value),
+  );
+  return unmet ? `The token's claim ${unmet[0]} does not have the required value.` : null;
+}
+
 /** Requires a verified e-mail address. Otherwise, users could claim any address at the provider. */
 export function emailProblem(
   payload: JWTPayload,
-  { userClaim, emailVerifiedRequired }: Pick<JwtModeOptions, 'userClaim' | 'emailVerifiedRequired'>,
+  { userClaim = 'sub', assumeEmailVerified }: Partial<TrustedIssuer>,
 ): string | null {
   if (userClaim.split('.').at(-1) !== 'email') return null;
   const verified = getClaim(payload, `${userClaim}_verified`) ?? payload['email_verified'];
   // Amazon Cognito sends a string.
   if (verified === true || verified === 'true') return null;
   if (verified !== undefined) return "The provider has not verified the token's e-mail address.";
-  return emailVerifiedRequired
-    ? 'The token has no email_verified claim. If the provider never sends it, an admin can set JWT_EMAIL_VERIFIED_REQUIRED to false.'
-    : null;
+  if (assumeEmailVerified) return null;
+  return 'The token has no email_verified claim. If the provider never sends it, an admin can set assumeEmailVerified in JWT_ISSUERS.';
 }
 
-/** 503 if the provider's keys can't be read. Otherwise, the token is wrong (401). */
-function toAuthError(error: unknown): WindlassError {
-  if (error instanceof errors.JWTExpired) {
-    return new WindlassError('unauthenticated', 'The token has expired.', { cause: error });
-  }
-  const isAboutTheToken =
-    error instanceof errors.JOSEError &&
-    !(error instanceof errors.JWKSTimeout) &&
-    !(error instanceof errors.JWKSInvalid) &&
-    error.code !== 'ERR_JOSE_GENERIC';
-  if (isAboutTheToken) {
-    // The library's messages name the failed check, but contain no values of the token.
-    const detail = `The token is not valid: ${error.message}.`;
-    return new WindlassError('unauthenticated', detail, { cause: error });
-  }
-  const detail = "The identity provider's signing keys could not be fetched.";
-  return new WindlassError('unavailable', detail, { cause: error, retryAfterMs: jwksCooldownMs });
+function explain(cause: unknown): never {
+  if (!(cause instanceof errors.JOSEError)) throw cause;
+  const state =
+    cause instanceof errors.JWTExpired ? 'has expired' : `is not valid: ${cause.message}`;
+  throw new WindlassError('unauthenticated', `The token ${state}.`, { cause });
 }
 
 function bearerToken(header: string | undefined): string | null {
   return /^Bearer +([\w~+/.=-]+) *$/i.exec(header ?? '')?.[1] ?? null;
 }
 
+/** @param path a name, which can have dots, or `a.b` for the field `b` of the claim `a` */
 function getClaim(payload: JWTPayload, path: string): unknown {
+  if (Object.hasOwn(payload, path)) return payload[path];
   let value: unknown = payload;
   for (const name of path.split('.')) {
     if (value === null || typeof value !== 'object') return undefined;
@@ -173,9 +131,4 @@ function getClaim(payload: JWTPayload, path: string): unknown {
     value = member?.[1];
   }
   return value;
-}
-
-function parseRoles(claim: unknown): readonly string[] {
-  if (typeof claim === 'string') return claim.split(' ');
-  return Array.isArray(claim) ? claim.filter((role) => typeof role === 'string') : [];
 }

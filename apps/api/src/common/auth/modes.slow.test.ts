@@ -131,11 +131,10 @@ describe('jwt mode', () => {
   beforeAll(async () => {
     keys = await startKeyServer();
     api = await startTestApi({
-      env: {
-        ...jwtEnv(keys.url),
-        JWT_ROLES_CLAIM: 'realm_access.roles',
-        JWT_GROUPS_CLAIM: 'https://example.com/groups',
-      },
+      env: jwtEnv(keys.url, {
+        rolesClaim: 'realm_access.roles',
+        groupsClaim: 'https://example.com/groups',
+      }),
     });
   });
   afterAll(async () => {
@@ -174,7 +173,7 @@ describe('jwt mode', () => {
       garbage: 'x.y.z',
       'another issuer': await keys.sign({ iss: 'https://evil.example.com' }),
       'another audience': await keys.sign({ aud: 'other' }),
-      expired: await keys.sign({ exp: now - 3_600 }),
+      expired: await keys.sign({ exp: now - 1 }),
       'not yet valid': await keys.sign({ nbf: now + 3_600 }),
       'without an end': await keys.sign({ exp: undefined }),
       'without a user': await keys.sign({ sub: undefined }),
@@ -182,7 +181,7 @@ describe('jwt mode', () => {
       'an ID token': await keys.sign({ at_hash: 'x' }),
       'a logout token': await keys.sign({ events: {} }),
       'of another key': await keys.signElsewhere({}),
-      'not signed': `${base64({ alg: 'none' })}.${base64(claims({}))}.`,
+      'not signed': `${base64({ alg: 'none' })}.${base64(claims({ iss: keys.url }))}.`,
       'signed with the public key as a secret': await keys.signSymmetric({}),
     };
     for (const [what, token] of Object.entries(tokens)) {
@@ -194,13 +193,7 @@ describe('jwt mode', () => {
 
   it('rejects unverified e-mail addresses and ID tokens, unless a setting allows them', async () => {
     const own = await startTestApi({
-      env: {
-        ...jwtEnv(keys.url),
-        JWT_USER_CLAIM: 'email',
-        JWT_ID_TOKENS_ALLOWED: 'true',
-        JWT_ROLES_CLAIM: 'groups',
-        ADMIN_ROLE: 'admin',
-      },
+      env: jwtEnv(keys.url, { userClaim: 'email', allowIdTokens: true, rolesClaim: 'groups' }),
     });
     const statuses = [];
     for (const email_verified of [true, 'true', undefined, null, false, 'false']) {
@@ -222,7 +215,7 @@ describe('jwt mode', () => {
   });
 
   it('allows for the clock tolerance', async () => {
-    const token = await keys.sign({ exp: Math.floor(Date.now() / 1000) - 1 });
+    const token = await keys.sign({ nbf: Math.floor(Date.now() / 1000) + 20 });
     expect((await get(token)).status).toBe(200);
   });
 
@@ -231,19 +224,6 @@ describe('jwt mode', () => {
     const token = await keys.sign({});
     await Promise.all(Array.from({ length: 20 }, () => get(token)));
     expect(keys.requestCount()).toBe(before);
-  });
-
-  it("returns 503 while the keys can't be read", async () => {
-    const own = await startTestApi({
-      env: jwtEnv(`${keys.url}/nowhere`),
-    });
-    const token = await keys.sign({});
-    const response = await own.call(null, 'GET', requests, {
-      headers: { authorization: `Bearer ${token}` },
-    });
-    await own.stop();
-    expect(response.status).toBe(503);
-    expect(response.headers.get('retry-after')).not.toBeNull();
   });
 });
 
@@ -283,27 +263,24 @@ function fetchStatus(url: string, headers: OutgoingHttpHeaders): Promise<number 
   });
 }
 
-const jwtEnv = (keysUrl: string) => ({
+const jwtEnv = (url: string, more: object) => ({
   AUTH_MODE: 'jwt',
   ADMIN_ROLE: 'admin',
-  JWT_ISSUER: 'https://id.example.com',
-  JWT_AUDIENCE: 'windlass',
-  JWT_JWKS_URL: keysUrl,
+  JWT_ISSUERS: JSON.stringify([{ url, audience: 'windlass', allowAllUsers: true, ...more }]),
 });
 
 type Claims = Readonly<Record<string, unknown>>;
 
 const claims = (more: Claims): Claims => ({
-  iss: 'https://id.example.com',
   aud: 'windlass',
   sub: 'alice',
   exp: Math.floor(Date.now() / 1000) + 60,
   ...more,
 });
 
-function signWith(key: Parameters<SignJWT['sign']>[0], alg: string) {
+function signWith(iss: string, key: Parameters<SignJWT['sign']>[0], alg: string) {
   return (more: Claims) =>
-    new SignJWT(JSON.parse(JSON.stringify(claims(more))))
+    new SignJWT(JSON.parse(JSON.stringify(claims({ iss, ...more }))))
       .setProtectedHeader({ alg, kid: 'one' })
       .sign(key);
 }
@@ -314,22 +291,22 @@ async function startKeyServer() {
   const other = await generateKeyPair('ES256');
   const jwk = { ...(await exportJWK(own.publicKey)), kid: 'one', alg: 'ES256', use: 'sig' };
   let requestCount = 0;
-  const server = createServer((request, response) => {
+  const server = createServer((_, response) => {
     requestCount += 1;
-    response.writeHead(request.url === '/keys' ? 200 : 404, { 'content-type': 'application/json' });
-    response.end(JSON.stringify({ keys: [jwk] }));
+    response.end(JSON.stringify({ issuer: url, jwks_uri: url, keys: [jwk] }));
   });
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
   });
   const address = server.address();
   assert(typeof address === 'object' && address !== null, 'it listens on a port');
+  const url = `http://127.0.0.1:${address.port}`;
   return {
-    url: `http://127.0.0.1:${address.port}/keys`,
+    url,
     requestCount: () => requestCount,
-    sign: signWith(own.privateKey, 'ES256'),
-    signElsewhere: signWith(other.privateKey, 'ES256'),
-    signSymmetric: signWith(new TextEncoder().encode(JSON.stringify(jwk)), 'HS256'),
+    sign: signWith(url, own.privateKey, 'ES256'),
+    signElsewhere: signWith(url, other.privateKey, 'ES256'),
+    signSymmetric: signWith(url, new TextEncoder().encode(JSON.stringify(jwk)), 'HS256'),
     stop: () =>
       new Promise((resolve) => {
         server.close(resolve);

@@ -29,7 +29,7 @@ describe('ID tokens', () => {
     ['Amazon Cognito', undefined, { token_use: 'id' }],
     ['Dex, whose access tokens are ID tokens', undefined, { at_hash: 'x', nonce: 'x' }],
   ])('of %s are rejected, unless a setting allows them', (_provider, typ, payload) => {
-    expect(findProblem(typ, payload)).toMatch(/ID token.*JWT_ID_TOKENS_ALLOWED/);
+    expect(findProblem(typ, payload)).toMatch(/ID token.*allowIdTokens/);
     expect(findProblem(typ, payload, true)).toBeNull();
   });
 });

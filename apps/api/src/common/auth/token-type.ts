@@ -23,7 +23,7 @@ export function tokenTypeProblem(
     return 'The token is not an access token.';
   }
   return isIdToken(payload) && !allowsIdTokens
-    ? 'This is an ID token. Send an access token, or set JWT_ID_TOKENS_ALLOWED.'
+    ? 'This is an ID token. Send an access token, or set allowIdTokens in JWT_ISSUERS.'
     : null;
 }
 

@@ -10,6 +10,8 @@ export type CallerRole = Role | 'viewer';
 export type Identity = {
   readonly userId: string;
   readonly role: CallerRole;
+  /** Unless a team or a role names this user, they have no rights, even in shared namespaces. */
+  readonly needsTeam?: boolean;
   /** The client's address, as far as it can be trusted. */
   readonly remoteAddress: string;
   /** When the credentials expire, in milliseconds since 1970; null: never. */

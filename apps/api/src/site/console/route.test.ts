@@ -4,8 +4,9 @@ import { temporaryFolder } from '@windlass/testkit';
 import fastify from 'fastify';
 import { afterAll, expect, it } from 'vitest';
 import { createAnyNameCheck } from '../../common/auth/header-mode.ts';
+import type { DescribeLogin } from '../../common/auth/login-route.ts';
 import { rewriteConsoleUrl, serveConsole } from './route.ts';
-import { type ConsoleOptions, consoleRegionProblems, consoleSignInProblems } from './settings.ts';
+import { consoleRegionProblems } from './settings.ts';
 
 const folder = temporaryFolder();
 afterAll(folder.remove);
@@ -15,7 +16,7 @@ for (const name of ['index.html', 'assets/a-1.js', 'assets/a-1.js.br', 'assets/a
 }
 
 async function serve({
-  provider = null as ConsoleOptions['provider'],
+  provider = undefined as ReturnType<DescribeLogin>['provider'],
   proxies = [] as string[],
   root = folder.path,
 } = {}) {
@@ -26,7 +27,9 @@ async function serve({
     loopbackOnly: true,
     allowedHosts: ['*'],
   });
-  await serveConsole(server, { provider, regions: [] }, { acceptsAnyName }, root);
+  const describeLogin: DescribeLogin = (request) =>
+    provider ? { kind: 'token', provider } : { kind: acceptsAnyName(request) ? 'name' : 'proxy' };
+  await serveConsole(server, { regions: [] }, { describeLogin }, root);
   return server;
 }
 const server = await serve();
@@ -74,7 +77,7 @@ it('explains how to build the console if it is missing', async () => {
 it('lets the page connect to the identity provider, but to no other host', async () => {
   const provider = { issuer: 'https://id.example.com/realms/a', clientId: 'a', scope: 'openid' };
   const response = await (await serve({ provider })).inject('/console/settings.json');
-  expect(response.json().signIn).toEqual({ kind: 'provider', ...provider });
+  expect(response.json().signIn).toEqual({ kind: 'token', provider });
   expect(response.headers['content-security-policy']).toContain(
     "connect-src 'self' https://id.example.com;",
   );
@@ -96,11 +99,6 @@ it.each([
 });
 
 it('rejects settings with which the console cannot work', () => {
-  const signIn = (authMode: 'header' | 'jwt', jwtIssuer: string) =>
-    consoleSignInProblems({ authMode, jwtIssuer, consoleClientId: 'a' }).map(({ env }) => env);
-  expect(signIn('jwt', 'https://id.example.com')).toEqual([]);
-  expect(signIn('jwt', 'http://id.example.com')).toEqual(['JWT_ISSUER']);
-  expect(signIn('header', 'https://id.example.com')).toEqual(['CONSOLE_CLIENT_ID']);
   const consoleRegions = [
     'a=https://a.example.com/console/',
     'prefix=https://example.com/windlass',

@@ -33,7 +33,7 @@ export function rewriteConsoleUrl(url: string): string {
 export async function serveConsole(
   server: FastifyInstance,
   options: ConsoleOptions,
-  access: Pick<Access, 'acceptsAnyName'>,
+  access: Pick<Access, 'describeLogin'>,
   root = builtDir,
 ): Promise<void> {
   const hidden = { schema: { hide: true } } as const;
@@ -44,20 +44,17 @@ export async function serveConsole(
       preCompressed: true,
       suppressWarning: true,
     });
-    files.addHook('onRequest', (_request, reply, done) => {
-      reply.header('content-security-policy', buildContentSecurityPolicy(options));
+    files.addHook('onRequest', (request, reply, done) => {
+      const { provider } = access.describeLogin(request);
+      reply.header('content-security-policy', buildContentSecurityPolicy(provider?.issuer));
       done();
     });
     files.get('/console', hidden, (request, reply) =>
       reply.redirect(toRelativeUrl(request, '/console/')),
     );
     files.get('/console/settings.json', hidden, (request, reply) => {
-      const { provider, regions } = options;
-      const signIn =
-        provider === null
-          ? { kind: access.acceptsAnyName(request) ? 'name' : 'proxy' }
-          : { kind: 'provider', ...provider };
-      return reply.header('cache-control', 'no-store').send({ signIn, regions });
+      const signIn = access.describeLogin(request);
+      return reply.header('cache-control', 'no-store').send({ signIn, ...options });
     });
     // Asset names contain a content hash.
     files.get<{ Params: { '*': string } }>('/console/assets/*', hidden, (request, reply) => {
@@ -80,14 +77,14 @@ export async function serveConsole(
 }
 
 /** Mantine writes its theme into a style element. Scripts only come from this server's files. */
-function buildContentSecurityPolicy({ provider }: ConsoleOptions): string {
+function buildContentSecurityPolicy(issuer: string | undefined): string {
   return [
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self' 'unsafe-inline'",
     "font-src 'self'",
     "img-src 'self' data:",
-    `connect-src 'self'${provider === null ? '' : ` ${new URL(provider.issuer).origin}`}`,
+    `connect-src 'self'${issuer === undefined ? '' : ` ${new URL(issuer).origin}`}`,
     "base-uri 'none'",
     "form-action 'none'",
     "frame-ancestors 'none'",

@@ -3,6 +3,26 @@
 // A test compares the two: change the API's routes, never this file.
 
 export interface paths {
+    "/api/v1/login": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find out how to log in
+         * @description Needs no authentication.
+         */
+        get: operations["getLoginMethod"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/ping": {
         parameters: {
             query?: never;
@@ -5929,6 +5949,49 @@ export interface components {
 }
 export type $defs = Record<string, never>;
 export interface operations {
+    getLoginMethod: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description How to log in. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        /**
+                         * @description What identifies you: a bearer token, any name in X-User-ID, or a proxy.
+                         * @enum {string}
+                         */
+                        kind: "token" | "name" | "proxy";
+                        /** @description The OpenID Connect provider at which people log in, with a public client. */
+                        provider?: {
+                            issuer: string;
+                            clientId: string;
+                            scope: string;
+                        };
+                    };
+                };
+            };
+            400: components["responses"]["malformed-request"];
+            403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            504: components["responses"]["deadline"];
+        };
+    };
     ping: {
         parameters: {
             query?: never;
