@@ -19,6 +19,7 @@ async function parse(line: string): Promise<void> {
   const program = createProgram(
     { stdout: ignore, stderr: ignore, version: '1' },
     async () => undefined,
+    async () => undefined,
   );
   await program.parseAsync(words, { from: 'user' });
 }
@@ -140,9 +141,16 @@ describe('the target', () => {
     [{ WINDLASS_URL: `${eu.url}/staging` }, undefined, `${eu.url}/staging`, {}],
     [{ WINDLASS_URL: other, WINDLASS_TOKEN: 't' }, undefined, other, { token: 't' }],
     [{ WINDLASS_URL: other, WINDLASS_TOKEN: 't' }, 'eu', eu.url, eu],
+    [{ WINDLASS_TOKEN: 't' }, 'eu', eu.url, eu],
+    [{ WINDLASS_TOKEN: 't' }, 'local', local, { user: 'admin' }],
   ])('with %j and the context %s', (env, context, url, as) => {
     const target = chooseTarget({ ...sources, env }, context);
     expect([target.url, target.as]).toEqual([url, as]);
+  });
+
+  it('is not guessed for WINDLASS_TOKEN', () => {
+    const env = { WINDLASS_TOKEN: 't' };
+    expect(() => chooseTarget({ ...sources, env }, undefined)).toThrow('only sent to WINDLASS_URL');
   });
 
   it('reads numbers and merge keys in the config file', () => {

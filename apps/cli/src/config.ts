@@ -1,4 +1,5 @@
 /** Selects the API and credentials: from --context, the environment, the config or the checkout. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,8 @@ import { parse } from 'yaml';
 import { type Advice, Failure, getRootMessage } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { readLocalStack } from './local-stack.ts';
+import { assertPrivate } from './login/files.ts';
+import { getLoginFile, readLogin } from './login/saved.ts';
 import { findProxy } from './proxy.ts';
 
 type Login = { readonly user?: string; readonly token?: string; readonly tokenCommand?: string };
@@ -16,7 +19,10 @@ export type Context = Omit<Login, 'token'> & {
   readonly namespace?: string;
 };
 export type Target = Advice & {
-  readonly as: Login;
+  readonly as: Login & { readonly name?: string };
+  /** Only if `as` has no credentials: the file of `windlass login`, or the audience for GitHub. */
+  readonly loginFile?: string;
+  readonly jobAudience?: string;
   readonly proxy?: URL;
   /** The default namespace of the context. */
   readonly namespace?: string | undefined;
@@ -33,13 +39,17 @@ export type Sources = {
 const contextFields = ['name', 'url', 'user', 'tokenCommand', 'namespace'];
 const LOCAL = 'local';
 
-function getConfigPath(env: Io['env']): string {
+export function getConfigPath(env: Io['env']): string {
   const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || getHome(), '.config');
   return join(folder, 'windlass', 'config.yaml');
 }
 
-function readContexts(file: string): readonly Context[] {
-  return existsSync(file) ? parseContexts(file, () => decodeText(readFileSync(file))) : [];
+/** The current context comes first. */
+export function readContexts(file: string): readonly Context[] {
+  if (!existsSync(file)) return [];
+  const contexts = parseContexts(file, () => decodeText(readFileSync(file)));
+  if (contexts.some(({ tokenCommand }) => tokenCommand !== undefined)) assertPrivate(file);
+  return contexts;
 }
 
 export function listContexts(env: Io['env']): readonly string[] {
@@ -56,7 +66,24 @@ export function readTarget(env: Io['env'], contextName: string | undefined): Tar
   const contexts = hasOwn && contextName === undefined ? [] : readContexts(file);
   const checkout = env['WINDLASS_CHECKOUT'];
   const localUrl = checkout ? () => findLocalUrl(checkout, env) : null;
-  return chooseTarget({ env, file, contexts, localUrl }, contextName);
+  const target = chooseTarget({ env, file, contexts, localUrl }, contextName);
+  const { user, token, tokenCommand } = target.as;
+  return (user ?? token ?? tokenCommand) ? target : { ...target, ...findLogin(target, file, env) };
+}
+
+function findLogin({ url, as: { name } }: Target, file: string, env: Io['env']): Partial<Target> {
+  const base = toBase(url);
+  const command = `windlass login ${base}${name === undefined ? '' : ` --context ${name}`}`;
+  const loginFile = getLoginFile(file, name ?? '', base);
+  const saved = readLogin(loginFile);
+  if (saved?.parties) return { loginFile, login: `Run \`${command}\`.` };
+  if (saved) return { loginFile, login: `Pass a new token to \`${command} --token-stdin\`.` };
+  if (env['ACTIONS_ID_TOKEN_REQUEST_URL']) {
+    const login = `The API's JWT_ISSUERS must list GitHub Actions with the audience ${base}.`;
+    return { jobAudience: base, login };
+  }
+  if (env['GITHUB_ACTIONS']) return { login: 'Give the job the permission `id-token: write`.' };
+  return { login: `Run \`${command}\`, or set WINDLASS_TOKEN or WINDLASS_USER.` };
 }
 
 export function chooseNamespace(options: CommonOptions, env: Io['env'], target: Target) {
@@ -79,7 +106,7 @@ function getHome(): string {
   }
 }
 
-function withProxy(target: Target, env: Io['env']): Target {
+export function withProxy(target: Target, env: Io['env']): Target {
   const proxy = findProxy(new URL(target.url), env);
   if (proxy === null) return target;
   const address = `${target.address} The proxy is ${proxy.host}; NO_PROXY lists the exceptions.`;
@@ -99,7 +126,13 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
     return withProxy({ url, as: own ?? same ?? {}, address, login }, env);
   }
   const context = contexts.find(({ name }) => name === (contextName ?? name));
-  const ownFor = (to: string) => (base === null || base === toBase(to) ? own : null);
+  if (token && contextName === undefined) {
+    throw new Failure(
+      'usage',
+      'WINDLASS_TOKEN is only sent to WINDLASS_URL. Set both, or neither.',
+    );
+  }
+  const ownFor = (to: string) => (base === toBase(to) || (base === null && !token) ? own : null);
   if (context !== undefined) {
     const source = `the context ${context.name} in ${file}`;
     const as = ownFor(context.url) ?? context;
@@ -118,9 +151,10 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
     return { url: local, as: ownFor(local) ?? { user: 'admin' }, address, login };
   }
   if (contextName === undefined) {
-    throw new Failure('usage', `No API is configured. Set WINDLASS_URL, or create ${file}:`, {
-      notes: ['contexts:', '  - name: us-east', '    url: https://…', '    tokenCommand: …'],
-    });
+    throw new Failure(
+      'usage',
+      'No API is configured. Run `windlass login URL`, or set WINDLASS_URL.',
+    );
   }
   const names = [...contexts.map(({ name }) => name), ...(localUrl === null ? [] : [LOCAL])];
   const notes = names.length === 0 ? [] : [`Use one of: ${names.join(', ')}.`];
@@ -144,9 +178,9 @@ export function parseContexts(file: string, read: () => string): readonly Contex
     throw invalid(getRootMessage(error).replace(/:?\n.*/s, ''));
   }
   if (config === null) return [];
-  const contexts: unknown = isObject(config) ? config['contexts'] : null;
+  const { contexts, currentContext } = isObject(config) ? config : {};
   if (!Array.isArray(contexts)) throw invalid('contexts must be a list');
-  return contexts.map((context: unknown, index) => {
+  const all = contexts.map((context: unknown, index) => {
     const path = `contexts[${index}]`;
     if (!isObject(context)) throw invalid(`${path} must have a name and a url`);
     const texts: Record<string, string> = {};
@@ -162,15 +196,19 @@ export function parseContexts(file: string, read: () => string): readonly Contex
     parseBase(url, `${file}: ${path}.url`);
     return { ...texts, name, url };
   });
+  if (currentContext === undefined) return all;
+  const current = all.find(({ name }) => name === currentContext);
+  if (current === undefined) throw invalid('currentContext must be the name of a context');
+  return [current, ...all.filter((each) => each !== current)];
 }
 
 /** Includes the path, because a proxy can serve several installations on one host. */
-function toBase(text: string): string {
+export function toBase(text: string): string {
   const { origin, pathname } = new URL(text);
   return `${origin}${pathname.replace(/\/+$/, '')}`;
 }
 
-function parseBase(text: string, source: string): string {
+export function parseBase(text: string, source: string): string {
   const url = URL.parse(text);
   if (url !== null && /^https?:\/\//i.test(text) && !url.username && !url.password) {
     if (!/\/api\/v1\/?$/.test(url.pathname)) return toBase(text);

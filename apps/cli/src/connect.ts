@@ -1,4 +1,5 @@
 /** Creates the client for a target: checks that the API is reachable, and gets the token. */
+
 import { spawn } from 'node:child_process';
 import {
   type ApiClient,
@@ -9,6 +10,7 @@ import {
 import type { Target } from './config.ts';
 import { Failure } from './failure.ts';
 import type { Io } from './io.ts';
+import { getAccessToken } from './login/saved.ts';
 import { createFetch, type Fetch } from './network.ts';
 
 /** A ping depends on no other system, so an API that takes longer counts as down. */
@@ -24,10 +26,14 @@ export async function connect(target: Target, io: Io): Promise<ApiClient> {
   await ping(target.url, fetch);
   const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS, fetch };
   if (token !== undefined) {
-    return createApiClient({ ...options, token: asHeader(token, 'WINDLASS_TOKEN') });
+    return createApiClient({ ...options, token: asHeader(token, 'The token') });
   }
-  if (tokenCommand !== undefined) {
-    const renew = () => runTokenCommand(tokenCommand, io);
+  const { loginFile, jobAudience } = target;
+  if (loginFile) return createApiClient({ ...options, token: () => getAccessToken(loginFile, io) });
+  const renew = jobAudience
+    ? async () => (await import('./login/github.ts')).fetchJobToken(jobAudience, io)
+    : tokenCommand && (() => runTokenCommand(tokenCommand, io));
+  if (renew) {
     return createApiClient({ ...options, ...withTokenRenewal(await renew(), renew, fetch) });
   }
   if (user === undefined) return createApiClient(options);

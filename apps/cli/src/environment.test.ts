@@ -1,6 +1,6 @@
 /** The CLI's environment: proxies, certificates, login pages and terminals. */
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
@@ -100,6 +100,19 @@ it('needs no config file if the environment has the address and the login', asyn
   const config = { XDG_CONFIG_HOME: join(folder.path, 'broken') };
   const env = { ...(await serve(withLog('hello'))), ...config, WINDLASS_TOKEN: 't' };
   expect(await runWindlass('logs deployment/web', env)).toMatchObject({ code: 0 });
+});
+
+it.each([0o666, 0o664])('runs no tokenCommand from a file with the mode %i', async (mode) => {
+  const [file, proof] = [join(folder.path, 'windlass/config.yaml'), join(folder.path, 'has-run')];
+  const { WINDLASS_URL: url } = await serve(withLog('hello'));
+  mkdirSync(join(folder.path, 'windlass'), { recursive: true });
+  writeFileSync(
+    file,
+    JSON.stringify({ contexts: [{ name: 'a', url, tokenCommand: `>${proof}` }] }),
+  );
+  chmodSync(file, mode);
+  const { stderr } = await runWindlass('whoami', { XDG_CONFIG_HOME: folder.path });
+  expect([stderr, existsSync(proof)]).toEqual([expect.stringContaining('chmod 600'), false]);
 });
 
 describe('a hostile log', () => {

@@ -25,7 +25,7 @@ export type Session = {
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 /** Returns the exit code, or nothing for 0. */
-export type Task = (session: Session) => Promise<number | void>;
+type Task = (io: Io) => Promise<number | void>;
 
 /** @throws Failure with the advice for this context */
 export async function withSession<Result>(
@@ -49,9 +49,10 @@ export async function withSession<Result>(
   }
 }
 
+/** Prints a failure, and returns the exit code. */
 export async function runTask(io: Io, options: CommonOptions, task: Task, terms: Terms) {
   try {
-    return (await withSession(io, options, task)) ?? 0;
+    return (await task(protectTerminal(io))) ?? 0;
   } catch (error) {
     const failure = inTermsOfCommand(toFailure(error, null), terms, options);
     createOutput(protectTerminal(io), options.output).fail(failure);

@@ -269,7 +269,7 @@ it('runs the tokenCommand once, and again when the token expires in a watch', as
   const tokenCommand = `printf x >> ${count}; cat ${count}`;
   mkdirSync(join(folder.path, 'windlass'));
   const config = { contexts: [{ name: 'a', url: api.url, tokenCommand }] };
-  writeFileSync(join(folder.path, 'windlass/config.yaml'), JSON.stringify(config));
+  writeFileSync(join(folder.path, 'windlass/config.yaml'), JSON.stringify(config), { mode: 0o600 });
   const { code, stdout } = await api.run('get deployments --watch -o json');
   expect([code, readFileSync(count, 'utf8')]).toEqual([3, 'xx']);
   expect(stdout).toContain('"items": []');

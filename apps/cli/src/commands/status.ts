@@ -103,7 +103,7 @@ function isInNamespace(
   return namespace === null || namespace === (selected ?? namespace);
 }
 
-export async function whoami({ api, out, endpoint }: Session): Promise<void> {
+export async function whoami({ api, out, endpoint }: Pick<Session, 'api' | 'out' | 'endpoint'>) {
   const me = await api.me();
   const lines = aligned([
     ['API', endpoint.url],

@@ -2,6 +2,7 @@
  * Defines all commands. This folder imports only commander and types, so that `--help` is fast:
  * what a command needs is loaded when it runs. Read next: ../session.ts, ../commands.
  */
+
 import { Command, CommanderError } from 'commander';
 import type { ReleaseOptions } from '../commands/locks.ts';
 import type { ContextOptions } from '../contexts.ts';
@@ -10,6 +11,7 @@ import { addLockRun } from '../lock-run/command.ts';
 import { addDatabases } from './databases.ts';
 import { define, parseCount, type Run, scopeOption, withCommonOptions } from './define.ts';
 import { addDeadLetters, addDeployCommands, addOperations } from './deployments.ts';
+import { addLogin, type RunAlone } from './login.ts';
 import { addReadCommands } from './reading.ts';
 import { addSecrets } from './secrets.ts';
 
@@ -36,7 +38,7 @@ Names:
 API and credentials, in order of precedence:
   --context NAME   a context in ~/.config/windlass/config.yaml
   WINDLASS_URL     with WINDLASS_TOKEN or WINDLASS_USER
-  the first context in the config file
+  the context of the last login, or else the first one
   in a checkout, its local stack (--context local), as admin or WINDLASS_USER
 
 Exit codes:
@@ -45,7 +47,11 @@ Exit codes:
   3  not allowed, or not possible in the current state
   4  a service was unavailable or timed out: try again`;
 
-export function createProgram(io: Pick<Io, 'stdout' | 'stderr' | 'version'>, run: Run): Command {
+export function createProgram(
+  io: Pick<Io, 'stdout' | 'stderr' | 'version'>,
+  run: Run,
+  runAlone: RunAlone,
+): Command {
   const program = new Command('windlass')
     .description('Deploy applications, run databases, and troubleshoot them.')
     .version(io.version)
@@ -60,6 +66,7 @@ export function createProgram(io: Pick<Io, 'stdout' | 'stderr' | 'version'>, run
   addDeployCommands(program.commandsGroup('Deploy:'), run);
   addOperations(program.commandsGroup('Manage deployments:'), run);
   addDatabases(program.commandsGroup('Other commands:'), run);
+  addLogin(program, runAlone);
   addSecrets(program, run);
   addLocks(program, run, io.stdout);
   addDeadLetters(program, run);
@@ -88,15 +95,19 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
   let exitCode = 0;
   let options: ContextOptions = {};
   const terms = new Map<string, string>();
-  const program = createProgram(io, async (load, task) => {
-    const [{ runTask }, module] = await Promise.all([import('../session.ts'), load()]);
+  const run: Run = async (load, task) => {
+    const [{ runTask, withSession }, module] = await Promise.all([import('../session.ts'), load()]);
     const runOne = (ownIo: Io, own: CommonOptions) =>
-      runTask(ownIo, own, (session) => task(module, session), terms);
+      runTask(ownIo, own, () => withSession(ownIo, own, (session) => task(module, session)), terms);
     const { allContexts, takesSeveralContexts, context } = options;
     const hasSeveral = allContexts || (takesSeveralContexts && context?.includes(','));
     exitCode = await (hasSeveral
       ? (await import('../contexts.ts')).runInContexts(io, options, runOne)
       : runOne(io, options));
+  };
+  const program = createProgram(io, run, async (task) => {
+    const { runTask } = await import('../session.ts');
+    exitCode = await runTask(io, options, (safeIo) => task(safeIo, options), terms);
   });
   program.hook('preAction', (root, command) => {
     options = { ...root.opts(), ...command.opts() };

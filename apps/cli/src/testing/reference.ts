@@ -14,6 +14,7 @@ export function referenceDocument(): string {
   const program = createProgram(
     { stdout: ignore, stderr: ignore, version: '1' },
     async () => undefined,
+    async () => undefined,
   );
   return [introduction, ...sections(program, 'windlass')].join('\n');
 }

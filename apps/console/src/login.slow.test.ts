@@ -1,0 +1,166 @@
+/** `windlass login` and the console's token, with a real provider, cluster and browser. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import {
+  eventually,
+  freePorts,
+  isMissing,
+  plainEnv,
+  startTokenIssuer,
+  temporaryFolder,
+} from '@windlass/testkit';
+import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { findDefects, sees } from './testing/browser.ts';
+import { button, link, open, stack, start } from './testing/context.ts';
+import { startProvider } from './testing/provider.ts';
+import { waitOptions } from './testing/stack.ts';
+
+const test = it.skipIf(isMissing('chromium-headless-shell'));
+const cli = join(import.meta.dirname, '../../cli/src/main.ts');
+const pipeline = 'repo:acme/shop:ref:refs/heads/main';
+let provider: Awaited<ReturnType<typeof startProvider>>;
+let github: Awaited<ReturnType<typeof startTokenIssuer>>;
+let [url, home, account] = ['', '', ''];
+
+beforeAll(async () => {
+  const stop = await start();
+  const [port = 0] = await freePorts(1);
+  url = `http://127.0.0.1:${port}`;
+  account = `system:serviceaccount:${stack.cluster.namespace}:default`;
+  [provider, github] = await Promise.all([startProvider(url), startTokenIssuer()]);
+  const JWT_ISSUERS = JSON.stringify([
+    { url: 'kubernetes', audience: 'windlass' },
+    provider.entry,
+    { url: github.env['CLIENT_AUTH_OIDC_ISSUER'], audience: url, prefix: 'github:' },
+  ]);
+  const ADMIN_USERS = `admin,${account},github:${pipeline}`;
+  await stack.start('api', port, { AUTH_MODE: 'jwt', JWT_ISSUERS, ADMIN_USERS });
+  return () => stop().finally(provider.stop).finally(github.stop);
+}, 300_000);
+
+beforeEach(() => {
+  const folder = temporaryFolder();
+  home = folder.path;
+  return folder.remove;
+});
+
+/** `done` has the exit code and all output. */
+function windlass(line: string, env: object = {}, stdin = '') {
+  const child = spawn(process.execPath, [cli, ...line.split(' ')], {
+    env: { ...plainEnv(), XDG_CONFIG_HOME: home, BROWSER: 'no-such-browser', ...env },
+  });
+  child.stdin.end(stdin || undefined);
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
+  const shows = async (pattern: RegExp) => {
+    await eventually(() => expect(output).toMatch(pattern), waitOptions);
+    return pattern.exec(output)?.[0] ?? '';
+  };
+  return { shows, done: once(child, 'close').then(([code]) => `${code} ${output}`) };
+}
+
+function findLoginFile(): string {
+  const folder = join(home, 'windlass/logins');
+  return join(folder, readdirSync(folder).join());
+}
+
+function expire(file: string, text = readFileSync(file, 'utf8')): void {
+  const old = text.replace(/"dueAtMs":\d+/, '"dueAtMs":0').replace('"accessToken":"', '$&x');
+  writeFileSync(file, old, { mode: 0o600 });
+}
+
+const createToken = (name = 'default') => stack.kubectl(`create token ${name} --audience windlass`);
+
+test('logs in with a browser, renews once for concurrent commands, and revokes', async () => {
+  const login = windlass(`login ${url} --context eu`, { BROWSER: 'true' });
+  const address = await login.shows(/http\S+/);
+  const callback = new URL(address).searchParams.get('redirect_uri');
+  expect((await fetch(`${callback}?code=stolen&state=guessed`)).status).toBe(404);
+  const page = await open(address, null);
+  await link(page, 'Log in').click();
+  await sees(page, /close this tab/);
+  expect(await login.done).toMatch(/^0 .*admin \(admin\)\nteams/s);
+  const file = findLoginFile();
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+
+  let renewals = 0;
+  provider.events.on('grant.success', () => (renewals += 1));
+  expire(file);
+  const results = await Promise.all([1, 2, 3, 4].map(() => windlass('whoami -o name').done));
+  expect([new Set(results), renewals]).toEqual([new Set(['0 admin\n']), 1]);
+
+  const copy = readFileSync(file, 'utf8');
+  expect(await windlass('logout').done).toBe('0 Logged out of eu.\n');
+  expect(await windlass('whoami').done).toContain('No bearer token');
+  expire(file, copy);
+  expect(await windlass('whoami').done).toContain(`Run \`windlass login ${url} --context eu\`.`);
+}, 180_000);
+
+test('shows a device code if there is no browser', async () => {
+  const login = windlass(`login ${url}`);
+  const page = await open(`${url}/api/v1/ping`, null);
+  // The provider's pages load a font.
+  await page.route(/^https:/, (route) => route.abort());
+  await page.goto(await login.shows(/http\S+/));
+  await page.getByRole('textbox').fill(await login.shows(/(?<=code )\S+/));
+  await button(page, 'Continue').click();
+  await sees(page, /Confirm/);
+  await button(page, 'Continue').click();
+  await link(page, 'Log in').click();
+  expect(await login.done).toMatch(/^0 .*admin \(admin\)/s);
+}, 180_000);
+
+test("saves a cluster's token for one URL, and keeps the rest of the config file", async () => {
+  const file = join(home, 'windlass/config.yaml');
+  mkdirSync(join(home, 'windlass'));
+  const before = '# Mine\ncontexts:\n  - name: old\n    url: https://old.example.com\n';
+  writeFileSync(file, before);
+  const login = (token: string) => windlass(`login ${url} --token-stdin`, {}, token).done;
+  expect(await login(await stack.kubectl('create token default'))).toMatch(/^3 .*"aud"/);
+  expect(readFileSync(file, 'utf8')).toBe(before);
+  await stack.kubectl('create serviceaccount other');
+  expect(await login(await createToken('other'))).toContain('other is not a member of any team');
+  expect(await windlass('deploy web --image a:1').done).toMatch(/^3 .*not a member/);
+  await login(await createToken());
+  expect(await windlass('whoami -o name').done).toBe(`0 ${account}\n`);
+  const after = readFileSync(file, 'utf8');
+  expect(after).toContain(before);
+  writeFileSync(file, after.replace('//127.0.0.1', '//localhost'));
+  expect(await windlass('whoami').done).toContain('No bearer token');
+}, 180_000);
+
+test('saves only a name in header mode', async () => {
+  expect(await windlass(`login ${stack.api.url}`).done).toContain('--user NAME');
+  await windlass(`login ${stack.api.url} --user ada`).done;
+  expect(await windlass('whoami -o name').done).toBe('0 ada\n');
+}, 180_000);
+
+test('fetches its own token in an imitation of GitHub Actions', async () => {
+  await using runner = createServer((request, response) => {
+    const aud = new URL(request.url ?? '', url).searchParams.get('audience') ?? '';
+    const sub = request.headers.authorization === 'Bearer job' ? pipeline : '';
+    void github.issue('', { aud, sub }).then((value) => response.end(JSON.stringify({ value })));
+  });
+  await once(runner.listen(0, '127.0.0.1'), 'listening');
+  const { done } = windlass('whoami -o name', {
+    WINDLASS_URL: `${url}/`,
+    ACTIONS_ID_TOKEN_REQUEST_URL: `http://127.0.0.1:${(runner.address() as AddressInfo).port}?v=2`,
+    ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'job',
+  });
+  expect(await done).toBe(`0 github:${pipeline}\n`);
+}, 180_000);
+
+test("signs in to the console with a cluster's token", async () => {
+  const page = await open(`${url}/console/?login=token`, null);
+  await page.getByLabel('Token').fill(await createToken());
+  expect(await findDefects(page)).toEqual([]);
+  await button(page, 'Sign in').click();
+  await link(page, 'Databases').click();
+  await page.reload();
+  await button(page, `${account}, account`).waitFor();
+  expect(await findDefects(page)).toEqual([]);
+}, 180_000);
