@@ -19,7 +19,7 @@ import { button, link, open, stack, start } from './testing/context.ts';
 import { startProvider } from './testing/provider.ts';
 import { waitOptions } from './testing/stack.ts';
 
-const test = it.skipIf(isMissing('chromium-headless-shell'));
+const options = { skip: isMissing('chromium-headless-shell'), timeout: 180_000 };
 const cli = join(import.meta.dirname, '../../cli/src/main.ts');
 const pipeline = 'repo:acme/shop:ref:refs/heads/main';
 let provider: Awaited<ReturnType<typeof startProvider>>;
@@ -75,32 +75,36 @@ function expire(file: string, text = readFileSync(file, 'utf8')): void {
 
 const createToken = (name = 'default') => stack.kubectl(`create token ${name} --audience windlass`);
 
-test('logs in with a browser, renews once for concurrent commands, and revokes', async () => {
-  const login = windlass(`login ${url} --context eu`, { BROWSER: 'true' });
-  const address = await login.shows(/http\S+/);
-  const callback = new URL(address).searchParams.get('redirect_uri');
-  expect((await fetch(`${callback}?code=stolen&state=guessed`)).status).toBe(404);
-  const page = await open(address, null);
-  await link(page, 'Log in').click();
-  await sees(page, /close this tab/);
-  expect(await login.done).toMatch(/^0 .*admin \(admin\)\nteams/s);
-  const file = findLoginFile();
-  expect(statSync(file).mode & 0o777).toBe(0o600);
+it(
+  'logs in with a browser, renews once for concurrent commands, and revokes',
+  options,
+  async () => {
+    const login = windlass(`login ${url} --context eu`, { BROWSER: 'true' });
+    const address = await login.shows(/http\S+/);
+    const callback = new URL(address).searchParams.get('redirect_uri');
+    expect((await fetch(`${callback}?code=stolen&state=guessed`)).status).toBe(404);
+    const page = await open(address, null);
+    await link(page, 'Log in').click();
+    await sees(page, /close this tab/);
+    expect(await login.done).toMatch(/^0 .*admin \(admin\)\nteams/s);
+    const file = findLoginFile();
+    expect(statSync(file).mode & 0o777).toBe(0o600);
 
-  let renewals = 0;
-  provider.events.on('grant.success', () => (renewals += 1));
-  expire(file);
-  const results = await Promise.all([1, 2, 3, 4].map(() => windlass('whoami -o name').done));
-  expect([new Set(results), renewals]).toEqual([new Set(['0 admin\n']), 1]);
+    let renewals = 0;
+    provider.events.on('grant.success', () => (renewals += 1));
+    expire(file);
+    const results = await Promise.all([1, 2, 3, 4].map(() => windlass('whoami -o name').done));
+    expect([new Set(results), renewals]).toEqual([new Set(['0 admin\n']), 1]);
 
-  const copy = readFileSync(file, 'utf8');
-  expect(await windlass('logout').done).toBe('0 Logged out of eu.\n');
-  expect(await windlass('whoami').done).toContain('No bearer token');
-  expire(file, copy);
-  expect(await windlass('whoami').done).toContain(`Run \`windlass login ${url} --context eu\`.`);
-}, 180_000);
+    const copy = readFileSync(file, 'utf8');
+    expect(await windlass('logout').done).toBe('0 Logged out of eu.\n');
+    expect(await windlass('whoami').done).toContain('No bearer token');
+    expire(file, copy);
+    expect(await windlass('whoami').done).toContain(`Run \`windlass login ${url} --context eu\`.`);
+  },
+);
 
-test('shows a device code if there is no browser', async () => {
+it('shows a device code if there is no browser', options, async () => {
   const login = windlass(`login ${url}`);
   const page = await open(`${url}/api/v1/ping`, null);
   // The provider's pages load a font.
@@ -112,34 +116,38 @@ test('shows a device code if there is no browser', async () => {
   await button(page, 'Continue').click();
   await link(page, 'Log in').click();
   expect(await login.done).toMatch(/^0 .*admin \(admin\)/s);
-}, 180_000);
+});
 
-test("saves a cluster's token for one URL, and keeps the rest of the config file", async () => {
-  const file = join(home, 'windlass/config.yaml');
-  mkdirSync(join(home, 'windlass'));
-  const before = '# Mine\ncontexts:\n  - name: old\n    url: https://old.example.com\n';
-  writeFileSync(file, before);
-  const login = (token: string) => windlass(`login ${url} --token-stdin`, {}, token).done;
-  expect(await login(await stack.kubectl('create token default'))).toMatch(/^3 .*"aud"/);
-  expect(readFileSync(file, 'utf8')).toBe(before);
-  await stack.kubectl('create serviceaccount other');
-  expect(await login(await createToken('other'))).toContain('other is not a member of any team');
-  expect(await windlass('deploy web --image a:1').done).toMatch(/^3 .*not a member/);
-  await login(await createToken());
-  expect(await windlass('whoami -o name').done).toBe(`0 ${account}\n`);
-  const after = readFileSync(file, 'utf8');
-  expect(after).toContain(before);
-  writeFileSync(file, after.replace('//127.0.0.1', '//localhost'));
-  expect(await windlass('whoami').done).toContain('No bearer token');
-}, 180_000);
+it(
+  "saves a cluster's token for one URL, and keeps the rest of the config file",
+  options,
+  async () => {
+    const file = join(home, 'windlass/config.yaml');
+    mkdirSync(join(home, 'windlass'));
+    const before = '# Mine\ncontexts:\n  - name: old\n    url: https://old.example.com\n';
+    writeFileSync(file, before);
+    const login = (token: string) => windlass(`login ${url} --token-stdin`, {}, token).done;
+    expect(await login(await stack.kubectl('create token default'))).toMatch(/^3 .*"aud"/);
+    expect(readFileSync(file, 'utf8')).toBe(before);
+    await stack.kubectl('create serviceaccount other');
+    expect(await login(await createToken('other'))).toContain('other is not a member of any team');
+    expect(await windlass('deploy web --image a:1').done).toMatch(/^3 .*not a member/);
+    await login(await createToken());
+    expect(await windlass('whoami -o name').done).toBe(`0 ${account}\n`);
+    const after = readFileSync(file, 'utf8');
+    expect(after).toContain(before);
+    writeFileSync(file, after.replace('//127.0.0.1', '//localhost'));
+    expect(await windlass('whoami').done).toContain('No bearer token');
+  },
+);
 
-test('saves only a name in header mode', async () => {
+it('saves only a name in header mode', options, async () => {
   expect(await windlass(`login ${stack.api.url}`).done).toContain('--user NAME');
   await windlass(`login ${stack.api.url} --user ada`).done;
   expect(await windlass('whoami -o name').done).toBe('0 ada\n');
-}, 180_000);
+});
 
-test('fetches its own token in an imitation of GitHub Actions', async () => {
+it('fetches its own token in an imitation of GitHub Actions', options, async () => {
   await using runner = createServer((request, response) => {
     const aud = new URL(request.url ?? '', url).searchParams.get('audience') ?? '';
     const sub = request.headers.authorization === 'Bearer job' ? pipeline : '';
@@ -152,9 +160,9 @@ test('fetches its own token in an imitation of GitHub Actions', async () => {
     ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'job',
   });
   expect(await done).toBe(`0 github:${pipeline}\n`);
-}, 180_000);
+});
 
-test("signs in to the console with a cluster's token", async () => {
+it("signs in to the console with a cluster's token", options, async () => {
   const page = await open(`${url}/console/?login=token`, null);
   await page.getByLabel('Token').fill(await createToken());
   expect(await findDefects(page)).toEqual([]);
@@ -163,4 +171,4 @@ test("signs in to the console with a cluster's token", async () => {
   await page.reload();
   await button(page, `${account}, account`).waitFor();
   expect(await findDefects(page)).toEqual([]);
-}, 180_000);
+});
