@@ -313,8 +313,13 @@ rbac.namespaces is empty, so Windlass can't deploy anything yet. List the namesp
 {{- end }}
 {{- end -}}
 
-{{/* Permission to read some kinds in all namespaces, whatever rbac.namespaces is. Charts define windlass.listRules. */}}
+{{/*
+Permission to read some kinds in all namespaces, whatever rbac.namespaces is. Takes the context, and the name of a template
+with the rules. That name must differ between charts, because subcharts share their templates.
+*/}}
 {{- define "windlass.lists" }}
+{{- $rules := last . }}
+{{- with first . }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -323,7 +328,7 @@ metadata:
   labels:
     {{- include "windlass.labels" . | nindent 4 }}
 rules:
-  {{- include "windlass.listRules" . | nindent 2 }}
+  {{- include $rules . | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -336,4 +341,5 @@ roleRef:
   kind: ClusterRole
   name: {{ include "windlass.clusterName" . }}-list
 {{ include "windlass.subject" . }}
+{{- end }}
 {{- end -}}

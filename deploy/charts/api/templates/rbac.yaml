@@ -90,12 +90,12 @@ rules:
   {{- end }}
 {{- include "windlass.bindings" . }}
 {{- if .Values.rbac.databases }}
-{{- include "windlass.lists" . }}
+{{- include "windlass.lists" (list . "api.listRules") }}
 {{- end }}
 {{- end }}
 
 {{/* Databases and the versions that the operators offer. They are listed in all namespaces. */}}
-{{- define "windlass.listRules" -}}
+{{- define "api.listRules" -}}
 - apiGroups: [kubedb.com]
   resources: [postgreses, mysqls, redises]
   verbs: [list]

@@ -1,9 +1,9 @@
 {{- if .Values.rbac.create -}}
-{{- include "windlass.lists" . }}
+{{- include "windlass.lists" (list . "reconciler.listRules") }}
 {{- end }}
 
 {{/* The reconciler only reads. For repairs, it creates operations, which the worker carries out. */}}
-{{- define "windlass.listRules" -}}
+{{- define "reconciler.listRules" -}}
 - apiGroups: [kubedb.com]
   resources: [postgreses, mysqls, redises]
   verbs: [get, list]

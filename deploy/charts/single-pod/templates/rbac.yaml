@@ -89,11 +89,11 @@ rules:
     verbs: [get, list, create, patch, delete]
   {{- end }}
 {{- include "windlass.bindings" . }}
-{{- include "windlass.lists" . }}
+{{- include "windlass.lists" (list . "single-pod.listRules") }}
 {{- end }}
 
 {{/* The worker, the watcher and the reconciler read these in all namespaces. */}}
-{{- define "windlass.listRules" -}}
+{{- define "single-pod.listRules" -}}
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [list, watch]

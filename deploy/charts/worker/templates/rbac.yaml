@@ -83,11 +83,11 @@ rules:
     verbs: [get, list, create, patch, delete]
   {{- end }}
 {{- include "windlass.bindings" . }}
-{{- include "windlass.lists" . }}
+{{- include "windlass.lists" (list . "worker.listRules") }}
 {{- end }}
 
 {{/* The worker compares its records with the cluster, with one list for each kind. */}}
-{{- define "windlass.listRules" -}}
+{{- define "worker.listRules" -}}
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [list]
