@@ -20,6 +20,7 @@ import { testHelmVersion } from './testing/helm-version.ts';
 import { getContainer, getEnvironment, getPodSpec, only } from './testing/manifest.ts';
 
 const filesDir = '/etc/windlass';
+const issuer = 'settings.JWT_ISSUERS[0].url=kubernetes,settings.JWT_ISSUERS[0].audience=a';
 
 it.each(chartNames)('%s keeps names that look like numbers as strings', async (chart) => {
   const names = ['nameOverride', 'fullnameOverride'].map((name) => `${name}="2024"`);
@@ -60,9 +61,8 @@ describe('the schema', () => {
 describe('the API', () => {
   it.each([
     [[], 'choose how users are identified'],
-    [['settings.AUTH_MODE=jwt'], 'set settings.JWT_ISSUER'],
-    [['settings.JWT_ISSUER=a', 'settings.TRUSTED_PROXIES=10.0.0.1'], 'set settings.AUTH_MODE=jwt'],
-    [['settings.AUTH_MODE=jwt', 'settings.JWT_ISSUER=a'], 'set settings.JWT_AUDIENCE'],
+    [['settings.AUTH_MODE=jwt'], 'set settings.JWT_ISSUERS'],
+    [[issuer, 'settings.TRUSTED_PROXIES=10.0.0.1'], 'set settings.AUTH_MODE=jwt'],
   ])('with %j does not render', async (set, message) => {
     const { exitCode, stderr } = await tryRender('api', { set, complete: false });
     expect(exitCode).not.toBe(0);
@@ -71,24 +71,17 @@ describe('the API', () => {
 
   it.each([
     [['secrets.PROXY_SHARED_SECRET.secret=proxy', 'secrets.PROXY_SHARED_SECRET.key=secret']],
-    [
-      [
-        'settings.AUTH_MODE=jwt',
-        'settings.JWT_ISSUER=a',
-        'settings.JWT_AUDIENCE=b',
-        'settings.JWT_JWKS_URL=https://c',
-      ],
-    ],
+    [['settings.AUTH_MODE=jwt', issuer]],
   ])('with %j renders', async (set) => {
     expect((await render('api', { set, complete: false })).length).toBeGreaterThan(0);
   });
 });
 
-it('the hosts of the Ingress are no setting in jwt mode, where the API would reject it', async () => {
-  const jwt = ['AUTH_MODE=jwt', 'JWT_ISSUER=a', 'JWT_AUDIENCE=b', 'JWT_JWKS_URL=https://c'];
-  const set = [...jwt.map((each) => `settings.${each}`), 'ingress.hosts={windlass.example.com}'];
+it('in jwt mode, the API gets its issuers as JSON, and no hosts, which it would reject', async () => {
+  const set = ['settings.AUTH_MODE=jwt', issuer, 'ingress.hosts={windlass.example.com}'];
   const container = getContainer(only(await render('api', { set }), 'Deployment'));
   expect(getEnvironment(container)).not.toHaveProperty('ALLOWED_HOSTS');
+  expect(getEnvironment(container)['JWT_ISSUERS']).toBe('[{"audience":"a","url":"kubernetes"}]');
 });
 
 it('the API and the single pod know their own namespace', async () => {

@@ -42,12 +42,10 @@ proxies may forward requests for the hosts of the Ingress.
 {{- define "windlass.apiChecks" -}}
 {{- $settings := .Values.settings -}}
 {{- $isJwt := eq (default "header" $settings.AUTH_MODE) "jwt" -}}
-{{- range list "JWT_ISSUER" "JWT_AUDIENCE" "JWT_JWKS_URL" -}}
-{{- if and $isJwt (not (get $settings .)) -}}
-{{- fail (printf "settings.AUTH_MODE is jwt: set settings.%s" .) -}}
-{{- else if and (get $settings .) (not $isJwt) -}}
-{{- fail (printf "settings.%s has no effect in header mode: set settings.AUTH_MODE=jwt" .) -}}
-{{- end -}}
+{{- if and $isJwt (not $settings.JWT_ISSUERS) -}}
+{{- fail "settings.AUTH_MODE is jwt: set settings.JWT_ISSUERS" -}}
+{{- else if and $settings.JWT_ISSUERS (not $isJwt) -}}
+{{- fail "settings.JWT_ISSUERS has no effect in header mode: set settings.AUTH_MODE=jwt, or make the list empty" -}}
 {{- end -}}
 {{- if not (or $isJwt $settings.TRUSTED_PROXIES .Values.secrets.PROXY_SHARED_SECRET) -}}
 {{- fail "choose how users are identified: set settings.TRUSTED_PROXIES (address ranges of your proxies), secrets.PROXY_SHARED_SECRET or settings.AUTH_MODE=jwt" -}}

@@ -110,9 +110,11 @@ labels:
 {{- end -}}
 {{- end -}}
 
-{{/* Formats a value for an app: lists with commas, and numbers in full instead of 1e+06. */}}
+{{/* Formats a value for an app: lists of objects as JSON, other lists with commas, and numbers in full instead of 1e+06. */}}
 {{- define "windlass.text" -}}
-{{- if kindIs "slice" . -}}
+{{- if and (kindIs "slice" .) (kindIs "map" (first .)) -}}
+{{- toJson . -}}
+{{- else if kindIs "slice" . -}}
 {{- join "," . -}}
 {{- else if kindIs "float64" . -}}
 {{- int64 . -}}
