@@ -16,6 +16,8 @@ import type { Cluster } from './observe.ts';
 
 type Choice = Result<{ readonly driver: Driver; readonly spec: DatabaseSpec }, string>;
 
+const operatorNames = { kubedb: 'KubeDB', 'cloudnative-pg': 'CloudNativePG' };
+
 /** Returns the driver of the operator, and the spec with the chosen version. */
 export function chooseOperator(cluster: Cluster, database: DatabaseRecord): Promise<Choice> {
   // A denial is returned, so that the user can cancel while the operation waits for the permission.
@@ -32,7 +34,8 @@ async function choose(
   if (operator !== null && spec.version !== null) {
     return ok({ driver: getDriver(engine, operator), spec });
   }
-  for (const driver of findDrivers(engine, operator)) {
+  const drivers = findDrivers(engine, operator);
+  for (const driver of drivers) {
     if (!(await kube.serves(driver.resource, { signal }))) continue;
     if (spec.version !== null) return ok({ driver, spec });
     const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });
@@ -40,5 +43,6 @@ async function choose(
     if (version !== null || driver.choosesVersion)
       return ok({ driver, spec: { ...spec, version } });
   }
-  return fail(`No operator for ${engine} is installed in the cluster.`);
+  const names = drivers.map((each) => operatorNames[each.operator]).join(' or ');
+  return fail(`No operator for ${engine} is installed in the cluster. Install ${names}.`);
 }
