@@ -177,7 +177,12 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     locks,
     streams,
     events,
-    overview: buildOverviewReader(deps, { inspectNats: messaging.inspect, locks, streams }),
+    overview: buildOverviewReader(deps, {
+      inspectNats: messaging.inspect,
+      locks,
+      streams,
+      bundledServers: settings.bundledServers,
+    }),
     journal,
     nowMs,
     access: createAccess(settings, nowMs, deps),
@@ -269,7 +274,7 @@ function buildRouteDeps(
 
 function buildOverviewReader(
   { requests, status, databases, journal, recovery, installation, kube, log }: ApiDeps,
-  running: Pick<OverviewSources, 'locks' | 'streams' | 'inspectNats'>,
+  running: Pick<OverviewSources, 'locks' | 'streams' | 'inspectNats' | 'bundledServers'>,
 ): OverviewReader {
   return createOverviewReader({
     ...running,

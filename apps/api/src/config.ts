@@ -130,6 +130,13 @@ const safetySettings = {
     description:
       'Namespace of this pod. It has the Secrets of Windlass, so users can never deploy there.',
   }),
+  bundledServers: setting.list({
+    env: 'BUNDLED_SERVERS',
+    default: [],
+    itemForm: 'names',
+    description:
+      'Servers that the overview notes as not highly available. The chart windlass-platform sets it.',
+  }),
   sharedSecrets: setting.list({
     env: 'SHARED_SECRETS',
     default: [],

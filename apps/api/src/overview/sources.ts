@@ -36,6 +36,7 @@ export type OverviewSources = {
   readonly stores: Pick<Journal, 'ping' | 'outboxLag'> &
     Pick<StatusStore, 'countDeadLetters' | 'readStalledRevisions'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader' | 'readStalledOperations'>;
+  readonly bundledServers: readonly string[];
   readonly inspectNats: () => Promise<Replication>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown' | 'listCatchUps'> & {
     readonly installation: () => Promise<string>;
@@ -107,7 +108,8 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     const pings = { nats: nats.failure, kubernetes: kubernetes.failure };
     const replication = nats.failure === null ? nats.value : null;
     const warnings = replication === null ? [] : diagnoseReplication(replication);
-    return assembleOverview({ parts: new Map(parts), changes, pings, warnings }, nowMs());
+    const readings = { parts: new Map(parts), changes, pings, warnings };
+    return assembleOverview({ ...readings, bundledServers: sources.bundledServers }, nowMs());
   };
   return { overview, why: (...args) => why(sources, overview, ...args), connectedSystems };
 }

@@ -57,6 +57,19 @@ it('does not call the control plane healthy while one of its servers is down', (
   expect(summarize(failure)).toBe('Control plane has 1 issue');
 });
 
+it('notes that bundled servers are not highly available, without counting a problem', () => {
+  const healthy = { value: report(nowMs), failure: null };
+  const parts = new Map([
+    ['windlass', healthy],
+    ['locks', healthy],
+  ] as const);
+  const readings = { parts, changes, pings: noFailures, bundledServers: ['NATS'] };
+  expect(assembleOverview(readings, nowMs)).toMatchObject({
+    problemCount: 0,
+    parts: [{ summary: 'x (not highly available: the bundled NATS)' }, { summary: 'x' }],
+  });
+});
+
 it('turns the tile of a part grey while that part is down', () => {
   const value = { ...report(nowMs - 9_000), tile: toTile('up', [[3, 'healthy', 'up']]) };
   const parts = new Map([['locks', { value, failure }]] as const);

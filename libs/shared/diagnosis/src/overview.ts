@@ -36,6 +36,8 @@ type Readings = {
   readonly pings: { readonly nats: ReadFailure | null; readonly kubernetes: ReadFailure | null };
   /** Warnings about servers that are up, such as NATS with too few replicas. */
   readonly warnings?: readonly Diagnosis[];
+  /** Single servers that were installed with Windlass. That is a choice, and not a problem. */
+  readonly bundledServers?: readonly string[];
 };
 
 export type Overview = ReturnType<typeof assembleOverview>;
@@ -75,7 +77,7 @@ export function assembleOverview(readings: Readings, nowMs: number) {
     problems: problems.slice(0, problemsShownMax),
     parts: [...parts].map(([name, reading]) => ({
       name,
-      summary: summarizePart(name, reading, problems),
+      summary: summarizePart(name, reading, problems) + noteBundledServers(name, readings),
       counts: reading?.value?.counts ?? {},
       tile: presentTile(reading, nowMs),
       ...countProblems(name, reading, problems),
@@ -223,6 +225,11 @@ function summarizePart(
   const { length } = problems.filter(({ kind }) => partsByKind[kind] === 'windlass');
   if (name === 'windlass' && length > 0) return `Control plane has ${formatCount(length, 'issue')}`;
   return reading.value?.summary ?? 'Status is unavailable';
+}
+
+function noteBundledServers(name: PartName, { bundledServers = [] }: Readings): string {
+  if (name !== 'windlass' || bundledServers.length === 0) return '';
+  return ` (not highly available: the bundled ${bundledServers.join(' and ')})`;
 }
 
 type Freshness = {
