@@ -191,7 +191,7 @@ it('the commands in the documentation match the charts', async () => {
     .flatMap(
       (example) => example.replaceAll(/\\\n/g, '').match(/^helm .*upgrade --install.*$/gm) ?? [],
     );
-  expect(commands.length).toBeGreaterThan(9);
+  expect(commands.length).toBeGreaterThan(chartNames.length);
   const script = commands.map((each) => each.replace('upgrade --install', 'template'));
   const manifests = await runExample(script.join('\n'), { cwd: repositoryDir });
   expect(manifests).toContain('nats://nats:4222');

@@ -44,7 +44,7 @@ it.each(chartNames)('%s looks for NATS in its own namespace, if the app needs it
 });
 
 describe('versions', () => {
-  it.each(chartNames)('of the chart %s match the repository', (chart) => {
+  it.each([...chartNames, 'platform'] as const)('of the chart %s match the repository', (chart) => {
     const { name, version, appVersion } = parse(read(`deploy/charts/${chart}/Chart.yaml`));
     expect({ name, version, appVersion }).toEqual({
       name: chart === 'single-pod' ? 'windlass' : `windlass-${chart}`,
@@ -75,6 +75,10 @@ describe('versions', () => {
     expect(readImages('nats/nats.yaml')).toEqual([image]);
     expect(compose.services['nats']?.image).toBe(image);
     expect(readImages('postgres/postgres.yaml')).toEqual([compose.services['postgresql']?.image]);
+    expect(parse(read('deploy/charts/platform/values.yaml'))).toMatchObject({
+      nats: { image },
+      postgres: { image: compose.services['postgresql']?.image },
+    });
   });
 });
 

@@ -3,6 +3,14 @@ Common parts of the charts: names, labels, settings, and the pods of the apps. _
 objects.
 */}}
 
+{{/*
+The values from which a pod gets its settings, secrets and image pull secrets, as JSON. The chart windlass-platform replaces
+this template, because Helm has no other way for a parent to compute values for its subcharts.
+*/}}
+{{- define "windlass.podValues" -}}
+{{- toJson .Values -}}
+{{- end -}}
+
 {{- define "windlass.app" -}}
 {{- .Chart.Name | trimPrefix "windlass-" -}}
 {{- end -}}
@@ -133,7 +141,8 @@ The names of the lock manager's tokens that the pod gets from the kubelet, separ
 unless the user has set them. So nothing has to change here when the lock manager's `clientAuth` is enabled.
 */}}
 {{- define "windlass.lockTokens" -}}
-{{- $given := merge (dict) .Values.settings .Values.secrets .Values.files -}}
+{{- $values := include "windlass.podValues" . | fromJson -}}
+{{- $given := merge (dict) $values.settings $values.secrets .Values.files -}}
 {{- range .Values.extraEnv -}}
 {{- $_ := set $given .name true -}}
 {{- end -}}
@@ -143,13 +152,14 @@ unless the user has set them. So nothing has to change here when the lock manage
 {{- end -}}
 
 {{- define "windlass.env" -}}
-{{- range $name, $value := .Values.settings }}
+{{- $values := include "windlass.podValues" . | fromJson -}}
+{{- range $name, $value := $values.settings }}
 {{- if not (kindIs "invalid" $value) }}
 - name: {{ $name }}
   value: {{ include "windlass.text" $value | quote }}
 {{- end }}
 {{- end }}
-{{- range $name, $source := .Values.secrets }}
+{{- range $name, $source := $values.secrets }}
 {{- if $source }}
 - name: {{ $name }}_FILE
   value: {{ printf "%s/%s" (include "windlass.filesDir" $) $name }}
@@ -172,7 +182,7 @@ unless the user has set them. So nothing has to change here when the lock manage
 
 {{/* Sources of the volume with these files. */}}
 {{- define "windlass.fileSources" -}}
-{{- range $files := list .Values.secrets .Values.files }}
+{{- range $files := list (include "windlass.podValues" . | fromJson).secrets .Values.files }}
 {{- range $name, $source := $files }}
 {{- if $source }}
 - {{ ternary "configMap" "secret" (hasKey $source "configMap") }}:
@@ -211,7 +221,7 @@ Kubernetes would scale to 1. So these releases repeat the current number.
 
 {{/* Settings for the placement of the pod, and its image pull secrets. */}}
 {{- define "windlass.placement" -}}
-{{- with .Values.imagePullSecrets }}
+{{- with (include "windlass.podValues" . | fromJson).imagePullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
 {{- end }}

@@ -17,8 +17,9 @@ export const repositoryDir = resolve(import.meta.dirname, '../../..');
 /** The apps that are separate Deployments. The single pod combines them. */
 export const appCharts = ['api', 'worker', 'watcher', 'reconciler'] as const;
 const otherCharts = ['single-pod', 'migrations', 'lockmgr', 'lease-consumer'] as const;
+/** All charts with an image of their own. The chart `platform` combines them. */
 export const chartNames = [...appCharts, ...otherCharts] as const;
-export type ChartName = (typeof chartNames)[number];
+export type ChartName = (typeof chartNames)[number] | 'platform';
 
 /** Both Helm 4 and Helm 3 are supported. */
 export const helmNames = ['helm', 'helm3'] as const;

@@ -6,7 +6,7 @@ const filesDir = '/etc/windlass';
 
 /** Declares the tests that each supported version of Helm must pass. */
 export function testHelmVersion(helm: HelmName): void {
-  it.each(chartNames)('%s passes lint', async (chart) => {
+  it.each([...chartNames, 'platform'] as const)('%s passes lint', async (chart) => {
     const { exitCode, stdout, stderr } = await lint(chart, helm);
     expect({ exitCode, said: stdout + stderr }).toMatchObject({ exitCode: 0 });
   });

@@ -1,4 +1,4 @@
-/** Installs the release by running the commands of docs/install.md, and removes it again. */
+/** Installs the release by running the documented commands, and removes it again. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@windlass/base';
@@ -107,21 +107,23 @@ export async function installServers(
 /** PostgreSQL and NATS in the namespace `dep-manager`, and the migrations. */
 export async function installTables(): Promise<void> {
   await installServers('postgres', 'nats');
-  await runDocumented('docs/install.md', 'windlass-migrations $charts');
+  await runDocumented('docs/separate-charts.md', 'windlass-migrations $charts');
 }
 
 const admin = ['--set', 'settings.ADMIN_USERS=admin'];
 
 /** Also upgrades. Needs `installTables`. The user `admin` is an admin. */
 export async function installSinglePod(...args: readonly string[]): Promise<void> {
-  await runDocumented('docs/install.md', 'windlass $charts/windlass ', {
+  await runDocumented('docs/separate-charts.md', 'windlass $charts/windlass ', {
     helm: { windlass: [...admin, ...args] },
   });
 }
 
 /** The four separate charts. Needs `installTables`. The user `admin` is an admin. */
 export async function installApps(): Promise<void> {
-  await runDocumented('docs/install.md', 'install_app()', { helm: { 'windlass-api': admin } });
+  await runDocumented('docs/separate-charts.md', 'install_app()', {
+    helm: { 'windlass-api': admin },
+  });
 }
 
 /** Everything in the cluster that a suite would use or delete. */

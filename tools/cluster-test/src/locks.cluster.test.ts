@@ -30,8 +30,8 @@ let windlass: Windlass;
 
 beforeAll(async () => {
   const installLocks = async () => {
-    await runDocumented('docs/install.md', 'install_region()');
-    await runDocumented('docs/install.md', 'lockmgr-regions');
+    await runDocumented('docs/separate-charts.md', 'install_region()');
+    await runDocumented('docs/separate-charts.md', 'lockmgr-regions');
     await Promise.all([east, west].map(rolledOut));
   };
   const installApi = async () => {

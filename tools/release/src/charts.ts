@@ -1,4 +1,4 @@
-/** Packs and pushes the Helm charts. Each chart has one image, so they also list the images. */
+/** Packs and pushes the Helm charts. They also list the images. */
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { required } from '@windlass/base';
@@ -9,27 +9,31 @@ import { runTool } from './run-tool.ts';
 
 export type Chart = {
   readonly folder: string;
-  /** Its image is `windlass/<app>`. */
-  readonly app: string;
+  /** Its image is `windlass/<app>`. Null for the umbrella, which has none. */
+  readonly app: string | null;
 };
 
-/** The charts of a source tree, sorted by name. */
+/** The charts of a source tree. The umbrella is last, because it contains the others. */
 export async function findCharts(source: string): Promise<readonly Chart[]> {
   const parent = join(source, 'deploy/charts');
-  return (await readdir(parent)).toSorted().map((name) => ({
+  const charts = (await readdir(parent)).toSorted().map((name) => ({
     folder: join(parent, name),
-    app: name === 'lockmgr' ? 'lockmgr-node' : name,
+    app: name === 'platform' ? null : name.replace('lockmgr', 'lockmgr-node'),
   }));
+  return charts.toSorted((left, right) => Number(left.app === null) - Number(right.app === null));
 }
 
 /** Changes the chart's files, so pass a copy. Returns the path of the packed chart. */
 export async function packChart(chart: Chart, version: string, outDir: string): Promise<string> {
-  const about = parseDocument(await readFile(join(chart.folder, 'Chart.yaml'), 'utf8'));
+  const path = join(chart.folder, 'Chart.yaml');
+  const about = parseDocument(await readFile(path, 'utf8'));
   const name = String(about.get('name'));
+  // The options of `helm package` wouldn't change the subcharts of the umbrella.
+  for (const key of ['version', 'appVersion']) about.set(key, version);
+  await writeFile(path, String(about));
   await useReleasedImage(chart);
   await rewriteReadme(chart, name, version);
-  const options = ['--version', version, '--app-version', version, '--destination', outDir];
-  await runTool(chart.folder, 'helm', ['package', '.', ...options]);
+  await runTool(chart.folder, 'helm', ['package', '.', '--destination', outDir]);
   return join(outDir, `${name}-${version}.tgz`);
 }
 
@@ -55,6 +59,7 @@ async function rewriteReadme({ folder }: Chart, name: string, version: string): 
  * versions by accident.
  */
 async function useReleasedImage({ app, folder }: Chart): Promise<void> {
+  if (app === null) return;
   const path = join(folder, 'values.yaml');
   const text = await readFile(path, 'utf8');
   const repository = `windlass/${app}`;

@@ -3,7 +3,7 @@
  * that only record their arguments, and the main lines of the Dockerfile.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { locateServers, temporaryFolder } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -93,6 +93,24 @@ it('without a registry, packs charts that find their images, and sends nothing',
   );
   const files = ['CHANGELOG.md', ...charts.map(getFile), ...observability, 'schema.json'];
   expect(output('cat', 'SHA256SUMS')).toBe(output('env', ...sha256sum, ...files));
+});
+
+it('packs the umbrella with the released version of each chart, and without an image', async () => {
+  const charts = readdirSync(join(repository, 'deploy/charts'));
+  const { run, calls, outDir } = prepare({ docker: 'exit 1', podman: '' }, charts);
+  await run({ registry: remote });
+  const file = `charts/windlass-platform-${version}.tgz`;
+  expect(calls().filter((call) => /[/-]platform[:-]/.test(call))).toEqual([
+    expect.stringContaining(`helm push dist/release/${file}`),
+  ]);
+  const values = 'global.locks=true,global.streams=true,lease-consumer.consumer.stream.name=a';
+  const args = ['template', '--kube-version=1.35.0', join(outDir, file), '--set', values];
+  const images = new Set(
+    execFileSync('helm', args)
+      .toString()
+      .match(/(?<=image: ")windlass[^"]+/g),
+  );
+  expect([...images].map((image) => image.split(':')[1])).toEqual(Array(7).fill(version));
 });
 
 const stamp = `--build-arg=VERSION=${version} --build-arg=REVISION=COMMIT`;

@@ -85,7 +85,7 @@ async function writeFiles(options: ReleaseOptions, folders: Folders, notes: stri
   for (const chart of charts) {
     chartFiles.push(await packChart(chart, version, join(outDir, 'charts')));
   }
-  const apps = charts.map(({ app }) => app);
+  const apps = charts.flatMap(({ app }) => app ?? []);
   await packCode(folders, apps);
   return { apps, chartFiles };
 }

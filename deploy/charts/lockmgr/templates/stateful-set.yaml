@@ -33,7 +33,7 @@ spec:
       terminationGracePeriodSeconds: {{ add .Values.shutdown.graceSeconds 5 }}
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
-      {{- with .Values.imagePullSecrets }}
+      {{- with (include "windlass.podValues" . | fromJson).imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -1,16 +1,27 @@
-# A hook: Helm waits for it, and stops if it fails.
 apiVersion: batch/v1
 kind: Job
 metadata:
+  {{- if .Values.job.hook }}
   {{- include "windlass.metadata" . | nindent 2 }}
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     # Keeps the Job and its log until the next run, or until job.keepSeconds have passed.
     helm.sh/hook-delete-policy: before-hook-creation
+  {{- else }}
+  {{- /* A Job can't be changed, so each run has a new name. With `helm template`, the revision is always 1. */}}
+  {{- $run := list .Chart.Version .Release.Revision .Values | toJson | sha256sum | trunc 8 }}
+  name: {{ include "windlass.fullname" . | trunc 54 }}-{{ $run }}
+  namespace: {{ include "windlass.namespace" . | quote }}
+  labels:
+    {{- include "windlass.labels" . | nindent 4 }}
+  {{- end }}
 spec:
   backoffLimit: {{ .Values.job.retriesMax }}
   activeDeadlineSeconds: {{ .Values.job.deadlineSeconds }}
+  {{- /* Argo CD would create an ordinary Job again after it has expired. */}}
+  {{- if .Values.job.hook }}
   ttlSecondsAfterFinished: {{ .Values.job.keepSeconds }}
+  {{- end }}
   podFailurePolicy:
     rules:
       # 1: invalid settings, 3: rejected or failed. A retry would fail again.

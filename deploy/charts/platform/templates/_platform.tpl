@@ -1,0 +1,137 @@
+{{/* Replaces the library's template, and runs in the context of each subchart: connects its pods to the other parts. */}}
+{{- define "windlass.podValues" -}}
+{{- $values := toJson .Values | fromJson -}}
+{{- $global := $values.global -}}
+{{- $settings := $values.settings -}}
+{{- $_ := set $values "imagePullSecrets" (default $global.imagePullSecrets $values.imagePullSecrets) -}}
+{{- /* Only a chart's default is replaced. So the migrations can have a user of their own. */ -}}
+{{- if eq (dig "secrets" "DATABASE_URL" "secret" "" $values) "windlass-database" -}}
+{{- $_ := set $values.secrets.DATABASE_URL "secret" (default "windlass-bundled-postgres" $global.databaseSecret) -}}
+{{- end -}}
+{{- if eq (toString $settings.NATS_URL) "nats://nats:4222" -}}
+{{- if $global.natsUrl -}}
+{{- $_ := set $settings "NATS_URL" $global.natsUrl -}}
+{{- else -}}
+{{- $_ := set $values.secrets "NATS_TOKEN" (dict "secret" "windlass-bundled-nats" "key" "password") -}}
+{{- end -}}
+{{- end -}}
+{{- if eq .Chart.Name "api" -}}
+{{- with include "platform.bundledServers" . -}}
+{{- $_ := set $settings "BUNDLED_SERVERS" . -}}
+{{- end -}}
+{{- if include "platform.clusterAudience" $settings -}}
+{{- $admin := printf "system:serviceaccount:%s:windlass-admin" .Release.Namespace -}}
+{{- $others := include "windlass.text" (default "" $settings.ADMIN_USERS) -}}
+{{- $_ := set $settings "ADMIN_USERS" (compact (list $admin $others)) -}}
+{{- end -}}
+{{- if $global.locks -}}
+{{- $_ := set $settings "LOCKS_ADDRESS" (default "lockmgr:9090" $settings.LOCKS_ADDRESS) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $values -}}
+{{- end -}}
+
+{{/* Their names, separated by commas. */}}
+{{- define "platform.bundledServers" -}}
+{{- with .Values.global -}}
+{{- list (ternary "PostgreSQL" "" (empty .databaseSecret)) (ternary "NATS" "" (empty .natsUrl)) | compact | join "," -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Takes the API's settings. Empty if the API doesn't accept the tokens of service accounts. */}}
+{{- define "platform.clusterAudience" -}}
+{{- range .JWT_ISSUERS -}}
+{{- if eq .url "kubernetes" }}{{ .audience }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A context for the library's templates, as if a part of this chart were a chart of its own. Takes: root, name, values. */}}
+{{- define "platform.part" -}}
+{{- $root := first . -}}
+{{- $name := index . 1 -}}
+{{- $chart := dict "Name" $name "Version" $root.Chart.Version "AppVersion" $root.Chart.AppVersion -}}
+{{- $values := merge (dict "fullnameOverride" $name "region" "" "settings" (dict) "global" $root.Values.global) (last .) -}}
+{{- toJson (dict "Chart" $chart "Release" $root.Release "Values" $values) -}}
+{{- end -}}
+
+{{/*
+A bundled server: one pod with a volume. Takes: root, name, port. The server's own file defines the rest of the pod.
+Nothing in the pod depends on the version of Windlass, so an upgrade doesn't restart it.
+*/}}
+{{- define "platform.server" -}}
+{{- $root := first . -}}
+{{- $name := index . 1 -}}
+{{- $port := last . -}}
+{{- with include "platform.part" (list $root $name (get $root.Values $name)) | fromJson -}}
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "windlass.metadata" . | nindent 2 }}
+spec:
+  selector:
+    {{- include "windlass.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: tcp, port: {{ $port }}}
+---
+# Users can't deploy to this namespace. If the network plugin ignores policies, the password keeps their pods out.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- include "windlass.metadata" . | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "windlass.selectorLabels" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector: {}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "windlass.metadata" . | nindent 2 }}
+spec:
+  serviceName: {{ $name }}
+  replicas: 1
+  selector:
+    matchLabels:
+      {{- include "windlass.selectorLabels" . | nindent 6 }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.persistence.size | quote }}}
+  template:
+    metadata:
+      labels:
+        {{- include "windlass.podLabels" . | nindent 8 }}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      # Time to write everything to the volume.
+      terminationGracePeriodSeconds: 60
+      {{- $restricted := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+      securityContext:
+        {{- merge $restricted .Values.podSecurityContext | toYaml | nindent 8 }}
+      {{- include "windlass.placement" . | trim | nindent 6 }}
+      containers:
+        - name: {{ $name }}
+          image: {{ .Values.image | quote }}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          {{- include (printf "platform.%s.container" $name) . | nindent 10 }}
+      volumes:
+        {{- include (printf "platform.%s.volumes" $name) . | nindent 8 }}
+{{- end -}}
+{{- end -}}

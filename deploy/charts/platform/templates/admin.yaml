@@ -1,0 +1,8 @@
+{{- if include "platform.clusterAudience" .Values.api.settings -}}
+# Whoever can create its tokens is an admin of Windlass. It has no permissions in Kubernetes.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- include "windlass.metadata" (include "platform.part" (list . "windlass-admin" dict) | fromJson) | nindent 2 }}
+automountServiceAccountToken: false
+{{- end }}

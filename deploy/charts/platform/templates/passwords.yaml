@@ -1,0 +1,85 @@
+{{- /*
+Creates the Secrets of the bundled servers, unless they exist. They aren't part of the release, so neither Helm nor
+Argo CD changes or deletes them. The pod has the image and the placement of the migrations.
+*/ -}}
+{{- if include "platform.bundledServers" . -}}
+{{- $part := include "platform.part" (list . "windlass-passwords" (pick .Values.migrations "podLabels" "commonLabels")) | fromJson -}}
+apiVersion: v1
+kind: ServiceAccount
+{{ include "platform.hookMetadata" (list $part "0") }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+{{ include "platform.hookMetadata" (list $part "0") }}
+rules:
+  - {apiGroups: [""], resources: [secrets], verbs: [create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+{{ include "platform.hookMetadata" (list $part "1") }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: windlass-passwords}
+subjects:
+  - {kind: ServiceAccount, name: windlass-passwords, namespace: {{ .Release.Namespace | quote }}}
+---
+apiVersion: batch/v1
+kind: Job
+{{ include "platform.hookMetadata" (list $part "2") }}
+spec:
+  # For `kubectl apply`, which knows no hooks, and can't change a Job.
+  ttlSecondsAfterFinished: 60
+  template:
+    metadata:
+      labels:
+        {{- include "windlass.podLabels" $part | nindent 8 }}
+    {{- with .Subcharts.migrations }}
+    spec:
+      restartPolicy: Never
+      serviceAccountName: windlass-passwords
+      securityContext:
+        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- include "windlass.placement" . | trim | nindent 6 }}
+      containers:
+        - name: passwords
+          image: {{ include "windlass.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            {{- toYaml .Values.containerSecurityContext | nindent 12 }}
+          env:
+            - {name: NODE_EXTRA_CA_CERTS, value: /var/run/secrets/kubernetes.io/serviceaccount/ca.crt}
+          command: [node, --input-type=module, --eval]
+          args:
+            - |
+              import { randomBytes } from 'node:crypto';
+              import { readFileSync } from 'node:fs';
+              const token = readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/token');
+              for (const server of process.argv.slice(1)) {
+                // NATS would read a leading digit as the start of a number.
+                const password = `w${randomBytes(24).toString('hex')}`;
+                const url = server === 'postgres' ? `postgres://windlass:${password}@postgres:5432/windlass` : undefined;
+                const response = await fetch('https://kubernetes.default.svc/api/v1/namespaces/{{ .Release.Namespace }}/secrets', {
+                  method: 'POST',
+                  headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+                  body: JSON.stringify({ metadata: { name: `windlass-bundled-${server}` }, stringData: { password, url } }),
+                  signal: AbortSignal.timeout(30_000),
+                });
+                if (!response.ok && response.status !== 409) throw new Error(await response.text());
+              }
+            {{- if not .Values.global.databaseSecret }}
+            - postgres
+            {{- end }}
+            {{- if not .Values.global.natsUrl }}
+            - nats
+            {{- end }}
+    {{- end }}
+{{- end }}
+
+{{- define "platform.hookMetadata" -}}
+metadata:
+  {{- include "windlass.metadata" (first .) | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-weight: {{ last . | quote }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+{{- end }}

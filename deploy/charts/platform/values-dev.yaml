@@ -1,0 +1,10 @@
+# For `make deploy`: the servers of deploy/kubernetes, and X-User-ID through `kubectl port-forward`.
+global:
+  databaseSecret: windlass-database
+  natsUrl: nats://nats:4222
+api:
+  settings:
+    AUTH_MODE: header
+    JWT_ISSUERS: []
+    TRUSTED_PROXIES: [127.0.0.1/32]
+    ADMIN_USERS: [admin]

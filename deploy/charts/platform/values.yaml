@@ -1,0 +1,62 @@
+global:
+  # The registry with the images of Windlass, such as registry.example.com.
+  imageRegistry: ""
+  # For all pods: [{name: registry-login}]
+  imagePullSecrets: []
+  # Your own PostgreSQL: the name of a Secret whose key `url` has its URL. Empty: this chart runs one.
+  databaseSecret: ""
+  # Your own NATS, such as nats://nats.example.com:4222. Empty: this chart runs one.
+  natsUrl: ""
+  # Also install the lock manager, for one region, and connect the API to it.
+  locks: false
+  # Also install lease consumers. Set lease-consumer.consumer.stream.name.
+  streams: false
+
+# The bundled servers. Both also accept nodeSelector, affinity, tolerations and priorityClassName.
+postgres:
+  image: postgres:17.6-bookworm
+  # Kubernetes rejects later changes. Without a class, the cluster's default is used.
+  persistence: { size: 10Gi, storageClass: "" }
+  resources:
+    requests: { cpu: 250m, memory: 256Mi }
+    limits: { memory: 1Gi }
+  # The user postgres in the image. On OpenShift, set all three to null.
+  podSecurityContext: { runAsUser: 999, runAsGroup: 999, fsGroup: 999 }
+nats:
+  image: nats:2.15.2-alpine
+  persistence: { size: 10Gi, storageClass: "" }
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+    limits: { memory: 512Mi }
+  podSecurityContext: { runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532 }
+
+# Each of the following accepts all values of its own chart. The names are the same as in separate releases.
+migrations:
+  nameOverride: windlass-migrations
+  fullnameOverride: windlass-migrations
+  job: { hook: false }
+api:
+  nameOverride: windlass-api
+  fullnameOverride: windlass-api
+  settings:
+    AUTH_MODE: jwt
+    # Your list replaces this one. Keep this entry to log in with service accounts, such as windlass-admin.
+    JWT_ISSUERS:
+      - { url: kubernetes, audience: windlass }
+  rbac: { databases: true, secrets: true }
+worker:
+  nameOverride: windlass-worker
+  fullnameOverride: windlass-worker
+  rbac: { databases: true, secrets: true }
+watcher:
+  nameOverride: windlass-watcher
+  fullnameOverride: windlass-watcher
+  rbac: { databases: true }
+reconciler:
+  nameOverride: windlass-reconciler
+  fullnameOverride: windlass-reconciler
+lockmgr:
+  nameOverride: windlass-lockmgr
+lease-consumer:
+  nameOverride: windlass-lease-consumer
+  fullnameOverride: windlass-lease-consumer

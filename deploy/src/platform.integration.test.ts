@@ -1,0 +1,101 @@
+/** Renders the umbrella chart. The suite `platform` of tools/cluster-test runs it on real pods. */
+import { required } from '@windlass/base';
+import { expect, it } from 'vitest';
+import { appCharts, render, tryRender } from './testing/charts.ts';
+import { getContainer, getEnvironment, getPodSpec, type Manifest } from './testing/manifest.ts';
+
+const everything = 'global.locks=true,global.streams=true,lease-consumer.consumer.stream.name=a';
+
+const renderWith = (...set: readonly string[]) => render('platform', { set });
+
+const listNames = (objects: readonly Manifest[], kind: string) =>
+  objects.filter((each) => each.kind === kind).map(({ metadata }) => metadata.name);
+
+function findWorkload(objects: readonly Manifest[], name: string): Manifest {
+  const found = objects.find(
+    ({ metadata, spec }) => spec?.template && metadata.name.includes(name),
+  );
+  return required(found, name);
+}
+
+const getApiSettings = (objects: readonly Manifest[]) =>
+  getEnvironment(getContainer(findWorkload(objects, 'api')));
+
+const listPermissions = (objects: readonly Manifest[], app: string) =>
+  objects
+    .filter(({ kind, metadata }) => kind.includes('Role') && metadata.name.includes(app))
+    .map((each) => ({ ...each, metadata: { ...each.metadata, labels: {} } }));
+
+it('gives each app the same permissions as its own chart does', async () => {
+  const together = await renderWith(everything);
+  const both = ['rbac.databases=true', 'rbac.secrets=true'];
+  const values = {
+    api: both,
+    worker: both,
+    watcher: both.slice(0, 1),
+    reconciler: [],
+    'lease-consumer': [],
+  };
+  for (const app of [...appCharts, 'lease-consumer'] as const) {
+    const alone = listPermissions(await render(app, { set: values[app] }), app);
+    expect(alone).not.toEqual([]);
+    expect(listPermissions(together, app)).toEqual(alone);
+  }
+});
+
+it('always renders the same objects, and no Secret', async () => {
+  const objects = await renderWith();
+  expect(await renderWith()).toEqual(objects);
+  expect(listNames(objects, 'Secret')).toEqual([]);
+});
+
+it('runs the migrations beside PostgreSQL, in a new Job after each change', async () => {
+  const { metadata, spec } = findWorkload(await renderWith(), 'migrations');
+  expect(metadata.annotations).toBeUndefined();
+  expect(spec).not.toHaveProperty('ttlSecondsAfterFinished');
+  expect(listNames(await renderWith('global.imageRegistry=b'), 'Job')).not.toContain(metadata.name);
+});
+
+it.each([
+  ['global.databaseSecret=mine', 'postgres', 'nats', 'NATS'],
+  ['global.natsUrl=nats://mine', 'nats', 'postgres', 'PostgreSQL'],
+])('with %s, nothing uses the bundled %s', async (value, replaced, kept, noted) => {
+  const objects = await renderWith(value);
+  expect(listNames(objects, 'StatefulSet')).toEqual([kept]);
+  expect(JSON.stringify(objects)).not.toContain(`windlass-bundled-${replaced}`);
+  expect(JSON.stringify(findWorkload(objects, 'worker'))).toContain('mine"');
+  expect(getApiSettings(objects)['BUNDLED_SERVERS']).toBe(noted);
+});
+
+it('lets only its own namespace connect to the bundled servers', async () => {
+  const policies = (await renderWith()).filter(({ kind }) => kind === 'NetworkPolicy');
+  const own = [{ from: [{ podSelector: {} }] }];
+  expect(policies.map(({ spec }) => spec?.ingress)).toEqual([own, own]);
+});
+
+it.each(['{ada,bob}', String.raw`ada\,bob`])('keeps its admin beside %s', async (users) => {
+  const set = [`api.settings.ADMIN_USERS=${users}`];
+  const settings = getApiSettings(await render('platform', { set, namespace: 'ops' }));
+  expect(settings['ADMIN_USERS']).toBe('system:serviceaccount:ops:windlass-admin,ada,bob');
+});
+
+it('has neither servers nor an account for the admin in `make deploy`', async () => {
+  const objects = await render('platform', { values: ['values-dev.yaml'] });
+  expect(JSON.stringify(objects)).not.toMatch(/windlass-admin|bundled|StatefulSet/i);
+});
+
+it('connects the optional parts, and gives all pods the pull secrets', async () => {
+  const objects = await renderWith(everything, 'global.imagePullSecrets[0].name=login');
+  expect(listNames(objects, 'Service')).toContain('lockmgr');
+  expect(getApiSettings(objects)['LOCKS_ADDRESS']).toBe('lockmgr:9090');
+  expect(JSON.stringify(findWorkload(objects, 'consumer'))).toContain('windlass-bundled-nats');
+  for (const workload of objects.filter(({ spec }) => spec?.template))
+    expect(getPodSpec(workload).imagePullSecrets).toEqual([{ name: 'login' }]);
+});
+
+it.each(['global.natsURL', 'api.settings.natsURL'])(
+  'rejects the unknown value %s',
+  async (name) => {
+    expect((await tryRender('platform', { set: [`${name}=a`] })).stderr).toContain('natsURL');
+  },
+);
