@@ -1,8 +1,9 @@
 #!/bin/sh
-# Deploys Windlass to a cluster for development: the single pod, lease consumers, and their servers. For production, use the charts.
+# Deploys Windlass to a cluster for development: the apps, lease consumers, and their servers. For production, use the charts.
 #   make setup|build|deploy|restart|clean
 # NAMESPACE  namespace to use; default: dep-manager
 # CLUSTER    current (default): the current cluster of kubectl; kind or minikube: `setup` also starts it, and `build` loads the images
+# SINGLE_POD 1: `deploy` runs API, worker, watcher and reconciler in one process
 # APP        `restart` only restarts this Deployment or StatefulSet
 # DATA       delete: `clean` also deletes the volumes
 # tools/stack/place.sh selects the target, and runs this script.
@@ -12,6 +13,7 @@ cd "$(dirname "$0")/.."
 namespace=${NAMESPACE:-dep-manager}
 cluster=${CLUSTER:-current}
 label=windlass.dev/deployed-by=make
+release=windlass-dev
 app=kubedb-dbaas:latest
 migrations=$(sed -n 's/^ *image: //p' deploy/kubernetes/migrations-job.yaml)
 
@@ -20,6 +22,10 @@ place=${PLACE:-the namespace $namespace of the current cluster}
 
 kube() {
   kubectl ${context:+--context "$context"} -n "$namespace" "$@"
+}
+
+run_helm() {
+  "$(command -v helm || echo tools/bin/helm)" ${context:+--kube-context "$context"} -n "$namespace" "$@"
 }
 
 # Prints a file with this namespace instead of the two that the files name.
@@ -86,6 +92,29 @@ deploy() {
   apply deploy/kubernetes/postgres/postgres.yaml
   apply deploy/kubernetes/nats/nats.yaml
   kube rollout status statefulset/postgres statefulset/nats --timeout=5m
+  case $(echo "${SINGLE_POD-}" | tr '[:upper:]' '[:lower:]') in
+    1 | true | yes | on) remove_apps; deploy_single_pod; api='kubedb-dbaas 8000' ;;
+    *) remove_single_pod; deploy_apps; api='windlass-api 8000:80' ;;
+  esac
+  deploy_streams
+  echo "To use the API: kubectl -n $namespace port-forward service/$api"
+}
+
+deploy_apps() {
+  chart=deploy/charts/platform
+  # The annotation restarts the pods, because a new image has the same name.
+  for name in migrations api worker watcher reconciler; do
+    set -- "$@" --set "$name.commonLabels.windlass\.dev/deployed-by=make" \
+      --set-string "$name.podAnnotations.windlass\.dev/deployed-at=$(date +%s)"
+  done
+  run_helm upgrade --install "$release" "$chart" -f "$chart/values-dev.yaml" "$@" --wait --wait-for-jobs --timeout=10m
+}
+
+remove_apps() {
+  run_helm uninstall "$release" --ignore-not-found >/dev/null
+}
+
+deploy_single_pod() {
   # A Job can't be changed, and each release has new migrations.
   kube delete job windlass-migrations --ignore-not-found
   apply deploy/kubernetes/migrations-job.yaml
@@ -96,18 +125,24 @@ deploy() {
   # The name of the image is always the same, so a new image needs a restart.
   if [ -n "$known" ]; then kube rollout restart deployment/kubedb-dbaas; fi
   kube rollout status deployment/kubedb-dbaas --timeout=5m
-  deploy_streams
-  echo "To use the API: kubectl -n $namespace port-forward service/kubedb-dbaas 8000"
+}
+
+# Only if `make deploy` has created it.
+remove_single_pod() {
+  if [ -z "$(kube get serviceaccount -l "$label" --field-selector metadata.name=kubedb-dbaas -o name)" ]; then return; fi
+  kube delete deployment,service,poddisruptionbudget,serviceaccount kubedb-dbaas --ignore-not-found
+  kube delete rolebinding "kubedb-dbaas.$namespace" --ignore-not-found -n default
+  kube delete clusterrolebinding "kubedb-dbaas.$namespace" --ignore-not-found
+  kube delete clusterrole "kubedb-dbaas.$namespace" "kubedb-dbaas-edit.$namespace" --ignore-not-found
 }
 
 # The lease consumers, with stand-ins for Kinesis and DynamoDB. place.sh has read their stream from values.yaml.
 deploy_streams() {
   chart=deploy/charts/lease-consumer
-  helm=$(command -v helm || echo tools/bin/helm)
   apply deploy/kubernetes/aws/aws.yaml
   # The annotation restarts the pods, because a new image has the same name.
   in_namespace "$chart/values-kds-test.yaml" |
-    "$helm" ${context:+--kube-context "$context"} -n "$namespace" upgrade --install kds-consumer "$chart" -f - \
+    run_helm upgrade --install kds-consumer "$chart" -f - \
       ${STREAM_NAME:+--set-string "consumer.stream.name=$STREAM_NAME"} \
       ${INITIAL_SHARDS:+--set "consumer.stream.initialShardCount=$INITIAL_SHARDS"} \
       --labels "$label" --set "commonLabels.windlass\.dev/deployed-by=make" \
@@ -127,11 +162,10 @@ restart() {
 
 clean() {
   echo "Removing what is deployed in $place"
+  remove_apps
+  remove_single_pod
   kube delete -l "$label" \
     deployment,statefulset,job,service,networkpolicy,configmap,secret,serviceaccount,role,rolebinding,poddisruptionbudget
-  kube delete rolebinding "kubedb-dbaas.$namespace" --ignore-not-found -n default
-  kube delete clusterrolebinding "kubedb-dbaas.$namespace" --ignore-not-found
-  kube delete clusterrole "kubedb-dbaas.$namespace" "kubedb-dbaas-edit.$namespace" --ignore-not-found
   if [ "${DATA:-}" = delete ]; then
     kube delete persistentvolumeclaim -l 'app.kubernetes.io/name in (postgres, nats)'
   else

@@ -1,11 +1,11 @@
 /**
  * Tests `make deploy` and the commands after it on a real cluster, in which KWOK simulates the pods.
  */
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { locateServers, succeed, testKubernetes } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import { render, repositoryDir } from './testing/charts.ts';
+import { parseManifests, render, repositoryDir } from './testing/charts.ts';
 import { createKubectl, type Kubectl } from './testing/kubectl.ts';
 
 it('deploys, restarts and deletes only its own objects', async () => {
@@ -24,8 +24,12 @@ it('deploys, restarts and deletes only its own objects', async () => {
     succeed('make', ['--no-print-directory', ...args], { cwd: repositoryDir, env });
   await Promise.all(['postgres', 'nats'].map((name) => giveVolume(kubectl, namespace, name)));
   await kubectl(['create', 'configmap', 'theirs', '-n', namespace]);
+  await applyServers(kubectl, namespace);
 
-  const deployed = await make('deploy', `NAMESPACE=${namespace}`, `KUBECONFIG=${kubeconfigPath}`);
+  const target = [`NAMESPACE=${namespace}`, `KUBECONFIG=${kubeconfigPath}`];
+  const deploy = (singlePod: number) => make('deploy', ...target, `SINGLE_POD=${singlePod}`);
+  expect(await deploy(0)).toContain(`-n ${namespace} port-forward service/windlass-api 8000:80`);
+  const deployed = await deploy(1);
   expect(deployed).toContain(`-n ${namespace} port-forward service/kubedb-dbaas 8000`);
   const permissions = () => kubectl(['get', 'rolebindings', '-n', 'default', '-o', 'name']);
   expect(await permissions()).toContain(`kubedb-dbaas.${namespace}`);
@@ -35,10 +39,15 @@ it('deploys, restarts and deletes only its own objects', async () => {
   );
   const ready = ['get', 'deployment/kubedb-dbaas', '-n', namespace, '-o', 'jsonpath={.status}'];
   expect(JSON.parse(await kubectl(ready))).toMatchObject({ readyReplicas: 2 });
+  await deploy(0);
+  await deploy(0);
+  expect(await kubectl([...workloads, '-o', 'jsonpath={.items[*].metadata.name}'])).toBe(
+    'dynamodb kinesis windlass-api windlass-reconciler windlass-watcher windlass-worker kds-consumer nats postgres',
+  );
   const place = `In the namespace ${namespace} of `;
   const status = await make('status');
   expect(status.startsWith(place)).toBe(true);
-  for (const app of ['kubedb-dbaas', 'postgres', 'nats']) expect(status).toContain(app);
+  for (const app of ['windlass-api', 'postgres', 'nats']) expect(status).toContain(app);
   const logs = await make('logs');
   expect(logs.startsWith(place)).toBe(true);
   expect(logs).toMatch(/^\[pod\/postgres-0\/\S+ .*KWOK simulates this pod/m);
@@ -46,10 +55,10 @@ it('deploys, restarts and deletes only its own objects', async () => {
   expect(await make('logs', 'APP=nats')).not.toContain('postgres');
   await expect(make('logs', 'APP=none')).rejects.toThrow('there is no such pod or app');
   const restarted = await make('restart');
-  expect(restarted).toContain('deployment.apps/kubedb-dbaas restarted');
+  expect(restarted).toContain('deployment.apps/windlass-api restarted');
   expect(restarted).not.toContain('postgres');
   await make('restart', 'APP=nats');
-  await expect(make('restart', 'APP=worker')).rejects.toThrow('Found nothing to restart');
+  await expect(make('restart', 'APP=none')).rejects.toThrow('Found nothing to restart');
 
   await make('clean');
   await expect(make('status')).rejects.toThrow('For this machine, add CLUSTER=local');
@@ -63,7 +72,7 @@ it('deploys, restarts and deletes only its own objects', async () => {
     'persistentvolumeclaim/data-postgres-0',
   ]);
   const roles = await kubectl(['get', 'clusterroles,clusterrolebindings', '-o', 'name']);
-  expect(roles).not.toContain(`.${namespace}`);
+  expect(roles).not.toContain(namespace);
   expect(await permissions()).not.toContain(namespace);
   await make('clean', 'DATA=delete');
   expect(await kubectl(['get', 'pvc', '-n', namespace, '-o', 'name'])).toBe('');
@@ -100,6 +109,15 @@ it.for([
     await expect(make('leader')).rejects.toThrow(`container "${app}"`);
   },
 );
+
+/** As a user does who starts with `kubectl apply`. */
+async function applyServers(kubectl: Kubectl, namespace: string): Promise<void> {
+  const items = ['postgres', 'nats']
+    .map((name) => join(repositoryDir, `deploy/kubernetes/${name}/${name}.yaml`))
+    .map((file) => readFileSync(file, 'utf8').replaceAll('dep-manager', namespace))
+    .flatMap(parseManifests);
+  await kubectl(['apply', '-f', '-'], { items });
+}
 
 /** The test's cluster doesn't provision volumes. This creates one, already bound to its claim. */
 async function giveVolume(kubectl: Kubectl, namespace: string, app: string): Promise<void> {
