@@ -46,6 +46,7 @@ it('installs with one command, under the strictest Pod Security Standard', async
   await kubectl('label', 'namespace/windlass', 'pod-security.kubernetes.io/enforce=restricted');
   await install();
   expect(steps.join()).toContain('Not highly available');
+  expect(await kubectl(...own, 'get', 'pods')).not.toContain('Error');
   await helm('test', 'windlass', ...own);
 });
 

@@ -49,6 +49,20 @@ spec:
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- include "windlass.placement" . | trim | nindent 6 }}
+      {{- /* Set by windlass-platform. Otherwise, each installation would leave failed pods while its PostgreSQL starts. */}}
+      {{- with (include "windlass.podValues" . | fromJson).waitForHost }}
+      initContainers:
+        - name: wait
+          image: {{ include "windlass.image" $ | quote }}
+          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          command: [node, --eval]
+          args:
+            - setInterval(() => net.connect(5432, {{ quote . }}, () => process.exit()).on('error', ({ message }) => console.log(message)), 1000)
+          resources:
+            {{- toYaml $.Values.resources | nindent 12 }}
+          securityContext:
+            {{- toYaml $.Values.containerSecurityContext | nindent 12 }}
+      {{- end }}
       containers:
         - name: migrations
           image: {{ include "windlass.image" . | quote }}

@@ -15,6 +15,9 @@
 {{- $_ := set $values.secrets "NATS_TOKEN" (dict "secret" "windlass-bundled-nats" "key" "password") -}}
 {{- end -}}
 {{- end -}}
+{{- if and (eq .Chart.Name "migrations") (not $global.databaseSecret) -}}
+{{- $_ := set $values "waitForHost" "postgres" -}}
+{{- end -}}
 {{- if eq .Chart.Name "api" -}}
 {{- with include "platform.bundledServers" . -}}
 {{- $_ := set $settings "BUNDLED_SERVERS" . -}}
