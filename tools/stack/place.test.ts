@@ -158,7 +158,7 @@ describe('with the real deploy.sh', () => {
   beforeEach(() => {
     copy('deploy/deploy.sh', 'deploy/kubernetes', values.replace('.yaml', '-kds-test.yaml'));
     script('bin/docker', '');
-    script('bin/helm', 'echo "helm $*"; cat');
+    script('bin/helm', 'echo "helm $*"; case $* in *"-f - "*) cat; esac');
     script('bin/kind', 'echo "${RUNNING-}"; echo "kind $1 ${KIND_CLUSTER_NAME-}"');
     script('bin/minikube', 'echo "minikube $1"; [ "$1" != status ] || [ -n "${RUNNING-}" ]');
   });
