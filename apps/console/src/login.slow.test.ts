@@ -39,7 +39,7 @@ beforeAll(async () => {
   ]);
   const ADMIN_USERS = `admin,${account},github:${pipeline}`;
   await stack.start('api', port, { AUTH_MODE: 'jwt', JWT_ISSUERS, ADMIN_USERS });
-  return () => stop().finally(provider.stop).finally(github.stop);
+  return () => Promise.all([stop(), github.stop()]).finally(provider.stop);
 }, 300_000);
 
 beforeEach(() => {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { on, once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assert, isObject } from '@windlass/base';
+import { assert } from '@windlass/base';
 import * as oauth from 'oauth4webapi';
 import { Failure } from '../failure.ts';
 import type { Io } from '../io.ts';
@@ -54,7 +54,7 @@ async function logInWithBrowser({ parties, scope, io, signal }: Flow) {
   try {
     await once(listener, 'listening');
     const address = listener.address();
-    assert(isObject(address), 'the listener has a port');
+    assert(typeof address === 'object' && address !== null, 'the listener has a port');
     const redirect_uri = `http://127.0.0.1:${address.port}/callback`;
     const code_challenge = await oauth.calculatePKCECodeChallenge(verifier);
     const query = { client_id, redirect_uri, scope, state, code_challenge, response_type: 'code' };
