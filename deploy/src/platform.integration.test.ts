@@ -99,3 +99,13 @@ it.each(['global.natsURL', 'api.settings.natsURL'])(
     expect((await tryRender('platform', { set: [`${name}=a`] })).stderr).toContain('natsURL');
   },
 );
+
+it.each([
+  [['kubernetes', 'https://a', 'https://b'], 'https://b needs a prefix'],
+  [['http://a'], 'must be an https URL'],
+])('rejects the issuers %j before a pod does', async (urls, text) => {
+  const set = urls.flatMap((url, index) =>
+    [`url=${url}`, 'audience=a'].map((field) => `api.settings.JWT_ISSUERS[${index}].${field}`),
+  );
+  expect((await tryRender('platform', { set })).stderr).toContain(text);
+});

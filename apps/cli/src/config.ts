@@ -198,7 +198,8 @@ export function parseContexts(file: string, read: () => string): readonly Contex
   });
   if (currentContext === undefined) return all;
   const current = all.find(({ name }) => name === currentContext);
-  if (current === undefined) throw invalid('currentContext must be the name of a context');
+  if (current === undefined)
+    throw invalid('currentContext names no context. Correct it, or delete that line.');
   return [current, ...all.filter((each) => each !== current)];
 }
 

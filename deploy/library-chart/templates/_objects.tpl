@@ -47,6 +47,18 @@ proxies may forward requests for the hosts of the Ingress.
 {{- else if and $settings.JWT_ISSUERS (not $isJwt) -}}
 {{- fail "settings.JWT_ISSUERS has no effect in header mode: set settings.AUTH_MODE=jwt, or make the list empty" -}}
 {{- end -}}
+{{- /* The likely mistakes. The API checks all rules when it starts. */ -}}
+{{- $prefixes := list "system:" -}}
+{{- range $settings.JWT_ISSUERS -}}
+{{- if ne .url "kubernetes" -}}
+{{- if not (regexMatch "^(https://|http://(localhost|127[.]))" .url) -}}
+{{- fail (printf "settings.JWT_ISSUERS: %s must be an https URL" .url) -}}
+{{- else if has (default "" .prefix) $prefixes -}}
+{{- fail (printf "settings.JWT_ISSUERS: %s needs a prefix of its own, such as github:" .url) -}}
+{{- end -}}
+{{- $prefixes = append $prefixes (default "" .prefix) -}}
+{{- end -}}
+{{- end -}}
 {{- if not (or $isJwt $settings.TRUSTED_PROXIES .Values.secrets.PROXY_SHARED_SECRET) -}}
 {{- fail "choose how users are identified: set settings.TRUSTED_PROXIES (address ranges of your proxies), secrets.PROXY_SHARED_SECRET or settings.AUTH_MODE=jwt" -}}
 {{- end -}}

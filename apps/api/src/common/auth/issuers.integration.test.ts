@@ -72,6 +72,11 @@ it("ignores another issuer's groups and roles, and doesn't use its keys", async 
   expect((await call(github, { iss: getUrl(people), sub: 'ada' })).status).toBe(401);
 });
 
+it('takes a role with a space as one name, and says why a subject cannot have one', async () => {
+  expect((await call(people, { roles: 'billing admin' })).body.role).toBe('user');
+  expect((await call(github, { sub: 'a b' })).body.detail).toContain('only letters, digits');
+});
+
 it('returns 503 only for the issuer whose keys it has never read', async () => {
   const { status, headers } = await call(people, { iss: down });
   expect([status, headers.has('retry-after')]).toEqual([503, true]);

@@ -54,12 +54,12 @@ export function createJwtMode(
       tokenTypeProblem(protectedHeader, payload, issuer.allowIdTokens === true) ??
       emailProblem(payload, issuer) ??
       requiredClaimProblem(payload, issuer) ??
-      (parseUserId(userId).ok ? null : `The token's claim ${userClaim} is not a valid user ID.`);
+      userProblem(userId, userClaim);
     if (problem !== null) throw new WindlassError('unauthenticated', problem);
     const groups = [getClaim(payload, groupsClaim)].flat().flatMap(toName);
     const claim = getClaim(payload, rolesClaim);
-    // A single group is one name, so "Shop admin" must not give the role "admin".
-    const isSplit = typeof claim === 'string' && rolesClaim !== groupsClaim;
+    // Only scopes are separated by spaces. "Shop admin" must not give the role "admin".
+    const isSplit = typeof claim === 'string' && ['scope', 'scp'].includes(rolesClaim);
     const roles = (isSplit ? claim.split(' ') : [claim].flat()).flatMap(toName);
     return {
       userId,
@@ -87,6 +87,13 @@ export function claimedTokenUser({ headers }: FastifyRequest, issuers: readonly 
   } catch {
     return '';
   }
+}
+
+function userProblem(userId: string, claim: string): string | null {
+  const parsed = parseUserId(userId);
+  if (parsed.ok) return null;
+  const reason = userId === '' ? 'is missing, or has the prefix of another issuer' : parsed.error;
+  return `The token's claim ${claim} ${reason}.`;
 }
 
 function requiredClaimProblem(payload: JWTPayload, { requiredClaims = {} }: TrustedIssuer) {
