@@ -3,6 +3,7 @@
 import { createDatabaseStore } from '@windlass/database-store';
 import { connectPostgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
+import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { callRoute, createResources, getResourceKind } from '../testing/access-fixture.ts';
 import { paths } from '../testing/check-responses.ts';
@@ -270,7 +271,10 @@ describe('an operation', () => {
     const scope = { userId: 'iris' };
     const ofKind = (kind: 'database' | 'deployment') =>
       api.journal.readActivity(scope, { kind, identifier: 'heard' }, '1-0', 10);
-    expect((await ofKind('database')).items).toMatchObject([{ type: 'operation.changed' }]);
+    // The feed shows nothing newer than an open transaction, even one in another test's database.
+    await eventually(async () => {
+      expect((await ofKind('database')).items).toMatchObject([{ type: 'operation.changed' }]);
+    });
     expect((await ofKind('deployment')).items).toEqual([]);
   });
 });
