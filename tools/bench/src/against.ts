@@ -2,17 +2,15 @@
  * `--against=COMMIT`: runs a benchmark of this checkout and of another commit alternately. Each
  * version runs its own benchmark code, with its own packages.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { installCommit, temporaryFolder } from '@windlass/testkit';
-import { compareRuns, type Run } from './parts/compare-runs.ts';
 import { repository } from './parts/image.ts';
-import { printResult, printTable } from './parts/report.ts';
-
-/** The order is balanced, so a machine that slows down favours neither. */
-const runOrder = ['theirs', 'ours', 'ours', 'theirs', 'ours', 'theirs', 'theirs', 'ours'] as const;
+import { parseResults, printResult } from './parts/report.ts';
+import { alternate, compare } from './parts/rounds.ts';
 
 /** @param argv the name of the benchmark, and its options */
 export async function benchAgainst(commit: string, argv: readonly string[]): Promise<void> {
@@ -20,21 +18,37 @@ export async function benchAgainst(commit: string, argv: readonly string[]): Pro
   const roots = { ours: repository, theirs: join(folder.path, 'checkout') };
   console.log(`installing ${commit}`);
   await installCommit(repository, commit, roots.theirs);
-  const runs = { ours: [] as Run[], theirs: [] as Run[] };
-  for (const [index, version] of runOrder.entries()) {
-    const name = version === 'ours' ? 'this checkout' : commit;
-    console.log(`\nRun ${index + 1} of ${runOrder.length}: ${name}`);
-    runs[version].push(await runOnce(roots[version], argv));
-  }
+  const side = (root: string) => async () => {
+    console.log(`\nRunning ${root === repository ? 'this checkout' : commit}`);
+    return { operations: 1, value: 0, results: parseResults(await runBench(root, argv)) };
+  };
+  await buildServers(roots.theirs);
+  const sides = { theirs: side(roots.theirs), ours: side(roots.ours) };
+  const runs = await alternate(sides, { warmUps: 0, rounds: 4 });
   folder.remove();
-  const rows = compareRuns(runs.ours, runs.theirs);
-  printTable(`This checkout (ours) against ${commit} (peer): medians and ranges`, rows);
-  for (const row of rows) printResult(row);
+  for (const { name } of runs.ours[0]?.results ?? []) {
+    const [ours = [], theirs] = [runs.ours, runs.theirs].map((all) =>
+      all
+        .flatMap(({ results }) => results)
+        .flatMap((each) => (each.name === name ? { value: each.ours } : [])),
+    );
+    printResult(compare(name, ours, theirs));
+  }
 }
 
-async function runOnce(root: string, argv: readonly string[]): Promise<Run> {
+/** Compiles those that are missing. Each commit pins its own versions. */
+export async function buildServers(root: string): Promise<void> {
+  await runNode(root, ['tools/infra/src/main.ts', 'nats', 'kubernetes', 'helm']);
+}
+
+/** Shows and returns the output. */
+export function runBench(root: string, argv: readonly string[]): Promise<string> {
+  return runNode(root, ['tools/bench/src/main.ts', ...argv]);
+}
+
+async function runNode(root: string, argv: readonly string[]): Promise<string> {
   const bin = join(root, 'node_modules/.bin');
-  const child = spawn(join(bin, 'node'), ['tools/bench/src/main.ts', ...argv], {
+  const child = spawn(join(bin, 'node'), argv, {
     cwd: root,
     env: { ...process.env, PATH: `${bin}${delimiter}${process.env['PATH']}` },
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -46,6 +60,6 @@ async function runOnce(root: string, argv: readonly string[]): Promise<Run> {
     lines.push(line);
   }
   const [code, signal] = await exited;
-  if (code !== 0) throw new Error(`the benchmark in ${root} exited with ${code ?? signal}`);
-  return lines;
+  if (code !== 0) throw new Error(`${argv[0]} in ${root} exited with ${code ?? signal}`);
+  return lines.join('\n');
 }

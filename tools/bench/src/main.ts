@@ -1,33 +1,40 @@
 /** `npm run bench -- <name>` runs one benchmark. Without a name, it lists them. */
+
 import { isCommit } from '@windlass/testkit';
-import { benchAgainst } from './against.ts';
+import { benchAgainst, buildServers } from './against.ts';
 import { benchAccept } from './benches/accept.ts';
 import { benchConsole } from './benches/console.ts';
 import { benchDatabases } from './benches/databases.ts';
 import { benchDeployments } from './benches/deployments.ts';
 import { benchFailover } from './benches/failover.ts';
+import { benchGrowth } from './benches/growth.ts';
 import { benchHeldLocks } from './benches/held-locks.ts';
 import { benchLeases } from './benches/leases.ts';
 import { benchLists } from './benches/lists.ts';
 import { benchLocks } from './benches/locks.ts';
 import { benchMemory } from './benches/memory.ts';
+import { benchNoise } from './benches/noise.ts';
 import { benchRegions } from './benches/regions.ts';
 import { benchRollout } from './benches/rollout.ts';
 import { benchSync } from './benches/sync.ts';
 import { repository } from './parts/image.ts';
 import { printMachine } from './parts/report.ts';
+import { publish } from './publish.ts';
 
 const benches: Readonly<Record<string, (argv: readonly string[]) => Promise<void>>> = {
   accept: benchAccept,
+  all: publish,
   console: benchConsole,
   databases: benchDatabases,
   deployments: benchDeployments,
   failover: benchFailover,
+  growth: benchGrowth,
   'held-locks': benchHeldLocks,
   leases: benchLeases,
   lists: benchLists,
   locks: benchLocks,
   memory: benchMemory,
+  noise: benchNoise,
   regions: benchRegions,
   rollout: benchRollout,
   sync: benchSync,
@@ -50,6 +57,7 @@ if (
   process.exit(2);
 }
 printMachine();
+await buildServers(repository);
 try {
   await (commit === undefined ? bench(options) : benchAgainst(commit, [name, ...options]));
 } catch (error) {

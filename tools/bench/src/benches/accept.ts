@@ -1,15 +1,15 @@
 /** Accepting requests: POST on our API, against a bare Fastify route that inserts one row. */
-import type { Pool } from 'pg';
-import { buildCreateRequest } from '../parts/create-request.ts';
-import { httpLoad, type LoadOutcome } from '../parts/http-load.ts';
-import { startPlatform } from '../parts/platform.ts';
-import { printResult, printTable } from '../parts/report.ts';
-import { startBareRoute } from '../parts/start-bare-route.ts';
-import { percentile } from '../parts/statistics.ts';
 
-const count = 10_000;
-const inFlight = 64;
-const rounds = 3;
+import type { Pool } from 'pg';
+import { acceptBurst } from '../parts/burst.ts';
+import { startPlatform } from '../parts/platform.ts';
+import { printResult } from '../parts/report.ts';
+import { alternate, compare, measureRate } from '../parts/rounds.ts';
+import { startBareRoute } from '../parts/start-bare-route.ts';
+import { unlimited } from '../parts/unlimited.ts';
+
+const count = 2_000;
+const plan = { warmUps: 4, rounds: 20 };
 const poolMax = 10;
 
 export async function benchAccept(): Promise<void> {
@@ -20,39 +20,13 @@ export async function benchAccept(): Promise<void> {
   await platform.stopControllers();
   const api = await platform.startApp('api', {
     DATABASE_POOL_MAX: String(poolMax),
-    QUOTA_DEPLOYMENTS_MAX: '0',
-    QUOTA_REPLICAS_MAX: '0',
-    RATE_LIMIT_MAX: '0',
+    ...unlimited,
   });
-  const outcomes: { ours: LoadOutcome; peer: LoadOutcome }[] = [];
-  for (let round = 0; round <= rounds; round += 1) {
-    const peer = await httpLoad(bare.url, count, inFlight, (index) => ({
-      ...buildCreateRequest(`bare-${round}-${index}`),
-      path: '/create',
-    }));
-    const ours = await httpLoad(api.url, count, inFlight, (index) =>
-      buildCreateRequest(`accept-${round}-${index}`),
-    );
-    // The first round is the warm-up.
-    if (round > 0) outcomes.push({ ours, peer });
-  }
-  await checkRows(database, (rounds + 1) * count);
-  const rate = (side: 'ours' | 'peer') =>
-    percentile(
-      outcomes.map((outcome) => count / outcome[side].seconds),
-      0.5,
-    );
-  const rows = (['ours', 'peer'] as const).map((side) => {
-    const latencies = outcomes.flatMap((outcome) => outcome[side].latenciesMs);
-    return {
-      side,
-      perSecond: rate(side),
-      p50Ms: percentile(latencies, 0.5),
-      p99Ms: percentile(latencies, 0.99),
-    };
-  });
-  printTable(`POSTs with ${inFlight} in flight, median of ${rounds} rounds of ${count}`, rows);
-  printResult({ name: 'accept', ours: rate('ours'), peer: rate('peer') });
+  const side = (url: string) => (round: number) =>
+    measureRate(count, () => acceptBurst(url, `accept-${round}`, count));
+  const { ours, peer } = await alternate({ ours: side(api.url), peer: side(bare.url) }, plan);
+  await checkRows(database, (plan.warmUps + plan.rounds) * count);
+  printResult(compare('accept', ours, peer));
 }
 
 /** Checks that both sides did the work: each response needs a row. */

@@ -5,22 +5,23 @@
  *
  * The controllers are stopped. Their work would be the same for both sides, on the same two cores.
  */
+
 import { toDeployment } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import type { Pool } from 'pg';
 import { runBareApply } from '../parts/bare-apply.ts';
-import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
-import { buildCreateRequest } from '../parts/create-request.ts';
-import { httpLoad } from '../parts/http-load.ts';
+import { acceptBurst, measureBurst, untilSucceeded } from '../parts/burst.ts';
 import { buildPeer } from '../parts/peers.ts';
-import { type Platform, startPlatform } from '../parts/platform.ts';
-import { printResult, printTable } from '../parts/report.ts';
-import { percentile } from '../parts/statistics.ts';
+import { startPlatform } from '../parts/platform.ts';
+import { printResult } from '../parts/report.ts';
+import { alternate, compare, measureRate } from '../parts/rounds.ts';
+import { median } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
-const burstCount = 5_000;
+const burstCount = 1_000;
 const applyInFlight = 16;
-const latencySamples = 100;
+const latencySamples = 10;
+const plan = { warmUps: 2, rounds: 10 };
 
 export async function benchDeployments(): Promise<void> {
   const program = await buildPeer('bareapply');
@@ -30,54 +31,49 @@ export async function benchDeployments(): Promise<void> {
   const api = await platform.startApp('api', unlimited);
   await platform.startApp('watcher');
   const worker = await platform.startApp('worker');
-  const bare = () => measureBareRate(program, platform);
-
-  await bare();
-  const idle = await measureIdleLatency(api.url, database);
-  const before = await bare();
-  const burst = await drain(api.url, database, 'burst', async () => undefined);
-  const between = await bare();
-  await worker.stop();
-  const backlog = await drain(api.url, database, 'backlog', async () => {
-    await platform.startApp('worker');
-  });
-  const after = await bare();
-
-  printTable('Deployments applied per second (16 applies in flight)', [
-    { what: 'bare loop before', perSecond: before.rate, p50Ms: before.p50Ms },
-    { what: `burst of ${burstCount}, POST to SUCCESS`, perSecond: burst, p50Ms: '' },
-    { what: 'bare loop between', perSecond: between.rate, p50Ms: between.p50Ms },
-    { what: `backlog of ${burstCount}`, perSecond: backlog, p50Ms: '' },
-    { what: 'bare loop after', perSecond: after.rate, p50Ms: after.p50Ms },
-  ]);
-  printTable('One request on an idle system, POST sent to SUCCESS recorded', [
-    { what: 'p50 ms', ours: idle.p50Ms, applyAloneMs: idle.aloneMs },
-  ]);
-  const idlePeer = { name: 'deployments.idle-ms', ours: idle.p50Ms, peer: idle.aloneMs };
-  printResult(idlePeer);
-  printResult({
-    name: 'deployments.backlog',
-    ours: backlog,
-    peer: (between.rate + after.rate) / 2,
-  });
-  printResult({ name: 'deployments.burst', ours: burst, peer: (before.rate + between.rate) / 2 });
-
-  async function measureIdleLatency(url: string, pool: Pool) {
-    const totals: number[] = [];
-    for (let index = 0; index < latencySamples; index += 1) {
-      const name = `idle-${index}`;
-      await httpLoad(url, 1, 1, () => buildCreateRequest(name));
-      totals.push(await eventually(() => readCompletionMs(pool, name)));
-    }
-    const alone = await runBareApply(program, {
-      kubeconfigPath: platform.kubeconfigPath,
-      prefix: 'alone',
-      count: latencySamples,
-      inFlight: 1,
-      manifest: bareManifest,
-    });
-    return { p50Ms: percentile(totals, 0.5), aloneMs: alone.p50Ms };
-  }
+  const { kubeconfigPath } = platform;
+  const apply = (prefix: string, count: number, inFlight: number) =>
+    runBareApply(program, { kubeconfigPath, prefix, count, inFlight, manifest: bareManifest });
+  const rates = await alternate(
+    {
+      burst: (round) => measureBurst(api.url, database, `burst-${round}`, burstCount),
+      bare: async (round) => {
+        const { seconds } = await apply(`bare-${round}`, burstCount, applyInFlight);
+        return { operations: burstCount, value: burstCount / seconds };
+      },
+      backlog: async (round) => {
+        process.kill(worker.pid, 'SIGSTOP');
+        await acceptBurst(api.url, `backlog-${round}`, burstCount);
+        process.kill(worker.pid, 'SIGCONT');
+        return measureRate(burstCount, () =>
+          untilSucceeded(database, `backlog-${round}`, burstCount),
+        );
+      },
+    },
+    plan,
+  );
+  const idle = await alternate(
+    {
+      ours: async (round) => {
+        const timesMs: number[] = [];
+        for (let index = 0; index < latencySamples; index += 1) {
+          await acceptBurst(api.url, `idle-${round}-${index}`, 1);
+          timesMs.push(
+            await eventually(() => readCompletionMs(database, `idle-${round}-${index}-0`)),
+          );
+        }
+        return { operations: latencySamples, value: median(timesMs) };
+      },
+      bare: async (round) => {
+        const { p50Ms } = await apply(`alone-${round}`, latencySamples, 1);
+        return { operations: latencySamples, value: p50Ms };
+      },
+    },
+    plan,
+  );
+  printResult(compare('deployments.idle-ms', idle.ours, idle.bare));
+  printResult(compare('deployments.backlog', rates.backlog, rates.bare));
+  printResult(compare('deployments.burst', rates.burst, rates.bare));
 }
 
 /** The same object as ours, except for a label: otherwise, our worker would manage it. */
@@ -96,21 +92,6 @@ const bareManifest = JSON.stringify(
   ),
 ).replaceAll('"app.kubernetes.io/managed-by":"windlass"', '"app.kubernetes.io/managed-by":"bare"');
 
-let bareRuns = 0;
-
-async function measureBareRate(program: string, platform: Platform) {
-  bareRuns += 1;
-  const count = 2_000;
-  const outcome = await runBareApply(program, {
-    kubeconfigPath: platform.kubeconfigPath,
-    prefix: `bare-${bareRuns}`,
-    count,
-    inFlight: applyInFlight,
-    manifest: bareManifest,
-  });
-  return { rate: count / outcome.seconds, p50Ms: outcome.p50Ms };
-}
-
 /** Both times come from PostgreSQL, with millisecond precision. */
 async function readCompletionMs(pool: Pool, identifier: string): Promise<number> {
   const { rows } = await pool.query<{ ms: number }>(
@@ -120,19 +101,4 @@ async function readCompletionMs(pool: Pool, identifier: string): Promise<number>
   );
   if (rows[0] === undefined) throw new Error(`${identifier} has not succeeded yet`);
   return rows[0].ms;
-}
-
-/** Accepts a burst and waits for every SUCCESS. @returns deployments per second */
-async function drain(
-  url: string,
-  database: Pool,
-  prefix: string,
-  afterAccepting: () => Promise<void>,
-): Promise<number> {
-  let startedMs = performance.now();
-  await acceptBurst(url, prefix, burstCount);
-  if (prefix === 'backlog') startedMs = performance.now();
-  await afterAccepting();
-  await untilSucceeded(database, prefix, burstCount);
-  return burstCount / ((performance.now() - startedMs) / 1_000);
 }

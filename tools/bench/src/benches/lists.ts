@@ -1,19 +1,22 @@
 /** Lists over 10,000 deployments of 200 teams, against a bare Fastify route with one query. */
+
 import { eventually } from '@windlass/testkit';
 import type { Pool } from 'pg';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { buildCreateRequest } from '../parts/create-request.ts';
-import { type HttpRequest, httpLoad, type LoadOutcome } from '../parts/http-load.ts';
+import { type HttpRequest, httpLoad } from '../parts/http-load.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { alternate, compare } from '../parts/rounds.ts';
 import { startBareRoute } from '../parts/start-bare-route.ts';
-import { percentile } from '../parts/statistics.ts';
+import { median, percentile } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const teams = 200;
 const deployments = 10_000;
 /** Each team has a developer, who is also a member of the next two teams. */
 const teamsPerDeveloper = 3;
+const plan = { warmUps: 4, rounds: 12 };
 const poolMax = 10;
 
 const lists = {
@@ -21,7 +24,7 @@ const lists = {
   requests: '/api/v1/deployments/requests',
   audit: '/api/v1/audit',
 } as const;
-const parts = ['deployments', 'requests', 'audit', 'filters'] as const;
+const parts = ['deployments', 'requests', 'audit', 'overview', 'filters'] as const;
 
 /** The worst case: few rows match, or none, so the page is never full. */
 const filters = [
@@ -35,12 +38,9 @@ const filters = [
   'audit?user=nobody',
   'audit?target=app-0',
   'audit?since=2000-01-01T00:00:00Z',
-  'overview',
 ];
-/** Filters get fewer requests, because there are many of them. */
-const filterRequestsDivisor = 10;
 const options = {
-  calls: { default: '2000', min: 1, max: 1_000_000 },
+  calls: { default: '200', min: 1, max: 1_000_000 },
   clients: { default: '4', min: 1, max: 256 },
 };
 
@@ -60,46 +60,66 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
     ADMIN_USERS: 'admin',
   });
   await fill(api.url, database);
-  const measure = async (list: string, caller: string, url: string, build: RequestFactory) => {
-    await checkPage(url, build(0));
-    return { list, caller, ...(await measureWarm(url, calls, clients, build)) };
+  const side =
+    (build: RequestFactory, operations = calls, url = api.url) =>
+    async () => {
+      const timesMs = await httpLoad(url, operations, clients, build);
+      return { operations, value: median(timesMs), p99Ms: percentile(timesMs, 0.99) };
+    };
+  const listBare: RequestFactory = (index) => get('admin', `/list?namespace=${getTeam(index)}`);
+  await checkPage(bare.url, listBare(0));
+  const measure = async (name: string, path: string, operations = calls) => {
+    const { member, admin } = getCallers(path);
+    const sides = {
+      member: side(member, operations),
+      peer: side(listBare, calls, bare.url),
+      admin: side(admin, operations),
+    };
+    const turns = await alternate(sides, plan);
+    printResult(compare(`lists.${name}.member`, turns.member, turns.peer));
+    printResult(compare(`lists.${name}.admin`, turns.admin, turns.peer));
+    const getP99 = (all: typeof turns.peer) => all.map(({ p99Ms }) => ({ value: p99Ms }));
+    return [turns.member, turns.admin].map((all) =>
+      compare('lists.p99Ms', getP99(all), getP99(turns.peer)),
+    );
   };
-  const peer = await measure('deployments', 'peer', bare.url, (index) =>
-    get('admin', `/list?namespace=${getTeam(index)}`),
-  );
-  const rows = [];
-  for (const list of read.value.parts.filter((part) => part !== 'filters')) {
-    for (const [caller, build] of Object.entries(getCallers(list))) {
-      rows.push(await measure(list, caller, api.url, build));
+  const tails = [];
+  const fewer = Math.ceil(calls / 4);
+  for (const part of read.value.parts) {
+    if (part === 'overview') {
+      await measure(part, '/api/v1/overview', fewer);
+      await database.query(
+        `UPDATE databases SET spec = '{"backupSchedule": null, "backupsDeclined": false}'`,
+      );
+      await database.query('VACUUM ANALYZE databases');
+      await measure('overview-without-backups', '/api/v1/overview', fewer);
+    } else if (part === 'filters') {
+      const rows = [];
+      for (const filter of filters) {
+        const { member, admin } = getCallers(`/api/v1/${filter}`);
+        rows.push({
+          filter,
+          member: (await side(member)()).p99Ms,
+          admin: (await side(admin)()).p99Ms,
+        });
+      }
+      printTable('Filters that match few rows: p99 in ms', rows);
+      printResult({
+        name: 'lists.filters.p99Ms',
+        ours: Math.max(...rows.flatMap((row) => [row.member, row.admin])),
+        peer: null,
+      });
+    } else {
+      for (const build of Object.values(getCallers(lists[part])))
+        await checkPage(api.url, build(0));
+      tails.push(...(await measure(part, lists[part])));
     }
   }
-  printTable(`Pages of 50 with ${clients} in flight, ${calls} requests each`, [peer, ...rows]);
-  if (read.value.parts.includes('filters')) {
-    await measureFilters(api.url, Math.ceil(calls / filterRequestsDivisor), clients);
-  }
-  if (rows.length === 0) return;
-  const slowestMs = Math.max(...rows.map(({ p99Ms }) => p99Ms));
-  printResult({ name: 'lists.p99Ms', ours: slowestMs, peer: peer.p99Ms });
+  const [slowest] = tails.toSorted((left, right) => right.ours - left.ours);
+  if (slowest !== undefined) printResult(slowest);
 }
 
 type RequestFactory = (index: number) => HttpRequest;
-
-async function measureFilters(url: string, calls: number, clients: number): Promise<void> {
-  const users = { member: getDeveloper, admin: () => 'admin' };
-  const rows = [];
-  for (const filter of filters) {
-    for (const [caller, getUser] of Object.entries(users)) {
-      const build: RequestFactory = (index) => get(getUser(index), `/api/v1/${filter}`);
-      rows.push({ filter, caller, ...(await measureWarm(url, calls, clients, build)) });
-    }
-  }
-  printTable(`Filters with ${clients} in flight, ${calls} requests each`, rows);
-}
-
-async function measureWarm(url: string, calls: number, clients: number, build: RequestFactory) {
-  await httpLoad(url, Math.ceil(calls / 2), clients, build);
-  return computeFigures(await httpLoad(url, calls, clients, build), 200);
-}
 
 const getTeam = (index: number) => `team-${index % teams}`;
 const getDeveloper = (index: number) => `developer-${index % teams}`;
@@ -108,14 +128,8 @@ function get(user: string, path: string): HttpRequest {
   return { method: 'GET', path, headers: { 'x-user-id': user }, body: '' };
 }
 
-function getCallers(list: keyof typeof lists): Readonly<Record<string, RequestFactory>> {
-  const path = lists[list];
-  const byTeam: RequestFactory = (index) => get('admin', `${path}?team=${getTeam(index)}`);
-  return {
-    member: (index) => get(getDeveloper(index), path),
-    admin: () => get('admin', path),
-    ...(list === 'audit' ? {} : { 'admin, ?team=': byTeam }),
-  };
+function getCallers(path: string): Readonly<Record<'member' | 'admin', RequestFactory>> {
+  return { member: (index) => get(getDeveloper(index), path), admin: () => get('admin', path) };
 }
 
 /** No worker runs, so the rows that it would write come from here. */
@@ -150,7 +164,7 @@ INSERT INTO databases
        (id, name, namespace, resource_name, user_id, engine, operator, spec, status, storage_bytes,
         health, resource_version)
 SELECT request_id, replace(identifier, 'app', 'db'), namespace, identifier, user_id, 'postgres',
-       'kubedb', '{"backupsDeclined": true}', 'present', 0, 'healthy', 1
+       'kubedb', '{"backupSchedule": null, "backupsDeclined": true}', 'present', 0, 'healthy', 1
   FROM identifiers`;
 
 /** For the overview: 100 deployments are degraded, and 100 databases have missed their backups. */
@@ -161,7 +175,7 @@ const problemStatements = [
 ];
 
 async function fill(url: string, database: Pool): Promise<void> {
-  const outcome = await httpLoad(url, deployments, 64, (index) => {
+  await httpLoad(url, deployments, 64, (index) => {
     const create = buildCreateRequest(`app-${index}`);
     return {
       ...create,
@@ -169,7 +183,6 @@ async function fill(url: string, database: Pool): Promise<void> {
       body: JSON.stringify({ ...JSON.parse(create.body), namespace: getTeam(index) }),
     };
   });
-  computeFigures(outcome, 202);
   await database.query(deploymentRows);
   await database.query(databaseRows);
   for (const statement of problemStatements) await database.query(statement);
@@ -186,16 +199,4 @@ async function fill(url: string, database: Pool): Promise<void> {
 async function checkPage(url: string, { path, headers }: HttpRequest): Promise<void> {
   const page = (await (await fetch(`${url}${path}`, { headers })).json()) as { items?: unknown[] };
   if (page.items?.length !== 50) throw new Error(`${path} has no full page`);
-}
-
-/** @throws Error if a response has another status */
-function computeFigures({ seconds, latenciesMs, statuses }: LoadOutcome, status: number) {
-  if (statuses[status] !== latenciesMs.length) {
-    throw new Error(`some requests failed; responses by status: ${JSON.stringify(statuses)}`);
-  }
-  return {
-    perSecond: latenciesMs.length / seconds,
-    p50Ms: percentile(latenciesMs, 0.5),
-    p99Ms: percentile(latenciesMs, 0.99),
-  };
 }

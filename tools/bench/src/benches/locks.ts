@@ -1,116 +1,78 @@
 /**
- * Pairs of lock and unlock per second, against etcd's own locks. Three durable members and the
- * clients run on this machine, one side at a time. One lock per client shows the throughput. One
- * lock for all shows how fast it is handed over. Loads and sides are in ../parts/lock-loads.ts.
+ * Pairs of lock and unlock per second, against etcd's own locks. Each side has three durable
+ * members. One lock per client shows the throughput. One lock for all shows how fast it is handed
+ * over. Loads and sides are in ../parts/lock-loads.ts.
  */
-import { startBareLocks } from '../parts/bare-locks.ts';
-import { startEtcdLocks } from '../parts/etcd-cluster.ts';
+import { startBareNodes } from '../parts/bare-locks.ts';
+import { startEtcdCluster } from '../parts/etcd-cluster.ts';
 import {
-  countSessions,
   formatLoadName,
   type LockLoad,
   type LockSideName,
+  lockLoads,
   selectLocks,
 } from '../parts/lock-loads.ts';
-import type { LockFigures, LockSide } from '../parts/lock-side.ts';
-import { printResult, printTable, type Row } from '../parts/report.ts';
-import {
-  buildUnaryProgram,
-  libraryProgram,
-  startAuthenticatedLocks,
-  startLocks,
-} from '../parts/windlass-locks.ts';
+import { type LockServers, library, lockPlan, openLockSide } from '../parts/lock-side.ts';
+import { buildPeer } from '../parts/peers.ts';
+import { printResult, printTable } from '../parts/report.ts';
+import { alternate, compare } from '../parts/rounds.ts';
+import { median } from '../parts/statistics.ts';
+import { startAuthenticatedLocks, startLocks } from '../parts/windlass-locks.ts';
 
-type Measured = ReadonlyMap<LockLoad, LockFigures>;
-
-/** Names of the results for each side. The peer's results are next to them. */
-const resultNames = {
-  bare: 'locks.bare',
-  streams: 'locks',
-  'streams-auth': 'locks.auth',
-  unary: 'locks.unary',
-  'unary-auth': 'locks.unary.auth',
-} as const;
-
-const startSide: Readonly<Record<LockSideName, () => Promise<LockSide>>> = {
-  etcd: startEtcdLocks,
-  bare: startBareLocks,
-  streams: () => startLocks(libraryProgram),
-  'streams-auth': () => startAuthenticatedLocks(libraryProgram),
-  unary: async () => startLocks(await buildUnaryProgram()),
-  'unary-auth': async () => startAuthenticatedLocks(await buildUnaryProgram()),
-};
+type Side = readonly [
+  result: string,
+  start: () => Promise<LockServers>,
+  program: readonly string[],
+];
 
 /** @param argv see selectLocks() */
 export async function benchLocks(argv: readonly string[]): Promise<void> {
   const selected = selectLocks(argv);
   if (!selected.ok) {
     console.error(selected.error.join('\n'));
-    process.exitCode = 2;
-    return;
+    process.exit(2);
   }
-  const measured = new Map<LockSideName, Measured>();
-  for (const { loads, side } of selected.value) measured.set(side, await measure(side, loads));
-  const rows = [...measured].flatMap(([side, figures]) => toRows(side, figures));
-  printTable('Locks: pairs of lock and unlock per second (handovers of one lock)', rows);
-  const peer = measured.get('etcd') ?? new Map();
-  for (const [side, ours] of measured) {
-    if (side !== 'etcd') printResults(resultNames[side], ours, peer);
-  }
-}
-
-/**
- * Starts new servers for each side, and runs it alone, so that no side benefits from the page cache
- * of another. If the machine is too busy for a load, the load is skipped, and the exit status is 1.
- */
-async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<Measured> {
-  const side = await startSide[name]();
-  const figures = new Map<LockLoad, LockFigures>();
-  try {
-    for (const load of loads) {
-      const found = await side.run(load);
-      if (found === null) {
-        console.error(`${name} ${formatLoadName(load)}: skipped because the machine is too busy`);
-        process.exitCode = 1;
-        continue;
-      }
-      figures.set(load, found);
-      console.log(`${name} ${formatLoadName(load)}: ${Math.round(found.pairsPerSecond)}/s`);
-    }
-  } finally {
-    await side.stop();
-  }
-  return figures;
-}
-
-function printResults(name: string, ours: Measured, peer: Measured): void {
-  for (const [load, { pairsPerSecond, serversCpuUsPerPair }] of ours) {
-    printResult({
-      name: `${name}.${formatLoadName(load)}.cpu`,
-      ours: serversCpuUsPerPair,
-      peer: peer.get(load)?.serversCpuUsPerPair ?? null,
-    });
-    printResult({
-      name: `${name}.${formatLoadName(load)}`,
-      ours: pairsPerSecond,
-      peer: peer.get(load)?.pairsPerSecond ?? null,
-    });
+  const unary = [await buildPeer('windlasslock')];
+  const sides: Readonly<Record<LockSideName, Side>> = {
+    etcd: ['etcd', startEtcdCluster, [await buildPeer('etcdlock')]],
+    bare: ['locks.bare', startBareNodes, [...library, '--bare']],
+    streams: ['locks', startLocks, library],
+    'streams-auth': ['locks.auth', startAuthenticatedLocks, library],
+    unary: ['locks.unary', startLocks, unary],
+    'unary-auth': ['locks.unary.auth', startAuthenticatedLocks, unary],
+    'unary-bare': ['locks.unary.bare', startBareNodes, unary],
+    'unary-empty': ['locks.unary.empty', () => startBareNodes(false), unary],
+  };
+  for (const load of lockLoads) {
+    const chosen = selected.value.filter(({ loads }) => loads.includes(load));
+    if (chosen.length > 0)
+      await measure(
+        load,
+        chosen.map(({ side }) => sides[side]),
+      );
   }
 }
 
-function toRows(side: LockSideName, measured: Measured): readonly Row[] {
-  return [...measured].map(([load, figures]) => ({
-    side,
-    locks: load.mode,
-    clients: load.clients,
-    connections: load.connections,
-    sessions: countSessions(side, load),
-    perSecond: figures.pairsPerSecond,
-    p50Us: figures.p50Us,
-    p99Us: figures.p99Us,
-    p999Us: figures.p999Us,
-    syncsPerPair: figures.syncsPerPair,
-    serversCpuUs: figures.serversCpuUsPerPair,
-    clientCpuUs: figures.clientCpuUsPerPair,
-  }));
+async function measure(load: LockLoad, sides: readonly Side[]): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const started = new Map<Side[1], LockServers>();
+  const turns: Record<string, ReturnType<typeof openLockSide>['turn']> = {};
+  for (const [name, start, program] of sides) {
+    const servers = started.get(start) ?? stack.use(await start());
+    started.set(start, servers);
+    turns[name] = stack.use(openLockSide(servers, program, load)).turn;
+  }
+  const samples = await alternate(turns, lockPlan);
+  const rows = Object.entries(samples).map(([side, all]) => {
+    const get = (field: 'value' | 'p50Us' | 'p99Us') => median(all.map((each) => each[field]));
+    return { side, perSecond: get('value'), p50Us: get('p50Us'), p99Us: get('p99Us') };
+  });
+  printTable(`Pairs of lock and unlock: ${formatLoadName(load)}`, rows);
+  const { etcd = [], ...ours } = samples;
+  const getCpu = (all: typeof etcd) => all.map(({ serversCpuUs }) => ({ value: serversCpuUs }));
+  for (const [side, all] of Object.entries(ours)) {
+    const name = `${side}.${formatLoadName(load)}`;
+    printResult(compare(`${name}.cpu`, getCpu(all), getCpu(etcd)));
+    printResult(compare(name, all, etcd));
+  }
 }

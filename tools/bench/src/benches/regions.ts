@@ -2,14 +2,16 @@
  * GLOBAL locks over three regions, against etcd with one member in each region. Also how long no
  * client gets a lock after the leading region is lost.
  */
+
 import { createLockClient } from '@windlass/lock-client';
 import { createDistance, type LockmgrRegions, startRegions } from '@windlass/testkit';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { startEtcdCluster } from '../parts/etcd-cluster.ts';
 import { measureGaps, watchGrants } from '../parts/grant-times.ts';
-import { createLockSide, type LockProgram, loadProgram } from '../parts/lock-side.ts';
+import { library, openLockSide } from '../parts/lock-side.ts';
 import { buildPeer } from '../parts/peers.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { alternate, compare } from '../parts/rounds.ts';
 import { benchCost } from '../regions/cost.ts';
 
 const allParts = ['cost', 'pairs', 'lost'] as const;
@@ -21,9 +23,6 @@ const oneClient = { mode: 'own', clients: 1, connections: 1, librarySessions: 1 
 /** Time for a restarted region to catch up. */
 const settleMs = 2_000;
 
-/** A lock and its unlock, from a client in the leading region and in the slowest other one. */
-type Pairs = { readonly leadingMs: number; readonly otherMs: number };
-
 /** @param argv `--parts=cost,pairs,lost`, `--rounds=20` (how often the leading region is lost) */
 export async function benchRegions(argv: readonly string[]): Promise<void> {
   const options = readBenchOptions(argv, allParts, numberOptions);
@@ -34,52 +33,44 @@ export async function benchRegions(argv: readonly string[]): Promise<void> {
   if (!parts.some((part) => part !== 'cost')) return;
   const distance = createDistance(roundTripMs / 2);
   try {
-    const peer = parts.includes('pairs') ? await measureEtcdPairs(distance.to) : null;
     const sizes = { east: 1, south: 1, west: 1 };
     await using regions = await startRegions({ sizes, seenAt: distance.to });
-    if (peer !== null) await benchPairs(regions.addresses, peer);
+    if (parts.includes('pairs')) await benchPairs(regions.addresses, distance.to);
     if (parts.includes('lost')) await benchLost(regions, rounds);
   } finally {
     distance.close();
   }
 }
 
-async function measureEtcdPairs(seenAt: (port: number) => Promise<number>): Promise<Pairs> {
-  const command = await buildPeer('etcdlock');
-  const servers = await startEtcdCluster(seenAt);
-  try {
-    return await measurePairs(servers.endpoints, { command, args: () => [] });
-  } finally {
-    await servers.stop();
-  }
-}
-
-async function benchPairs(addresses: readonly string[], peer: Pairs): Promise<void> {
-  const program = { command: process.execPath, args: () => [loadProgram, '--global'] };
-  const ours = await measurePairs(addresses, program);
-  printTable(`Lock and unlock over three regions, ${roundTripMs} ms apart (median, ms)`, [
-    { client: 'in the leading region', ours: ours.leadingMs, etcd: peer.leadingMs },
-    { client: 'in another region', ours: ours.otherMs, etcd: peer.otherMs },
-  ]);
-  printResult({ name: 'regions.leading.p50Ms', ours: ours.leadingMs, peer: peer.leadingMs });
-  printResult({ name: 'regions.other.p50Ms', ours: ours.otherMs, peer: peer.otherMs });
-}
-
-/** Measures from each region in turn. The fastest one is the leading region. */
-async function measurePairs(endpoints: readonly string[], program: LockProgram): Promise<Pairs> {
-  const found: number[] = [];
-  for (const endpoint of endpoints) {
-    const servers = {
-      endpoints: [endpoint],
-      syncs: () => Promise.resolve(0),
-      cpuSeconds: () => 0,
-      stop: () => Promise.resolve(),
+/** A lock and its unlock from each region. The fastest one is the leading region. */
+async function benchPairs(addresses: readonly string[], seenAt: (port: number) => Promise<number>) {
+  const etcdlock = [await buildPeer('etcdlock')];
+  await using stack = new AsyncDisposableStack();
+  const etcd = stack.use(await startEtcdCluster(seenAt));
+  const side = (endpoints: readonly string[], program: readonly string[]) => {
+    const clients = endpoints.map((each) =>
+      stack.use(openLockSide({ endpoints: [each], cpuSeconds: () => 0 }, program, oneClient)),
+    );
+    return async () => {
+      const timesMs: number[] = [];
+      for (const { turn } of clients) timesMs.push((await turn()).p50Us / 1_000);
+      return {
+        operations: 1,
+        value: 0,
+        leading: Math.min(...timesMs),
+        other: Math.max(...timesMs),
+      };
     };
-    const figures = await createLockSide(servers, program).run(oneClient);
-    if (figures === null) throw new Error(`${endpoint}: the leader changed in every run`);
-    found.push(figures.p50Us / 1_000);
+  };
+  const sides = {
+    ours: side(addresses, [...library, '--global']),
+    peer: side(etcd.endpoints, etcdlock),
+  };
+  const { ours, peer } = await alternate(sides, { warmUps: 2, rounds: 10 });
+  for (const place of ['leading', 'other'] as const) {
+    const get = (all: typeof ours) => all.map((each) => ({ value: each[place] }));
+    printResult(compare(`regions.${place}.p50Ms`, get(ours), get(peer)));
   }
-  return { leadingMs: Math.min(...found), otherMs: Math.max(...found) };
 }
 
 async function benchLost({ addresses, leading }: LockmgrRegions, rounds: number): Promise<void> {

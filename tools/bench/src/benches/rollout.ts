@@ -2,14 +2,15 @@
  * One image change, from the command until the rollout has finished: the packed `windlass`, against
  * `helm upgrade --wait` and kubectl. All three change the same kind of Deployment, on simulated pods.
  */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { locateServers, plainEnv, succeed, temporaryFolder } from '@windlass/testkit';
 import { packPackages } from '@windlass/tool-release/pack-packages';
 import { repository } from '../parts/image.ts';
 import { startPlatform } from '../parts/platform.ts';
-import { printResult, printTable } from '../parts/report.ts';
-import { percentile } from '../parts/statistics.ts';
+import { printResult } from '../parts/report.ts';
+import { alternate, compare } from '../parts/rounds.ts';
 
 /** A simulated pod's start varies by 250 ms, more than the difference between the tools. */
 const rounds = 40;
@@ -18,7 +19,6 @@ const firstImage = 'shop/web:0';
 const readinessProbe = { httpGet: { path: '/', port: 8080 } };
 const rolloutState =
   '{..containers[0].image},{.status.replicas},{.status.updatedReplicas},{.status.availableReplicas}';
-const sides = ['windlass', 'helm', 'kubectl'] as const;
 
 export async function benchRollout(): Promise<void> {
   const folder = temporaryFolder();
@@ -61,25 +61,19 @@ export async function benchRollout(): Promise<void> {
   await kubectl('apply -f -', manifest('kubectl', firstImage));
   await kubectl('rollout status deployment/kubectl');
 
-  const times = { windlass: [] as number[], helm: [] as number[], kubectl: [] as number[] };
-  for (let round = 0; round <= rounds; round += 1) {
+  const side = (name: keyof typeof change) => async (round: number) => {
     const image = `shop/web:${round + 1}`;
-    for (const side of sides) {
-      const startMs = performance.now();
-      await change[side](image);
-      // The first round is the warm-up.
-      if (round > 0) times[side].push(performance.now() - startMs);
-      const found = await kubectl(`get deployment ${side} -o jsonpath=${rolloutState}`);
-      if (found !== `${image},1,1,1`) throw new Error(`${side} finished too early: ${found}`);
-    }
-  }
-  const median = (side: (typeof sides)[number]) => percentile(times[side], 0.5);
-  printTable(
-    `One image change, ${rounds} alternating rounds`,
-    sides.map((side) => ({ side, p50Ms: median(side), maxMs: Math.max(...times[side]) })),
-  );
-  printResult({ name: 'rollout.kubectl', ours: median('windlass'), peer: median('kubectl') });
-  printResult({ name: 'rollout', ours: median('windlass'), peer: median('helm') });
+    const startMs = performance.now();
+    await change[name](image);
+    const value = performance.now() - startMs;
+    const found = await kubectl(`get deployment ${name} -o jsonpath=${rolloutState}`);
+    if (found !== `${image},1,1,1`) throw new Error(`${name} finished too early: ${found}`);
+    return { operations: 1, value };
+  };
+  const sides = { helm: side('helm'), ours: side('windlass'), kubectl: side('kubectl') };
+  const times = await alternate(sides, { warmUps: 2, rounds });
+  printResult(compare('rollout.kubectl', times.ours, times.kubectl));
+  printResult(compare('rollout', times.ours, times.helm));
 }
 
 /** Packs the CLI as users get it. Returns the path of the command. */

@@ -10,7 +10,7 @@ describe('the options of the databases benchmark', () => {
         databaseCounts: [1_000, 10_000],
         samples: 50,
         rounds: 10,
-        burstCount: 3_000,
+        burstCount: 300,
       },
     });
   });

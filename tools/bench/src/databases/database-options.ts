@@ -22,12 +22,12 @@ const numberOptions = {
   databases: { default: '1000,10000', min: 20, max: 20_000 },
   samples: { default: '50', min: 1, max: 1_000 },
   rounds: { default: '10', min: 1, max: 100 },
-  deployments: { default: '3000', min: 100, max: 20_000 },
+  deployments: { default: '300', min: 100, max: 20_000 },
 } as const;
 
 /**
  * @param argv `--parts=drift,latency,takeover,memory,deployments`, `--databases=1000,10000`,
- *   `--samples=50`, `--rounds=10`, `--deployments=3000`
+ *   `--samples=50`, `--rounds=10`, `--deployments=300`
  * @returns the options, or all problems
  * @throws TypeError for an unknown option
  */

@@ -2,6 +2,7 @@
  * Three ways to read a backlog that exists from the start: one worker into JetStream, the plain
  * loop into JetStream, and a program that uses the library and only counts.
  */
+
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,41 +11,37 @@ import { connect } from 'nats';
 import type { PrintedDrain } from '../load/printed-drain.ts';
 import { repository } from '../parts/image.ts';
 import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
-import type { Row } from '../parts/report.ts';
+import { type BenchResult, printTable } from '../parts/report.ts';
+import { alternate, compare } from '../parts/rounds.ts';
 import { type Backlog, startBacklog } from './backlog.ts';
 import { type BenchFleet, startFleet } from './fleet.ts';
 import type { LeaseOptions } from './lease-options.ts';
 import type { LeaseStack } from './stack.ts';
 import { payloadBytes } from './steady.ts';
 
-export type Drained = {
-  readonly rows: readonly Row[];
-  /** Records per second into JetStream. */
-  readonly ours: number;
-  readonly peer: number;
-};
-
 const run = promisify(execFile);
-const loopStream = 'PLAIN_LOOP';
-const loopSubject = 'plain.loop';
 const programDeadlineMs = 300_000;
 
 export async function measureDrain(
   stack: LeaseStack,
   shards: number,
   { drainRecords }: LeaseOptions,
-): Promise<Drained> {
+): Promise<BenchResult> {
   using backlog = await startBacklog(shards, drainRecords, payloadBytes);
-  const { records } = backlog;
-  await using fleet = await startFleet(stack, shards, backlog);
-  const ours = await drainWithWorker(fleet, records);
-  const peer = await drainWithLoop(stack, backlog);
-  const counter = await drainWithLibrary(stack, backlog);
-  return {
-    ours: ours['records/s'],
-    peer: peer['records/s'],
-    rows: [ours, peer, counter].map((row) => ({ ...row, records, shards })),
-  };
+  const toTurn = (row: DrainRow) => ({ operations: backlog.records, value: row['records/s'], row });
+  const { ours, peer } = await alternate(
+    {
+      ours: async () => {
+        await using fleet = await startFleet(stack, shards, backlog);
+        return toTurn(await drainWithWorker(fleet, backlog.records));
+      },
+      peer: async (round) => toTurn(await drainWithLoop(stack, backlog, round)),
+    },
+    { warmUps: 0, rounds: 6 },
+  );
+  const rows = [...ours, ...peer].map(({ row }) => row);
+  printTable('Leases: draining a backlog', [...rows, await drainWithLibrary(stack, backlog)]);
+  return compare('leases', ours, peer);
 }
 
 type DrainRow = {
@@ -71,11 +68,12 @@ async function drainWithWorker(fleet: BenchFleet, records: number): Promise<Drai
   return row;
 }
 
-async function drainWithLoop(stack: LeaseStack, backlog: Backlog): Promise<DrainRow> {
+async function drainWithLoop(stack: LeaseStack, backlog: Backlog, round: number) {
+  const name = `loop-${round}`;
   const { records } = backlog;
-  await makeLoopStream(stack.nats.url);
-  const log = await openRecordLog(stack.nats.url, loopStream);
-  const args = [`--nats=${stack.nats.url}`, `--subject=${loopSubject}`];
+  await makeLoopStream(stack.nats.url, name);
+  const log = await openRecordLog(stack.nats.url, name);
+  const args = [`--nats=${stack.nats.url}`, `--subject=${name}`];
   try {
     const printed = await runProgram(stack, 'plain-loop.ts', backlog, args);
     const count = await log.count();
@@ -94,11 +92,11 @@ async function drainWithLibrary(stack: LeaseStack, backlog: Backlog): Promise<Dr
 }
 
 /** With the settings of the consumer's stream (apps/lease-consumer/src/output/record-stream.ts). */
-async function makeLoopStream(url: string): Promise<void> {
+async function makeLoopStream(url: string, name: string): Promise<void> {
   const connection = await connect({ servers: url });
   const manager = await connection.jetstreamManager();
-  const subjects = [`${loopSubject}.*`];
-  const stream = { name: loopStream, subjects, duplicate_window: 1e9, allow_atomic: true };
+  const subjects = [`${name}.*`];
+  const stream = { name, subjects, duplicate_window: 1e9, allow_atomic: true };
   await manager.streams.add(stream);
   await connection.close();
 }

@@ -38,7 +38,7 @@ const waitDeadlineMs = 300_000;
 const idleMs = 1_500;
 
 const streamDeadlineMs = 60_000;
-const outputBytesMax = 4 * 2 ** 30;
+const outputBytesMax = 2 ** 30;
 
 /** As in the image and the chart. */
 const nodeOptions = [...imageRuntime.nodeOptions, '--max-semi-space-size=4'];

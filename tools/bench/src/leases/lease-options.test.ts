@@ -9,7 +9,7 @@ describe('the options of the leases benchmark', () => {
         parts: leaseParts,
         shardCounts: [30, 160],
         ratePerSecond: 2_000,
-        drainRecords: 1_000_000,
+        drainRecords: 150_000,
         steadyMs: 40_000,
       },
     });

@@ -21,13 +21,13 @@ export type LeaseOptions = {
 const numberOptions = {
   shards: { default: '30,160', min: 3, max: 1_000 },
   rate: { default: '2000', min: 1, max: 20_000 },
-  records: { default: '1000000', min: 1_000, max: 2_000_000 },
+  records: { default: '150000', min: 1_000, max: 2_000_000 },
   seconds: { default: '40', min: 5, max: 600 },
 } as const;
 
 /**
  * @param argv `--parts=drain,steady,balance,kill,term`, `--shards=30,160`, `--rate=2000`,
- *   `--records=1000000`, `--seconds=40`
+ *   `--records=150000`, `--seconds=40`
  * @returns the options, or all problems
  * @throws TypeError for an unknown option
  */

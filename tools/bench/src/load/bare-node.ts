@@ -6,14 +6,23 @@
  * Started by ../parts/bare-locks.ts, and exits with it. Arguments: a file for its log. The leader
  * also gets the addresses of the followers.
  */
+
 import { fdatasync, openSync, unlinkSync, writeSync } from 'node:fs';
-import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
+import { create, toBinary } from '@bufbuild/protobuf';
+import {
+  type handleUnaryCall,
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+} from '@grpc/grpc-js';
 import { assert } from '@windlass/base';
+import { AcquireResponseSchema, OpenSessionResponseSchema } from '@windlass/proto/lock/v1';
+import { StatusResponseSchema } from '@windlass/proto/lock/v1/cluster';
 import { bareService, connect, openExchange } from '../parts/bare-exchange.ts';
 
 type Stream = ServerDuplexStream<Buffer, Buffer>;
 
-type Operation = { readonly client: Stream; readonly bytes: Buffer };
+type Operation = { readonly respond: () => void; readonly bytes: Buffer };
 
 type Entry = { readonly operations: readonly Operation[]; copies: number };
 
@@ -28,7 +37,6 @@ const log = openSync(logFile, 'w');
 unlinkSync(logFile);
 writeSync(log, Buffer.alloc(logBytes));
 let logOffset = 0;
-let syncs = 0;
 
 function append(bytes: Buffer, done: () => void): void {
   if (logOffset + bytes.length > logBytes) logOffset = 0;
@@ -36,7 +44,6 @@ function append(bytes: Buffer, done: () => void): void {
   logOffset += bytes.length;
   fdatasync(log, (error) => {
     assert(error === null, 'fdatasync succeeds');
-    syncs += 1;
     done();
   });
 }
@@ -47,7 +54,7 @@ function follow(leader: Stream): void {
   });
 }
 
-function lead(): (client: Stream) => void {
+function lead(): (operation: Operation) => void {
   const links = followers.map((address) => openExchange(connect(address)));
   let inFlight: Entry | null = null;
   let collected: Operation[] = [];
@@ -79,31 +86,56 @@ function lead(): (client: Stream) => void {
     if (inFlight === null || number.readUInt32LE() !== newest) return;
     inFlight.copies += 1;
     if (inFlight.copies < quorum) return;
-    for (const { bytes, client } of inFlight.operations) client.write(bytes);
+    for (const { respond } of inFlight.operations) respond();
     inFlight = null;
     wake();
   }
 
   for (const link of links) link.on('data', copied);
-  return (client) => {
-    client.on('data', (bytes: Buffer) => {
-      collected.push({ client, bytes });
-      wake();
-    });
+  return (operation) => {
+    collected.push(operation);
+    wake();
   };
 }
 
-const serve = followers.length === 0 ? follow : lead();
-const server = new Server();
+const submit = followers.length === 0 ? ({ respond }: Operation) => respond() : lead();
+let address = '';
+let token = 0n;
+const empty = () => new Uint8Array();
+/** What peers/windlasslock calls. */
+const unaryResponses = {
+  'ClusterService/Status': () =>
+    toBinary(StatusResponseSchema, create(StatusResponseSchema, { leaderAddress: address })),
+  'LockService/OpenSession': () =>
+    toBinary(OpenSessionResponseSchema, create(OpenSessionResponseSchema, { sessionId: 1n })),
+  'LockService/Acquire': () =>
+    toBinary(AcquireResponseSchema, create(AcquireResponseSchema, { grant: { token: ++token } })),
+  'LockService/Release': empty,
+  'LockService/CloseSession': empty,
+};
+const server = new Server({ 'grpc.enable_channelz': 0 });
 server.addService(bareService, {
   exchange: (stream: Stream) => {
     stream.on('end', () => stream.end());
-    serve(stream);
+    if (followers.length === 0) follow(stream);
+    else
+      stream.on('data', (bytes: Buffer) => submit({ bytes, respond: () => stream.write(bytes) }));
   },
 });
+for (const [method, getResponse] of Object.entries(unaryResponses)) {
+  const handle: handleUnaryCall<Buffer, Uint8Array> = ({ request }, done) =>
+    submit({ bytes: request, respond: () => done(null, getResponse()) });
+  server.register(
+    `/windlass.lock.v1.${method}`,
+    handle,
+    (bytes) => Buffer.from(bytes),
+    (bytes) => bytes,
+    'unary',
+  );
+}
 server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, port) => {
   if (error !== null) throw error;
+  address = `127.0.0.1:${port}`;
   process.send?.(port);
 });
-process.on('message', () => process.send?.(syncs));
 process.on('disconnect', () => process.exit(0));

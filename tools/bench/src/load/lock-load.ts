@@ -1,10 +1,11 @@
 /**
  * Generates the load of `locks` with our library, or with bare clients. The Go programs generate
- * the same load (peers/lockload). It takes and releases locks as fast as possible, and prints one
- * line of JSON. It is a separate process, so that its CPU time is that of the clients.
+ * the same load (peers/lockload). It takes and releases locks as fast as possible, and prints a
+ * line per turn. It is a separate process, so that its CPU time is that of the clients.
  */
+import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import type { Latencies, PrintedFigures } from '../parts/lock-side.ts';
+import type { PrintedFigures } from '../parts/lock-side.ts';
 import { percentile } from '../parts/statistics.ts';
 import { openBareClients } from './bare-clients.ts';
 import { openStreamClients, type PairOfCalls } from './stream-clients.ts';
@@ -20,13 +21,10 @@ const { values } = parseArgs({
     clients: { type: 'string', default: '1' },
     connections: { type: 'string', default: '1' },
     sessions: { type: 'string', default: '1' },
-    'warm-up-ms': { type: 'string', default: '1000' },
-    'duration-ms': { type: 'string', default: '5000' },
     prefix: { type: 'string', default: 'bench' },
     token: { type: 'string' },
   },
 });
-const durationMs = Number(values['duration-ms']);
 const shared = values.mode === 'shared';
 const opened = await (values.bare ? openBareClients : openStreamClients)({
   addresses: values.endpoints.split(','),
@@ -39,60 +37,37 @@ const opened = await (values.bare ? openBareClients : openStreamClients)({
   scope: values.global ? 'global' : 'regional',
 });
 
-/** Each lock as its clients see it: how many believe they hold it, and its last release. */
-const locks = opened.pairs.map(() => ({ holders: 0, releasedMs: 0 }));
-const cpuBefore = process.cpuUsage();
-const fromMs = performance.now() + Number(values['warm-up-ms']);
-const toMs = fromMs + durationMs;
-const pairsUs: number[] = [];
-const handoversUs: number[] = [];
-let pairsTotal = 0;
-let violations = 0;
+/** The locks that a client believes it holds. */
+const held = new Set<number>();
 
-await Promise.all(opened.pairs.map((pair, at) => loop(pair, shared ? 0 : at)));
-const { system, user } = process.cpuUsage(cpuBefore);
-await opened.close();
-const figures: PrintedFigures = {
-  pairsPerSecond: pairsUs.length / (durationMs / 1_000),
-  pair: computeLatencies(pairsUs),
-  handover: shared ? computeLatencies(handoversUs) : null,
-  pairsTotal,
-  cpuSeconds: (user + system) / 1e6,
-};
-if (violations > 0) {
-  console.error(`two holders at once, ${violations} times`);
-  process.exit(1);
+for await (const line of createInterface(process.stdin)) {
+  const startedMs = performance.now();
+  const toMs = startedMs + Number(line);
+  const timesUs = (
+    await Promise.all(opened.pairs.map((pair, at) => loop(pair, shared ? 0 : at, toMs)))
+  ).flat();
+  const figures: PrintedFigures = {
+    pairs: timesUs.length,
+    seconds: (performance.now() - startedMs) / 1_000,
+    p50Us: percentile(timesUs, 0.5),
+    p99Us: percentile(timesUs, 0.99),
+  };
+  console.log(JSON.stringify(figures));
 }
-console.log(JSON.stringify(figures));
+await opened.close();
 process.exit(0);
 
-async function loop(pair: PairOfCalls, at: number): Promise<void> {
-  const lock = locks[at] ?? { holders: 0, releasedMs: 0 };
-  for (;;) {
-    const beganMs = performance.now();
-    if (beganMs > toMs) return;
+async function loop(pair: PairOfCalls, lock: number, toMs: number): Promise<number[]> {
+  const timesUs: number[] = [];
+  for (let beganMs = performance.now(); beganMs < toMs; beganMs = performance.now()) {
     await pair.lock();
-    const lockedMs = performance.now();
-    const { releasedMs } = lock;
-    lock.holders += 1;
-    if (lock.holders !== 1) violations += 1;
+    if (held.has(lock)) throw new Error('two holders at once');
+    held.add(lock);
     // If there is a second holder, this makes it visible.
     await Promise.resolve();
-    lock.holders -= 1;
-    lock.releasedMs = performance.now();
+    held.delete(lock);
     await pair.unlock();
-    const finishedMs = performance.now();
-    pairsTotal += 1;
-    if (finishedMs < fromMs || finishedMs > toMs) continue;
-    pairsUs.push((finishedMs - beganMs) * 1_000);
-    if (releasedMs > 0) handoversUs.push((lockedMs - releasedMs) * 1_000);
+    timesUs.push((performance.now() - beganMs) * 1_000);
   }
-}
-
-function computeLatencies(us: readonly number[]): Latencies {
-  return {
-    p50Us: percentile(us, 0.5),
-    p99Us: percentile(us, 0.99),
-    p999Us: percentile(us, 0.999),
-  };
+  return timesUs;
 }

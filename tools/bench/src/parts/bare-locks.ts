@@ -6,19 +6,13 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { temporaryFolder } from '@windlass/testkit';
-import { createLockSide, type LockServers, type LockSide, loadProgram } from './lock-side.ts';
+import { type LockServers } from './lock-side.ts';
 import { cpuSeconds } from './process-usage.ts';
 
 const nodeProgram = resolve(import.meta.dirname, '../load/bare-node.ts');
 
-export async function startBareLocks(): Promise<LockSide> {
-  return createLockSide(await startNodes(), {
-    command: process.execPath,
-    args: () => [loadProgram, '--bare'],
-  });
-}
-
-async function startNodes(): Promise<LockServers> {
+/** Without followers, the node responds at once: an empty handler. */
+export async function startBareNodes(hasFollowers = true): Promise<LockServers> {
   const folder = temporaryFolder();
   const nodes: ChildProcess[] = [];
   const start = async (followers: readonly string[]): Promise<string> => {
@@ -26,19 +20,12 @@ async function startNodes(): Promise<LockServers> {
     nodes.push(node);
     return `127.0.0.1:${await receiveNumber(node)}`;
   };
-  const followers = [await start([]), await start([])];
+  const followers = hasFollowers ? [await start([]), await start([])] : [];
   const leader = await start(followers);
   return {
     endpoints: [leader],
-    syncs: async () => {
-      const counts = nodes.map((node) => {
-        node.send('syncs');
-        return receiveNumber(node);
-      });
-      return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0);
-    },
     cpuSeconds: () => cpuSeconds(nodes.map(({ pid = 0 }) => pid)),
-    stop: async () => {
+    [Symbol.asyncDispose]: async () => {
       const exited = nodes.map((node) => once(node, 'exit'));
       for (const node of nodes) node.disconnect();
       await Promise.all(exited);

@@ -9,7 +9,7 @@ await pool.query(
   'CREATE TABLE IF NOT EXISTS bench_bare (id uuid PRIMARY KEY, user_id text, body jsonb)',
 );
 const server = fastify({ logger: false });
-server.post('/create', async (request, reply) => {
+server.post('/api/v1/deployments/requests/create', async (request, reply) => {
   const id = randomUUID();
   await pool.query({
     name: 'bare',

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { buildCreateRequest } from './create-request.ts';
 import { httpLoad } from './http-load.ts';
+import { measureRate } from './rounds.ts';
 
 const inFlight = 64;
 
@@ -13,34 +14,34 @@ const inFlight = 64;
  * @throws Error if one of them isn't
  */
 export async function acceptBurst(url: string, prefix: string, count: number): Promise<void> {
-  const { statuses } = await httpLoad(url, count, inFlight, (index) =>
-    buildCreateRequest(`${prefix}-${index}`),
-  );
-  if (statuses['202'] !== count)
-    throw new Error(
-      `not all requests were accepted; responses by status: ${JSON.stringify(statuses)}`,
-    );
+  await httpLoad(url, count, inFlight, (index) => buildCreateRequest(`${prefix}-${index}`));
 }
 
-const drainDeadlineMs = 300_000;
-const pollMs = 100;
+const drainDeadlineMs = 900_000;
+const pollMs = 25;
 
 /**
  * Resolves when all requests whose identifiers start with `<prefix>-` are SUCCESS.
  *
- * @throws Error if this takes more than 5 min
+ * @throws Error if this takes more than 15 min
  */
 export async function untilSucceeded(database: Pool, prefix: string, count: number): Promise<void> {
   const deadlineMs = performance.now() + drainDeadlineMs;
-  for (;;) {
-    const { rows } = await database.query<{ count: number }>(
-      `SELECT count(*)::int AS count FROM deployment_requests
-       WHERE identifier LIKE $1 AND status = 'SUCCESS'`,
-      [`${prefix}-%`],
-    );
-    if (rows[0]?.count === count) return;
-    if (performance.now() > deadlineMs)
-      throw new Error(`only ${rows[0]?.count} of ${count} requests succeeded in time`);
+  const isOpen = "SELECT FROM revisions WHERE status = 'OPEN' ORDER BY identifier DESC LIMIT 1";
+  while ((await database.query(isOpen)).rowCount && performance.now() < deadlineMs)
     await sleep(pollMs);
-  }
+  const { rowCount } = await database.query(
+    "SELECT FROM deployment_requests WHERE identifier LIKE $1 AND status = 'SUCCESS'",
+    [`${prefix}-%`],
+  );
+  if (rowCount !== count)
+    throw new Error(`only ${rowCount} of ${count} requests succeeded in time`);
+}
+
+/** From the first POST to the last SUCCESS. */
+export function measureBurst(url: string, database: Pool, prefix: string, count: number) {
+  return measureRate(count, async () => {
+    await acceptBurst(url, prefix, count);
+    await untilSucceeded(database, prefix, count);
+  });
 }

@@ -4,15 +4,11 @@ import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, freePorts, locateServers, temporaryFolder } from '@windlass/testkit';
 import type { LockServers } from './lock-side.ts';
-import { createLockSide, type LockSide } from './lock-side.ts';
-import { sumMetric } from './metrics.ts';
-import { buildPeer } from './peers.ts';
 import { cpuSeconds } from './process-usage.ts';
 
 const membersCount = 3;
 const healthDeadlineMs = 30_000;
 const stopDeadlineMs = 15_000;
-const syncMetric = 'etcd_disk_wal_fsync_duration_seconds_count';
 
 /** @param seenAt the port at which the members reach this port; by default, the same one */
 export async function startEtcdCluster(
@@ -68,14 +64,7 @@ export async function startEtcdCluster(
   }
   return {
     endpoints,
-    syncs: () => sumMetric(endpoints, syncMetric),
     cpuSeconds: () => cpuSeconds(children.map(({ child }) => child.pid ?? 0)),
-    stop,
+    [Symbol.asyncDispose]: stop,
   };
-}
-
-/** etcd's side of `locks`: three members, and its own locks taken by the Go program etcdlock. */
-export async function startEtcdLocks(): Promise<LockSide> {
-  const command = await buildPeer('etcdlock');
-  return createLockSide(await startEtcdCluster(), { command, args: () => [] });
 }

@@ -8,36 +8,30 @@ export type HttpRequest = {
   readonly body: string;
 };
 
-export type LoadOutcome = {
-  readonly seconds: number;
-  /** Time until each response, in milliseconds. */
-  readonly latenciesMs: readonly number[];
-  /** Number of responses, by status. */
-  readonly statuses: Readonly<Record<string, number>>;
-};
-
 /** If a response takes longer, the benchmark fails. */
 const responseDeadlineMs = 30_000;
 
-/** @param createRequest returns the request with this number, from 0 to count - 1 */
+/**
+ * @param createRequest returns the request with this number, from 0 to count - 1
+ * @returns the time until each response, in milliseconds
+ * @throws Error if a request fails
+ */
 export async function httpLoad(
   baseUrl: string,
   count: number,
   inFlight: number,
   createRequest: (index: number) => HttpRequest,
-): Promise<LoadOutcome> {
+): Promise<readonly number[]> {
   const { hostname, port } = new URL(baseUrl);
   const agent = new Agent({ keepAlive: true, maxSockets: inFlight });
   const latenciesMs: number[] = [];
-  const statuses: Record<string, number> = {};
   let next = 0;
-  const startedMs = performance.now();
   const worker = async (): Promise<void> => {
     for (let index = next++; index < count; index = next++) {
       const beganMs = performance.now();
       const status = await send(agent, hostname, port, createRequest(index));
       latenciesMs.push(performance.now() - beganMs);
-      statuses[status] = (statuses[status] ?? 0) + 1;
+      if (status >= 300) throw new Error(`${createRequest(index).path} responded with ${status}`);
     }
   };
   try {
@@ -45,7 +39,7 @@ export async function httpLoad(
   } finally {
     agent.destroy();
   }
-  return { seconds: (performance.now() - startedMs) / 1_000, latenciesMs, statuses };
+  return latenciesMs;
 }
 
 function send(agent: Agent, hostname: string, port: string, options: HttpRequest): Promise<number> {

@@ -1,13 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  countSessions,
-  formatLoadName,
-  type LockSideName,
-  lockLoads,
-  lockSides,
-  selectLocks,
-  supportsLoad,
-} from './lock-loads.ts';
+import { formatLoadName, lockLoads, lockSides, selectLocks, supportsLoad } from './lock-loads.ts';
 
 function selected(...argv: string[]): Record<string, readonly string[]> {
   const result = selectLocks(argv);
@@ -34,30 +26,13 @@ describe('the loads', () => {
   });
 });
 
-describe('countSessions', () => {
-  it.each<[LockSideName, number]>([
-    ['etcd', 64],
-    ['streams', 8],
-    ['unary', 64],
-  ])('%s: %i where the library shares sessions', (side, sessions) => {
-    const load = lockLoads.find((each) => formatLoadName(each) === 'own-64-on-8');
-    expect(load === undefined ? null : countSessions(side, load)).toBe(sessions);
-  });
-});
-
 describe('selectLocks', () => {
   it('selects everything without options', () => {
-    const ownSessions = [
-      'own-1-on-1',
-      'own-16-on-16',
-      'own-64-on-64',
-      'own-256-on-256',
-      'own-64-on-1',
-      'own-256-on-1',
-    ];
     expect(selected()).toEqual({
       etcd: lockLoads.map(formatLoadName),
-      bare: ownSessions,
+      bare: ['own-64-on-64'],
+      'unary-bare': ['own-64-on-64'],
+      'unary-empty': ['own-64-on-64'],
       'streams-auth': ['own-64-on-64'],
       'unary-auth': ['own-64-on-64'],
       streams: lockLoads.map(formatLoadName).filter((name) => !name.startsWith('session')),
@@ -75,12 +50,7 @@ describe('selectLocks', () => {
   });
 
   it('leaves out sides without loads', () => {
-    expect(Object.keys(selected('--loads=64-on-1'))).toEqual(['etcd', 'bare', 'streams']);
-    expect(Object.keys(selected('--loads=64-on-8'))).toEqual(['etcd', 'streams']);
-  });
-
-  it('always starts with the peer', () => {
-    expect(Object.keys(selected('--sides=unary,etcd'))).toEqual(['etcd', 'unary']);
+    expect(Object.keys(selected('--loads=64-on-8'))).toEqual(['streams', 'etcd']);
   });
 
   it('reports everything that is unknown', () => {

@@ -18,15 +18,17 @@ export type LockLoad = {
 
 /**
  * The peer, the same without locks, and two ways to use our lock manager, each also with client
- * authentication (see README.md).
+ * authentication (see README.md). The peer takes its turn in the middle.
  */
 export const lockSides = [
-  'etcd',
   'bare',
-  'streams',
   'streams-auth',
+  'streams',
+  'etcd',
   'unary',
   'unary-auth',
+  'unary-bare',
+  'unary-empty',
 ] as const;
 export type LockSideName = (typeof lockSides)[number];
 
@@ -36,10 +38,17 @@ export type LockSelection = readonly {
   readonly loads: readonly LockLoad[];
 }[];
 
+export const usualLoad: LockLoad = {
+  mode: 'own',
+  clients: 64,
+  connections: 64,
+  librarySessions: 64,
+};
+
 export const lockLoads: readonly LockLoad[] = [
   { mode: 'own', clients: 1, connections: 1, librarySessions: 1 },
   { mode: 'own', clients: 16, connections: 16, librarySessions: 16 },
-  { mode: 'own', clients: 64, connections: 64, librarySessions: 64 },
+  usualLoad,
   { mode: 'own', clients: 256, connections: 256, librarySessions: 256 },
   { mode: 'own', clients: 64, connections: 1, librarySessions: 64 },
   { mode: 'own', clients: 256, connections: 1, librarySessions: 256 },
@@ -54,23 +63,20 @@ export function formatLoadName({ clients, connections, mode }: LockLoad): string
   return `${mode}-${clients}-on-${connections}`;
 }
 
-export function countSessions(side: LockSideName, load: LockLoad): number {
-  return side.startsWith('streams') ? load.librarySessions : load.clients;
-}
-
 export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
-  const { clients, connections, librarySessions, mode } = load;
+  const { clients, connections, mode } = load;
   switch (side) {
     case 'etcd':
       return true;
     case 'streams':
       return mode !== 'session';
-    case 'bare':
-      return mode === 'own' && librarySessions === clients;
     case 'unary':
       return mode !== 'shared' && connections === clients && clients >= 16;
     case 'streams-auth':
     case 'unary-auth':
+    case 'bare':
+    case 'unary-bare':
+    case 'unary-empty':
       return formatLoadName(load) === 'own-64-on-64';
     default:
       return unreachable(side);

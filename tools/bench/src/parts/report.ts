@@ -9,8 +9,9 @@ export type BenchResult = {
   readonly ours: number;
   /** Null if there is no peer. */
   readonly peer: number | null;
-};
+} & Partial<Record<'ratio' | 'low' | 'high' | 'cpuUs' | 'peerCpuUs', number>>;
 
+/** As Markdown, so that docs/benchmarks.md can include it. */
 export function printTable(title: string, rows: readonly Row[]): void {
   const columns = Object.keys(rows[0] ?? {});
   const cells = rows.map((row) => columns.map((column) => cell(row[column])));
@@ -18,18 +19,24 @@ export function printTable(title: string, rows: readonly Row[]): void {
     Math.max(column.length, ...cells.map((row) => (row[index] ?? '').length)),
   );
   const line = (row: readonly string[]) =>
-    row.map((text, index) => text.padEnd(widths[index] ?? 0)).join('  ');
+    `| ${row.map((text, index) => text.padEnd(widths[index] ?? 0)).join(' | ')} |`;
   console.log(`\n${title}`);
   console.log(line(columns));
-  console.log(widths.map((width) => '-'.repeat(width)).join('  '));
+  console.log(line(widths.map((width) => '-'.repeat(width))));
   for (const row of cells) console.log(line(row));
 }
 
-/** Prints the line `RESULT {…}`, at the end of a benchmark. The ratio is ours / peer. */
-export function printResult({ name, ours, peer }: BenchResult): void {
-  const compared =
-    peer === null ? { peer, ratio: null } : { peer: round(peer), ratio: round(ours / peer) };
-  console.log(`RESULT ${JSON.stringify({ name, ours: round(ours), ...compared })}`);
+/** Prints the line `RESULT {…}`. Results of rounds.ts also have an interval and CPU times. */
+export function printResult({ name, ours, peer, ...more }: BenchResult): void {
+  const result = { name, ours, peer, ratio: peer && ours / peer, ...more };
+  const text = JSON.stringify(result, (_, value) =>
+    typeof value === 'number' ? round(value) : value,
+  );
+  console.log(`RESULT ${text}`);
+}
+
+export function parseResults(output: string): readonly BenchResult[] {
+  return (output.match(/(?<=^RESULT ).*/gm) ?? []).map((text) => JSON.parse(text));
 }
 
 /** Prints the machine, to compare results later. */
@@ -45,6 +52,6 @@ function cell(value: string | number | undefined): string {
   return typeof value === 'number' ? String(round(value)) : (value ?? '');
 }
 
-export function round(value: number): number {
-  return Math.abs(value) >= 100 ? Math.round(value) : Math.round(value * 1_000) / 1_000;
+function round(value: number): number {
+  return Math.abs(value) >= 100 ? Math.round(value) : Number(value.toPrecision(3));
 }

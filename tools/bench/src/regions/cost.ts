@@ -2,17 +2,15 @@
  * The overhead of GLOBAL locks for a region: the rate of its own locks while no GLOBAL locks are
  * used, and the memory of its nodes when both kinds are held.
  */
+
 import { startRegions } from '@windlass/testkit';
 import { takeLocks } from '../parts/lock-holder.ts';
-import { createLockSide } from '../parts/lock-side.ts';
+import { usualLoad } from '../parts/lock-loads.ts';
+import { library, lockPlan, openLockSide } from '../parts/lock-side.ts';
 import { processMemory } from '../parts/process-usage.ts';
-import { printResult, printTable, type Row } from '../parts/report.ts';
-import { average } from '../parts/statistics.ts';
-import { libraryProgram, startLocks, toLockServers } from '../parts/windlass-locks.ts';
-
-const load = { mode: 'own', clients: 64, connections: 64, librarySessions: 64 } as const;
-/** The two setups alternate, because the speed of the machine changes from minute to minute. */
-const roundsPerVariant = 2;
+import { printResult, printTable } from '../parts/report.ts';
+import { alternate, compare } from '../parts/rounds.ts';
+import { startLocks, toLockServers } from '../parts/windlass-locks.ts';
 
 /** The chart's default limits. They must fit into the chart's default memory. */
 const held = { regional: 500_000, global: 100_000 };
@@ -21,33 +19,17 @@ const ttlMs = 60_000;
 const sizes = { east: 3, south: 1, west: 1 };
 
 export async function benchCost(): Promise<void> {
-  const rates = { alone: [] as number[], idle: [] as number[] };
-  for (let round = 0; round < roundsPerVariant; round += 1) {
-    rates.alone.push(await measureRateAlone());
-    rates.idle.push(await measureRateWithIdleRegions());
-  }
-  const rows: Row[] = rates.alone.map((alone, at) => ({
-    alone,
-    'idle regions': rates.idle[at] ?? 0,
-  }));
-  printTable("Pairs per second of a region's own locks, 64 clients", rows);
-  printResult({ name: 'regions.idle', ours: average(rates.idle), peer: average(rates.alone) });
+  await measureRates();
   await measureMemory();
 }
 
-async function measureRateAlone(): Promise<number> {
-  const side = await startLocks(libraryProgram);
-  try {
-    return (await side.run(load))?.pairsPerSecond ?? Number.NaN;
-  } finally {
-    await side.stop();
-  }
-}
-
-async function measureRateWithIdleRegions(): Promise<number> {
+async function measureRates(): Promise<void> {
+  await using servers = await startLocks();
   await using regions = await startRegions({ sizes });
-  const side = createLockSide(toLockServers(regions.clusters.east), libraryProgram);
-  return (await side.run(load))?.pairsPerSecond ?? Number.NaN;
+  await using alone = openLockSide(servers, library, usualLoad);
+  await using idle = openLockSide(toLockServers(regions.clusters.east), library, usualLoad);
+  const rates = await alternate({ alone: alone.turn, idle: idle.turn }, lockPlan);
+  printResult(compare('regions.idle', rates.idle, rates.alone));
 }
 
 async function measureMemory(): Promise<void> {

@@ -1,0 +1,128 @@
+/** What each app costs while nothing changes, with more and more whole applications. No peer. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { deployments, type KubeClient, namespaces } from '@windlass/kube';
+import { eventually } from '@windlass/testkit';
+import { fieldManager, openCluster } from '../databases/cluster.ts';
+import { readBenchOptions } from '../parts/bench-options.ts';
+import { untilSucceeded } from '../parts/burst.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
+import { httpLoad } from '../parts/http-load.ts';
+import { readMetric } from '../parts/metrics.ts';
+import { type RunningApp, startPlatform } from '../parts/platform.ts';
+import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
+import { printResult, printTable } from '../parts/report.ts';
+import { unlimited } from '../parts/unlimited.ts';
+
+const teams = 100;
+const options = {
+  applications: { default: '100,1000,10000', min: teams, max: 20_000 },
+  seconds: { default: '60', min: 10, max: 3_600 },
+};
+/** Time for the status updates that follow the last creation. */
+const settleMs = 15_000;
+/** Node.js limits its heap to half of the memory limit in the app's chart. */
+const heapsMiB = [
+  ['api', 256],
+  ['worker', 256],
+  ['watcher', 192],
+  ['reconciler', 256],
+] as const;
+
+export async function benchGrowth(argv: readonly string[]): Promise<void> {
+  const read = readBenchOptions(argv, [], options);
+  if (!read.ok) throw new Error(read.error.join('\n'));
+  const [seconds = 0] = read.value.numbers.seconds;
+  await using platform = await startPlatform();
+  const kube = await openCluster(platform);
+  using _cleanup = { [Symbol.dispose]: kube.close };
+  await createTeams(kube);
+  const apps = [];
+  for (const [name, heapMiB] of heapsMiB) {
+    const NODE_OPTIONS = `--max-old-space-size=${heapMiB} --max-semi-space-size=1`;
+    apps.push({ name, ...(await platform.startApp(name, { ...unlimited, NODE_OPTIONS })) });
+  }
+  const create = (prefix: string, count: number) =>
+    httpLoad(url, count, 16, (index) => buildApplication(`${prefix}-${index}`, index));
+  const url = apps[0]?.url ?? '';
+  await eventually(() => create('first', 1));
+  const rows = [];
+  let present = 1;
+  for (const applications of read.value.numbers.applications) {
+    await create(`app${applications}`, applications - present);
+    await untilSucceeded(platform.database, `app${applications}`, applications - present);
+    present = applications;
+    await finishRollouts(kube);
+    await sleep(settleMs);
+    const costs = apps.map(async (app) => ({
+      app: app.name,
+      applications,
+      ...(await measure(app, seconds)),
+    }));
+    rows.push(...(await Promise.all(costs)));
+  }
+  printTable(
+    'Idle apps',
+    rows.toSorted((left, right) => left.app.localeCompare(right.app)),
+  );
+  printResult({
+    name: 'growth.highestMiB',
+    ours: Math.max(...rows.map((row) => row['peak MiB'])),
+    peer: null,
+  });
+}
+
+async function measure({ url, pid }: RunningApp, seconds: number) {
+  // The metric appears with the first request.
+  const countRequests = () =>
+    readMetric(url, 'windlass_kube_request_duration_seconds_count').catch(() => 0);
+  const [requests, cpu] = [await countRequests(), cpuSeconds([pid])];
+  await sleep(seconds * 1_000);
+  return {
+    millicores: Math.round(((cpuSeconds([pid]) - cpu) * 1_000) / seconds),
+    MiB: processMemory(pid).mebibytes,
+    'peak MiB': processMemory(pid).highestMebibytes,
+    'Kubernetes requests per minute': (((await countRequests()) - requests) * 60) / seconds,
+  };
+}
+
+async function createTeams(kube: KubeClient): Promise<void> {
+  const annotations = { 'windlass.dev/users': 'bench-0', 'windlass.dev/hosts': '*.example.com' };
+  for (let index = 0; index < teams; index += 1) {
+    const metadata = { name: `team-${index}`, labels: { 'windlass.dev/team': 'a' }, annotations };
+    await kube.create(namespaces, { metadata }, { fieldManager });
+  }
+}
+
+/** Scales to 0, and confirms it. The controllers would need both cores for 10,000 autoscalers. */
+async function finishRollouts(kube: KubeClient): Promise<void> {
+  const patch = [{ op: 'add', path: '/status', value: { observedGeneration: 2 } }] as const;
+  for (const {
+    metadata: { namespace = '', name = '' },
+  } of await kube.listMetadata(deployments, { namespace: null })) {
+    await kube.mergePatch(
+      deployments,
+      { namespace, name },
+      { spec: { replicas: 0 } },
+      { fieldManager },
+    );
+    await kube.jsonPatch(deployments, { namespace, name }, patch, {
+      fieldManager,
+      subresource: 'status',
+    });
+  }
+}
+
+function buildApplication(identifier: string, index: number) {
+  const body = JSON.stringify({
+    identifier,
+    namespace: `team-${index % teams}`,
+    image: 'nginx:1.27',
+    resources: { requests: { cpu: '100m' } },
+    service: { ports: [{ port: 8080 }] },
+    ingress: { host: `${identifier}.example.com` },
+    autoscale: { min: 1, max: 2, cpu: 70 },
+    jobs: [{ name: 'nightly', schedule: '0 3 * * *', command: ['report'] }],
+  });
+  return { ...buildCreateRequest('0'), body };
+}

@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { fillSection } from './publish.ts';
+
+it('replaces old figures, marks a missed target, and keeps no row without a result', () => {
+  const output =
+    'RESULT {"name":"a","ours":1,"peer":2,"ratio":0.5,"low":0.4,"high":0.7}\nT\n| new |';
+  expect(fillSection('| A <!-- a --> | ≥ 0.6 | 9 |\n\n<!-- T -->\n\n| old |\n', output)).toBe(
+    '| A <!-- a --> | ≥ 0.6 | 1 | 2 | **0.5** (0.4 to 0.7) |  |\n\n<!-- T -->\n\n| new |\n',
+  );
+  expect(() => fillSection('| B <!-- b --> | | 9 |\n', output)).toThrow('the result b');
+});
