@@ -169,6 +169,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   health.readiness('teams', teams.ping);
   const locks = await startLocks(deps);
   const server = createServer(deps);
+  const listened = new Promise((resolve) => server.server.once('listening', resolve));
   // Streams stay open indefinitely, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
   const logStreams = createLogStreams({ heartbeatMs, stopping: lifetime.signal, nowMs, log });
@@ -185,7 +186,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     }),
     journal,
     nowMs,
-    access: createAccess(settings, nowMs, deps),
+    access: createAccess(settings, nowMs, { ...deps, listening: listened }),
     console: toConsoleOptions(settings),
     teams,
     namespaces: { ...rules, defaultNamespace: settings.defaultNamespace },

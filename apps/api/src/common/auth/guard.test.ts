@@ -30,7 +30,12 @@ function guarded(env: Headers, nowMs = () => 0) {
     api.decorateRequest('caller');
     const getTeams = () => testCaller('alice').teams;
     const lifetime = { signal: AbortSignal.abort(), fail: () => undefined };
-    const access = createAccess(settings, nowMs, { log, lifetime, kube: null });
+    const access = createAccess(settings, nowMs, {
+      log,
+      lifetime,
+      kube: null,
+      listening: Promise.resolve(),
+    });
     guardRoutes(api, access, createFailedLogins({ nowMs, log, metrics }), {
       getTeams,
       getLastKnownTeams: getTeams,

@@ -17,6 +17,8 @@ export type JwtDeps = {
   readonly log: Log;
   readonly lifetime: Pick<Lifetime, 'signal' | 'fail'>;
   readonly kube: Pick<KubeClient, 'getDocument'> | null;
+  /** Compiling the routes blocks the process, on a busy machine for longer than a fetch may take. */
+  readonly listening: Promise<unknown>;
 };
 
 /** By then, the issuer has been asked for its keys again. */
@@ -25,13 +27,13 @@ const retryAfterMs = 5_000;
 export function createJwtMode(
   issuers: readonly TrustedIssuer[],
   roleSettings: RoleSettings,
-  { log, lifetime, kube }: JwtDeps,
+  { log, lifetime, kube, listening }: JwtDeps,
 ): Authenticate {
   const readFromCluster = (path: string, signal: AbortSignal) =>
     required(kube, 'access to a cluster').getDocument(path, { signal });
   const running = issuers.map((each) => {
     const keys = new Issuer(each.url === clusterUrl ? { ...each, readFromCluster } : each, { log });
-    keys.watch(lifetime.signal).catch(lifetime.fail);
+    listening.then(() => keys.watch(lifetime.signal)).catch(lifetime.fail);
     return { ...each, keys, toName: createNamer(each, issuers) };
   });
 
