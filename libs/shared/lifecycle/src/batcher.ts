@@ -22,6 +22,8 @@ export type BatcherOptions<In, Out> = {
   readonly queueMax: number;
   /** Batches in flight at a time. Default: 1. */
   readonly concurrency?: number;
+  /** Under load, the pause after a batch, which makes the next one larger. Default: none. */
+  readonly pauseMs?: number | undefined;
 };
 
 export type Batcher<In, Out> = {
@@ -58,7 +60,12 @@ export function createBatcher<In, Out>(options: BatcherOptions<In, Out>): Batche
       const batch = queue.slice(0, itemsMax);
       queue = queue.slice(itemsMax);
       inFlight += 1;
-      void runWithTraceparent(null, () => settle(options, batch)).then(finishBatch);
+      void runWithTraceparent(null, () => settle(options, batch)).then(() => {
+        const isUnderLoad = batch.length + queue.length > 1 && queue.length < itemsMax;
+        return options.pauseMs && isUnderLoad
+          ? setTimeout(finishBatch, options.pauseMs)
+          : finishBatch();
+      });
     }
     if (closing && inFlight === 0) closed.resolve();
   };

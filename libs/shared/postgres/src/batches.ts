@@ -18,6 +18,8 @@ import { retryRaces, sql } from './query.ts';
 const itemsMax = 128;
 /** A few seconds of work. Further callers get an error and should retry later. */
 const queueMax = 8_192;
+/** A statement costs as much as five of its items, which Kubernetes returns one by one. */
+const backgroundPauseMs = 15;
 
 /**
  * SQL to put after the query that reads the items from a JSON array. It removes no row. The
@@ -34,6 +36,8 @@ export type BatchOptions<In, Out> = {
   /** Name for metrics and errors, such as `accept`. */
   readonly name: string;
   readonly metrics: Metrics;
+  /** No client waits for the result, so fewer statements matter more than latency. */
+  readonly isBackground?: true;
   /**
    * Runs one statement or one transaction for all items. Returns a result per item, in the same
    * order. It may run several times, if it was rolled back.
@@ -60,6 +64,7 @@ export function createStatementBatcher<In, Out>(options: BatchOptions<In, Out>) 
     itemsMax,
     queueMax,
     concurrency: 1,
+    pauseMs: options.isBackground && backgroundPauseMs,
     run: async (items) => {
       sizes.observe(labels, items.length);
       const stopTimer = seconds.startTimer(labels);

@@ -23,6 +23,8 @@ import type { Log, Metrics } from '@windlass/telemetry';
 
 /** Rows per transaction: enough for a good throughput, but few enough to hold locks briefly. */
 const rowsPerBatchMax = 128;
+/** During a burst, waiting for more rows saves most transactions. */
+const collectMs = 25;
 /** Longest time that a transaction stays open for the network. */
 const publishDeadlineMs = 3_000;
 /** Longest delay for rows of crashed processes, which send no wake-up. */
@@ -92,6 +94,7 @@ export function createOutboxRelay(options: {
           if (sent === 0) await pause(backoffPolicy.initialMs, signal);
         } else if (skipUntilId === undefined) {
           failures = 0;
+          if (locked > 1) await pause(collectMs, signal);
           await waitForWake(pollMs);
         } else {
           retryAtMs ??= performance.now() + nextDelayMs();

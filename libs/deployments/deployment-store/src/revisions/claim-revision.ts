@@ -28,6 +28,7 @@ export function createClaimRevision(postgres: Postgres) {
   const batcher = createStatementBatcher<ClaimInput, Claim>({
     name: 'claim',
     metrics: postgres.metrics,
+    isBackground: true,
     run: (items) => claimItems(postgres, items),
   });
   return async (input: ClaimInput): Promise<ClaimOutcome> => {

@@ -26,6 +26,7 @@ export function createFinishRevision(postgres: Postgres) {
   const batcher = createStatementBatcher<FinishInput, FinishOutcome>({
     name: 'end',
     metrics: postgres.metrics,
+    isBackground: true,
     run: (items) => finishItems(postgres, items),
   });
   return batcher.add;
