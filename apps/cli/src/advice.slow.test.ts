@@ -254,7 +254,6 @@ describe.concurrent('advice about deployments', () => {
     await apply('schedule: "@yearly", command: ["true"]');
     const recheck = (expected: RegExp) =>
       eventually(async () => {
-        await sql(`UPDATE deployments SET recheck_at = now() WHERE identifier LIKE 'cron.%'`);
         expect(await run('ada', 'get jobs cron')).toMatch(expected);
       }, waitOptions);
     await recheck(/@yearly +scheduled .*exited with code 3/);

@@ -1,9 +1,11 @@
 /** Checks the objects that belong to the Deployments. It only reports: `apply` repairs. See ADR 0074. */
+
 import { setImmediate } from 'node:timers/promises';
 import { canonicalJson } from '@windlass/base';
 import { type ClusterState, findAutoscalerProblem, findDrift } from '@windlass/deployment-model';
 import { type ClaimedRevision, listNamespace, toIdentity } from '@windlass/deployment-store';
 import { KubeError } from '@windlass/kube';
+import { checkCronJobs, listRuns } from './check-jobs.ts';
 import type { SyncDeps } from './handle-sync.ts';
 
 type DriftDeps = SyncDeps & { readonly ignoreMissingMetrics: boolean };
@@ -33,9 +35,12 @@ async function checkNamespace(deps: DriftDeps, namespace: string): Promise<void>
     candidates.map(({ spec }) => spec),
     { namespace, signal },
   );
+  const runs = candidates.some(({ spec }) => spec.jobs) ? await listRuns(deps, namespace) : null;
   for (const each of candidates) {
     const objects = findObjects(toIdentity(each), each.spec);
-    if (objects.deployment?.metadata.uid === each.uid) await saveDrift(deps, each, objects);
+    if (objects.deployment?.metadata.uid !== each.uid) continue;
+    await saveDrift(deps, each, objects);
+    await checkCronJobs(deps, each, objects, runs?.get(each.request));
     // Thousands of comparisons must not keep claims from being renewed.
     await setImmediate();
   }

@@ -47,9 +47,7 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
         namespace: 'closed',
         identifier: 'web',
         adopted: null,
-        requestId: '',
-        jobs: null,
-        cronJobResults: null,
+        isObserved: true,
       },
     ],
     newestObservedVersion: async () => '1',
@@ -97,4 +95,19 @@ it('never reads objects of other installations', async () => {
   await compareWithCluster(deps);
   await handleSync(deps, { namespace: 'foreign', name: 'web', resourceVersion: '' });
   expect([...requested]).toEqual([null, 'closed', 'open']);
+});
+
+it('rechecks a Deployment that its controller has not seen only if no watcher reports it', async () => {
+  const { deps, requested } = syncDeps();
+  const due = { namespace: 'open', identifier: 'web', adopted: null, isObserved: false };
+  deps.store.takeDueRechecks = async () => [due];
+  deps.recorded.note('open', 'web', '7');
+  await recheckDue(deps, 2);
+  expect(requested.delete('open')).toBe(true);
+  await handleSync(deps, { namespace: 'open', name: 'web', resourceVersion: '7' });
+  await recheckDue(deps, 2);
+  expect([...requested]).toEqual([]);
+  due.isObserved = true;
+  await recheckDue(deps, 2);
+  expect([...requested]).toEqual(['open']);
 });

@@ -7,7 +7,6 @@ import { belongsTo, objectName, readOwnership } from '@windlass/deployment-model
 import {
   computePodHash,
   type DeploymentName,
-  type DueRecheck,
   isWindlassRevision,
   type NewerObject,
   type ObservedStore,
@@ -25,7 +24,6 @@ import {
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMetrics } from '../metrics.ts';
-import { checkCronJobs } from './check-jobs.ts';
 import { toObservedDeployment } from './observe.ts';
 import {
   type HealthAssessment,
@@ -52,7 +50,8 @@ export async function handleSync(
 ): Promise<void> {
   const { namespace, name, resourceVersion } = wake;
   // Usually, this is the event of our own write.
-  if (resourceVersion !== '' && deps.recorded.covers(namespace, name, resourceVersion)) return;
+  if (resourceVersion !== '' && deps.recorded.covers(namespace, name, resourceVersion))
+    return deps.recorded.markWatched(namespace, name);
   const target = await deps.store.findHolder(namespace, name);
   // Belongs to another installation, whose namespaces this one may not be allowed to read.
   if (target === null) return;
@@ -66,6 +65,7 @@ export async function handleSync(
   const read =
     hasRecentProgress(object, Date.now()) && !target.isDegraded ? readHealthQuickly : readHealth;
   await syncAssessed(deps, target, object, await read(deps.kube, object, deps.signal));
+  deps.recorded.markWatched(namespace, name);
 }
 
 /** Whether the object counts as this deployment's. Otherwise, the deployment is missing. */
@@ -73,11 +73,15 @@ export function matchesDeployment(target: DeploymentName, { metadata }: Deployme
   return isManaged(metadata) && belongsTo(metadata, target);
 }
 
-/** Rechecks unsettled rollouts and jobs until none is due. PostgreSQL gives each one to a single worker. */
+/** Rechecks unsettled rollouts until none is due. PostgreSQL gives each one to a single worker. */
 export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<void> {
   for (;;) {
     const due = await deps.store.takeDueRechecks(concurrency);
-    await Promise.all(due.map((each) => recheckIfPossible(deps, each)));
+    // After a burst, the controller needs minutes to reach them all. Until then, pods say nothing.
+    const needed = due.filter(
+      (each) => each.isObserved || !deps.recorded.isWatched(each.namespace, objectName(each)),
+    );
+    await Promise.all(needed.map((each) => recheckIfPossible(deps, each)));
     if (due.length < concurrency || deps.signal.aborted) return;
   }
 }
@@ -86,11 +90,10 @@ export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<v
  * Checks an unsettled rollout again, because its pods can change without its Deployment. Only throws
  * for a PostgreSQL outage. Other failures are logged, and retried later.
  */
-async function recheckIfPossible(deps: SyncDeps, target: DueRecheck): Promise<void> {
+async function recheckIfPossible(deps: SyncDeps, target: DeploymentName): Promise<void> {
   try {
     const object = await find(deps, target);
     await (object === null ? syncAbsent(deps, target) : syncPresent(deps, target, object));
-    if (object !== null) await checkCronJobs(deps, target, object);
   } catch (error) {
     if (!(error instanceof KubeError) && isTransient(error)) throw error;
     const { namespace, identifier } = target;

@@ -9,6 +9,9 @@ export type RecordedVersions = {
   readonly note: (namespace: string, name: string, resourceVersion: string) => void;
   /** True if this version or a newer one is known to be recorded. */
   readonly covers: (namespace: string, name: string, resourceVersion: string) => boolean;
+  /** A watcher has reported the recorded version, so it will report the next one too. */
+  readonly markWatched: (namespace: string, name: string) => void;
+  readonly isWatched: (namespace: string, name: string) => boolean;
 };
 
 /** About 100 bytes each, 1 MB in total. Enough for all writes until their events arrive. */
@@ -23,17 +26,15 @@ const rememberedMs = 60_000;
 export function createRecordedVersions(
   monotonicMs: () => number = () => performance.now(),
 ): RecordedVersions {
-  const versions = new Map<string, { readonly version: string; readonly atMs: number }>();
-  const findVersion = (key: string): string | undefined => {
+  const versions = new Map<string, { version: string; atMs: number; isWatched?: true }>();
+  const find = (key: string) => {
     const known = versions.get(key);
-    return known !== undefined && monotonicMs() - known.atMs < rememberedMs
-      ? known.version
-      : undefined;
+    return known && monotonicMs() - known.atMs < rememberedMs ? known : undefined;
   };
   return {
     note: (namespace, name, resourceVersion) => {
       const key = `${namespace}/${name}`;
-      const known = findVersion(key);
+      const known = find(key)?.version;
       versions.delete(key);
       const isNewer = known === undefined || compareResourceVersions(resourceVersion, known) > 0;
       versions.set(key, { version: isNewer ? resourceVersion : known, atMs: monotonicMs() });
@@ -41,8 +42,13 @@ export function createRecordedVersions(
       const oldest = versions.keys().next();
       if (oldest.done !== true) versions.delete(oldest.value);
     },
+    markWatched: (namespace, name) => {
+      const known = find(`${namespace}/${name}`);
+      if (known) known.isWatched = true;
+    },
+    isWatched: (namespace, name) => find(`${namespace}/${name}`)?.isWatched === true,
     covers: (namespace, name, resourceVersion) => {
-      const known = findVersion(`${namespace}/${name}`);
+      const known = find(`${namespace}/${name}`)?.version;
       return known !== undefined && compareResourceVersions(known, resourceVersion) >= 0;
     },
   };

@@ -14,6 +14,7 @@ export {
 export type * from './dead-letters/dead-letters.ts';
 export * from './dead-letters/replay-dead-letter.ts';
 export { expireJob, makeRoomForJob } from './job-quota.ts';
+export type { DriftCandidate } from './observed/drift.ts';
 export type * from './observed/observed.ts';
 export { readJobs } from './read-jobs.ts';
 export {

@@ -15,8 +15,13 @@ import {
 } from './dead-letters/read-dead-letters.ts';
 import { dropDeadLetter, recordDeadLetter } from './dead-letters/write-dead-letters.ts';
 import { catchUp } from './observed/catch-up.ts';
-import { listDriftCandidates, listDriftNamespaces, recordDrift } from './observed/drift.ts';
-import { recordCronJobResults, takeDueRechecks } from './observed/due-rechecks.ts';
+import {
+  listDriftCandidates,
+  listDriftNamespaces,
+  recordCronJobResults,
+  recordDrift,
+} from './observed/drift.ts';
+import { takeDueRechecks } from './observed/due-rechecks.ts';
 import { compareRevision, findHolder } from './observed/installation.ts';
 import {
   forgetObservedVersions,

@@ -14,7 +14,7 @@ import {
 import type { DependentRow } from './objects.ts';
 
 /** These don't contain the request ID, which an adoption changes. */
-export function toCronJobLabels({ identifier }: { readonly identifier: string }) {
+function toCronJobLabels({ identifier }: { readonly identifier: string }) {
   return { [labelNames.name]: shortName(identifier), [jobLabelNames.type]: 'job' };
 }
 

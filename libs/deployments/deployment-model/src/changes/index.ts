@@ -1,7 +1,7 @@
 /** Decides which Kubernetes calls change a deployment. Pure. Start with plan-revision.ts, then read plan-change.ts. */
 
 export { podSelector } from './calls.ts';
-export { readCronJobEntries, toCronJobLabels } from './cron-job-row.ts';
+export { readCronJobEntries } from './cron-job-row.ts';
 export { dependentRows, isInput, pickDependentFields } from './dependents.ts';
 export { type Drift, findAutoscalerProblem, findDrift, needsRepair } from './drift.ts';
 export { formerTemplate } from './former-template.ts';

@@ -22,7 +22,7 @@ type LastRun = Pick<JobResult, 'exitCode' | 'message'> & {
 };
 
 type Observation = {
-  readonly cronJob: CronJob | undefined;
+  readonly cronJob: Partial<CronJob> | undefined;
   /** Also those of `run --job`. */
   readonly runs: readonly Omit<ObservedJob, 'pod'>[];
   readonly previous: CronJobStatus | undefined;

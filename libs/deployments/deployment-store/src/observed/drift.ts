@@ -1,5 +1,10 @@
 /** Selects the deployments whose other objects are checked, and stores the results. */
-import { type DeploymentSpec, type Drift, dependentRows } from '@windlass/deployment-model';
+import {
+  type CronJobStatus,
+  type DeploymentSpec,
+  type Drift,
+  dependentRows,
+} from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { sql, toSanitizedJson } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from '../revisions/revisions.ts';
@@ -7,10 +12,11 @@ import { changedData } from './deployment-row.ts';
 
 type Checked = Pick<ClaimedRevision, 'identifier' | 'request' | 'revision'>;
 /** `revision` is the newest one, and `spec` is the one that was applied last. */
-type Candidate = Checked &
+export type DriftCandidate = Checked &
   Pick<ClaimedRevision, 'namespace' | 'userId' | 'adopted' | 'installation' | 'uid'> & {
     readonly spec: DeploymentSpec;
     readonly drift: readonly Drift[];
+    readonly cronJobResults: readonly CronJobStatus[] | null;
   };
 
 /** While a revision is open, the cluster may have a part of it. Its worker then reports the drift. */
@@ -21,7 +27,9 @@ const candidates = sql`
   JOIN LATERAL (SELECT spec FROM revisions r
                  WHERE r.identifier = d.identifier AND r.request_id = q.id AND r.status = 'SUCCESS'
                  ORDER BY r.revision DESC
-                 LIMIT 1) a ON d.drift <> '[]' OR a.spec ?| ${dependentRows.map(({ field }) => field)}
+                 LIMIT 1) a
+    ON d.drift <> '[]' OR d.cron_job_results IS NOT NULL
+       OR a.spec ?| ${dependentRows.map(({ field }) => field)}
   WHERE NOT d.tombstone AND d.health NOT IN ('Missing', 'Deleting')`;
 
 export async function listDriftNamespaces({ prisma }: Postgres): Promise<readonly string[]> {
@@ -32,9 +40,9 @@ export async function listDriftNamespaces({ prisma }: Postgres): Promise<readonl
 }
 
 export function listDriftCandidates({ prisma }: Postgres, namespace: string) {
-  return prisma.$queryRaw<Candidate[]>`
+  return prisma.$queryRaw<DriftCandidate[]>`
     SELECT d.identifier, d.namespace, d.user_id AS "userId", d.request_id AS request, d.uid, d.drift,
-           x.adopted, x.last_revision::int AS revision, a.spec,
+           x.adopted, x.last_revision::int AS revision, a.spec, d.cron_job_results AS "cronJobResults",
            (SELECT id FROM installation WHERE singleton) AS installation
       FROM ${candidates} AND d.namespace = ${namespace}`;
 }
@@ -61,4 +69,17 @@ export async function recordDrift(
     SELECT user_id, namespace, identifier, request_id::uuid, 'deployment.changed', ${changedData}
       FROM written w`;
   return count > 0;
+}
+
+/** Null: it has no jobs any more. */
+export async function recordCronJobResults(
+  { prisma }: Postgres,
+  { identifier, request }: Checked,
+  results: readonly CronJobStatus[] | null,
+): Promise<void> {
+  const json = results && toSanitizedJson(results);
+  await prisma.$executeRaw`
+    UPDATE deployments SET cron_job_results = ${json}::jsonb
+     WHERE identifier = ${identifier} AND request_id = ${request}
+       AND cron_job_results IS DISTINCT FROM ${json}::jsonb`;
 }

@@ -1,5 +1,5 @@
 /** The copy of the cluster's state, as the workers write it. Resource versions order the writes. */
-import type { Adopted, CronJobStatus, DeploymentSpec, PodFields } from '@windlass/deployment-model';
+import type { Adopted, DeploymentSpec, PodFields } from '@windlass/deployment-model';
 import type { DeploymentRecord } from '../requests/requests.ts';
 
 /** What a worker has read in the cluster. */
@@ -32,12 +32,6 @@ export type ObservedDeployment = Omit<
 
 export type DeploymentName = Pick<ObservedDeployment, 'namespace' | 'identifier'> & {
   readonly adopted: Adopted | null;
-};
-export type DueRecheck = DeploymentName & {
-  readonly requestId: string;
-  /** Of the spec that was applied last. */
-  readonly jobs: DeploymentSpec['jobs'] | null;
-  readonly cronJobResults: readonly CronJobStatus[] | null;
 };
 export type Holder = DeploymentName & { readonly isDegraded: boolean };
 export type ObservedVersion = DeploymentName & Pick<ObservedDeployment, 'resourceVersion'>;

@@ -259,22 +259,6 @@ describe('takeDueRechecks', () => {
     expect(await dueIn('unsettled')).toBeNull();
   });
 
-  it('returns a settled deployment every minute while it has results of jobs', async () => {
-    await created('cron');
-    await db.store.recordObserved(observing('cron', 10));
-    await db.rows(`UPDATE deployments SET cron_job_results = '[]' WHERE identifier = 'cron'`);
-    const settled = observing('cron', 11, { isSettled: true });
-    await db.store.recordObserved(settled);
-    await db.rows(
-      `UPDATE deployments SET rechecks = 9, recheck_at = now() WHERE identifier = 'cron'`,
-    );
-    const due = await db.store.takeDueRechecks(10);
-    expect(await dueIn('cron')).toBeOneOf([59, 60]);
-    for (const each of due) await db.store.recordCronJobResults(each, null);
-    await db.store.recordObserved(settled);
-    expect(await dueIn('cron')).toBeNull();
-  });
-
   it('is due when the health changes with time alone, and records that without a newer version', async () => {
     await created('timed');
     const starting = { health: 'Progressing', healthReason: 'Starting' } as const;

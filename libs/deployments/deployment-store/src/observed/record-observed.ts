@@ -18,6 +18,7 @@ export function createRecordObserved(postgres: Postgres) {
   const batcher = createStatementBatcher<ObservedDeployment, boolean>({
     name: 'observed',
     metrics: postgres.metrics,
+    isBackground: true,
     run: (items) => recordItems(postgres, items),
   });
   return (observed: ObservedDeployment): Promise<boolean> => {
@@ -97,12 +98,6 @@ function toInputRow(observed: ObservedDeployment) {
   };
 }
 
-/** After the last job was removed, one more recheck deletes the results. */
-const hasCronJobs = sql`(
-  (SELECT r.spec -> 'jobs' -> 0 FROM revisions r
-    WHERE r.identifier = i.identifier AND r.revision = i.revision) IS NOT NULL
-  OR (SELECT o.cron_job_results FROM deployments o WHERE o.identifier = i.identifier) IS NOT NULL)`;
-
 const upsertObserved = (rows: readonly ObservedDeployment[]) => sql`
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset(${toSanitizedJson(rows.map(toInputRow))}::jsonb) AS i(
@@ -118,7 +113,7 @@ WITH input AS MATERIALIZED (
   INSERT INTO deployments AS d (${listReadingColumns()}, ${holderColumns})
   SELECT ${listReadingColumns('i.')},
          x.user_id, x.first_revision, false, pg_current_xact_id(),
-         CASE WHEN NOT i.settled OR ${hasCronJobs} THEN least(
+         CASE WHEN NOT i.settled THEN least(
            now() + i.recheck_in_ms * interval '1 millisecond',
            coalesce((SELECT o.recheck_at FROM deployments o
                       WHERE o.identifier = i.identifier AND o.resource_version = i.resource_version),
