@@ -1,4 +1,5 @@
 /** Reads what databases contribute to /overview and /why. The model diagnoses it. */
+
 import { findConflict, operationRules } from '@windlass/database-model';
 import {
   describeLastRestore,
@@ -12,7 +13,7 @@ import type {
   DatabaseStore,
   DatabaseWithOperations,
 } from '@windlass/database-store';
-import { problemThresholds } from '@windlass/diagnosis';
+import { problemsShownMax, problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { SystemReports } from '../common/use-cases/reports.ts';
 
@@ -50,18 +51,19 @@ export function createDatabaseReports(store: DatabaseStore, nowMs: () => number)
 }
 
 async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
-  const [total, candidates] = await Promise.all([
+  const [total, { candidates, omitted }] = await Promise.all([
     store.countDatabases(scope),
-    store.listCandidates(scope, problemThresholds.failureMs),
+    store.listCandidates(scope, problemThresholds.failureMs, problemsShownMax),
   ]);
   const diagnoses = candidates.map((each) => diagnose(each, nowMs));
-  const { summary, counts, tile } = summarizeDatabases(total, diagnoses);
+  const { summary, counts, tile } = summarizeDatabases(total, diagnoses, omitted);
   const databases = candidates.map(({ database }) => database);
   return {
     summary: summary + describeLastRestore(databases, nowMs),
     counts,
     tile,
     problems: diagnoses.filter(({ severity }) => severity !== 'none'),
+    problemsOmitted: omitted,
     readAtMs: candidates.reduce(
       (oldest, { database }) => Math.min(oldest, database.unreadSince?.getTime() ?? oldest),
       nowMs,

@@ -180,6 +180,7 @@ it('misses no database with a problem', async () => {
     backup_store: 'store',
     backup_store_missing: false,
     archiving_fails_since: null,
+    last_backup_at: null,
   };
   const states = [
     ...healths.map((health) => ({ ...health, status: 'present', backupSchedule: null })),
@@ -196,6 +197,11 @@ it('misses no database with a problem', async () => {
   };
   const backupStates = [
     { ...quiet, backupsDeclined: false },
+    ...cross(['0 3 * * *', '0 * * * *'], [30, 300, 3_000]).map(([backupSchedule, minutes]) => ({
+      ...quiet,
+      backupSchedule,
+      last_backup_at: ago(minutes),
+    })),
     { ...quiet, archiving_fails_since: ago(10) },
     { ...quiet, backup_store_missing: true },
   ];
@@ -264,7 +270,10 @@ it('misses no database with a problem', async () => {
     problemThresholds.failureMs,
   );
   const expected = listUnhealthy(all);
-  const candidates = await store.listCandidates(scope, problemThresholds.failureMs);
+  const { candidates } = await store.listCandidates(scope, problemThresholds.failureMs, 1_000);
+  const few = await store.listCandidates(scope, problemThresholds.failureMs, 1);
+  expect(few.omitted).toBeGreaterThan(0);
+  expect(listUnhealthy(few.candidates).length + few.omitted).toBe(expected.length);
   expect(all).toHaveLength(cases.length);
   expect(expected.length).toBeGreaterThan(100);
   expect(listUnhealthy(candidates).toSorted()).toEqual(expected.toSorted());

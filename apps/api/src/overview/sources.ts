@@ -69,12 +69,13 @@ const everything: Scope = { userId: null };
 
 export function createOverviewReader(sources: OverviewSources): OverviewReader {
   const { locks, streams, nowMs } = sources;
+  const readQueues = createQueueReader(sources);
   const readers = {
     deployments: createTimedReader(sources.deployments.report, sources),
     databases: createTimedReader(sources.databases.report, sources),
     locks: createTimedReader(locks.report, sources),
     streams: createTimedReader(streams.report, sources),
-    windlass: createTimedReader((scope) => readControlPlane(sources, scope), sources),
+    windlass: createTimedReader((scope) => readControlPlane(sources, readQueues, scope), sources),
   };
   const readChanges = createTimedReader((scope) => readRecentChanges(sources, scope), sources);
   const inspectNats = createTimedReader(sources.inspectNats, sources);
@@ -114,20 +115,40 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
   return { overview, why: (...args) => why(sources, overview, ...args), connectedSystems };
 }
 
-async function readControlPlane(sources: OverviewSources, scope: Scope): Promise<PartReport> {
+/** These facts are the same for all callers, so they share a read in progress. */
+function createQueueReader({ stores }: OverviewSources) {
+  const read = async () => {
+    // The reads below would also succeed on a read-only server.
+    await stores.ping();
+    const [outbox, leader, ...stalled] = await Promise.all([
+      stores.outboxLag(),
+      stores.readLeader(),
+      stores.readStalledRevisions(),
+      stores.readStalledOperations(),
+    ]);
+    return { outbox, leader, stalled };
+  };
+  let reading: ReturnType<typeof read> | null = null;
+  return () =>
+    (reading ??= read().finally(() => {
+      reading = null;
+    }));
+}
+
+async function readControlPlane(
+  sources: OverviewSources,
+  readQueues: ReturnType<typeof createQueueReader>,
+  scope: Scope,
+): Promise<PartReport> {
   const { stores, nowMs } = sources;
-  // The reads below would also succeed on a read-only server.
-  await stores.ping();
-  const [recovery, outbox, leader, databases, deadLetters, ...stalled] = await Promise.all([
+  const queues = await readQueues();
+  const [recovery, databases, deadLetters] = await Promise.all([
     scope.userId === null ? readRecoveryProblems(sources) : [],
-    stores.outboxLag(),
-    stores.readLeader(),
-    stores.countDatabases(scope),
+    // They only matter if the reconciler has no leader.
+    queues.leader.instanceId === null ? stores.countDatabases(scope) : 0,
     stores.countDeadLetters(scope),
-    stores.readStalledRevisions(),
-    stores.readStalledOperations(),
   ]);
-  const facts = { outbox, leader, hasDatabases: databases > 0, deadLetters, stalled };
+  const facts = { ...queues, hasDatabases: databases > 0, deadLetters };
   const report = reportControlPlane(facts, nowMs());
   return { ...report, problems: [...report.problems, ...recovery] };
 }

@@ -1,5 +1,6 @@
 /** The read-only queries that the API uses to diagnose databases. */
 
+import { backupGraceMs, Operator } from '@windlass/database-model';
 import { archivingGraceMs } from '@windlass/database-model/diagnosis';
 import type { FilteredScope, Postgres } from '@windlass/postgres';
 import { inFilter, sql, toInterval } from '@windlass/postgres/sql';
@@ -35,27 +36,49 @@ export async function countArchiveFailures({ prisma }: Postgres): Promise<number
   return row.count;
 }
 
-/** Databases that may have a problem, judging by health, recent operations or backups. */
+/** No second run can be missing within a day of a daily backup, or within the grace period of any. */
+const mayMissBackups = sql`(d.spec ->> 'backupSchedule' IS NOT NULL AND (
+  (d.operator = ${Operator.CloudNativePg} AND d.backup_store IS NULL) OR d.last_backup_at IS NULL
+  OR d.backups_read_at > d.last_backup_at
+       + CASE WHEN d.spec ->> 'backupSchedule' ~ '^[0-9]+ [0-9]+ ' THEN interval '1 day'
+              ELSE ${toInterval(backupGraceMs)} END))`;
+
+/**
+ * Databases that may have a problem, judging by health, recent operations or backups. Of those that
+ * only lack a backup schedule, it returns `unscheduledMax`, and counts the others as `omitted`.
+ */
 export async function listCandidates(
   postgres: Postgres,
   scope: FilteredScope,
   recentMs: number,
-): Promise<readonly DatabaseWithOperations[]> {
-  const rows = await postgres.prisma.$queryRaw<DatabaseRow[]>`
-    SELECT ${databaseColumns}
+  unscheduledMax: number,
+) {
+  const rows = await postgres.hotPath.$queryRaw<(DatabaseRow & { unscheduled: number })[]>`
+    WITH unusual AS MATERIALIZED (
+      SELECT d.id FROM databases d
+       WHERE d.status <> 'gone' AND ${inFilter('d', scope)}
+         AND (d.id IN (SELECT o.database_id FROM database_operations o
+                        WHERE NOT o.settled
+                           OR (o.created_at > now() - ${toInterval(recentMs)}
+                               AND (o.status IN ('failed', 'deadline') OR o.origin = 'drift')))
+              OR (d.status = 'present'
+                  AND (d.health IN ('degraded', 'unhealthy', 'missing', 'unknown')
+                       OR ${mayMissBackups} OR ${hasArchiveFailure}
+                       OR coalesce(d.last_restored_at, d.restore_failed_at) IS NOT NULL
+                       OR (EXISTS (SELECT FROM cluster_readings
+                                    WHERE read_at < now() - valid_ms * interval '1 millisecond')
+                           AND ${unreadSince} IS NOT NULL))))
+    ), unscheduled AS MATERIALIZED (
+      SELECT d.id FROM databases d
+       WHERE d.status = 'present' AND d.health = 'healthy' AND ${inFilter('d', scope)}
+         AND d.spec @> '{"backupSchedule": null, "backupsDeclined": false}'
+         AND d.id NOT IN (TABLE unusual)
+    )
+    SELECT ${databaseColumns}, (SELECT count(*)::int FROM unscheduled) AS unscheduled
       FROM databases d
-     WHERE d.status <> 'gone' AND ${inFilter('d', scope)}
-       AND (d.id IN (SELECT o.database_id FROM database_operations o
-                      WHERE NOT o.settled
-                         OR (o.created_at > now() - ${toInterval(recentMs)}
-                             AND (o.status IN ('failed', 'deadline') OR o.origin = 'drift')))
-            OR (d.status = 'present'
-                AND (d.health IN ('degraded', 'unhealthy', 'missing', 'unknown')
-                     OR d.spec ->> 'backupSchedule' IS NOT NULL
-                     OR d.spec ->> 'backupsDeclined' IS DISTINCT FROM 'true'
-                     OR ${hasArchiveFailure} OR d.last_restored_at IS NOT NULL
-                     OR ${unreadSince} IS NOT NULL)))`;
-  return withOperations(postgres, rows.map(toDatabaseRecord), recentMs);
+     WHERE d.id = ANY(ARRAY(TABLE unusual UNION ALL (TABLE unscheduled ORDER BY id LIMIT (SELECT ${unscheduledMax}::int))))`;
+  const candidates = await withOperations(postgres, rows.map(toDatabaseRecord), recentMs);
+  return { candidates, omitted: Math.max(0, (rows[0]?.unscheduled ?? 0) - unscheduledMax) };
 }
 
 /** Only call this for databases that the caller has found in its scope. */

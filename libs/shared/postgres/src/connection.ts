@@ -31,7 +31,10 @@ export class Connection extends Client {
       return super.query(text === 'BEGIN' ? getBegin(this) : text);
     }
     // Each text is prepared once per connection, so the number of texts must be limited.
-    const name = isDirect(this) && values?.length ? hash('sha1', text) : '';
+    const name =
+      isDirect(this) && (values?.length || /^\s*(?:SELECT|WITH)[^;]*$/.test(text))
+        ? hash('sha1', text)
+        : '';
     if (isDirect(this) || this.#isInTransaction) return super.query({ ...config, name });
     // Behind a pooler, only a transaction has our timeouts.
     return runTransaction(this, () => this.query(config));

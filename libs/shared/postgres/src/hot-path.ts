@@ -1,7 +1,7 @@
 /**
  * The exception to Prisma: `pg` itself, for the batches and the relay, which each deployment passes
- * through. Prisma takes two to four times the CPU per call, and `bench accept` and
- * `bench deployments` have little to spare (ADR 0053).
+ * through, and for the large reads of pages that poll. Prisma takes two to four times the CPU per
+ * call and row, which `bench accept`, `deployments` and `lists` show (ADR 0053).
  *
  * The methods are named like Prisma's, so that a statement can run on either.
  */
@@ -34,6 +34,8 @@ export function createHotPath(pool: Pool): HotPath {
 /** Parses columns to the same types as the generated models. */
 const modelTypes = new TypeOverrides();
 modelTypes.setTypeParser(types.builtins.INT8, BigInt);
+// Several times faster than the parser of `pg`. It needs the settings of session.ts.
+modelTypes.setTypeParser(types.builtins.TIMESTAMPTZ, (text) => new Date(text));
 
 function toQueryable(client: Pick<Pool, 'query'>): RawQueryable {
   return {

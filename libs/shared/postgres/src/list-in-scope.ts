@@ -8,7 +8,7 @@
  */
 
 import type { Scope } from './contract.ts';
-import type { Queryable } from './query.ts';
+import { type RawQueryable } from './hot-path.ts';
 import { type Alias, join, raw, type Sql, sql } from './query.ts';
 import { inScope } from './scope.ts';
 
@@ -57,7 +57,7 @@ export function contains(column: Sql, text: string): Sql {
 
 /** Each combination of filters is another statement, so that it gets its own plan. */
 export function listInScope<Row>(
-  target: Queryable,
+  target: RawQueryable,
   list: ScopedList,
   scope: Scope,
   page: ScopedPage,

@@ -17,14 +17,20 @@ export function isInScope(
   return row.userId === userId && !teams.all.includes(row.namespace);
 }
 
+/**
+ * A subquery hides its values from the planner, which would otherwise plan each call again. As one
+ * string, hundreds of namespaces are only parsed if a row needs them.
+ */
+function toArray(names: readonly string[] = []): Sql {
+  return sql`(SELECT string_to_array(${names.join()}, ','))::text[]`;
+}
+
 /** The same rule in SQL, for a table with the columns `user_id` and `namespace`. */
 export function inScope(alias: Alias, { userId, teams }: Scope): Sql {
   if (userId === null) return sql`true`;
   const row = raw(alias);
-  // Hidden from the planner, which would take 2 ms to estimate the rows of 200 namespaces.
-  const all = sql`(SELECT ${teams?.all ?? []}::text[])::text[]`;
-  return sql`(${row}.namespace = ANY(${teams?.own ?? []}::text[])
-    OR (${row}.user_id = ${userId} AND (${row}.namespace = ANY(${all})) IS NOT TRUE))`;
+  return sql`(${row}.namespace = ANY(${toArray(teams?.own)})
+    OR (${row}.user_id = (SELECT ${userId}::text) AND (${row}.namespace = ANY(${toArray(teams?.all)})) IS NOT TRUE))`;
 }
 
 /** Like `inScope`, but only in the namespaces that the caller has selected. */

@@ -100,8 +100,14 @@ const tones: Partial<Record<string, 'critical' | 'quiet'>> = {
 };
 
 /** The summary line and the tile for databases in the overview. */
-export function summarizeDatabases(total: number, diagnoses: readonly Diagnosis[]) {
-  const count = (state: string) => diagnoses.filter((each) => each.state === state).length;
+export function summarizeDatabases(
+  total: number,
+  diagnoses: readonly Diagnosis[],
+  moreWithoutBackups: number,
+) {
+  const count = (state: string) =>
+    diagnoses.filter((each) => each.state === state).length +
+    (state === 'no-backups' ? moreWithoutBackups : 0);
   const byLabel = countedStates.map(([state, , label]) => [label, count(state)] as const);
   const byKey = countedStates.map(([state, key]) => [key, count(state)] as const);
   const groups = countedStates.map(

@@ -8,9 +8,17 @@ import {
   ingressUrl,
   toInitialStatus,
 } from '@windlass/deployment-model';
-import { deploymentsUnreadSince, fromJson, type Model, oneOf, sql } from '@windlass/postgres/sql';
+import {
+  deploymentsUnreadSince,
+  fromJson,
+  type Model,
+  oneOf,
+  type Sql,
+  sql,
+} from '@windlass/postgres/sql';
 import type { DeploymentRecord } from './requests.ts';
 
+type Version = 'resourceVersion' | 'healthVersion';
 export type DeploymentRow = Omit<
   Model.Deployment,
   | 'firstRevision'
@@ -21,35 +29,44 @@ export type DeploymentRow = Omit<
   | 'exitCode'
   | 'recheckAt'
   | 'rechecks'
+  | Version
 > &
-  Pick<DeploymentRecord, 'changedBy' | 'changedAt' | 'failedRevision' | 'unreadSince'> & {
+  Pick<DeploymentRecord, Version | 'changedBy' | 'changedAt' | 'failedRevision' | 'unreadSince'> & {
     readonly ingress: IngressSpec | null;
     readonly jobs: readonly CronJobEntry[] | null;
   };
 
-const ofRevision = sql`FROM revisions r WHERE r.identifier = d.identifier AND r.revision = d.revision`;
+/** Deployments as d, with their newest revision. Usually, the columns need no other one. */
+export const deploymentTables = sql`
+  deployments d
+  LEFT JOIN LATERAL (SELECT * FROM revisions r WHERE r.identifier = d.identifier
+                      ORDER BY r.revision DESC LIMIT 1) newest ON true`;
 
-/** SQL on deployments as d: a field of the spec that was applied last. */
-export const selectApplied = (field: 'ingress' | 'jobs') => sql`
-  (SELECT r.spec -> ${field}::text FROM revisions r
-    WHERE r.identifier = d.identifier AND r.request_id::text = d.request_id AND r.status = 'SUCCESS'
-    ORDER BY r.revision DESC
-    LIMIT 1)`;
+const selectLive = (column: Sql) => sql`
+  CASE WHEN newest.revision = d.revision THEN newest.${column}
+       ELSE (SELECT r.${column} FROM revisions r
+              WHERE r.identifier = d.identifier AND r.revision = d.revision) END`;
 
-/** The columns of DeploymentRow, for SQL on deployments as d. */
+/** A field of the spec that was applied last. */
+const selectApplied = (field: 'ingress' | 'jobs') => sql`
+  CASE WHEN newest.request_id::text = d.request_id AND newest.status = 'SUCCESS' THEN newest.spec
+       ELSE (SELECT r.spec FROM revisions r
+              WHERE r.identifier = d.identifier AND r.request_id::text = d.request_id AND r.status = 'SUCCESS'
+              ORDER BY r.revision DESC
+              LIMIT 1) END -> ${field}::text`;
+
+/** The columns of DeploymentRow, for SQL on `deploymentTables`. */
 export const deploymentColumns = sql`
-  d.identifier, d.namespace, d.uid, d.resource_version AS "resourceVersion", d.generation,
+  d.identifier, d.namespace, d.uid, d.resource_version::text AS "resourceVersion", d.generation,
   d.observed_generation AS "observedGeneration", d.revision, d.user_id AS "userId",
   d.request_id AS "requestId", d.image, d.replicas, d.ready_replicas AS "readyReplicas",
   d.updated_replicas AS "updatedReplicas", d.available_replicas AS "availableReplicas", d.paused,
   d.health, d.health_reason AS "healthReason", d.health_message AS "healthMessage",
-  d.health_version AS "healthVersion", d.conditions, d.labels, d.drift, d.scaled_at AS "scaledAt",
+  d.health_version::text AS "healthVersion", d.conditions, d.labels, d.drift, d.scaled_at AS "scaledAt",
   d.outside_changes AS "outsideChanges", d.created_at AS "createdAt", d.synced_at AS "syncedAt",
   d.health_since AS "healthSince", ${deploymentsUnreadSince} AS "unreadSince",
-  (SELECT r.created_by ${ofRevision}) AS "changedBy",
-  (SELECT r.created_at ${ofRevision}) AS "changedAt",
-  (SELECT CASE WHEN r.status = 'FAILURE' THEN r.revision::int END FROM revisions r
-    WHERE r.identifier = d.identifier ORDER BY r.revision DESC LIMIT 1) AS "failedRevision",
+  ${selectLive(sql`created_by`)} AS "changedBy", ${selectLive(sql`created_at`)} AS "changedAt",
+  CASE WHEN newest.status = 'FAILURE' THEN newest.revision::int END AS "failedRevision",
   ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.cron_job_results AS "cronJobResults"`;
 
 /** SQL on deployments as d: the health that users see, as in `getShownHealth`. */
@@ -64,7 +81,6 @@ export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
   const results: readonly CronJobStatus[] = fromJson(cronJobResults ?? []);
   return {
     ...row,
-    resourceVersion: row.resourceVersion.toFixed(),
     generation: Number(row.generation),
     observedGeneration: Number(row.observedGeneration),
     revision: Number(row.revision),
@@ -73,7 +89,6 @@ export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
       (job) => results.find(({ name }) => name === job.name) ?? toInitialStatus(job),
     ),
     health: oneOf(Health, row.health),
-    healthVersion: row.healthVersion.toFixed(),
     conditions: fromJson(row.conditions),
     drift: fromJson(row.drift),
     labels: fromJson(row.labels),

@@ -18,6 +18,7 @@ import {
 import {
   type DeploymentRow,
   deploymentColumns,
+  deploymentTables,
   shownHealth,
   toDeploymentRecord,
 } from './deployment-record.ts';
@@ -29,7 +30,7 @@ export async function getDeployment(
   identifier: string,
 ): Promise<DeploymentRecord | null> {
   const [row] = await prisma.$queryRaw<DeploymentRow[]>`
-    SELECT ${deploymentColumns} FROM deployments d WHERE d.identifier = ${identifier}
+    SELECT ${deploymentColumns} FROM ${deploymentTables} WHERE d.identifier = ${identifier}
        AND NOT d.tombstone`;
   if (row === undefined || !isInScope(scope, row)) return null;
   return toDeploymentRecord(row);
@@ -37,13 +38,13 @@ export async function getDeployment(
 
 /** Lists deployments as they are in the cluster, by name. */
 export async function listDeployments(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   scope: Scope,
   filter: DeploymentFilter,
   page: PageInput,
 ): Promise<Page<DeploymentRecord>> {
   const { user, health, search, namespaces } = filter;
-  const rows = await listInScope<DeploymentRow>(prisma, deploymentList, scope, {
+  const rows = await listInScope<DeploymentRow>(hotPath, deploymentList, scope, {
     where: [
       user !== undefined && sql`d.user_id = ${user}`,
       health !== undefined && sql`${shownHealth} = ANY(${health})`,
@@ -63,5 +64,5 @@ const deploymentList: ScopedList = {
   key: 'identifier',
   order: 'ASC',
   where: sql`NOT d.tombstone`,
-  select: sql`SELECT ${deploymentColumns} FROM deployments d`,
+  select: sql`SELECT ${deploymentColumns} FROM ${deploymentTables}`,
 };

@@ -4,13 +4,23 @@ import { isObsolete, waitingLetters } from '../dead-letters/dead-letter-record.t
 import { shownHealth } from '../requests/deployment-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
+/** Healthy deployments are only counted in an index. */
 export async function countDeployments({ prisma }: Postgres, scope: FilteredScope) {
   const [row] = await prisma.$queryRaw<[DeploymentCounts]>`
-    SELECT coalesce(jsonb_object_agg(health, count), '{}') AS "byHealth",
+    WITH unusual AS (
+      SELECT ${shownHealth} AS health FROM deployments d
+       WHERE NOT d.tombstone AND (d.health <> 'Healthy' OR d.replicas = 0 OR d.drift <> '[]')
+         AND ${inFilter('d', scope)}
+    ), parts AS (
+      SELECT health, 1 AS count FROM unusual
+      UNION ALL
+      SELECT CASE WHEN ${deploymentsUnreadSince} IS NULL THEN 'Healthy' ELSE 'Unknown' END,
+             count(*) - (SELECT count(*) FROM unusual)
+        FROM deployments d WHERE NOT d.tombstone AND ${inFilter('d', scope)}
+    )
+    SELECT coalesce(jsonb_object_agg(health, sum), '{}') AS "byHealth",
            ${deploymentsUnreadSince} AS "unreadSince"
-      FROM (SELECT ${shownHealth} AS health, count(*) FROM deployments d
-             WHERE NOT d.tombstone AND ${inFilter('d', scope)}
-             GROUP BY 1) counted`;
+      FROM (SELECT health, sum(count) FROM parts WHERE count > 0 GROUP BY 1) counted`;
   return row;
 }
 

@@ -1,10 +1,11 @@
 /** Reads the details of selected deployments, and the recent revisions. */
 
 import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
-import { inFilter, inScope, type Model, toInterval } from '@windlass/postgres/sql';
+import { inFilter, inScope, type Model, sql, toInterval } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
+  deploymentTables,
   toDeploymentRecord,
 } from '../requests/deployment-record.ts';
 import {
@@ -21,13 +22,13 @@ const revisionsMax = 20;
 
 /** Omits identifiers that are free, or outside the scope. */
 export async function readStatuses(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   scope: Scope,
   identifiers: readonly string[],
 ): Promise<readonly DeploymentStatus[]> {
   if (identifiers.length === 0) return [];
   type Row = Model.RequestRow & Pick<DeploymentStatus, 'deadLetter' | 'adopted'>;
-  const requests = await prisma.$queryRaw<Row[]>`
+  const requests = await hotPath.$queryRaw<Row[]>`
     SELECT ${requestColumns},
            (SELECT l.id FROM dead_letters l
              WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
@@ -41,10 +42,10 @@ export async function readStatuses(
   const names = requests.map(({ identifier }) => identifier);
   const ids = requests.map(({ id }) => id);
   type ObservedRow = DeploymentRow & Pick<DeploymentStatus, 'exitCode'>;
-  const deployments = await prisma.$queryRaw<ObservedRow[]>`
-    SELECT ${deploymentColumns}, d.exit_code AS "exitCode" FROM deployments d
+  const deployments = await hotPath.$queryRaw<ObservedRow[]>`
+    SELECT ${deploymentColumns}, d.exit_code AS "exitCode" FROM ${deploymentTables}
      WHERE d.identifier = ANY(${names}) AND d.request_id = ANY(${ids}) AND NOT d.tombstone`;
-  const revisions = await prisma.$queryRaw<ListedRevisionRow[]>`
+  const revisions = await hotPath.$queryRaw<ListedRevisionRow[]>`
     SELECT newest.*
       FROM unnest(${names}::text[], ${ids}::uuid[]) AS selected (identifier, request_id),
            LATERAL (SELECT ${listedRevisionColumns} FROM revisions r
@@ -69,21 +70,27 @@ export async function readStatuses(
 
 /** The revisions that were accepted in the last `ageMs`, newest first. */
 export async function listRecentRevisions(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   scope: FilteredScope,
   ageMs: number,
   limit: number,
 ) {
+  const since = sql`(SELECT now() - ${toInterval(ageMs)})`;
+  // In the order of time, a small team would have to read the changes of all the others.
+  const recent =
+    scope.userId === null && scope.namespaces === undefined
+      ? sql`revisions r WHERE r.created_at > ${since}`
+      : sql`deployment_requests q,
+            LATERAL (SELECT * FROM revisions WHERE identifier = q.identifier AND request_id = q.id
+                      ORDER BY revision DESC LIMIT (SELECT ${limit}::int)) r
+            WHERE ${inFilter('q', scope)} AND q.updated_at > ${since} AND r.created_at > ${since}`;
   type Row = ListedRevisionRow & { readonly rolling_out: boolean };
-  const rows = await prisma.$queryRaw<Row[]>`
+  const rows = await hotPath.$queryRaw<Row[]>`
     SELECT ${listedRevisionColumns},
            EXISTS (SELECT FROM deployments d
                     WHERE d.identifier = r.identifier AND d.revision = r.revision
                       AND d.health = 'Progressing' AND NOT d.tombstone) AS rolling_out
-      FROM (SELECT r.* FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
-             WHERE r.created_at > now() - ${toInterval(ageMs)} AND ${inFilter('q', scope)}
-             ORDER BY r.created_at DESC
-             LIMIT ${limit}) r
+      FROM (SELECT r.* FROM ${recent} ORDER BY r.created_at DESC LIMIT (SELECT ${limit}::int)) r
      ORDER BY r.created_at DESC, r.revision DESC`;
   return rows.map((row) => ({ ...toListedRevision(row), isRollingOut: row.rolling_out }));
 }

@@ -154,6 +154,10 @@ CREATE TABLE deployments (
   scaled_at            timestamptz(3) NOT NULL DEFAULT now()
 ) WITH (fillfactor = 80);
 CREATE INDEX deployments_shown_idx ON deployments (user_id, identifier) WHERE NOT tombstone;
+-- The overview reads only these rows.
+CREATE INDEX deployments_unusual_idx ON deployments (namespace)
+  WHERE NOT tombstone AND (health <> 'Healthy' OR replicas = 0 OR drift <> '[]'
+    OR cron_job_results @> '[{"lastRun": {"state": "failed"}}]' OR cron_job_results @> '[{"state": "overdue"}]');
 CREATE INDEX deployments_recheck_idx ON deployments (recheck_at)
   WHERE recheck_at IS NOT NULL;
 CREATE INDEX deployments_namespace_shown_idx ON deployments (namespace, identifier)
