@@ -1,10 +1,18 @@
 #!/usr/bin/env node
 /** The command `windlass`: connects the program to this process. Read next: program/program.ts. */
 import { readFileSync } from 'node:fs';
+import module from 'node:module';
+import { homedir } from 'node:os';
 import { exitWithSigint, INTERRUPTED } from './interrupt.ts';
 
 // Without a listener, Node.js opens its debugger, which every user of the machine can reach.
 process.on('SIGUSR1', () => undefined);
+// Since Node.js 22.8. Its default folder is in /tmp, where other users could plant code.
+try {
+  module.enableCompileCache(`${homedir()}/.cache/windlass/cli`);
+} catch {
+  // A container's user may have no home. The command then only starts more slowly.
+}
 const { runProgram } = await import('./program/program.ts');
 
 /** The exit code that shells report for SIGPIPE. */

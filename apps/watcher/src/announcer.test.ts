@@ -42,6 +42,13 @@ describe('the announcer', () => {
     expect(published).toEqual(['web@1']);
   });
 
+  it('publishes a new status without that delay', async () => {
+    const { published, announcer } = setUp();
+    announcer.announce({ ...change('web', '1'), isStatusOnly: true });
+    await vi.advanceTimersByTimeAsync(1);
+    expect(published).toEqual(['web@1']);
+  });
+
   it('combines the changes within the window into one message with the newest version', async () => {
     const { published, announcer } = setUp();
     for (const version of ['1', '2', '3', '4']) announcer.announce(change('web', version));

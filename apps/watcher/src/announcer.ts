@@ -14,6 +14,8 @@ export type Change = {
   readonly resourceVersion: string;
   /** When the change was seen: wall clock, in milliseconds since 1970. */
   readonly seenAtMs: number;
+  /** The worker never writes the status, so there is no reason for `leadMs`. */
+  readonly isStatusOnly?: boolean;
 };
 
 export type AnnouncerOptions = {
@@ -110,7 +112,7 @@ export function createAnnouncer(options: AnnouncerOptions): Announcer {
       setUnpublished(entry, change);
       if (known !== undefined) return;
       entries.set(key, entry);
-      later(options.leadMs, () => enqueue(key));
+      later(change.isStatusOnly ? 0 : options.leadMs, () => enqueue(key));
     },
     waiting: () => waiting,
     stop: async (deadlineMs) => {

@@ -24,7 +24,7 @@ import { watchDatabases } from './databases.ts';
 import type { WatcherDeps } from './deps.ts';
 
 /** The worker records its own writes within this time. The latency target is 1 s. */
-const leadMs = 40;
+const leadMs = 100;
 
 /** Messages in flight to NATS, which acknowledges thousands per second. */
 const inFlightMax = 64;
@@ -63,6 +63,7 @@ export function startWatcher(deps: WatcherDeps): void {
     'Changes of Deployments that the watcher has seen, by type.',
     ['type'],
   );
+  const generations = new Map<string, number | undefined>();
   const watch = listAndWatch({
     client: kube,
     resource: deployments,
@@ -72,7 +73,12 @@ export function startWatcher(deps: WatcherDeps): void {
     signal: lifetime.signal,
     onEvent: (change: ObjectChange) => {
       published.inc({ type: change.type });
-      announcer.announce({ ...change, seenAtMs: Date.now() });
+      const key = `${change.namespace}/${change.name}`;
+      const generation = change.object?.metadata.generation;
+      const isStatusOnly = generations.get(key) === generation;
+      if (change.type === 'deleted') generations.delete(key);
+      else generations.set(key, generation);
+      announcer.announce({ ...change, isStatusOnly, seenAtMs: Date.now() });
     },
   });
   lifetime.onStop('list-and-watch', () => watch.stopped);

@@ -32,4 +32,4 @@ export type WatcherSettings = InferSettings<typeof settings>;
 /** How often the whole list is read again, to find changes that the watch has missed. */
 export const relistMs = 300_000;
 /** Changes of one Deployment within this time are combined into one message. */
-export const coalesceMs = 50;
+export const coalesceMs = 10;

@@ -89,8 +89,8 @@ export function createActivityFeed(options: {
       try {
         await drain();
         failures = 0;
-        await wakeSignal.wait(pollMs);
         await pause(spacingMs, stopping.signal);
+        await wakeSignal.wait(pollMs);
       } catch (error) {
         failures += 1;
         if (failures === 1) log.warn('activity_feed_failed', { error });

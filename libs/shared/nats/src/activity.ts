@@ -9,7 +9,7 @@ import { encodeMessage } from './message.ts';
 import { subjects } from './names.ts';
 import { publishCore } from './publish/core.ts';
 
-/** Long enough to collect a burst, and short enough not to be noticed. */
+/** Shortest time between two messages. The first change after a quiet time doesn't wait. */
 const collectMs = 10;
 /** Maximum names in one message, from the contract. */
 const namesMax = 256;
@@ -24,11 +24,13 @@ export type ActivityPublisher = {
 export function createActivityPublisher(bus: Bus, prefix: string): ActivityPublisher {
   const subject = subjects.activity(prefix);
   const names = new Set<string>();
+  let sentAtMs = Number.NEGATIVE_INFINITY;
   let timer: NodeJS.Timeout | null = null;
   const flush = (): void => {
     if (timer !== null) clearTimeout(timer);
     timer = null;
     if (names.size === 0) return;
+    sentAtMs = performance.now();
     const identifiers = [...names];
     names.clear();
     const message = encodeMessage(ActivityWakeSchema, { identifiers });
@@ -38,7 +40,7 @@ export function createActivityPublisher(bus: Bus, prefix: string): ActivityPubli
     wake: (identifier) => {
       names.add(identifier);
       if (names.size >= namesMax) flush();
-      else timer ??= setTimeout(flush, collectMs);
+      else timer ??= setTimeout(flush, Math.max(0, sentAtMs + collectMs - performance.now()));
     },
     stop: flush,
   };

@@ -54,6 +54,7 @@ function buildTsdownConfig(root: string, build: Build, tsconfig: string) {
     toEntryName(subpath),
     join(build.folder, file),
   ]);
+  const { inlined = [] } = build;
   const commands = Object.entries(build.bin ?? {});
   for (const [name, file] of commands) entries.push([name, join(build.folder, file)]);
   return {
@@ -66,10 +67,10 @@ function buildTsdownConfig(root: string, build: Build, tsconfig: string) {
     tsconfig,
     dts: hasTypes(build) && { tsc: { eager: true } },
     deps: {
-      alwaysBundle: ['@windlass/**'],
+      alwaysBundle: ['@windlass/**', ...inlined],
       neverBundle: true,
-      // Fails if third-party code is bundled anyway. We would have to add its licence.
-      onlyBundle: [],
+      // Fails if other third-party code is bundled anyway. We would have to add its licence.
+      onlyBundle: inlined,
       // Fails for an import that the packed package.json wouldn't declare.
       onlyImport: [...build.dependencies.keys()],
     },

@@ -138,13 +138,13 @@ describe('the command windlass', () => {
     expect((await windlass(['--version'])).stdout).toContain(version);
   });
 
-  it('loads no package but commander for --help', async () => {
+  it('loads no package for --help', async () => {
     const hook = `
       import { registerHooks } from 'node:module';
       registerHooks({ resolve: (name, context, next) => (console.error(name), next(name, context)) });`;
     const env = { NODE_OPTIONS: `--import ${save('print-imports.mjs', hook)}` };
     const { stderr } = await windlass(['--help'], env);
-    expect(new Set(stderr.match(/^(?!node:|file:|[./]).+/gm))).toEqual(new Set(['commander']));
+    expect(new Set(stderr.match(/^(?!node:|file:|[./]).+/gm))).toEqual(new Set());
   });
 
   it('runs a command with a lock', async () => {

@@ -4,9 +4,13 @@
  *
  * Read next: packages.ts (the list), bundle-packages.ts.
  */
+
+import { globSync } from 'node:fs';
 import { chmod, copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { findPackageJSON } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { required } from '@windlass/base';
 import { packedReadme } from '../packed-readme.ts';
 import { runTool } from '../run-tool.ts';
 import { type Build, bundlePackages } from './bundle-packages.ts';
@@ -51,6 +55,11 @@ async function addFiles(root: string, build: Build, version: string): Promise<vo
   const readme = await readFile(join(folder, 'README.md'), 'utf8');
   await writeFile(join(target, 'README.md'), packedReadme(readme, version));
   await copyFile(join(root, 'LICENSE'), join(target, 'LICENSE'));
+  for (const name of build.inlined ?? []) {
+    const source = dirname(required(findPackageJSON(name, join(folder, 'package.json')), name));
+    const [licence] = globSync('LICENSE*', { cwd: source });
+    await copyFile(join(source, required(licence, 'a licence')), join(target, `LICENSE.${name}`));
+  }
   for (const command of Object.keys(build.bin ?? {})) {
     await makeExecutable(join(target, 'dist', `${command}.js`));
   }
@@ -62,7 +71,10 @@ async function makeExecutable(file: string): Promise<void> {
   await chmod(file, 0o755);
 }
 
-function buildManifest({ bin, dependencies, description, exports, name }: Build, version: string) {
+function buildManifest(
+  { bin, dependencies, description, exports, inlined, name }: Build,
+  version: string,
+) {
   const entries = Object.keys(exports).map((subpath) => {
     const file = `./dist/${toEntryName(subpath)}`;
     // Unlike `import`, `default` also lets CommonJS programs require the package.
@@ -71,6 +83,7 @@ function buildManifest({ bin, dependencies, description, exports, name }: Build,
   const commands = Object.keys(bin ?? {}).map((command) => [command, `dist/${command}.js`]);
   // With ranges, a program can share these packages with us, and update them without us.
   const ranges = [...dependencies.keys()]
+    .filter((needed) => !inlined?.includes(needed))
     .toSorted()
     .map((needed) => [needed, `^${dependencies.get(needed)}`]);
   return {

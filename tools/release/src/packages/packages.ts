@@ -8,6 +8,8 @@ export type Published = {
   readonly exports: Readonly<Record<string, string>>;
   /** The source file of each command that npm installs. */
   readonly bin?: Readonly<Record<string, string>>;
+  /** Public packages to bundle, because loading their many files would delay each command. */
+  readonly inlined?: readonly string[];
 };
 
 export const publishedPackages: readonly Published[] = [
@@ -21,6 +23,7 @@ export const publishedPackages: readonly Published[] = [
     description: 'The command line of Windlass',
     exports: {},
     bin: { windlass: 'src/main.ts' },
+    inlined: ['commander', 'uuid', 'yaml'],
   },
   {
     name: '@windlass/kinesis-consumer',
