@@ -89,6 +89,7 @@ const channelOptions = {
   'grpc.keepalive_time_ms': 10_000,
   'grpc.keepalive_timeout_ms': 3_000,
   'grpc.enable_retries': 0,
+  'grpc.enable_channelz': 0,
   // HTTP proxies in the environment are for other traffic.
   'grpc.enable_http_proxy': 0,
   'grpc.service_config_disable_resolution': 1,

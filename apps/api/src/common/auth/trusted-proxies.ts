@@ -49,7 +49,7 @@ export function isAddressRange(text: string): boolean {
 
 /** True for hosts that only this machine can reach: 127.0.0.0/8, ::1, [::1], localhost. */
 export function isLoopback(host: string): boolean {
-  if (host === 'localhost') return true;
+  if (host === 'localhost' || host === '127.0.0.1') return true;
   const address = host.replace(/^\[(.*)\]$/, '$1');
   return ipaddr.isValid(address) && ipaddr.process(address).range() === 'loopback';
 }
@@ -61,7 +61,7 @@ function parseRange(text: string): Range {
 }
 
 function isInside(peerAddress: string, ranges: readonly Range[]): boolean {
-  if (!ipaddr.isValid(peerAddress)) return false;
+  if (ranges.length === 0 || !ipaddr.isValid(peerAddress)) return false;
   // Dual-stack sockets report ::ffff:10.0.0.1. process() turns it into 10.0.0.1.
   const peer = ipaddr.process(peerAddress);
   return ranges.some(([range, bits]) => peer.kind() === range.kind() && peer.match(range, bits));

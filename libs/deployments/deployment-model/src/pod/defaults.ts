@@ -55,10 +55,11 @@ export function withoutDefaults(value: unknown, name: string): unknown {
     each === null ||
     each === getMember(own, member) ||
     (own === container && member === 'imagePullPolicy' && each === getPullPolicy(value['image']));
-  const members = Object.entries(value)
-    .filter(([member, each]) => !isDefault(member, each))
-    .map(([member, each]) => [member, withoutDefaults(each, member)]);
-  return Object.fromEntries(members);
+  const kept: Record<string, unknown> = {};
+  for (const member in value) {
+    if (!isDefault(member, value[member])) kept[member] = withoutDefaults(value[member], member);
+  }
+  return kept;
 }
 
 function getPullPolicy(image: unknown): string | undefined {

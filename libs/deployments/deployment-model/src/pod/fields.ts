@@ -18,20 +18,21 @@ export function getMember(value: unknown, name: string): unknown {
 
 /** Splits an object into the fields with these names, and the rest. */
 export function split(value: unknown, names: ReadonlySet<string>): readonly [Fields, Fields] {
-  const members = Object.entries(toFields(value));
-  return [
-    Object.fromEntries(members.filter(([name]) => names.has(name))),
-    Object.fromEntries(members.filter(([name]) => !names.has(name))),
-  ];
+  const fields = toFields(value);
+  const parts: [Record<string, unknown>, Record<string, unknown>] = [{}, {}];
+  // Each request passes through here many times, and `Object.fromEntries` is slow.
+  for (const name in fields) parts[names.has(name) ? 0 : 1][name] = fields[name];
+  return parts;
 }
 
 /** Without undefined members and empty lists. */
 export function compact(fields: Fields): Fields {
-  return Object.fromEntries(
-    Object.entries(fields).filter(([, value]) =>
-      Array.isArray(value) ? value.length > 0 : value !== undefined,
-    ),
-  );
+  const kept: Record<string, unknown> = {};
+  for (const name in fields) {
+    const value = fields[name];
+    if (Array.isArray(value) ? value.length > 0 : value !== undefined) kept[name] = value;
+  }
+  return kept;
 }
 
 export function unlessEmpty(fields: Fields): Fields | undefined {

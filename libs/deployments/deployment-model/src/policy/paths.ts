@@ -13,8 +13,11 @@ const parsedPatterns = new Map<string, readonly (readonly string[])[]>();
  * Each request makes about 50 searches, and most find nothing. So these loops allocate only for a match.
  */
 export function find(start: Found, pattern: string): readonly Found[] {
-  const steps = parsedPatterns.get(pattern) ?? pattern.split('.').map((step) => step.split('|'));
-  parsedPatterns.set(pattern, steps);
+  let steps = parsedPatterns.get(pattern);
+  if (steps === undefined) {
+    steps = pattern.split('.').map((step) => step.split('|'));
+    parsedPatterns.set(pattern, steps);
+  }
   const matches: Found[] = [];
   collect(start, steps, 0, matches);
   return matches;

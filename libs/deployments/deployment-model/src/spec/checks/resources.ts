@@ -11,8 +11,9 @@ const nanosPerMilli = 10n ** 6n;
 const nanosPerMebibyte = 2n ** 20n * nanosPerUnit;
 
 export function resourceProblems(spec: Pick<ContainerFields, 'resources'>): readonly SpecProblem[] {
-  const requests = spec.resources?.requests ?? {};
-  const limits = spec.resources?.limits ?? {};
+  if (!spec.resources) return [];
+  const requests = spec.resources.requests ?? {};
+  const limits = spec.resources.limits ?? {};
   return [
     ...quantityProblems(requests, 'resources.requests'),
     ...quantityProblems(limits, 'resources.limits'),
