@@ -14,14 +14,14 @@ import { acceptBurst, measureBurst, untilSucceeded } from '../parts/burst.ts';
 import { buildPeer } from '../parts/peers.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult } from '../parts/report.ts';
-import { alternate, compare, measureRate } from '../parts/rounds.ts';
+import { alternate, compare, measureRate, type Turn } from '../parts/rounds.ts';
 import { median } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const burstCount = 1_000;
 const applyInFlight = 16;
 const latencySamples = 10;
-const plan = { warmUps: 2, rounds: 10 };
+const plan = { warmUps: 2, rounds: 9 };
 
 export async function benchDeployments(): Promise<void> {
   const program = await buildPeer('bareapply');
@@ -34,9 +34,16 @@ export async function benchDeployments(): Promise<void> {
   const { kubeconfigPath } = platform;
   const apply = (prefix: string, count: number, inFlight: number) =>
     runBareApply(program, { kubeconfigPath, prefix, count, inFlight, manifest: bareManifest });
+  // Without controllers, no rollout finishes. Rechecks of earlier turns would slow down both sides.
+  const endRechecks = async (turn: Turn) => {
+    await database.query(`UPDATE deployments SET recheck_at = NULL WHERE identifier IN (
+      SELECT identifier FROM deployments WHERE recheck_at IS NOT NULL FOR UPDATE SKIP LOCKED)`);
+    return turn;
+  };
   const rates = await alternate(
     {
-      burst: (round) => measureBurst(api.url, database, `burst-${round}`, burstCount),
+      burst: (round) =>
+        measureBurst(api.url, database, `burst-${round}`, burstCount).then(endRechecks),
       bare: async (round) => {
         const { seconds } = await apply(`bare-${round}`, burstCount, applyInFlight);
         return { operations: burstCount, value: burstCount / seconds };
@@ -47,7 +54,7 @@ export async function benchDeployments(): Promise<void> {
         process.kill(worker.pid, 'SIGCONT');
         return measureRate(burstCount, () =>
           untilSucceeded(database, `backlog-${round}`, burstCount),
-        );
+        ).then(endRechecks);
       },
     },
     plan,

@@ -20,7 +20,7 @@ const options = {
   seconds: { default: '60', min: 10, max: 3_600 },
 };
 /** Time for the status updates that follow the last creation. */
-const settleMs = 15_000;
+const settleMs = 5_000;
 /** Node.js limits its heap to half of the memory limit in the app's chart. */
 const heapsMiB = [
   ['api', 256],
@@ -53,6 +53,10 @@ export async function benchGrowth(argv: readonly string[]): Promise<void> {
     await untilSucceeded(platform.database, `app${applications}`, applications - present);
     present = applications;
     await finishRollouts(kube);
+    const unsettled = 'SELECT FROM deployments WHERE observed_generation < 2 LIMIT 1';
+    await eventually(async () => (await platform.database.query(unsettled)).rowCount === 0, {
+      deadlineMs: 600_000,
+    });
     await sleep(settleMs);
     const costs = apps.map(async (app) => ({
       app: app.name,
@@ -97,20 +101,16 @@ async function createTeams(kube: KubeClient): Promise<void> {
 /** Scales to 0, and confirms it. The controllers would need both cores for 10,000 autoscalers. */
 async function finishRollouts(kube: KubeClient): Promise<void> {
   const patch = [{ op: 'add', path: '/status', value: { observedGeneration: 2 } }] as const;
-  for (const {
-    metadata: { namespace = '', name = '' },
-  } of await kube.listMetadata(deployments, { namespace: null })) {
-    await kube.mergePatch(
-      deployments,
-      { namespace, name },
-      { spec: { replicas: 0 } },
-      { fieldManager },
-    );
-    await kube.jsonPatch(deployments, { namespace, name }, patch, {
-      fieldManager,
-      subresource: 'status',
-    });
-  }
+  const all = await kube.listMetadata(deployments, { namespace: null });
+  const open = all.filter(({ metadata }) => metadata.generation === 1).values();
+  const finish = async () => {
+    for (const { metadata } of open) {
+      const key = { namespace: metadata.namespace ?? '', name: metadata.name ?? '' };
+      await kube.mergePatch(deployments, key, { spec: { replicas: 0 } }, { fieldManager });
+      await kube.jsonPatch(deployments, key, patch, { fieldManager, subresource: 'status' });
+    }
+  };
+  await Promise.all([finish(), finish(), finish(), finish()]);
 }
 
 function buildApplication(identifier: string, index: number) {

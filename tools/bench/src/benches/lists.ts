@@ -70,6 +70,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
   await checkPage(bare.url, listBare(0));
   const measure = async (name: string, path: string, operations = calls) => {
     const { member, admin } = getCallers(path);
+    for (const build of [member, admin]) await checkPage(api.url, build(0));
     const sides = {
       member: side(member, operations),
       peer: side(listBare, calls, bare.url),
@@ -110,8 +111,6 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
         peer: null,
       });
     } else {
-      for (const build of Object.values(getCallers(lists[part])))
-        await checkPage(api.url, build(0));
       tails.push(...(await measure(part, lists[part])));
     }
   }
@@ -159,6 +158,8 @@ SELECT identifier, namespace, user_id, request_id, request_id, 1, 1, 1, 1, 'ngin
 const databaseRows = `
 WITH reading AS (
   INSERT INTO cluster_readings VALUES ('postgres', 'kubedb', now(), 86400000)
+), leader AS (
+  UPDATE reconciler_leadership SET instance_id = 'bench', leased_until = now() + interval '1 day'
 )
 INSERT INTO databases
        (id, name, namespace, resource_name, user_id, engine, operator, spec, status, storage_bytes,
@@ -197,6 +198,9 @@ async function fill(url: string, database: Pool): Promise<void> {
 
 /** Checks that each side does the work: an empty page would be fast. */
 async function checkPage(url: string, { path, headers }: HttpRequest): Promise<void> {
-  const page = (await (await fetch(`${url}${path}`, { headers })).json()) as { items?: unknown[] };
-  if (page.items?.length !== 50) throw new Error(`${path} has no full page`);
+  const response = await fetch(`${url}${path}`, { headers: { ...headers, prefer: 'wait=5' } });
+  type Page = { items?: unknown[]; problems?: unknown[]; changes?: Page };
+  const { items, problems, changes } = (await response.json()) as Page;
+  const isFull = (items ?? problems)?.length === 50 && changes?.items?.length !== 0;
+  if (!isFull) throw new Error(`${path} has no full page`);
 }

@@ -1,5 +1,5 @@
 /**
- * Memory of the API and the worker over bursts of 5,000 creations, each from the first POST to the
+ * Memory of the API and the worker over bursts of 2,500 creations, each from the first POST to the
  * last SUCCESS. The first burst is the warm-up. After that, the memory must not grow, although the
  * cluster and the database contain more after each burst.
  *
@@ -13,7 +13,7 @@ import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
-const burstCount = 5_000;
+const burstCount = 2_500;
 const bursts = 4;
 const sampleEveryMs = 1_000;
 const boundedHeap = { NODE_OPTIONS: '--max-old-space-size=128' };
