@@ -140,7 +140,8 @@ async function measureLeader(platform: Platform) {
 /** Waits for the end of a comparison, counted from 1. @returns the total cost so far */
 async function readCostAfter({ url, pid }: RunningApp, number: number): Promise<Cost> {
   const timeoutAtMs = performance.now() + deadlineMs;
-  while ((await readMetric(url, 'windlass_reconcile_seconds_count')) < number) {
+  // The metric appears with the first comparison.
+  while ((await readMetric(url, 'windlass_reconcile_seconds_count').catch(() => 0)) < number) {
     if (performance.now() > timeoutAtMs)
       throw new Error(`comparison ${number} timed out after ${deadlineMs / 1_000} s`);
     await sleep(pollMs);

@@ -17,13 +17,13 @@ export async function acceptBurst(url: string, prefix: string, count: number): P
   await httpLoad(url, count, inFlight, (index) => buildCreateRequest(`${prefix}-${index}`));
 }
 
-const drainDeadlineMs = 900_000;
+const drainDeadlineMs = 1_800_000;
 const pollMs = 25;
 
 /**
  * Resolves when all requests whose identifiers start with `<prefix>-` are SUCCESS.
  *
- * @throws Error if this takes more than 15 min
+ * @throws Error if this takes more than 30 min
  */
 export async function untilSucceeded(database: Pool, prefix: string, count: number): Promise<void> {
   const deadlineMs = performance.now() + drainDeadlineMs;
