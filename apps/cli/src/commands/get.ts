@@ -202,9 +202,9 @@ const readers: Readonly<Record<KindName, Reader>> = {
       limit,
     );
   },
-  backups: async ({ api }, { name }) => {
+  backups: async ({ api }, { name, limit }) => {
     const data = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(name)));
-    const view = await toListView(tables.backups, data.items);
+    const view = await toListView(tables.backups, data.items, limit);
     const lines = [...view.lines, ...recoveryWindowLines(data)];
     return { ...view, data: { ...data, items: data.items.slice(0, view.names.length) }, lines };
   },
