@@ -24,6 +24,7 @@ it('packs lock.proto, and an archive with every file that the examples need', as
       'go/gen/lockv1/lock_grpc.pb.go',
       'go/go.mod',
       'go/go.sum',
+      'go/lock.go',
       'go/main.go',
       'proto/windlass/lock/v1/lock.proto',
       'python/locks.py',

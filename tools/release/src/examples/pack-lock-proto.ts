@@ -14,6 +14,7 @@ const exampleFiles = [
   'go/gen',
   'go/go.mod',
   'go/go.sum',
+  'go/lock.go',
   'go/main.go',
   'python/locks.py',
   'python/requirements.txt',
