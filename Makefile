@@ -1,5 +1,5 @@
 # The commands of Windlass. Their code is in tools/ and deploy/.
-# Set variables on the command line, as in `make run API_PORT=9000`, or in .env. See docs/setup.md.
+# Set variables on the command line, as in `make run API_PORT=9000`, or in .env. See docs/reference/make.md.
 
 # Runs a command against the target of the last `make run` or `make deploy`: this machine or a cluster.
 do := @sh tools/stack/place.sh
@@ -10,7 +10,7 @@ node := @sh tools/stack/stack.sh prepare && node_modules/.bin/node --disable-sig
 export NODE_COMPILE_CACHE ?= $(CURDIR)/node_modules/.cache/node
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader test test-slow verify docs clean nemesis bench release \
+.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader test test-slow verify docs docs-site clean nemesis bench release \
 	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster coverage
 
 # `##@` starts a group, `##` describes a command.
@@ -24,7 +24,7 @@ stop: ## Stop everything on this machine
 	$(do) stop
 restart: ## Restart everything (APP=lockmgr-2: only this process, see `make status`)
 	$(do) restart
-clean: ## Stop everything and delete all data
+clean: ## Stop everything and delete the local data (DATA=delete: also the volumes in a cluster)
 	$(do) clean
 verify: ## Check that the required programs are installed
 	$(do) verify
@@ -47,6 +47,9 @@ leader: ## Show the reconciler's current leader (CLEAR=1: force a new election)
 	$(do) leader
 docs: ## List the documentation
 	@sh tools/stack/stack.sh docs
+
+docs-site: ## Serve the documentation as a site with search (DOCS_PORT=4173)
+	@sh docs/site/serve.sh
 
 ##@ Develop (see CONTRIBUTING.md)
 test: ## Run the checks and the tests of every system (a few minutes)

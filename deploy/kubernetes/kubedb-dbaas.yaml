@@ -17,7 +17,7 @@ metadata:
 automountServiceAccountToken: false
 ---
 # Permissions in the namespaces of users. The RoleBinding below is for `default`. For another namespace, also give it to
-# a team, or add it to NAMESPACE_ALLOW_LIST: see docs/cluster.md.
+# a team, or add it to NAMESPACE_ALLOW_LIST: see docs/operations/cluster.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -214,9 +214,19 @@ const compose: Compose = parse(read('docker-compose.yml'), { merge: true });
 /** The same value as in the chart, and as the Dockerfile recommends for the lock manager. */
 const semiSpace = '--max-semi-space-size=2';
 
+/** The rows of an app in the reference: its own, and the common ones that apply to it. */
+function readSettings(app: string): string {
+  const [, common = '', ...sections] = read('docs/reference/settings.md').split('\n## ');
+  const shared = common.split('\n').filter((row) => {
+    const apps = row.split(' | ').at(-1) ?? '';
+    return apps.startsWith('all') !== apps.includes(app);
+  });
+  return [...shared, ...sections.filter((each) => each.startsWith(app))].join('\n');
+}
+
 describe('docker-compose.yml', () => {
   it('runs the single pod twice, with valid settings', () => {
-    const parts = appCharts.map((app) => read(`apps/${app}/README.md`));
+    const parts = appCharts.map(readSettings);
     for (const name of ['app', 'app-replica']) {
       const service = compose.services[name];
       expect(service?.build).toEqual({ context: '.', dockerfile: 'Dockerfile' });
@@ -230,7 +240,7 @@ describe('docker-compose.yml', () => {
   it('runs a cluster of three lock managers, each with its own volume', () => {
     const names = [0, 1, 2].map((index) => `lockmgr-${index}`);
     const peers = names.map((name) => `${name}=${name}:9090`).join();
-    const table = read('apps/lockmgr-node/README.md');
+    const table = readSettings('lockmgr-node');
     for (const name of names) {
       const { build, depends_on, environment, healthcheck, image, volumes } =
         compose.services[name] ?? {};
@@ -258,7 +268,7 @@ describe('docker-compose.yml', () => {
   });
 
   it('runs two lease consumers with the same stand-ins as the tests', () => {
-    const table = read('apps/lease-consumer/README.md');
+    const table = readSettings('lease-consumer');
     for (const name of ['lease-consumer-0', 'lease-consumer-1']) {
       const {
         build,

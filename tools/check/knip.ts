@@ -18,8 +18,8 @@ export default {
   ignoreIssues: { '**/gen/**': ['exports', 'types'] },
   workspaces: {
     '.': {
-      // The examples have their own dependencies, and run in their own images.
-      ignore: ['examples/**'],
+      // These have their own dependencies.
+      ignore: ['examples/**', 'docs/site/**'],
       // We start the first as a program. `overrides` names the second.
       ignoreDependencies: ['tsdown', 'openapi-typescript'],
     },

@@ -1,5 +1,5 @@
 /**
- * The settings of the API server. No other file reads its environment. The table in README.md is
+ * The settings of the API server. No other file reads its environment. Their reference page is
  * generated from this file. Read next: app.ts.
  */
 
@@ -103,7 +103,7 @@ const accessSettings = {
       needs: ['AUTH_MODE=jwt'],
       schema: issuersSchema,
       description:
-        'Issuers whose tokens are accepted, such as `[{"url": "kubernetes", "audience": "windlass"}]`. docs/authentication.md lists the fields.',
+        'Issuers whose tokens are accepted, such as `[{"url": "kubernetes", "audience": "windlass"}]`. docs/operations/authentication.md lists the fields.',
     },
     parseIssuers,
   ),

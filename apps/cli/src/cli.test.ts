@@ -25,8 +25,8 @@ async function parse(line: string): Promise<void> {
 }
 
 describe('the program', () => {
-  it('is described by docs/cli.md', () => {
-    const file = new URL('../../../docs/cli.md', import.meta.url);
+  it('is described by docs/reference/cli.md', () => {
+    const file = new URL('../../../docs/reference/cli.md', import.meta.url);
     const isUpdate = process.env['UPDATE'] === '1' && process.env['CI'] === undefined;
     if (isUpdate) writeFileSync(file, referenceDocument());
     expect(readFileSync(file, 'utf8')).toBe(referenceDocument());

@@ -97,10 +97,10 @@ describe('global locks', { timeout: 200_000 }, () => {
         .replaceAll('node apps', `node ${new URL('../../../apps', import.meta.url).pathname}`);
       return runExample(script, { cwd: folder.path });
     };
-    expect(await run('docs/locks.md', 'call ')).toMatch(/"key": "invoice-42"/);
+    expect(await run('docs/locks/clients.md', 'call ')).toMatch(/"key": "invoice-42"/);
     expect(await run('docs/runbooks/lock-members.md', 'call Status')).toContain('lockmgr-0');
     expect(await run('docs/runbooks/region-lost.md', 'Status')).toContain('west/lockmgr-0');
-    expect(await run('docs/regions.md', 'Status')).toContain('west/lockmgr-0');
+    expect(await run('docs/locks/regions.md', 'Status')).toContain('west/lockmgr-0');
     expect(await run('apps/lockmgr-node/README.md', ' restore ')).toContain('lockmgr-0');
     folder.remove();
   });
@@ -112,7 +112,7 @@ describe('global locks', { timeout: 200_000 }, () => {
       const saveInvoice = async (...written) => console.log(...written);
       ${example.replace('lockmgr:9090', getCluster('west').addresses[0] ?? '')}
       await locks.close();`;
-    expect(await runTypescript('docs/regions.md', complete)).toMatch(/^42 [1-9]\d*\n$/);
+    expect(await runTypescript('docs/locks/regions.md', complete)).toMatch(/^42 [1-9]\d*\n$/);
   });
 
   it('survive the loss of any region, including the one with the leader', async () => {

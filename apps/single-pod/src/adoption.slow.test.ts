@@ -1,4 +1,4 @@
-/** Adopts Deployments on a real API server, with the steps of docs/adopt.md. */
+/** Adopts Deployments on a real API server, with the steps of docs/deployments/adopt.md. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -73,8 +73,9 @@ function kubectl(command: string): Promise<string> {
 
 /** Runs the first example of the guide that contains this text. */
 function step(text: string): Promise<string> {
-  const example = shellExamples('docs/adopt.md').find((each) => each.includes(text));
-  if (example === undefined) throw new Error(`docs/adopt.md has no example with ${text}`);
+  const example = shellExamples('docs/deployments/adopt.md').find((each) => each.includes(text));
+  if (example === undefined)
+    throw new Error(`docs/deployments/adopt.md has no example with ${text}`);
   // Not every machine has jq. This one only knows the filter of the guide.
   const program =
     "const { spec, namespace } = require('./$2'); JSON.stringify({ ...spec, namespace })";

@@ -136,10 +136,11 @@ describe('two single pods', { timeout: 240_000 }, () => {
 
   it.each([
     { documents: ['README.md'], user: 'ada', isRepeatable: true },
-    { documents: ['docs/api.md'], user: 'alice' },
+    { documents: ['docs/deployments/README.md', 'docs/deployments/applications.md'], user: 'eve' },
+    { documents: ['docs/deployments/api.md'], user: 'alice' },
     {
       documents: [
-        'docs/databases.md',
+        ...['README', 'changes', 'backups'].map((page) => `docs/databases/${page}.md`),
         'docs/runbooks/drift-storm.md',
         'docs/runbooks/operation-stuck.md',
         'docs/runbooks/dead-letters.md',
@@ -159,18 +160,15 @@ describe('two single pods', { timeout: 240_000 }, () => {
     };
     const examples = documents
       .flatMap(shellExamples)
-      .filter(
-        (each) => /curl|kubectl|windlass /.test(each) && !/examples\/shop|helm install/.test(each),
-      );
+      .filter((each) => /curl|kubectl|windlass /.test(each))
+      .filter((each) => !/examples\/shop|helm install|kind: ObjectStore/.test(each));
     const deletions = examples.filter((example) => /-X DELETE|windlass (db )?delete/.test(example));
     const steps = examples.filter((example) => !deletions.includes(example));
     // Users repeat the guide, with or without deleting what they have created.
     const repeated = isRepeatable ? [...steps, ...steps, ...deletions] : [];
     for (const example of [...steps, ...deletions, ...repeated]) {
-      const operations = await call('GET', '/databases/orders/operations');
-      // The last one is the oldest: a change of the database, not a backup.
+      const operations = await call('GET', '/databases/orders/operations?type=scale');
       const requests = [...operations.text.matchAll(/"requestName":"([^"]+)/g)];
-      const backups = await call('GET', '/databases/orders/backups');
       const { body: orders } = await call('GET', '/databases/orders');
       const script = example
         .replace(/^api=.*$/m, '')
@@ -178,11 +176,12 @@ describe('two single pods', { timeout: 240_000 }, () => {
         .replace(/^windlass status$/m, '$& || [ $? = 1 ]')
         .replaceAll('http://localhost:8000', url)
         .replaceAll('localhost:8000', url)
-        .replaceAll('X-User-ID: …', 'X-User-ID: alice')
+        .replaceAll(/X-User-ID: (…|admin)/g, 'X-User-ID: alice')
         .replaceAll('.windlass/default/data/kubernetes/kubeconfig', kubeconfigPath)
         .replaceAll(' -n shop', '')
+        // The runbooks' examples use the database that the guides create.
+        .replaceAll(/\bbooks\b/g, 'orders')
         .replaceAll(/^kubectl/gm, `kubectl -n ${namespace}`)
-        .replaceAll('"orders-x7k2p-0123456789ab"', `"${backups.body.items?.[0]?.name}"`)
         .replaceAll('orders-x7k2p-0123456789ab', `${requests.at(-1)?.[1]}`)
         .replaceAll('orders-x7k2p', `${orders.resourceName}`);
       const output = await runExample(script, { cwd: folder.path, env });
@@ -247,7 +246,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
       );
     await expectNamespaces('ada', [changed, lost]);
 
-    const [example = ''] = shellExamples('docs/teams.md');
+    const [example = ''] = shellExamples('docs/operations/teams.md');
     const script = example
       .replace('http://localhost:8000', `${await pods[0]?.url()}`)
       .replace('"shop"', `"${changed}"`);

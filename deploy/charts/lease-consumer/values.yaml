@@ -1,4 +1,4 @@
-# Values of the lease consumer. values.schema.json rejects all others. README.md lists all settings of the app.
+# Values of the lease consumer. values.schema.json rejects all others. Settings: docs/reference/settings.md.
 
 # With {imageRegistry: registry.example.com}, the image comes from this registry.
 global: {}
@@ -60,9 +60,8 @@ aws:
   # the service account has a role: serviceAccount.annotations, eks.amazonaws.com/role-arn.
   credentials: {}
 
-# Environment variables for the runtime, in the format of a container's env. New objects get 4 MiB instead of 16.
-# Measured with the same CPU time: 157 MiB of memory instead of 207 at 2,000 records/s, and 166 instead of 206 after
-# resharding.
+# Environment variables for the runtime, in the format of a container's env. New objects get 4 MiB instead of 16,
+# which saves memory.
 extraEnv:
   - name: NODE_OPTIONS
     value: --max-semi-space-size=4
@@ -72,7 +71,7 @@ shutdown:
   # and handing over its leases 1.5 s.
   graceSeconds: 20
   # Delay before SIGTERM. Not needed here, because no load balancer uses the pods. The pod's termination grace period is
-  # the sum of both, plus 5 s.
+  # the sum of this, graceSeconds and 5 s.
   preStopSeconds: 0
 
 # In an update, the next pod stops only after the new one has been ready for this long. The new one then has its leases.

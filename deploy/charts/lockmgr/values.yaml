@@ -1,22 +1,22 @@
-# Values of the lock manager. values.schema.json rejects all others. README.md lists all settings of the app.
+# Values of the lock manager. values.schema.json rejects all others. Settings: docs/reference/settings.md.
 
 # With {imageRegistry: registry.example.com}, the image comes from this registry.
 global: {}
 
 nameOverride: ""
-# Name of the Service and the pods: lockmgr.<namespace>, lockmgr-0. It doesn't depend on the release's name.
+# Name of the Service and the pods: `lockmgr.<namespace>`, `lockmgr-0`. It doesn't depend on the release's name.
 fullnameOverride: lockmgr
 # Additional labels for all objects.
 commonLabels: {}
 
-# Nodes of the Raft group: 3 survive the loss of one, 5 survive the loss of two. To change the number later, see "More
-# nodes" in README.md.
+# Nodes of the Raft group: 3 survive the loss of one, 5 survive the loss of two. To change the number later, see
+# docs/runbooks/lock-members.md.
 replicaCount: 3
 
 region:
   id: us-east
-  # The other regions, each as {regionId, host, port}. They enable GLOBAL locks, together with a token: see "Regions" in
-  # README.md. Each region must list all others.
+  # The other regions, each as {regionId, host, port}. They enable GLOBAL locks, together with a token: see
+  # docs/locks/regions.md. Each region must list all others.
   peers: []
 
 image:
@@ -66,7 +66,7 @@ service:
 listenHost: 0.0.0.0
 
 # One volume per pod, for the log and two snapshots. Latency matters more than size, because every commit waits for
-# fdatasync. To change it later, see "Larger volumes" in README.md.
+# fdatasync. To change it later, see docs/locks/operate.md.
 persistence:
   size: 4Gi
   # Default: the cluster's default class.
@@ -83,13 +83,13 @@ settings: {}
 secrets: {}
 
 # The token with which the nodes identify themselves to each other. The chart creates it in the Secret `<name>-peers`,
-# and upgrades keep it. To use your own token, set secrets.PEER_TOKEN. See "The nodes' token" in README.md. If this is
+# and upgrades keep it. To use your own token, set secrets.PEER_TOKEN. If `create` is
 # false, the nodes need another identity.
 peerToken:
   create: true
 
 # Clients identify themselves with a service account token, and can only use the keys that start with `<namespace>/`.
-# The namespace is their tenant. See docs/lock-tenants.md.
+# The namespace is their tenant. See docs/locks/tenants.md.
 clientAuth:
   enabled: false
   # audit only logs what enforce would deny. Start with it if there are clients already.

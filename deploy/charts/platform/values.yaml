@@ -40,7 +40,7 @@ api:
   fullnameOverride: windlass-api
   settings:
     AUTH_MODE: jwt
-    # Your list replaces this one. Keep this entry to log in with service accounts, such as windlass-admin.
+    # Your list replaces this one. Keep `kubernetes` to log in with service accounts, such as windlass-admin.
     JWT_ISSUERS:
       - { url: kubernetes, audience: windlass }
   rbac: { databases: true, secrets: true }

@@ -1,4 +1,4 @@
-# Values of the watcher. values.schema.json rejects all others. README.md lists all settings of the app.
+# Values of the watcher. values.schema.json rejects all others. Settings: docs/reference/settings.md.
 
 # With {imageRegistry: registry.example.com}, the image comes from this registry.
 global: {}
@@ -48,7 +48,7 @@ shutdown:
   # Time for the app to stop after SIGTERM (SHUTDOWN_GRACE_MS).
   graceSeconds: 20
   # Delay before SIGTERM, so that load balancers can remove the pod. The pod's termination grace period is the sum of
-  # both, plus 5 s.
+  # this, graceSeconds and 5 s.
   preStopSeconds: 0
 
 resources:

@@ -53,9 +53,9 @@ it('the tables of the runbooks list the alerts that link to them, and no others'
   );
 });
 
-it('docs/observability.md lists all alerts, with their severity and runbook', () => {
-  const text = readFileSync(join(repositoryDir, 'docs/observability.md'), 'utf8');
-  const rows = [...text.matchAll(/^\| \[`(Windlass\w+)`\]\(runbooks\/(.+?)\.md\) \| (\w+)/gm)];
+it('docs/operations/observability.md lists all alerts, with their severity and runbook', () => {
+  const text = readFileSync(join(repositoryDir, 'docs/operations/observability.md'), 'utf8');
+  const rows = [...text.matchAll(/^\| \[`(Windlass\w+)`\]\(..\/runbooks\/(.+?)\.md\) \| (\w+)/gm)];
   expect(rows.map((row) => row.slice(1))).toEqual(
     all.map(({ name, runbook, severity }) => [name, runbook, severity]),
   );

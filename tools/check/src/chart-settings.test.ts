@@ -1,6 +1,6 @@
 import { defineSettings, setting } from '@windlass/config';
 import { describe, expect, it } from 'vitest';
-import { chartTable, chartValues, updateSchema, valueSchema } from './chart-settings.ts';
+import { chartValues, toSettingRows, updateSchema, valueSchema } from './chart-settings.ts';
 
 const about = { description: 'What it does.' };
 const definition = defineSettings('demo', 'Shows settings.', {
@@ -42,15 +42,13 @@ describe('chartValues', () => {
     ]);
   });
 
-  it('renders the settings as a table, with the defaults of the chart', () => {
-    const rows = chartTable(definition).trimEnd().split('\n');
-    expect(rows).toHaveLength(2 + 7);
-    expect(rows).toContain('| `http.host` | text | `0.0.0.0` | What it does. |');
-    expect(rows).toContain(
-      '| `shutdown.graceSeconds` | whole number of seconds | `20` | What it does. |',
-    );
-    expect(rows).toContain('| `settings.LEVEL` | `low`, `high` | `low` | What it does. |');
-    expect(rows).toContain('| `secrets.TOKEN` | `{secret, key}` | optional | What it does. |');
+  it("documents a chart's value only if it is unusual", () => {
+    expect(toSettingRows(definition).slice(0, 4)).toMatchObject([
+      { description: 'What it does. Chart: `http.host`, default `0.0.0.0`.' },
+      { description: 'What it does. Chart: `http.port`.' },
+      { description: 'What it does. Chart: `shutdown.graceSeconds`, default `10` for lockmgr.' },
+      { name: '`LEVEL`', cells: ['`low`, `high`', '`low`'], description: 'What it does.' },
+    ]);
   });
 });
 

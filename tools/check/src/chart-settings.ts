@@ -1,7 +1,6 @@
 /**
- * Generates the parts of a chart that describe an app's settings, from config.ts: the table in the
- * chart's README, and the part of values.schema.json with which Helm rejects unknown settings. Read
- * next: settings.ts, deploy/README.md.
+ * Maps an app's settings to the values of its chart, for docs/reference/settings.md and for the
+ * part of values.schema.json with which Helm rejects unknown settings. Read next: settings.ts.
  */
 import {
   type AnySettings,
@@ -10,6 +9,7 @@ import {
   toFileKey,
 } from '@windlass/config';
 import { isRecord, type Json } from './json.ts';
+import type { Row } from './reference.ts';
 
 /** The path of a setting in a chart's values. */
 export type ChartValue = {
@@ -18,153 +18,122 @@ export type ChartValue = {
   readonly setting: Setting<unknown>;
   /** Its JSON schema. Null if the chart has its own value for it. */
   readonly schema: Json | null;
-  /** For the table: the accepted values, and the default. */
-  readonly form: string;
-  readonly fallback: string;
 };
 
-const portForm = 'whole number from 1 to 65535';
-const secretForm = '`{secret, key}`';
-const fileForm = '`{secret, key}` or `{configMap, key}`';
-
-/** Where the default of a chart's value isn't that of the app. */
-const ownDefaults: Readonly<Record<string, string>> = {
-  APPLICATION_NAME: "the release's name",
-  LOCK_LOCKS_MAX: '`500000`',
-  NATS_URL: '`nats://nats:4222`',
+/** Where the format or the default of a chart's value isn't that of the app. */
+const chartNotes: Readonly<Record<string, string>> = {
+  'settings.APPLICATION_NAME': "by default the release's name",
+  'settings.NATS_URL': 'default `nats://nats:4222`',
+  'secrets.DATABASE_URL': 'default `{secret: windlass-database, key: url}`',
+  'http.host': 'default `0.0.0.0`',
+  listenHost: 'default `0.0.0.0`',
+  'shutdown.graceSeconds': 'default `10` for lockmgr',
+  'lock.locksMax': 'default `500000`',
+  'region.peers': 'a list of `{regionId, host, port}`',
+  'clientAuth.mode': 'default `enforce` with `clientAuth.enabled`',
+  'clientAuth.sharedPrefixes': 'as `{prefix: [tenant]}`',
+  'clientAuth.readers': 'default `[windlass]`',
+  'clientAuth.shares': 'as `{tenant: percentage}`',
 };
-
-type OwnValue = (
-  setting: Setting<unknown>,
-) => Pick<ChartValue, 'path' | 'form' | 'fallback'> | null;
 
 /**
  * Settings for which a chart has its own values, such as ports and periods of the pod. Null: the
  * chart or Kubernetes sets it, not the user.
  */
-const ownValues: Readonly<Record<string, OwnValue>> = {
-  POD_NAMESPACE: () => null,
-  HTTP_HOST: () => ({ path: 'http.host', form: 'text', fallback: '`0.0.0.0`' }),
-  HTTP_PORT: ({ defaultText }) => ({
-    path: 'http.port',
-    form: portForm,
-    fallback: `\`${defaultText}\``,
-  }),
-  SHUTDOWN_GRACE_MS: ({ defaultText }) => ({
-    path: 'shutdown.graceSeconds',
-    form: 'whole number of seconds',
-    fallback: `\`${defaultText.replace(/s$/, '')}\``,
-  }),
+const ownValues: Readonly<Record<string, string | null>> = {
+  POD_NAMESPACE: null,
+  HTTP_HOST: 'http.host',
+  HTTP_PORT: 'http.port',
+  SHUTDOWN_GRACE_MS: 'shutdown.graceSeconds',
 };
-
-const listenHost: OwnValue = () => ({ path: 'listenHost', form: 'text', fallback: '`0.0.0.0`' });
-
-/** A top-level value, with the same name in the chart's settings file. */
-const inFile: OwnValue = (setting) => ({
-  path: toFileKey(setting.env),
-  form: setting.type,
-  fallback: describeDefault(setting),
-});
-
-const inClientAuth =
-  (path: string, form?: string, fallback?: string): OwnValue =>
-  (setting) => ({
-    path: `clientAuth.${path}`,
-    form: form ?? setting.type,
-    fallback: fallback ?? describeDefault(setting),
-  });
 
 /** The lock manager's chart sets the names and the data folder of its nodes itself. */
 const lockmgrValues: typeof ownValues = {
-  CONFIG_FILE: () => null,
-  NODE_NAME: () => null,
-  LOCKMGR_PEERS: () => null,
-  DATA_FOLDER: () => null,
+  CONFIG_FILE: null,
+  NODE_NAME: null,
+  LOCKMGR_PEERS: null,
+  DATA_FOLDER: null,
   // One value for all pods would give all of them the same address.
-  ADVERTISED_ADDRESS: () => null,
-  HTTP_HOST: () => null,
-  GRPC_HOST: listenHost,
-  HTTP_PORT: () => ({ path: 'service.actuatorPort', form: portForm, fallback: '`8080`' }),
-  GRPC_PORT: () => ({ path: 'service.grpcPort', form: portForm, fallback: '`9090`' }),
-  REGION_ID: inFile,
-  REGION_PEERS: () => ({
-    path: 'region.peers',
-    form: 'list of `{regionId, host, port}`',
-    fallback: '`[]`',
-  }),
-  REGION_PORT: () => ({ path: 'service.regionPort', form: portForm, fallback: '`9091`' }),
-  SHUTDOWN_GRACE_MS: () => ({
-    path: 'shutdown.graceSeconds',
-    form: 'whole number of seconds',
-    fallback: '`10`',
-  }),
-  CLIENT_AUTH_MODE: inClientAuth('mode', '`audit`, `enforce`', '`enforce`'),
-  CLIENT_AUTH_KUBERNETES_URL: () => null,
-  CLIENT_AUTH_KUBERNETES_CA_FILE: () => null,
-  CLIENT_AUTH_KUBERNETES_TOKEN: () => null,
-  CLIENT_AUTH_OIDC_ISSUER: inClientAuth('oidc.issuer'),
-  CLIENT_AUTH_OIDC_AUDIENCE: inClientAuth('oidc.audience'),
-  CLIENT_AUTH_OIDC_TENANT_CLAIM: inClientAuth('oidc.tenantClaim'),
-  CLIENT_AUTH_SHARED_PREFIXES: inClientAuth('sharedPrefixes', '`{prefix: [tenant, …]}`'),
-  CLIENT_AUTH_READERS: inClientAuth('readers', 'list of tenants', '`[windlass]`'),
-  CLIENT_AUTH_SHARES: inClientAuth('shares', '`{tenant: percentage}`'),
-  CLIENT_AUTH_GLOBAL_TENANTS: inClientAuth('globalTenants'),
+  ADVERTISED_ADDRESS: null,
+  HTTP_HOST: 'listenHost',
+  GRPC_HOST: 'listenHost',
+  HTTP_PORT: 'service.actuatorPort',
+  GRPC_PORT: 'service.grpcPort',
+  REGION_ID: 'region.id',
+  REGION_PEERS: 'region.peers',
+  REGION_PORT: 'service.regionPort',
+  SHUTDOWN_GRACE_MS: 'shutdown.graceSeconds',
+  CLIENT_AUTH_MODE: 'clientAuth.mode',
+  CLIENT_AUTH_KUBERNETES_URL: null,
+  CLIENT_AUTH_KUBERNETES_CA_FILE: null,
+  CLIENT_AUTH_KUBERNETES_TOKEN: null,
+  CLIENT_AUTH_OIDC_ISSUER: 'clientAuth.oidc.issuer',
+  CLIENT_AUTH_OIDC_AUDIENCE: 'clientAuth.oidc.audience',
+  CLIENT_AUTH_OIDC_TENANT_CLAIM: 'clientAuth.oidc.tenantClaim',
+  CLIENT_AUTH_SHARED_PREFIXES: 'clientAuth.sharedPrefixes',
+  CLIENT_AUTH_READERS: 'clientAuth.readers',
+  CLIENT_AUTH_SHARES: 'clientAuth.shares',
+  CLIENT_AUTH_GLOBAL_TENANTS: 'clientAuth.globalTenants',
 };
-
-const inConsumer =
-  (path: string): OwnValue =>
-  (setting) => ({
-    path: `consumer.${path}`,
-    form: setting.type,
-    fallback: describeDefault(setting),
-  });
 
 /** The lease consumer's chart sets some values itself, and groups others under `consumer`. */
 const leaseConsumerValues: typeof ownValues = {
   ...ownValues,
-  STREAM_NAME: inConsumer('stream.name'),
-  INITIAL_SHARD_COUNT: inConsumer('stream.initialShardCount'),
-  ENABLE_DYNAMIC_MAX_LEASES: inConsumer('app.enableDynamicMaxLeases'),
-  WORKER_ID: () => null,
-  STATEFULSET_NAME: () => null,
-  STATEFULSET_NAMESPACE: () => null,
+  STREAM_NAME: 'consumer.stream.name',
+  INITIAL_SHARD_COUNT: 'consumer.stream.initialShardCount',
+  ENABLE_DYNAMIC_MAX_LEASES: 'consumer.app.enableDynamicMaxLeases',
+  WORKER_ID: null,
+  STATEFULSET_NAME: null,
+  STATEFULSET_NAMESPACE: null,
 };
 
-function findOwnValue(app: string, { env }: Setting<unknown>): OwnValue | undefined {
+function findOwnValue(app: string, { env }: Setting<unknown>): string | null | undefined {
   if (app === 'lease-consumer') return leaseConsumerValues[env];
   if (app !== 'lockmgr-node') return ownValues[env];
-  return /^(?:RAFT|LOCK)_/.test(env) ? inFile : lockmgrValues[env];
+  return /^(?:RAFT|LOCK)_/.test(env) ? toFileKey(env) : lockmgrValues[env];
 }
 
 /** The settings that an app's chart accepts, in the order of their definition. */
 export function chartValues(definition: SettingsDefinition<AnySettings>): readonly ChartValue[] {
   return Object.values(definition.settings).flatMap((setting) => {
-    const own = findOwnValue(definition.app, setting)?.(setting);
+    const own = findOwnValue(definition.app, setting);
     if (own === null) return [];
-    if (own !== undefined) return { ...own, setting, schema: null };
-    const fallback = describeDefault(setting);
+    if (own !== undefined) return { path: own, setting, schema: null };
     if (setting.secret) {
       const schema = { $ref: '#/definitions/secretSource' };
-      return { path: `secrets.${setting.env}`, setting, schema, form: secretForm, fallback };
+      return { path: `secrets.${setting.env}`, setting, schema };
     }
     if (setting.env.endsWith('_FILE') || setting.env === 'KUBECONFIG') {
-      const schema = { $ref: '#/definitions/source' };
-      return { path: `files.${setting.env}`, setting, schema, form: fileForm, fallback };
+      return { path: `files.${setting.env}`, setting, schema: { $ref: '#/definitions/source' } };
     }
     const schema: Json = JSON.parse(JSON.stringify(setting.schema ?? valueSchema(setting.type)));
-    return { path: `settings.${setting.env}`, setting, schema, form: setting.type, fallback };
+    return { path: `settings.${setting.env}`, setting, schema };
   });
 }
 
-/** The table for a chart's README. */
-export function chartTable(definition: SettingsDefinition<AnySettings>): string {
-  const rows = chartValues(definition).map(
-    ({ path, setting, form, fallback }) =>
-      `| \`${path}\` | ${form} | ${fallback} | ${setting.description} |`,
-  );
-  return ['| value | takes | default | what it does |', '|---|---|---|---|', ...rows, ''].join(
-    '\n',
-  );
+/** An app's rows in settings.md. They only name a chart's value if it is unusual. */
+export function toSettingRows(definition: SettingsDefinition<AnySettings>): readonly Row[] {
+  const values = chartValues(definition);
+  return Object.values(definition.settings).map((setting) => {
+    const value = values.find((each) => each.setting === setting);
+    const ownPath = value?.schema === null ? `\`${value.path}\`` : '';
+    const notes = value === undefined ? ['automatic'] : [ownPath, chartNotes[value.path]];
+    const note = notes.filter(Boolean).join(', ');
+    const type = (setting.secret ? 'secret' : setting.type)
+      .replace('whole number', 'integer')
+      .replace(/ from (\S+) to /, ' $1–')
+      .replace('`true` or `false`', 'boolean');
+    const absent = setting.absent.kind === 'required' ? 'required' : '';
+    return {
+      owner: definition.app,
+      name: `\`${setting.env}\``,
+      cells: [
+        value?.path.startsWith('files.') === true ? 'file' : type,
+        setting.defaultText === '' ? absent : `\`${setting.defaultText}\``,
+      ],
+      description: note === '' ? setting.description : `${setting.description} Chart: ${note}.`,
+    };
+  });
 }
 
 /** The schema with the settings of this definition. Null if it isn't the schema of a chart. */
@@ -214,11 +183,4 @@ function range(type: string): { readonly minimum?: number; readonly maximum?: nu
     ...(from === undefined ? {} : { minimum: Number(from) }),
     ...(to === undefined ? {} : { maximum: Number(to) }),
   };
-}
-
-function describeDefault(setting: Setting<unknown>): string {
-  const own = ownDefaults[setting.env];
-  if (own !== undefined) return own;
-  if (setting.defaultText !== '') return `\`${setting.defaultText}\``;
-  return setting.absent.kind === 'required' ? 'required' : 'optional';
 }

@@ -34,7 +34,7 @@ const checks: Readonly<Record<string, Check>> = {
     run: () => checkProtobuf(root),
   },
   settings: {
-    help: 'tables of settings in the READMEs of apps; --write updates them',
+    help: 'schemas of charts, and the generated reference; --write updates them',
     run: (args) => checkSettings(root, readSourceTree(root), args.includes('--write')),
   },
 };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { replaceTable } from './settings.ts';
 
-const opening = '<!-- settings -->';
-const closing = '<!-- /settings -->';
+const opening = '<!-- generated -->';
+const closing = '<!-- /generated -->';
 
 describe('replaceTable', () => {
   it('replaces the table between the marks, and keeps the rest', () => {

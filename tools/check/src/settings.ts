@@ -1,37 +1,33 @@
 /**
- * Checks that the documentation of an app's settings matches config.ts. READMEs of apps and charts
- * contain a table of the settings between two marks, and the schema of the chart contains the same
- * settings. For charts, see chart-settings.ts.
+ * Checks that the charts' schemas match each app's config.ts, and that the reference pages of
+ * settings, values and tables match their sources. Read next: chart-settings.ts, reference.ts.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import { type AnySettings, formatSettingsTable, type SettingsDefinition } from '@windlass/config';
+import type { AnySettings, SettingsDefinition } from '@windlass/config';
 import { getKind, Kind } from './boundaries/import-rules.ts';
-import { chartTable, updateSchema } from './chart-settings.ts';
+import { chartValues, toSettingRows, updateSchema } from './chart-settings.ts';
 import { type Finding, sortFindings } from './finding.ts';
 import { parseJson } from './json.ts';
+import { formatModels, formatSections, type Row, readValues } from './reference.ts';
 import type { SourceTree } from './source-tree.ts';
 import { type Project, readWorkspace } from './workspace.ts';
 
 type Definition = SettingsDefinition<AnySettings>;
 
-const openingMark = '<!-- settings -->';
-const closingMark = '<!-- /settings -->';
+const openingMark = '<!-- generated -->';
+const closingMark = '<!-- /generated -->';
 
-/**
- * Checks each app, and its chart if there is one. The single pod has the settings of four apps, and
- * refers to their tables, so only the schema of its chart is checked. With `write`, it updates the
- * files instead.
- */
+/** With `write`, it updates the files instead of reporting them. */
 export async function checkSettings(
   root: string,
   tree: SourceTree,
   write: boolean,
 ): Promise<readonly Finding[]> {
   const { projects } = readWorkspace(tree);
-  // The command line has options instead of settings. Its own test checks docs/cli.md.
+  // The command line has options instead of settings. Its own test checks docs/reference/cli.md.
   // The console's settings are those of the API.
   const apps = projects.filter(
     (each) => getKind(each) === Kind.App && !['apps/cli', 'apps/console'].includes(each.folder),
@@ -40,35 +36,34 @@ export async function checkSettings(
     return [{ path: 'apps', line: null, message: 'no apps found: nothing was checked' }];
   }
   const findings: Finding[] = [];
-  for (const app of apps) findings.push(...(await appFindings(root, app, write)));
-  for (const pod of projects.filter((project) => getKind(project) === Kind.SinglePod)) {
-    const definition = await loadDefinition(root, pod);
-    if (definition === null) findings.push(undefinedSettings(pod));
-    else findings.push(...schemaFindings(root, chartFolder(pod), definition, write));
+  const settings: Row[] = [];
+  const values = ['platform', 'migrations'].flatMap((chart) => readChartValues(tree, chart));
+  for (const app of [...apps, ...projects.filter((each) => getKind(each) === Kind.SinglePod)]) {
+    const definition = await loadDefinition(root, app);
+    if (definition === null) return [undefinedSettings(app)];
+    const chart = chartFolder(app);
+    findings.push(...schemaFindings(root, chart, definition, write));
+    // The single pod only has the settings of four other apps.
+    if (apps.includes(app)) settings.push(...toSettingRows(definition));
+    const listed = new Set(chartValues(definition).map(({ path }) => `\`${path}\``));
+    values.push(...readChartValues(tree, basename(chart)).filter(({ name }) => !listed.has(name)));
+  }
+  const pages = {
+    'reference/settings': formatSections(['setting', 'type', 'default', 'meaning'], settings),
+    'reference/values': formatSections(['value', 'default', 'meaning'], values),
+    schema: formatModels(tree),
+  };
+  for (const [page, table] of Object.entries(pages)) {
+    findings.push(...tableFindings(root, `docs/${page}.md`, table, write));
   }
   return sortFindings(findings);
 }
 
-async function appFindings(
-  root: string,
-  app: Project,
-  write: boolean,
-): Promise<readonly Finding[]> {
-  const definition = await loadDefinition(root, app);
-  if (definition === null) return [undefinedSettings(app)];
-  const own = tableFindings(
-    root,
-    `${app.folder}/README.md`,
-    formatSettingsTable(definition),
-    write,
-  );
-  const chart = chartFolder(app);
-  if (!existsSync(join(root, chart))) return own;
-  return [
-    ...own,
-    ...tableFindings(root, `${chart}/README.md`, chartTable(definition), write),
-    ...schemaFindings(root, chart, definition, write),
-  ];
+/** Without the values that the introduction of values.md explains. */
+function readChartValues(tree: SourceTree, chart: string): readonly Row[] {
+  const explained = /^`(?:settings|secrets|files|image\.repository)\b|\.\w+Override/;
+  const yaml = tree.get(`deploy/charts/${chart}/values.yaml`) ?? '';
+  return readValues(chart, yaml).filter(({ name }) => !explained.test(name));
 }
 
 function undefinedSettings({ folder }: Project): Finding {
@@ -121,8 +116,7 @@ function tableFindings(
     writeFileSync(file, outcome);
     return [];
   }
-  const message =
-    "has a table that doesn't match config.ts; run `npm run check settings -- --write`";
+  const message = 'is out of date; run `npm run check settings -- --write`';
   return [{ path, line: null, message }];
 }
 

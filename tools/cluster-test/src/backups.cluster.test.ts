@@ -32,7 +32,7 @@ import {
 } from './teams.test-support.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
 
-/** The limits of "What can be lost" in docs/databases.md. */
+/** The limits of "What can be lost" in docs/databases/backups.md. */
 const lossMsMax = { failover: 1_000, region: 6 * 60_000 };
 const warningMsMax = 6 * 60_000;
 const slowly = { timeout: 480_000, interval: 5_000 };
@@ -67,7 +67,8 @@ beforeAll(async () => {
     installPlugin(),
     createBucket([shopKey, blogKey, readOnlyKey]),
   ]);
-  for (const key of [shopKey, blogKey]) await createStore('docs/backups.md', key.folder, key);
+  for (const key of [shopKey, blogKey])
+    await createStore('docs/databases/backups.md', key.folder, key);
   [shop, blog] = await Promise.all([connectMember('shop-prod'), connectMember('blog-prod')]);
 });
 

@@ -159,7 +159,7 @@ describe('two replicas', { concurrent: true }, () => {
 
 it('names a missing permission, and continues when it is granted', async () => {
   const withoutDatabases = (release: string) =>
-    runDocumented('docs/separate-charts.md', 'install_app()', {
+    runDocumented('docs/operations/separate-charts.md', 'install_app()', {
       helm: {
         'windlass-api': ['--set=settings.ADMIN_USERS=admin'],
         [release]: ['--reuse-values', '--set=rbac.databases=false'],

@@ -34,7 +34,7 @@ const exampleDeadlineMs = 900_000;
 
 /**
  * Runs the one shell example of a document that contains `text`, and returns its output. The
- * variables `registry`, `version` and `charts` are set as in docs/install.md.
+ * variables `registry`, `version` and `charts` are set as in docs/getting-started/install.md.
  */
 export function runDocumented(
   document: string,
@@ -48,7 +48,8 @@ export function runDocumented(
     'nats.example.com': 'nats.dep-manager',
     ...options.replace,
   };
-  let script = findExample('docs/install.md', 'charts=oci:') + findExample(document, text);
+  let script =
+    findExample('docs/getting-started/install.md', 'charts=oci:') + findExample(document, text);
   for (const [from, to] of Object.entries(replacements)) script = script.replaceAll(from, () => to);
   const args = ['-euo', 'pipefail', '-c', `${wrapHelm(options.helm ?? {})}\n${script}`];
   return succeed('bash', args, { deadlineMs: exampleDeadlineMs });
@@ -107,21 +108,21 @@ export async function installServers(
 /** PostgreSQL and NATS in the namespace `dep-manager`, and the migrations. */
 export async function installTables(): Promise<void> {
   await installServers('postgres', 'nats');
-  await runDocumented('docs/separate-charts.md', 'windlass-migrations $charts');
+  await runDocumented('docs/operations/separate-charts.md', 'windlass-migrations $charts');
 }
 
 const admin = ['--set', 'settings.ADMIN_USERS=admin'];
 
 /** Also upgrades. Needs `installTables`. The user `admin` is an admin. */
 export async function installSinglePod(...args: readonly string[]): Promise<void> {
-  await runDocumented('docs/separate-charts.md', 'windlass $charts/windlass ', {
+  await runDocumented('docs/operations/separate-charts.md', 'windlass $charts/windlass ', {
     helm: { windlass: [...admin, ...args] },
   });
 }
 
 /** The four separate charts. Needs `installTables`. The user `admin` is an admin. */
 export async function installApps(): Promise<void> {
-  await runDocumented('docs/separate-charts.md', 'install_app()', {
+  await runDocumented('docs/operations/separate-charts.md', 'install_app()', {
     helm: { 'windlass-api': admin },
   });
 }

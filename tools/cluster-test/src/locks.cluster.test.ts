@@ -30,8 +30,8 @@ let windlass: Windlass;
 
 beforeAll(async () => {
   const installLocks = async () => {
-    await runDocumented('docs/separate-charts.md', 'install_region()');
-    await runDocumented('docs/separate-charts.md', 'lockmgr-regions');
+    await runDocumented('docs/operations/separate-charts.md', 'install_region()');
+    await runDocumented('docs/operations/separate-charts.md', 'lockmgr-regions');
     await Promise.all([east, west].map(rolledOut));
   };
   const installApi = async () => {
@@ -62,7 +62,9 @@ it('serves new clients before and after the new nodes are added', async () => {
     await kubectl('-n', 'windlass', 'rollout', 'status', 'deployment/windlass', podTimeout);
     await expectNodes(3);
 
-    await runWithCall('docs/regions.md', 'eu/lockmgr-0', { 'eu/lockmgr-0': 'us-east/lockmgr-3' });
+    await runWithCall('docs/locks/regions.md', 'eu/lockmgr-0', {
+      'eu/lockmgr-0': 'us-east/lockmgr-3',
+    });
     await poll(async () => {
       expect((await windlass.run('status')).stdout).toMatch(
         /lockmgr-3: Membership change is incomplete/,
@@ -189,8 +191,8 @@ async function runWithCall(
   await runDocumented(document, text, {
     replace: {
       'charts=oci:': `trap 'kill $! 2>/dev/null || true' EXIT\n${first}\ncharts=oci:`,
-      'pod/lockmgr-0 9090': `pod/lockmgr-0 ${port}:9090`,
-      'localhost:9090': `localhost:${port}`,
+      '19090:9090': `${port}:9090`,
+      '127.0.0.1:19090': `127.0.0.1:${port}`,
       ...replace,
     },
   });

@@ -28,7 +28,7 @@ installForTeams(
 
 beforeAll(async () => {
   [removePlugin] = await Promise.all([installPlugin(), createBucket([key])]);
-  await createStore('docs/backups.md', namespace, key);
+  await createStore('docs/databases/backups.md', namespace, key);
   shop = await connectMember(namespace);
 });
 

@@ -127,7 +127,7 @@ it('upgrades with a new migration, and leaves the servers running', async () => 
 
 it('finds its passwords and records after an uninstall', async () => {
   const before = await readRecords();
-  await runDocumented('docs/install.md', 'helm uninstall');
+  await runDocumented('docs/getting-started/install.md', 'helm uninstall');
   await kubectl(...own, 'wait', '--for=delete', 'pod/postgres-0', 'pod/nats-0', podTimeout);
   await install();
   expect(await readRecords()).toEqual(before);
@@ -162,11 +162,15 @@ function shell(script: string): Promise<string> {
 
 /** Also upgrades. Only the local port and the image differ from the printed notes. */
 async function install(...args: readonly string[]): Promise<void> {
-  const output = await runDocumented('docs/install.md', '$charts/windlass-platform', {
-    helm: {
-      windlass: [...serverImages, '--set=worker.settings.IGNORE_MISSING_METRICS=true', ...args],
+  const output = await runDocumented(
+    'docs/getting-started/install.md',
+    '$charts/windlass-platform',
+    {
+      helm: {
+        windlass: [...serverImages, '--set=worker.settings.IGNORE_MISSING_METRICS=true', ...args],
+      },
     },
-  });
+  );
   const [, notes = ''] = output.split('NOTES:\n');
   steps = notes.replaceAll('8000', String(port)).replace('nginx:1.27', images.nginx).split('\n\n');
 }

@@ -45,7 +45,7 @@ export function formatPodSchema(
   }
   return [
     `// Generated from the OpenAPI document of Kubernetes ${version} (Apache-2.0). Do not edit.\n`,
-    '// See docs/howto/add-a-pod-field.md.\n',
+    '// See docs/internals/add-a-pod-field.md.\n',
     `export const podSchema = {\n${types.toSorted().join('')}} as const;\n`,
   ].join('');
 }

@@ -276,9 +276,9 @@ function tableRows(markdown: string): string[] {
     .map((line) => line.split(/\s*\|\s*/).join('|'));
 }
 
-describe('docs/setup.md', () => {
+describe('docs/reference/make.md', () => {
   it('has an up-to-date table of settings', () => {
-    const text = readFileSync(join(repositoryDir, 'docs', 'setup.md'), 'utf8');
+    const text = readFileSync(join(repositoryDir, 'docs/reference/make.md'), 'utf8');
     const expected = tableRows(formatSettingsTable(stackSettings));
     const rows = tableRows(text);
     const begin = rows.indexOf(expected[0] ?? '');
@@ -289,7 +289,7 @@ describe('docs/setup.md', () => {
 describe('.env.example', () => {
   it('has the settings of the single pod, with their defaults', () => {
     const read = (path: string) => readFileSync(join(repositoryDir, path), 'utf8');
-    const rows = [...read('docs/single-pod.md').matchAll(/^\| `(\w+)` +\| `(\d+)`/gm)];
+    const rows = [...read('docs/operations/single-pod.md').matchAll(/^\| `(\w+)` +\| `(\d+)`/gm)];
     expect(rows).toHaveLength(3);
     for (const [, name, value] of rows)
       expect(read('.env.example')).toContain(`${name}=${value}\n`);

@@ -20,12 +20,12 @@ export async function findAdoptionWarning(
   const release = tool === Tool.Helm ? await findRelease(kube, live) : 'unknown';
   if (release === 'gone') return null;
   if (release === 'unknown') {
-    return `Windlass can't check whether ${title} still manages this Deployment. If it does, it can fail, undo your changes, or delete the Deployment. See docs/adopt.md.`;
+    return `Windlass can't check whether ${title} still manages this Deployment. If it does, it can fail, undo your changes, or delete the Deployment. See docs/deployments/adopt.md.`;
   }
   const exists = `The Helm release ${release.name} still exists`;
   return annotations['helm.sh/resource-policy'] === 'keep'
     ? `${exists}. If its chart still has this Deployment, the next helm upgrade fails or undoes your changes.`
-    : `${exists}. The next helm upgrade fails or undoes your changes, and helm uninstall deletes the Deployment. See docs/adopt.md to remove the release.`;
+    : `${exists}. The next helm upgrade fails or undoes your changes, and helm uninstall deletes the Deployment. See docs/deployments/adopt.md to remove the release.`;
 }
 
 async function findRelease(kube: KubeClient, { metadata }: Deployment) {

@@ -1,10 +1,12 @@
-/** Generates docs/cli.md from the help of all commands. */
+/** Generates docs/reference/cli.md from the help of all commands. */
 import type { Command } from 'commander';
 import { createProgram } from '../program/program.ts';
 
-const introduction = `# The command line
+const introduction = `# CLI reference
 
-This is the help of each command. [apps/cli](../apps/cli/README.md) explains how to install and configure \`windlass\`. In a checkout, it is \`tools/bin/windlass\`.
+This is the help of each command. [The guide](../getting-started/cli.md) explains how to install and configure \`windlass\`. In a checkout, it is \`tools/bin/windlass\`.
+
+\`--timeout\` is how long a command waits for its change, by default 15m. With \`--no-wait\`, it returns as soon as the change is accepted.
 
 This page is generated. After a change, run \`UPDATE=1 npx vitest run --project unit apps/cli\`.
 `;
@@ -25,8 +27,12 @@ function sections(command: Command, title: string): string[] {
     help += text;
   };
   command.configureOutput({ writeOut, getOutHelpWidth: () => 100 }).outputHelp();
-  // The common options are the same for every command, so list them only once.
-  const text = command.parent === null ? help : help.replace(/Common options:\n(?: .*\n)+\n?/, '');
+  // Options that many commands share are only explained once.
+  const own = help
+    .replaceAll(/Common options:\n(?: .*\n)+\n?|^.*display help for command\n/gm, '')
+    .replaceAll(/Options:\n(?! )\n?| +return as soon as the change is accepted$/gm, '')
+    .replace(/ +how long to wait for the change \(default: 15m\)$/m, '');
+  const text = command.parent === null ? help : own;
   return [
     `## ${title}\n\n\`\`\`text\n${text.trim()}\n\`\`\`\n`,
     ...command.commands.flatMap((each) => sections(each, `${title} ${each.name()}`)),

@@ -1,4 +1,4 @@
-/** A real OpenID Connect provider, set up as docs/authentication.md says. */
+/** A real OpenID Connect provider, set up as docs/operations/authentication.md says. */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,28 +1,38 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { status } from '@grpc/grpc-js';
-import { LockCode } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import { lockStatuses } from './lock-failure.ts';
 
-const document = readFileSync(new URL('../../../../docs/locks.md', import.meta.url), 'utf8');
+const root = new URL('../../../../', import.meta.url);
 
-/** `SessionExpired` → `SESSION_EXPIRED`, as in lock.proto. */
-function named(code: string): string {
-  return code.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => `_${letter}`).toUpperCase();
+/** Each match of `pattern` in a .proto file, after the comment above it. */
+function readCommented(name: string, pattern: RegExp): readonly (readonly string[])[] {
+  const proto = readFileSync(new URL(`proto/windlass/lock/v1/${name}.proto`, root), 'utf8');
+  return [...proto.matchAll(new RegExp(`^((?: +//.*\\n)*) +${pattern.source}`, 'gm'))].map(
+    ([, comment = '', ...groups]) => [comment.replaceAll(/\s+\/\//g, '').trim(), ...groups],
+  );
 }
 
-it('docs/locks.md lists every code with its status, in order', () => {
-  const [, table = ''] = document.split('<!-- lock codes -->');
-  const [rows = ''] = table.split('<!-- /lock codes -->');
-  const shown = [...rows.matchAll(/^\| `(\w+)` +\| `(\w+)` +\| \S/gm)].map(([, code, name]) => [
-    code,
-    name,
-  ]);
-  const expected = Object.entries(LockCode).map(([code, value]) => [
-    named(code),
-    status[lockStatuses[value]],
-  ]);
-  expect(shown).toEqual(expected);
+it('docs/reference/grpc.md lists all calls and codes (UPDATE=1 rewrites its rows)', () => {
+  const calls = ['lock', 'cluster'].map((name) =>
+    readCommented(name, /rpc (\w+)/).map(
+      ([text = '', call]) => `| \`${call}\` | ${text.replaceAll(/^\w+ |\.(?: .*)?$/g, '')} |\n`,
+    ),
+  );
+  const statuses = new Map(Object.entries(lockStatuses).map(([code, to]) => [code, status[to]]));
+  const codes = readCommented('lock', /LOCK_CODE_(\w+) = (\d+)/).map(
+    ([text, name, code = '']) => `| \`${name}\` | \`${statuses.get(code)}\` | ${text} |\n`,
+  );
+  expect(codes).toHaveLength(statuses.size);
+  const file = new URL('docs/reference/grpc.md', root);
+  const tables = [...calls, codes].map((rows) => rows.join(''));
+  const page = readFileSync(file, 'utf8').replaceAll(
+    /(?:^\| `.*\n)+/gm,
+    () => tables.shift() ?? '',
+  );
+  expect(tables).toEqual([]);
+  if (process.env['UPDATE'] === '1' && process.env['CI'] === undefined) writeFileSync(file, page);
+  expect(readFileSync(file, 'utf8')).toBe(page);
 });
 
 it('no code has a status that gRPC itself uses for interrupted calls', () => {

@@ -7,7 +7,7 @@ import { LockCode } from '@windlass/lock-wire';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
 
 /**
- * The gRPC status for each LockCode. docs/locks.md has the same table, and a test compares them.
+ * The gRPC status for each LockCode. docs/reference/grpc.md is generated from it.
  *
  * None is DEADLINE_EXCEEDED or CANCELLED: gRPC itself uses these if a call's outcome is unknown.
  */

@@ -1,7 +1,7 @@
 /**
  * Recovery commands for a global group that has lost its quorum: start empty, or from a backup.
  * Both wait until the old group's locks have expired. The node loads the new state at its next
- * start. See docs/regions.md.
+ * start. See docs/locks/regions.md.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result, systemClock } from '@windlass/base';

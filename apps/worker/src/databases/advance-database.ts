@@ -10,8 +10,8 @@
  * A check never waits for the operator, and keeps nothing in memory. The next change in the cluster
  * starts the next check, on any worker.
  *
- * Usually, `nextStep` decides when an operation is finished. The worker's README lists all other
- * cases, under "How an operation finishes".
+ * Usually, `nextStep` decides when an operation is finished. The other cases are in check-write.ts,
+ * adoption.ts, apply.ts, restore.ts, marks.ts, record.ts and the store's lease-database.ts.
  */
 
 import { formatNames, namespaceDeletedReason, shortName } from '@windlass/base';

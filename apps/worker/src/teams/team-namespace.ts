@@ -1,4 +1,4 @@
-/** Reads a namespace's team from its label and annotations. Pure. Read next: docs/teams.md. */
+/** Reads a namespace's team from its label and annotations. Pure. Read next: docs/operations/teams.md. */
 import { parseNameList } from '@windlass/base';
 import type { ObjectMeta } from '@windlass/kube';
 import type { TeamNamespace } from '@windlass/postgres';

@@ -1,7 +1,7 @@
 /**
  * Applies the operations of sessions. A repeat changes no lock, however late it arrives: a session
  * remembers its highest sequence, and each hold and waiter that of its acquire. README.md has the
- * table of all cases.
+ * rules for all cases.
  */
 import { unreachable } from '@windlass/base';
 import {

@@ -5,7 +5,7 @@ import * as proto from '@windlass/proto/lock/v1';
 import { acquire, cancel, close, noMetadata, release, setMetadata } from './operations.ts';
 import { LockMode, LockScope, type Operation, OperationKind } from './types.ts';
 
-/** The operation must be valid: see `validateOperation`. Literals are faster than `create` (ADR 0015). */
+/** The operation must be valid: see `validateOperation`. Literals are faster than `create` (ADR 0028). */
 export function toOperationMessage(operation: Operation): proto.Operation {
   const sequence = BigInt(operation.sequence);
   return { $typeName: proto.OperationSchema.typeName, sequence, kind: toKind(operation) };

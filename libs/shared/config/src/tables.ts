@@ -1,4 +1,4 @@
-/** Formats settings for `--help` and for the tables in READMEs. */
+/** Formats settings for `--help` and for the documentation. */
 import type { SettingsDefinition } from './definition.ts';
 import type { AnySettings, Setting } from './setting.ts';
 import { configFileVariable, toFileKey } from './settings-file.ts';
@@ -33,7 +33,7 @@ function describeSources({ settings }: SettingsDefinition<AnySettings>): string 
 They can also come from the YAML file in ${configFileVariable}, where LOG_LEVEL is ${example}. Environment variables override it.`;
 }
 
-/** The settings as a Markdown table. A check compares it with the copy in the README. */
+/** The settings as a Markdown table. A test compares it with the documentation. */
 export function formatSettingsTable(definition: SettingsDefinition<AnySettings>): string {
   const rows = Object.values(definition.settings).map((setting) => {
     const name = setting.secret

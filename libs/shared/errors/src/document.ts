@@ -1,8 +1,8 @@
-/** Generates docs/errors.md from the registry. A test checks that it is up to date. */
+/** Generates docs/reference/errors.md from the registry. A test checks that it is up to date. */
 import { ExitCode } from './exit-codes.ts';
 import { type ErrorEntry, errorRegistry } from './registry.ts';
 
-/** The Markdown of docs/errors.md. */
+/** The Markdown of docs/reference/errors.md. */
 export function renderErrorsDocument(): string {
   return `# Errors
 

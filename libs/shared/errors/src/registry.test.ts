@@ -59,9 +59,9 @@ function unaligned(text: string): string {
     .trimEnd();
 }
 
-describe('docs/errors.md', () => {
+describe('docs/reference/errors.md', () => {
   it('is up to date with the registry', () => {
-    const file = new URL('../../../../docs/errors.md', import.meta.url);
+    const file = new URL('../../../../docs/reference/errors.md', import.meta.url);
     const isUpdate = process.env['UPDATE'] === '1' && process.env['CI'] === undefined;
     if (isUpdate) writeFileSync(file, renderErrorsDocument());
     expect(unaligned(readFileSync(file, 'utf8'))).toBe(unaligned(renderErrorsDocument()));

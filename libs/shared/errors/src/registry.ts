@@ -1,5 +1,5 @@
 /**
- * The registry of all errors. HTTP responses, gRPC statuses, exit codes and docs/errors.md are all
+ * The registry of all errors. HTTP responses, gRPC statuses, exit codes and docs/reference/errors.md are all
  * derived from it. Read next: windlass-error.ts, problem.ts.
  *
  * Codes are part of the public interface. You can add one, but never rename it or change its

@@ -1,6 +1,6 @@
 /**
  * A copy of the namespaces that belong to teams. Workers write it and the API reads it, so the API
- * knows the teams during an outage of the cluster. Read next: docs/teams.md.
+ * knows the teams during an outage of the cluster. Read next: docs/operations/teams.md.
  */
 import { bindAll } from './bind.ts';
 import type { Postgres } from './connect.ts';

@@ -10,7 +10,7 @@ const typescriptDeadlineMs = 90_000;
 
 const root = new URL('../../../../', import.meta.url);
 
-/** The shell examples of a document, such as `docs/api.md`. */
+/** The shell examples of a document, such as `docs/deployments/api.md`. */
 export function shellExamples(document: string): readonly string[] {
   return readExamples(document, 'sh');
 }

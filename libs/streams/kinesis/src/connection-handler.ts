@@ -3,7 +3,7 @@
  * HTTP/2. Without TLS, they use HTTP/1.1, because the local stand-in for Kinesis needs it.
  *
  * Each subscription has its own HTTP/2 session, because the SDK creates one for each event stream.
- * So a dead or slow connection affects only one shard. See docs/design-decisions/0024.
+ * So a dead or slow connection affects only one shard.
  */
 import { Agent as HttpAgent } from 'node:http';
 import { NodeHttp2Handler, NodeHttpHandler } from '@smithy/node-http-handler';

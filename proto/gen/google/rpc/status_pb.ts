@@ -59,7 +59,7 @@ export const StatusSchema: GenMessage<Status> = /*@__PURE__*/
  */
 export type ErrorInfo = Message<"google.rpc.ErrorInfo"> & {
   /**
-   * An error code from docs/errors.md.
+   * An error code from docs/reference/errors.md.
    *
    * @generated from field: string reason = 1;
    */

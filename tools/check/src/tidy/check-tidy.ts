@@ -1,7 +1,9 @@
 /** Checks file lengths, leftover task markers, hosts, paths and READMEs. */
+
 import { type Finding, sortFindings } from '../finding.ts';
 import { isGenerated, type SourceTree } from '../source-tree.ts';
 import { readWorkspace } from '../workspace.ts';
+import { documentFindings } from './documents.ts';
 import {
   lengthFindings,
   readmeFindings,
@@ -13,7 +15,11 @@ import { namedCommandFindings } from './named-commands.ts';
 import { namedFileFindings } from './named-files.ts';
 
 /** Package managers write these files. */
-const lockFiles: ReadonlySet<string> = new Set(['package-lock.json', 'tools/infra/go.sum']);
+const lockFiles: ReadonlySet<string> = new Set([
+  'package-lock.json',
+  'docs/site/package-lock.json',
+  'tools/infra/go.sum',
+]);
 
 /** Files that break the rules on purpose. */
 const fixtureFolder = 'tools/check/fixtures/';
@@ -24,6 +30,7 @@ export function checkTidy(tree: SourceTree): readonly Finding[] {
     ([path]) => !lockFiles.has(path) && !path.startsWith(fixtureFolder) && !isGenerated(path),
   );
   return sortFindings([
+    ...documentFindings(tree),
     ...namedFileFindings(new Map(files)),
     ...namedCommandFindings(tree, workspace),
     ...files.flatMap(([path, text]) => [

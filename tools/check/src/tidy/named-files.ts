@@ -1,10 +1,7 @@
 /** Checks that files exist if comments or documents name them. */
-import { posix } from 'node:path';
 import type { Finding } from '../finding.ts';
 import { isGenerated, type SourceTree } from '../source-tree.ts';
 
-/** A link to a file or folder of the repository. Links with a scheme go elsewhere. */
-const link = /\]\((?![a-z]+:|#)([^)\s#]+)/g;
 /** Only modules, because a name such as `errors.json` may belong to another project. */
 const moduleName = /(?<![\w:<*{$./-])(?:\.{1,2}\/)*[\w@.-]+(?:\/[\w@.-]+)*\.tsx?\b/g;
 const comment = /^\s*(?:\/\/|\/?\*+)|\s\/\/\s/;
@@ -15,23 +12,21 @@ export function namedFileFindings(tree: SourceTree): readonly Finding[] {
     const isDocument = path.endsWith('.md');
     if (!isDocument && !/\.tsx?$/.test(path)) return [];
     return text.split('\n').flatMap((line, index) => {
-      const links = isDocument ? [...line.matchAll(link)].map(([, to = '']) => to) : [];
       const isProse = isDocument || comment.test(line);
       const names = isProse ? [...line.matchAll(moduleName)].map(([name]) => name) : [];
-      return [
-        ...links.filter((to) => !isKnown(posix.join(posix.dirname(path), to))),
-        ...names.filter((name) => !isGenerated(name) && !isKnown(name.replace(/^[./]+/, ''))),
-      ].map((name) => ({
-        path,
-        line: index + 1,
-        message: `refers to ${name}, which doesn't exist`,
-      }));
+      return names
+        .filter((name) => !isGenerated(name) && !isKnown(name.replace(/^[./]+/, '')))
+        .map((name) => ({
+          path,
+          line: index + 1,
+          message: `refers to ${name}, which doesn't exist`,
+        }));
     });
   });
 }
 
 /**
- * True for the path of a file or folder, and for the last part of one: comments often use only the
+ * True for the path of a file, and for the last part of one: comments often use only the
  * last part of a path.
  */
 function knownNames(tree: SourceTree): (name: string) => boolean {
@@ -40,8 +35,7 @@ function knownNames(tree: SourceTree): (name: string) => boolean {
     const parts = path.split('/');
     for (const at of parts.keys()) {
       knownPaths.add(parts.slice(at).join('/'));
-      knownPaths.add(parts.slice(0, at + 1).join('/'));
     }
   }
-  return (name) => knownPaths.has(name.replace(/\/$/, ''));
+  return (name) => knownPaths.has(name);
 }

@@ -13,7 +13,7 @@ const changelog = `# Changelog
 
 ### Locks
 
-- Faster, see [locks.md](docs/locks.md).
+- Faster, see [locks.md](docs/locks/README.md).
 
 ## 0.1.1
 

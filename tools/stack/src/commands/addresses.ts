@@ -38,7 +38,9 @@ function userRows(plan: StackPlan): string[][] {
       'users',
       `any name in WINDLASS_USER or X-User-ID, with groups in X-User-Groups; admins: ${admins}`,
     ],
-    ...(plan.kubernetes.kind === 'own' ? [['teams', `${teams}; see docs/teams.md`]] : []),
+    ...(plan.kubernetes.kind === 'own'
+      ? [['teams', `${teams}; see docs/operations/teams.md`]]
+      : []),
   ];
 }
 

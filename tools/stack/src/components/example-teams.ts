@@ -1,4 +1,4 @@
-/** Two teams in the stack's own cluster, to try what docs/teams.md describes. */
+/** Two teams in the stack's own cluster, to try what docs/operations/teams.md describes. */
 import { kubectl } from '../kubectl.ts';
 import { getLogFile, type StackFolder } from '../state/folder.ts';
 import type { Component } from '../supervisor/component.ts';

@@ -1,6 +1,6 @@
 /**
  * The setting JWT_ISSUERS, modelled on Kubernetes' AuthenticationConfiguration.
- * docs/authentication.md explains its fields. Read next: jwt-mode.ts.
+ * docs/operations/authentication.md explains its fields. Read next: jwt-mode.ts.
  */
 import { fail, ok, type Result } from '@windlass/base';
 import { isSecureUrl } from '@windlass/proxy';

@@ -1,6 +1,6 @@
 /**
  * A proxy can serve the API below a path, such as /windlass/, which the API never sees. So all links
- * and redirects are relative to the request (docs/design-decisions/0052-relative-urls.md).
+ * and redirects are relative to the request.
  */
 import type { FastifyRequest } from 'fastify';
 

@@ -1,4 +1,4 @@
-/** The endpoints of databases. To add one, see docs/howto/add-an-endpoint.md. */
+/** The endpoints of databases. To add one, see docs/internals/add-an-endpoint.md. */
 import { databaseAdoptionRoutes } from './adoption.ts';
 import { changeDatabaseRoutes } from './change.ts';
 import { createDatabaseRoutes } from './create.ts';

@@ -1,4 +1,4 @@
-/** The endpoints of deployments. To add one, see docs/howto/add-an-endpoint.md. */
+/** The endpoints of deployments. To add one, see docs/internals/add-an-endpoint.md. */
 import { adoptionRoutes } from './adoption.ts';
 import { changeDeploymentRoutes } from './change.ts';
 import { createDeploymentRoutes } from './create.ts';

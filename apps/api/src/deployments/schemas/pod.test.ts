@@ -65,7 +65,7 @@ it('takes null at every level of a patch', async () => {
   expect(await send('Patch', patch)).toMatchObject({ spec: patch });
 });
 
-it('gives each name one meaning (see docs/howto/add-a-pod-field.md)', () => {
+it('gives each name one meaning (see docs/internals/add-a-pod-field.md)', () => {
   const { PodSpec, Container, Volume, VolumeMount } = podSchema;
   const listShared = (left: object, right: object) =>
     Object.keys(left).filter((name) => name in right);

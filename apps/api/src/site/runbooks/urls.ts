@@ -3,8 +3,8 @@
 export const indexUrl = '/runbooks/';
 
 /**
- * `/runbooks/quota` for `runbooks/quota.md`, and `/runbooks/docs/api` for `api.md`. A README has the
- * address of its folder.
+ * `/runbooks/quota` for `runbooks/quota.md`, and `/runbooks/docs/setup` for `setup.md`. A README has
+ * the address of its folder.
  *
  * @param file a document or a folder, relative to docs/
  */

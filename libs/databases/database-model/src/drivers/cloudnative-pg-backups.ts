@@ -58,7 +58,7 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
     const writesSchedule = isCreation(type) || type === OperationType.ScheduleBackups;
     if (!writesSchedule || { ...spec, ...change }.backupSchedule === null) return [];
     const name = (resource && findArchive(resource))?.store ?? defaultStoreName;
-    const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see docs/backups.md).`;
+    const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see docs/databases/backups.md).`;
     const noPlugin =
       'Backups require the Barman Cloud plugin, which is not installed in the cluster.';
     return [

@@ -1,4 +1,4 @@
-/** All drivers. To add an engine, see docs/howto/add-a-database-engine.md. */
+/** All drivers. To add an engine, see docs/internals/add-a-database-engine.md. */
 import { required } from '@windlass/base';
 import { OperationType } from '../spec/operations.ts';
 import { type Adopted, Engine, type Operator } from '../spec/types.ts';

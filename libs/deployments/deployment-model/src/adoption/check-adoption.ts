@@ -135,6 +135,6 @@ function findConflict(
   if (tool === null || tool === from) return null;
   return (
     `is managed by ${toolTitles[tool]}, which would undo changes. ` +
-    `Release it from there without deleting it (see docs/adopt.md), then add --from ${tool} (in the API, "from": "${tool}").`
+    `Release it from there without deleting it (see docs/deployments/adopt.md), then add --from ${tool} (in the API, "from": "${tool}").`
   );
 }

@@ -1,4 +1,4 @@
-/** The table of the objects that belong to a Deployment. plan-dependents.ts plans them. See ADR 0066. */
+/** The table of the objects that belong to a Deployment. plan-dependents.ts plans them. See ADR 0062. */
 
 import { split } from '../pod/fields.ts';
 import type { DeploymentSpec } from '../spec/index.ts';

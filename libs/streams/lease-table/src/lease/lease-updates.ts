@@ -1,6 +1,6 @@
 /**
  * All writes of a lease as data: the changes and their conditions. These conditions guarantee "at
- * most one accepted owner per lease and counter". README.md has a table of them.
+ * most one accepted owner per lease and counter".
  * kcl-writes.slow.test.ts compares the requests with those of KCL.
  *
  * `lease` is always the lease as the caller last saw it.

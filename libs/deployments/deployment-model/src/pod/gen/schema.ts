@@ -1,5 +1,5 @@
 // Generated from the OpenAPI document of Kubernetes v1.36.3 (Apache-2.0). Do not edit.
-// See docs/howto/add-a-pod-field.md.
+// See docs/internals/add-a-pod-field.md.
 export const podSchema = {
   AWSElasticBlockStoreVolumeSource: { type: "object", additionalProperties: false, required: ["volumeID"], properties: {
     fsType: {"type":"string","description":"fsType is the filesystem type of the volume that you want to mount."},

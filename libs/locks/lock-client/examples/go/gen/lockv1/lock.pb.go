@@ -11,11 +11,11 @@
 // unary calls, and in batches, as frames of the Session stream.
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
-// the code of a result. docs/locks.md has a table of both.
+// the code of a result. docs/reference/grpc.md has a table of both.
 //
 // If the lock manager authenticates its clients, send a token with each call, in the metadata
 // `authorization: Bearer <token>`. Streams and waiting calls end with UNAVAILABLE when their token
-// expires: retry with a new one. See docs/lock-tenants.md.
+// expires: retry with a new one. See docs/locks/tenants.md.
 
 package lockv1
 
