@@ -89,7 +89,8 @@ async function findSnapshot(
 ) {
   const reason = `${database.operator} can only restore a backup`;
   if (time !== undefined) throw toInvalid('restore.time', `must be left out: ${reason}`);
-  if (name === undefined) throw toInvalid('restore.backup', `is required: ${reason}`);
+  if (name === undefined)
+    throw toInvalid('restore.backup', `is required besides the new database's name: ${reason}`);
   const backup = await requireBackup(requireKube(deps.kube), database, name);
   const updates = await deps.databases.listOperations(
     toScope(caller),

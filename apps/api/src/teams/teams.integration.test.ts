@@ -93,6 +93,8 @@ it("lists the caller's namespaces in a rejection", async () => {
   const body = { identifier: 'lost', namespace: 'other', image: 'nginx:1.27' };
   const { errors } = (await api.call('ada', 'POST', createPath, { body })).body;
   expect(errors[0].message).toMatch(/allowed namespaces \(shop, default, .*\), not other/);
+  const forAdmin = (await api.call('root', 'POST', createPath, { body })).body;
+  expect(forAdmin.errors[0].message).toContain('allowed namespaces (blog, shop, ');
 });
 
 it("allows any Secret or service account only in a team's namespace, even in updates", async () => {

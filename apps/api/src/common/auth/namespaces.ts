@@ -29,12 +29,12 @@ export function createAdoptionAdmission(policy: SafetyPolicy): AdoptionAdmission
 
 /** What the policy must know about a namespace and the caller. Part of every `PolicyContext`. */
 export function buildNamespaceContext(caller: Caller, namespace: string): NamespaceContext {
-  const { own, find } = caller.teams;
+  const { own, all, find } = caller.teams;
   const found = find(namespace);
   const isOpen = caller.role === 'admin' || own.includes(namespace);
   return {
     namespace,
     team: found === null ? null : { isOpen, hosts: found.hosts },
-    callerNamespaces: own,
+    callerNamespaces: caller.role === 'admin' ? all : own,
   };
 }

@@ -7,7 +7,7 @@ export type NamespaceContext = {
   readonly namespace: string;
   /** Null for a namespace without a team. `isOpen`: the caller is a member or an admin. */
   readonly team: { readonly isOpen: boolean; readonly hosts: readonly string[] } | null;
-  /** The namespaces of the caller's teams, which a rejection lists. */
+  /** The team namespaces that the caller may use, which a rejection lists. */
   readonly callerNamespaces?: readonly string[];
 };
 
