@@ -51,7 +51,7 @@ export function runDocumented(
   let script =
     findExample('docs/getting-started/install.md', 'charts=oci:') + findExample(document, text);
   for (const [from, to] of Object.entries(replacements)) script = script.replaceAll(from, () => to);
-  const args = ['-euo', 'pipefail', '-c', `${wrapHelm(options.helm ?? {})}\n${script}`];
+  const args = ['--norc', '-euo', 'pipefail', '-c', `${wrapHelm(options.helm ?? {})}\n${script}`];
   return succeed('bash', args, { deadlineMs: exampleDeadlineMs });
 }
 

@@ -157,7 +157,7 @@ it('also installs and upgrades with `helm template`, under other names', async (
 
 function shell(script: string): Promise<string> {
   const options = { env, cwd: folder.path, deadlineMs: commandDeadlineMs };
-  return succeed('bash', ['-euo', 'pipefail', '-c', script], options);
+  return succeed('bash', ['--norc', '-euo', 'pipefail', '-c', script], options);
 }
 
 /** Also upgrades. Only the local port and the image differ from the printed notes. */
