@@ -10,11 +10,10 @@ import { library, lockPlan, openLockSide } from '../parts/lock-side.ts';
 import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { alternate, compare } from '../parts/rounds.ts';
-import { startLocks, toLockServers } from '../parts/windlass-locks.ts';
+import { chartEnv, startLocks, toLockServers } from '../parts/windlass-locks.ts';
 
 /** The chart's default limits. They must fit into the chart's default memory. */
 const held = { regional: 500_000, global: 100_000 };
-const chartOptions = '--max-semi-space-size=2 --max-old-space-size=352';
 const ttlMs = 60_000;
 const sizes = { east: 3, south: 1, west: 1 };
 
@@ -25,7 +24,7 @@ export async function benchCost(): Promise<void> {
 
 async function measureRates(): Promise<void> {
   await using servers = await startLocks();
-  await using regions = await startRegions({ sizes });
+  await using regions = await startRegions({ sizes, env: chartEnv });
   await using alone = openLockSide(servers, library, usualLoad);
   await using idle = openLockSide(toLockServers(regions.clusters.east), library, usualLoad);
   const rates = await alternate({ alone: alone.turn, idle: idle.turn }, lockPlan);
@@ -33,7 +32,7 @@ async function measureRates(): Promise<void> {
 }
 
 async function measureMemory(): Promise<void> {
-  await using regions = await startRegions({ sizes, env: { NODE_OPTIONS: chartOptions } });
+  await using regions = await startRegions({ sizes, env: chartEnv });
   const { east } = regions.clusters;
   const holders = [
     await takeLocks(east.addresses, held.regional, { ttlMs }),
