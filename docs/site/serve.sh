@@ -17,8 +17,6 @@ if ! cmp -s "$own/package-lock.json" installed.json; then
   npm ci --prefix . --ignore-scripts --no-audit --no-fund
   cp package-lock.json installed.json
 fi
-# Otherwise, Vite would read the repository's tsconfig.json.
-echo '{}' >tsconfig.json
 cp "$own/config.mjs" pages/.vitepress
 cp "$own/theme.mjs" pages/.vitepress/theme/index.mjs
 cp node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js pages/public
