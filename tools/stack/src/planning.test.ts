@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatSettingsTable, parseSettings } from '@windlass/config';
+import { parseSettings } from '@windlass/config';
 import { freePorts } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import {
@@ -279,7 +279,13 @@ function tableRows(markdown: string): string[] {
 describe('docs/reference/make.md', () => {
   it('has an up-to-date table of settings', () => {
     const text = readFileSync(join(repositoryDir, 'docs/reference/make.md'), 'utf8');
-    const expected = tableRows(formatSettingsTable(stackSettings));
+    const settings = Object.values(stackSettings.settings).map((each) => {
+      const name = each.secret ? `\`${each.env}\`, \`${each.env}_FILE\`` : `\`${each.env}\``;
+      const absent = each.absent.kind === 'required' ? 'required' : 'optional';
+      const fallback = each.defaultText === '' ? absent : `\`${each.defaultText}\``;
+      return `|${name}|${each.type}|${fallback}|${each.description}|`;
+    });
+    const expected = ['|variable|value|default|what it does|', ...settings];
     const rows = tableRows(text);
     const begin = rows.indexOf(expected[0] ?? '');
     expect(rows.slice(begin, begin + expected.length)).toEqual(expected);

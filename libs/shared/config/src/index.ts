@@ -21,4 +21,3 @@ export { parseSettings } from './parse.ts';
 export { followSecretFiles, overrideSettings } from './rotation.ts';
 export { type AnySettings, type Setting, type SettingValues, setting } from './setting.ts';
 export { toFileKey } from './settings-file.ts';
-export { formatSettingsTable } from './tables.ts';

@@ -11,7 +11,6 @@ import {
 } from './groups.ts';
 import { resolveSettings } from './load.ts';
 import { parseSettings } from './parse.ts';
-import { formatSettingsTable } from './tables.ts';
 
 const definition = defineSettings('demo', 'Shows settings.', {
   ...httpSettings({ port: 8000 }),
@@ -116,16 +115,5 @@ describe('the shared groups', () => {
 
   it('listen on this machine only, by default', () => {
     expect(definition.settings.httpHost.defaultText).toBe('127.0.0.1');
-  });
-});
-
-describe('formatSettingsTable', () => {
-  it('has one row per setting, with the file of a secret', () => {
-    const table = formatSettingsTable(definition);
-    const rows = table.trimEnd().split('\n');
-    expect(rows).toHaveLength(2 + Object.keys(definition.settings).length);
-    expect(rows.every((row) => row.split('|').length === 6)).toBe(true);
-    expect(table).toContain('| `DATABASE_URL`, `DATABASE_URL_FILE` | ');
-    expect(table).toContain('| `HTTP_PORT` | whole number from 0 to 65535 | `8000` | ');
   });
 });

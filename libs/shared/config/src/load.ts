@@ -1,10 +1,10 @@
 /** The first step of an app: reads the settings, prints the help, or exits with an error. */
 import { fail, formatCount, ok, type Result } from '@windlass/base';
 import type { SettingProblem, SettingsDefinition } from './definition.ts';
+import { formatSettingsHelp } from './help.ts';
 import { type Environment, findSecretFiles, parseSettings } from './parse.ts';
 import { secretFiles } from './rotation.ts';
 import type { AnySettings, SettingValues } from './setting.ts';
-import { formatSettingsHelp } from './tables.ts';
 
 /** What to print, and the exit code. */
 export type Exit = {

@@ -1,4 +1,4 @@
-/** Formats settings for `--help` and for the documentation. */
+/** Formats settings for `--help`. */
 import type { SettingsDefinition } from './definition.ts';
 import type { AnySettings, Setting } from './setting.ts';
 import { configFileVariable, toFileKey } from './settings-file.ts';
@@ -31,21 +31,6 @@ function describeSources({ settings }: SettingsDefinition<AnySettings>): string 
   const example = toFileKey('LOG_LEVEL');
   return `${environment}
 They can also come from the YAML file in ${configFileVariable}, where LOG_LEVEL is ${example}. Environment variables override it.`;
-}
-
-/** The settings as a Markdown table. A test compares it with the documentation. */
-export function formatSettingsTable(definition: SettingsDefinition<AnySettings>): string {
-  const rows = Object.values(definition.settings).map((setting) => {
-    const name = setting.secret
-      ? `\`${setting.env}\`, \`${setting.env}_FILE\``
-      : `\`${setting.env}\``;
-    const fallback =
-      setting.defaultText === '' ? describePresence(setting) : `\`${setting.defaultText}\``;
-    return `| ${name} | ${setting.type} | ${fallback} | ${setting.description} |`;
-  });
-  return ['| variable | value | default | what it does |', '|---|---|---|---|', ...rows, ''].join(
-    '\n',
-  );
 }
 
 function describePresence(setting: Setting<unknown>): string {
