@@ -108,6 +108,8 @@ function createFastify(options: HttpServerOptions, limits: HttpLimits): FastifyI
     logger: false,
     trustProxy: options.trustProxy ?? false,
     bodyLimit: limits.bodyBytesMax,
+    // With little CPU, a start can exceed the default of 10 s.
+    pluginTimeout: 120_000,
     connectionTimeout: limits.idleTimeoutMs,
     requestTimeout: limits.requestTimeoutMs,
     keepAliveTimeout: limits.keepAliveTimeoutMs,
