@@ -54,9 +54,9 @@ const lacksServer =
   (postgres === 'debian' && isMissing('postgresql-15')) ||
   (postgres === 'pgbouncer' && isMissing('postgresql-15', 'pgbouncer'));
 
-/** These files take a minute or more. If one of them started late, the run would wait for it alone. */
+/** The longest files of each level. If one of them started late, the run would wait for it alone. */
 const longestTests =
-  /\/(?:console|two-groups|region-changes|region-faults|fan-out-reader|outages|examples|rules|apps|databases)\.slow/;
+  /\/(?:console|two-groups|region-changes|region-faults|fan-out-reader|outages|examples|rules|apps|databases)\.slow|\/crash\.integration/;
 
 const rank = ({ moduleId }: TestSpecification) => (longestTests.test(moduleId) ? 0 : 1);
 

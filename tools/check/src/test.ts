@@ -64,8 +64,8 @@ async function runTarget(target: string): Promise<boolean> {
     const done = files === null ? '' : `, ${files.length} files done`;
     console.log(`  ${target}: running for ${formatDuration(performance.now() - startedMs)}${done}`);
   }, level.progressIntervalMs);
-  // .env is for the local stack.
-  const settings = { NX_LOAD_DOT_ENV_FILES: 'false', FORCE_COLOR: '0', NO_COLOR: '1' };
+  // .env is for the local stack. GOGC speeds up tsc and the linter.
+  const settings = { NX_LOAD_DOT_ENV_FILES: 'false', FORCE_COLOR: '0', NO_COLOR: '1', GOGC: '200' };
   const nx = spawn('nx', ['run', `windlass:${target}`, '--nxBail=false', '--parallel=100%'], {
     env: { ...process.env, ...toolEnvironment(root), ...settings },
     stdio: ['ignore', log, log],

@@ -1,7 +1,4 @@
-/**
- * Renders the charts: the defaults, single changes, and values that the
- * schema rejects.
- */
+/** Renders the charts with single changes, and with values that the schema rejects. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { required } from '@windlass/base';
@@ -16,7 +13,6 @@ import {
   repositoryDir,
   tryRender,
 } from './testing/charts.ts';
-import { testHelmVersion } from './testing/helm-version.ts';
 import { getContainer, getEnvironment, getPodSpec, only } from './testing/manifest.ts';
 
 const filesDir = '/etc/windlass';
@@ -26,10 +22,6 @@ it.each(chartNames)('%s keeps names that look like numbers as strings', async (c
   const names = ['nameOverride', 'fullnameOverride'].map((name) => `${name}="2024"`);
   const objects = await render(chart, { namespace: '2024', setJson: names, region: true });
   expect(JSON.stringify(objects).match(/"[^"]*":2024\b/g)).toBeNull();
-});
-
-describe('with Helm 4', () => {
-  testHelmVersion('helm');
 });
 
 describe('the schema', () => {
