@@ -9,7 +9,7 @@ import { startBareRoute } from '../parts/start-bare-route.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const count = 2_000;
-const plan = { warmUps: 4, rounds: 20 };
+const plan = { warmUps: 4, rounds: 40 };
 const poolMax = 10;
 
 export async function benchAccept(): Promise<void> {

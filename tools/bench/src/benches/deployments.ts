@@ -21,7 +21,7 @@ import { unlimited } from '../parts/unlimited.ts';
 const burstCount = 1_000;
 const applyInFlight = 16;
 const latencySamples = 10;
-const plan = { warmUps: 2, rounds: 9 };
+const plan = { warmUps: 2, rounds: 15 };
 
 export async function benchDeployments(): Promise<void> {
   const program = await buildPeer('bareapply');

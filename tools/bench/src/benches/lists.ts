@@ -16,7 +16,7 @@ const teams = 200;
 const deployments = 10_000;
 /** Each team has a developer, who is also a member of the next two teams. */
 const teamsPerDeveloper = 3;
-const plan = { warmUps: 4, rounds: 12 };
+const plan = { warmUps: 4, rounds: 24 };
 const poolMax = 10;
 
 const lists = {

@@ -11,6 +11,7 @@ import {
   type LockSideName,
   lockLoads,
   selectLocks,
+  usualLoad,
 } from '../parts/lock-loads.ts';
 import { type LockServers, library, lockPlan, openLockSide } from '../parts/lock-side.ts';
 import { buildPeer } from '../parts/peers.ts';
@@ -62,7 +63,11 @@ async function measure(load: LockLoad, sides: readonly Side[]): Promise<void> {
     started.set(start, servers);
     turns[name] = stack.use(openLockSide(servers, program, load)).turn;
   }
-  const samples = await alternate(turns, lockPlan);
+  // Only the usual load has targets.
+  const samples = await alternate(
+    turns,
+    load === usualLoad ? lockPlan : { ...lockPlan, rounds: 20 },
+  );
   const rows = Object.entries(samples).map(([side, all]) => {
     const get = (field: 'value' | 'p50Us' | 'p99Us') => median(all.map((each) => each[field]));
     return { side, perSecond: get('value'), p50Us: get('p50Us'), p99Us: get('p99Us') };

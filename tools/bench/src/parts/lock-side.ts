@@ -11,9 +11,9 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LockLoad } from './lock-loads.ts';
 
-export const turnMs = 400;
-/** V8 needs the warm-up to compile the servers and the library. */
-export const lockPlan = { warmUps: 12, rounds: 20 };
+export const turnMs = 300;
+/** V8 needs 10,000 pairs to compile the code. Turns vary by a quarter, and 100 rounds by 5 %. */
+export const lockPlan = { warmUps: 30, rounds: 100 };
 /** The Go programs exit with this status after a change of leader (peers/lockload/failures.go). */
 const unavailableStatus = 75;
 /** On a busy machine with a slow disk, the leader sometimes changes. */
