@@ -60,9 +60,9 @@ export async function countOverdue({ prisma }: Postgres): Promise<number> {
 }
 
 /** Measures the operations of all users whose next step is due, but that no worker has taken. */
-export async function readStalledOperations({ prisma }: Postgres) {
+export async function readStalledOperations({ hotPath }: Postgres) {
   // Only the first open operation of a database can be due, once the previous one has finished.
-  const [row] = await prisma.$queryRaw<[{ count: number; oldestMs: number }]>`
+  const [row] = await hotPath.$queryRaw<[{ count: number; oldestMs: number }]>`
     SELECT count(*)::int AS count,
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
       FROM (SELECT greatest(o.recheck_at,

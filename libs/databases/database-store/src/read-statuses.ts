@@ -19,14 +19,14 @@ import {
 const operationsMax = 100;
 
 /** Counts the databases that aren't deleted. */
-export async function countDatabases({ prisma }: Postgres, scope: FilteredScope): Promise<number> {
-  const [row] = await prisma.$queryRaw<[{ count: number }]>`
+export async function countDatabases({ hotPath }: Postgres, scope: FilteredScope): Promise<number> {
+  const [row] = await hotPath.$queryRaw<[{ count: number }]>`
     SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inFilter('d', scope)}`;
   return row.count;
 }
 
 const hasArchiveFailure = sql`(
-  d.archiving_fails_since <= now() - ${toInterval(archivingGraceMs)}
+  d.archiving_fails_since <= (SELECT now() - ${toInterval(archivingGraceMs)})
   OR (d.backup_store_missing AND d.backup_store IS NOT NULL))`;
 
 /** Databases of all users whose uploads keep failing, or whose backup store is missing. */
@@ -83,12 +83,12 @@ export async function listCandidates(
 
 /** Only call this for databases that the caller has found in its scope. */
 export async function withOperations(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   databases: readonly DatabaseRecord[],
   recentMs: number,
 ): Promise<readonly DatabaseWithOperations[]> {
   if (databases.length === 0) return [];
-  const rows = await prisma.$queryRaw<OperationRow[]>`
+  const rows = await hotPath.$queryRaw<OperationRow[]>`
     SELECT ${operationColumns}
       FROM (SELECT *, row_number() OVER (PARTITION BY database_id ORDER BY id DESC) AS place
               FROM database_operations
@@ -103,12 +103,12 @@ export async function withOperations(
 
 /** The recent operations of all databases in the scope, newest first. */
 export async function listRecentOperations(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   scope: FilteredScope,
   recentMs: number,
   limit: number,
 ): Promise<readonly DatabaseOperation[]> {
-  const rows = await prisma.$queryRaw<OperationRow[]>`
+  const rows = await hotPath.$queryRaw<OperationRow[]>`
     SELECT ${operationColumns}
       FROM database_operations o JOIN databases d ON d.id = o.database_id
      WHERE o.created_at > now() - ${toInterval(recentMs)} AND ${inFilter('d', scope)}

@@ -1,6 +1,6 @@
 /**
  * The exception to Prisma: `pg` itself, for the batches and the relay, which each deployment passes
- * through, and for the large reads of pages that poll. Prisma takes two to four times the CPU per
+ * through, and for the reads of pages that poll. Prisma takes two to four times the CPU per
  * call and row, which `bench accept`, `deployments` and `lists` show (ADR 0053).
  *
  * The methods are named like Prisma's, so that a statement can run on either.

@@ -5,8 +5,8 @@ import { shownHealth } from '../requests/deployment-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
 /** Healthy deployments are only counted in an index. */
-export async function countDeployments({ prisma }: Postgres, scope: FilteredScope) {
-  const [row] = await prisma.$queryRaw<[DeploymentCounts]>`
+export async function countDeployments({ hotPath }: Postgres, scope: FilteredScope) {
+  const [row] = await hotPath.$queryRaw<[DeploymentCounts]>`
     WITH unusual AS (
       SELECT ${shownHealth} AS health FROM deployments d
        WHERE NOT d.tombstone AND (d.health <> 'Healthy' OR d.replicas = 0 OR d.drift <> '[]')
@@ -24,8 +24,8 @@ export async function countDeployments({ prisma }: Postgres, scope: FilteredScop
   return row;
 }
 
-export async function countDeadLetters({ prisma }: Postgres, scope: FilteredScope) {
-  const [row] = await prisma.$queryRaw<[DeadLetterCounts]>`
+export async function countDeadLetters({ hotPath }: Postgres, scope: FilteredScope) {
+  const [row] = await hotPath.$queryRaw<[DeadLetterCounts]>`
     WITH open AS (
       SELECT l.id, l.identifier, l.reason, l.created_at FROM ${waitingLetters.table} l
        WHERE ${waitingLetters.where} AND NOT ${isObsolete} AND ${inFilter('l', scope)}
@@ -38,9 +38,9 @@ export async function countDeadLetters({ prisma }: Postgres, scope: FilteredScop
 }
 
 /** Revisions of all users that are due, but that no worker has claimed. One per deployment. */
-export async function readStalledRevisions({ prisma }: Postgres) {
+export async function readStalledRevisions({ hotPath }: Postgres) {
   // A revision is due when the one before it has finished, and its claim or delay has expired.
-  const [row] = await prisma.$queryRaw<[{ count: number; oldestMs: number }]>`
+  const [row] = await hotPath.$queryRaw<[{ count: number; oldestMs: number }]>`
     SELECT count(*)::int AS count,
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
       FROM (SELECT greatest(o.created_at, o.claimed_until, o.not_before,

@@ -14,10 +14,10 @@ type Row = DeploymentFacts['request'] &
 
 /** Deployments that may have a problem, with the few fields that the model needs to decide. */
 export async function listCandidates(
-  { prisma }: Postgres,
+  { hotPath }: Postgres,
   scope: FilteredScope,
 ): Promise<readonly DeploymentFacts[]> {
-  const rows = await prisma.$queryRaw<Row[]>`
+  const rows = await hotPath.$queryRaw<Row[]>`
     WITH oldest_open AS (
       SELECT DISTINCT ON (identifier) identifier, operation, created_at, release,
              CASE WHEN release IS NOT NULL THEN spec -> 'release' END AS command
@@ -40,8 +40,9 @@ export async function listCandidates(
            o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
            coalesce(d.cron_job_results, '[]') AS jobs, d.drift, l.id AS "deadLetter"
       FROM candidates c
-      JOIN identifiers x ON x.identifier = c.identifier AND x.released_at IS NULL
-      JOIN deployment_requests q ON q.id = x.request_id
+      JOIN deployment_requests q
+        ON q.id = (SELECT request_id FROM identifiers x
+                    WHERE x.identifier = c.identifier AND x.released_at IS NULL)
       LEFT JOIN deployments d
              ON d.identifier = c.identifier AND d.request_id = q.id::text AND NOT d.tombstone
       LEFT JOIN oldest_open o ON o.identifier = c.identifier

@@ -275,6 +275,10 @@ CREATE TABLE databases (
 CREATE UNIQUE INDEX databases_name_idx ON databases (name) WHERE status <> 'gone';
 CREATE INDEX databases_user_id_id_idx ON databases (user_id, id) WHERE status <> 'gone';
 CREATE INDEX databases_namespace_id_idx ON databases (namespace, id) WHERE status <> 'gone';
+-- The overview counts these rows without reading them.
+CREATE INDEX databases_present_idx ON databases (namespace) WHERE status = 'present';
+CREATE INDEX databases_unscheduled_idx ON databases (id)
+  WHERE status = 'present' AND health = 'healthy' AND spec @> '{"backupSchedule": null, "backupsDeclined": false}';
 CREATE UNIQUE INDEX databases_short_name_key
   ON databases (split_part(name, '.', 1), namespace) WHERE status <> 'gone';
 CREATE UNIQUE INDEX databases_resource_name_key ON databases (resource_name, namespace);
