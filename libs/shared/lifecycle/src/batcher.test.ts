@@ -1,8 +1,11 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { seededRandom } from '@windlass/base';
 import { currentTraceparent, runWithTraceparent } from '@windlass/telemetry';
 import { describe, expect, it } from 'vitest';
 import { type Batcher, createBatcher } from './batcher.ts';
+
+/** A finished batch only plans the next one after the test has begun to wait. */
+const nextTurn = () => setImmediate().then(() => setImmediate());
 
 type Flight = {
   readonly items: readonly number[];
@@ -37,6 +40,7 @@ describe('createBatcher', () => {
     expect(batcher.waiting()).toBe(3);
     flights[0]?.land();
     expect(await Promise.all(first)).toEqual([10, 20]);
+    await nextTurn();
     expect(flights.map(({ items }) => items)).toEqual([
       [1, 2],
       [3, 4, 5],
@@ -101,6 +105,7 @@ describe('createBatcher', () => {
       { status: 'rejected', reason: error },
       { status: 'rejected', reason: error },
     ]);
+    await nextTurn();
     flights[1]?.land();
     expect(await next).toBe(30);
   });

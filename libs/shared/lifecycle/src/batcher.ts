@@ -71,7 +71,7 @@ export function createBatcher<In, Out>(options: BatcherOptions<In, Out>): Batche
   };
   const finishBatch = (): void => {
     inFlight -= 1;
-    startBatches();
+    planStart();
   };
   const planStart = (): void => {
     if (startPlanned || inFlight >= concurrency) return;

@@ -11,8 +11,11 @@ export const allowedHostPattern = /^(?:\*|(?:(?:\*\.)?[\w.-]+|\[?[\da-f:.]+\]?)(
 /** @param allowed items that match allowedHostPattern; `localhost`: all loopback names and addresses */
 export function createHostCheck(allowed: readonly string[]): (host: string) => boolean {
   const names = new Set(allowed.map(parseHostName));
+  // Nearly all requests have the same host, and parsing it is slow.
+  let last = { host: '', name: '' };
   return (host) => {
-    const name = parseHostName(host);
+    if (host !== last.host) last = { host, name: parseHostName(host) };
+    const { name } = last;
     if (names.has('*')) return true;
     if (name === '') return false;
     if (names.has('localhost') && isLoopback(name)) return true;

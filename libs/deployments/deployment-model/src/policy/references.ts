@@ -61,9 +61,8 @@ export function checkContainerReferences(spec: PodFields, main: string): readonl
   const names = [main, ...listOtherContainers(spec).map(({ container }) => container.name)];
   const message = `must be one of this deployment's containers: ${names.join(', ')}`;
   return resourceFieldParents
-    .flatMap((parent) =>
-      find({ path: [], value: spec }, `${parent}.resourceFieldRef.containerName`),
-    )
+    .flatMap((parent) => find({ path: [], value: spec }, parent))
+    .flatMap((found) => find(found, 'resourceFieldRef.containerName'))
     .filter(({ value }) => !names.includes(String(value)))
     .map(({ path }) => ({ field: formatPath(path), message }));
 }

@@ -21,10 +21,10 @@ const reason = 'marks nodes that are reserved for the cluster';
 const nodeTerms = [
   'requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms.*',
   'preferredDuringSchedulingIgnoredDuringExecution.*.preference',
-];
+].map((term) => `affinity.nodeAffinity.${term}.matchExpressions.*`);
 const topologies = [
-  'topologySpreadConstraints.*',
-  'affinity.podAffinity.requiredDuringSchedulingIgnoredDuringExecution.*',
+  'topologySpreadConstraints.*.topologyKey',
+  'affinity.podAffinity.requiredDuringSchedulingIgnoredDuringExecution.*.topologyKey',
 ];
 
 export function checkReservedNodes({ spec }: Pod): readonly Finding[] {
@@ -38,13 +38,13 @@ export function checkReservedNodes({ spec }: Pod): readonly Finding[] {
       .filter((found) => reservedKeys.has(getName(found)))
       .map((found) => reject(found, `must not be set, because it ${reason}`)),
     ...nodeTerms
-      .flatMap((term) => find(spec, `affinity.nodeAffinity.${term}.matchExpressions.*`))
+      .flatMap((term) => find(spec, term))
       .filter(({ value }) => toFields(value)['operator'] !== 'DoesNotExist')
       .filter(({ value }) => toFields(value)['operator'] !== 'NotIn')
       .flatMap(checkKey),
     // The scheduler skips nodes that lack this label.
     ...topologies
-      .flatMap((topology) => find(spec, `${topology}.topologyKey`))
+      .flatMap((topology) => find(spec, topology))
       .filter(({ value }) => reservedKeys.has(value))
       .map((found) => reject(found, `must not be ${String(found.value)}, which ${reason}`)),
     ...find(spec, 'nodeName').map((found) =>

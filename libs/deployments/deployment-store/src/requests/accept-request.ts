@@ -7,7 +7,7 @@
  * winner of a race was rolled back, the request is retried.
  */
 
-import { newUuid, shortName } from '@windlass/base';
+import { shortName } from '@windlass/base';
 import {
   countReplicasMax,
   objectName,
@@ -136,7 +136,6 @@ function toInputRow(input: AcceptInput) {
     operation: firstOperation(input),
     adopted: input.adopted,
     replicas: countReplicasMax(input.spec),
-    outbox_id: newUuid(),
     traceparent: input.traceparent,
     deployments_max: input.quota.deploymentsMax,
     replicas_max: input.quota.replicasMax,
@@ -184,7 +183,7 @@ const insertRequests = (rows: readonly Item[]) => sql`
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset(${toJsonArray(rows)}::jsonb) AS i(
     id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
-    namespace text, payload_hash text, spec jsonb, replicas integer, outbox_id uuid,
+    namespace text, payload_hash text, spec jsonb, replicas integer,
     operation text, adopted jsonb, object_name text, traceparent text, deployments_max integer,
     replicas_max integer)
   ${limitItems(rows.length)}
@@ -231,7 +230,7 @@ WITH input AS MATERIALIZED (
   SELECT identifier, revision, id, operation, spec, traceparent, actor_id FROM accepted
 ), wakes AS (
   INSERT INTO outbox (id, identifier, request_id, revision, traceparent)
-  SELECT outbox_id, identifier, id, revision, traceparent FROM accepted
+  SELECT id, identifier, id, revision, traceparent FROM accepted
 ), audited AS (
   INSERT INTO audit_log
          (user_id, role, action, target, namespace, revision, outcome, remote_address)
