@@ -42,6 +42,17 @@ describe('the announcer', () => {
     expect(published).toEqual(['web@1']);
   });
 
+  it('publishes a burst together, but gives a later change its own delay', async () => {
+    const { published, announcer } = setUp();
+    for (const name of ['a', 'b', 'c', 'd']) {
+      announcer.announce(change(name, '1'));
+      await vi.advanceTimersByTimeAsync(leadMs / 4);
+    }
+    expect(published).toEqual(['a@1', 'b@1']);
+    await vi.advanceTimersByTimeAsync(leadMs / 2);
+    expect(published).toEqual(['a@1', 'b@1', 'c@1', 'd@1']);
+  });
+
   it('publishes a new status without that delay', async () => {
     const { published, announcer } = setUp();
     announcer.announce({ ...change('web', '1'), isStatusOnly: true });

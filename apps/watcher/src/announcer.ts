@@ -50,6 +50,7 @@ export function createAnnouncer(options: AnnouncerOptions): Announcer {
   const entries = new Map<string, Entry>();
   const timers = new Set<NodeJS.Timeout>();
   const ready: string[] = [];
+  const group: string[] = [];
   let inFlight = 0;
   let waiting = 0;
   let stopped = false;
@@ -69,6 +70,15 @@ export function createAnnouncer(options: AnnouncerOptions): Announcer {
   const enqueue = (key: string): void => {
     ready.push(key);
     pump();
+  };
+  /** Changes within the first third of the delay share it, and so one write to NATS. */
+  const enqueueAfterLead = (key: string): void => {
+    if (group.push(key) > 1) return;
+    const collectMs = Math.floor(options.leadMs / 3);
+    later(collectMs, () => {
+      const keys = group.splice(0);
+      later(options.leadMs - collectMs, () => keys.forEach(enqueue));
+    });
   };
   const pump = (): void => {
     while (inFlight < options.inFlightMax) {
@@ -112,7 +122,8 @@ export function createAnnouncer(options: AnnouncerOptions): Announcer {
       setUnpublished(entry, change);
       if (known !== undefined) return;
       entries.set(key, entry);
-      later(change.isStatusOnly ? 0 : options.leadMs, () => enqueue(key));
+      if (change.isStatusOnly) later(0, () => enqueue(key));
+      else enqueueAfterLead(key);
     },
     waiting: () => waiting,
     stop: async (deadlineMs) => {

@@ -23,8 +23,8 @@ import { coalesceMs, relistMs } from './config.ts';
 import { watchDatabases } from './databases.ts';
 import type { WatcherDeps } from './deps.ts';
 
-/** The worker records its own writes within this time. The latency target is 1 s. */
-const leadMs = 100;
+/** The worker records its own writes within 100 ms. The latency target is 1 s. */
+const leadMs = 150;
 
 /** Messages in flight to NATS, which acknowledges thousands per second. */
 const inFlightMax = 64;

@@ -25,7 +25,7 @@ export const settings = defineSettings(
     ...lifecycleSettings,
     revisionConcurrency: setting.integer({
       env: 'WORKER_REVISION_CONCURRENCY',
-      default: 32,
+      default: 64,
       min: 1,
       max: 512,
       description:

@@ -5,7 +5,7 @@ replicas: 3
 settings:
   NATS_URL: tls://nats-0.nats:4222,tls://nats-1.nats:4222,tls://nats-2.nats:4222
   NATS_STREAM_REPLICAS: 3
-  WORKER_REVISION_CONCURRENCY: 64
+  WORKER_REVISION_CONCURRENCY: 128
   OTEL_EXPORTER_OTLP_ENDPOINT: http://otel-collector.observability:4318
 secrets:
   DATABASE_URL: { secret: windlass-database-eu-west-1, key: url }

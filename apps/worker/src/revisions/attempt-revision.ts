@@ -151,7 +151,7 @@ function takesOverBackupSecret(
     secretNames(readPod(pod ?? {}, '')).some((name) => `${namespace}/${name}` === backupSecret);
   const present = deployment?.spec?.template;
   if (operation === 'ADOPT') return readsSecret(present);
-  return readsSecret(formerTemplate) && !readsSecret(present);
+  return formerTemplate !== null && readsSecret(formerTemplate) && !readsSecret(present);
 }
 
 /**

@@ -19,7 +19,7 @@ const itemsMax = 128;
 /** A few seconds of work. Further callers get an error and should retry later. */
 const queueMax = 8_192;
 /** A statement costs as much as five of its items, which Kubernetes returns one by one. */
-const backgroundPauseMs = 15;
+const backgroundPauseMs = 30;
 
 /**
  * SQL to put after the query that reads the items from a JSON array. It removes no row. The
