@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fillSection } from './publish.ts';
+import { fillSection, findCommand } from './publish.ts';
 
 it('replaces old figures, marks a missed target, and keeps no row without a result', () => {
   const output =
@@ -8,4 +8,9 @@ it('replaces old figures, marks a missed target, and keeps no row without a resu
     '| A <!-- a --> | ≥ 0.6 | 1 | 2 | **0.5** (0.4 to 0.7) |  |\n\n<!-- T -->\n\n| new |\n',
   );
   expect(() => fillSection('| B <!-- b --> | | 9 |\n', output)).toThrow('the result b');
+});
+
+it('runs the command of a section, but not itself', () => {
+  expect(findCommand('`npm run bench -- lists --calls=1`, today.')).toEqual(['lists', '--calls=1']);
+  expect(findCommand('`npm run bench -- all` writes these figures.')).toEqual([]);
 });

@@ -22,7 +22,7 @@ export async function publish(only: readonly string[]): Promise<void> {
   const stamp = `${new Date().toISOString().slice(0, 10)}, commit ${await git('rev-parse', '--short=8', 'HEAD')}`;
   const sections = readFileSync(page, 'utf8').split(/^(?=## )/m);
   for (const [index, section] of sections.entries()) {
-    const argv = commandLine.exec(section)?.[1]?.split(' ') ?? [];
+    const argv = findCommand(section);
     if (!argv[0] || (only.length > 0 && !only.includes(argv[0]))) continue;
     const output = await runBench(repository, argv);
     sections[index] = fillSection(section, output).replace(
@@ -33,6 +33,12 @@ export async function publish(only: readonly string[]): Promise<void> {
     writeFileSync(page, text);
     writeFileSync(chart, drawChart(text));
   }
+}
+
+/** The arguments of a section's benchmark. Never `all`, which would start itself without end. */
+export function findCommand(section: string): readonly string[] {
+  const argv = commandLine.exec(section)?.[1]?.split(' ') ?? [];
+  return argv[0] === 'all' ? [] : argv;
 }
 
 /** A row names its result in a comment, and a whole table its title. */
