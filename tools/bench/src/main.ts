@@ -17,6 +17,7 @@ import { benchNoise } from './benches/noise.ts';
 import { benchRegions } from './benches/regions.ts';
 import { benchRollout } from './benches/rollout.ts';
 import { benchSync } from './benches/sync.ts';
+import { UsageError } from './parts/bench-options.ts';
 import { repository } from './parts/image.ts';
 import { printMachine } from './parts/report.ts';
 import { publish } from './publish.ts';
@@ -45,27 +46,27 @@ const given = process.argv.slice(2);
 const commit = given.find((each) => each.startsWith(flag))?.slice(flag.length);
 const [name = '', ...options] = given.filter((each) => !each.startsWith(flag));
 const bench = benches[name];
-if (bench === undefined) {
-  console.error(`usage: npm run bench -- <${Object.keys(benches).join('|')}> [${flag}COMMIT]`);
-  process.exit(2);
-}
-if (
-  options.includes('--against') ||
-  (commit !== undefined && !(await isCommit(repository, commit)))
-) {
-  console.error(`${flag}COMMIT needs a commit, branch or tag of this repository`);
-  process.exit(2);
-}
-printMachine();
-await buildServers(repository);
 try {
+  if (bench === undefined) {
+    throw new UsageError(
+      `usage: npm run bench -- <${Object.keys(benches).join('|')}> [${flag}COMMIT]`,
+    );
+  }
+  // Without `--`, npm takes the option for one of its own.
+  if (options.includes('--against') || 'npm_config_against' in process.env) {
+    throw new UsageError(`usage: npm run bench -- ${name} ${flag}COMMIT`);
+  }
+  if (commit !== undefined && !(await isCommit(repository, commit))) {
+    throw new UsageError(`${flag}COMMIT needs a commit, branch or tag of this repository`);
+  }
+  if (bench.length === 0 && options.length > 0) {
+    throw new UsageError(`${name} has no option except ${flag}COMMIT`);
+  }
+  printMachine();
+  await buildServers(repository);
   await (commit === undefined ? bench(options) : benchAgainst(commit, [name, ...options]));
 } catch (error) {
-  const { code = '', message = '' } = error as {
-    readonly code?: string;
-    readonly message?: string;
-  };
-  if (!code.startsWith('ERR_PARSE_ARGS')) throw error;
-  console.error(`${message}; see tools/bench/README.md`);
+  if (!(error instanceof UsageError)) throw error;
+  console.error(error.message);
   process.exit(2);
 }

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { required } from '@windlass/base';
 import { succeed } from '@windlass/testkit';
 import { runBench } from './against.ts';
+import { UsageError } from './parts/bench-options.ts';
 import { repository } from './parts/image.ts';
 import { type BenchResult, parseResults } from './parts/report.ts';
 
@@ -16,11 +17,14 @@ const commandLine = /^`npm run bench -- (.+?)`.*/m;
 
 /** @param only names of benchmarks; default: all */
 export async function publish(only: readonly string[]): Promise<void> {
+  const sections = readFileSync(page, 'utf8').split(/^(?=## )/m);
+  const names = sections.flatMap((section) => findCommand(section).slice(0, 1));
+  const unknown = only.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw new UsageError(`${unknown} is not one of ${names.join(', ')}`);
   const git = async (...args: string[]) => (await succeed('git', args, { cwd: repository })).trim();
   if (await git('status', '--porcelain', ':!*.md', ':!docs'))
-    throw new Error('commit your code first');
+    throw new UsageError('commit your code first');
   const stamp = `${new Date().toISOString().slice(0, 10)}, commit ${await git('rev-parse', '--short=8', 'HEAD')}`;
-  const sections = readFileSync(page, 'utf8').split(/^(?=## )/m);
   for (const [index, section] of sections.entries()) {
     const argv = findCommand(section);
     if (!argv[0] || (only.length > 0 && !only.includes(argv[0]))) continue;

@@ -28,15 +28,10 @@ const measures: Readonly<Record<DatabasePart, Measure>> = {
 /** @param argv see parseDatabaseOptions() */
 export async function benchDatabases(argv: readonly string[]): Promise<void> {
   const options = parseDatabaseOptions(argv);
-  if (!options.ok) {
-    console.error(options.error.join('\n'));
-    process.exitCode = 2;
-    return;
-  }
-  for (const part of options.value.parts) {
+  for (const part of options.parts) {
     console.log(`\n${part}: the load average is ${loadavg()[0]?.toFixed(1)}`);
     // New servers for each part, so that no part is affected by the memory of earlier ones.
     await using platform = await startPlatform();
-    await measures[part](platform, options.value);
+    await measures[part](platform, options);
   }
 }

@@ -43,9 +43,7 @@ const partRuns: Readonly<Record<Part, (bench: Bench) => Promise<void>>> = {
  * `--seconds=30` (for the last one)
  */
 export async function benchFailover(argv: readonly string[]): Promise<void> {
-  const options = readBenchOptions(argv, allParts, numberOptions);
-  if (!options.ok) throw new Error(options.error.join('\n'));
-  const { numbers, parts } = options.value;
+  const { numbers, parts } = readBenchOptions(argv, allParts, numberOptions);
   const [rounds = 0] = numbers.rounds;
   const [seconds = 0] = numbers.seconds;
   await using cluster = await startLockmgr({ nodes: 3 });

@@ -31,8 +31,7 @@ const heapsMiB = [
 
 export async function benchGrowth(argv: readonly string[]): Promise<void> {
   const read = readBenchOptions(argv, [], options);
-  if (!read.ok) throw new Error(read.error.join('\n'));
-  const [seconds = 0] = read.value.numbers.seconds;
+  const [seconds = 0] = read.numbers.seconds;
   await using platform = await startPlatform();
   const kube = await openCluster(platform);
   using _cleanup = { [Symbol.dispose]: kube.close };
@@ -48,7 +47,7 @@ export async function benchGrowth(argv: readonly string[]): Promise<void> {
   await eventually(() => create('first', 1));
   const rows = [];
   let present = 1;
-  for (const applications of read.value.numbers.applications) {
+  for (const applications of read.numbers.applications) {
     await create(`app${applications}`, applications - present);
     await untilSucceeded(platform.database, `app${applications}`, applications - present);
     present = applications;

@@ -23,18 +23,13 @@ type Measured = {
 /** @param argv see parseLeaseOptions() */
 export async function benchLeases(argv: readonly string[]): Promise<void> {
   const options = parseLeaseOptions(argv);
-  if (!options.ok) {
-    console.error(options.error.join('\n'));
-    process.exitCode = 2;
-    return;
-  }
   await imageProgram('lease-consumer');
   const measured: Measured = { drained: null, steady: [], moves: [] };
-  for (const part of options.value.parts) {
-    const counts = options.value.shardCounts.slice(0, part === 'drain' ? 1 : undefined);
+  for (const part of options.parts) {
+    const counts = options.shardCounts.slice(0, part === 'drain' ? 1 : undefined);
     for (const shards of counts) {
       const startedMs = performance.now();
-      await measure(part, shards, options.value, measured);
+      await measure(part, shards, options, measured);
       const seconds = Math.round((performance.now() - startedMs) / 1_000);
       console.log(`${part}, ${shards} shards: measured in ${seconds} s`);
     }

@@ -46,9 +46,8 @@ const options = {
 
 export async function benchLists(argv: readonly string[]): Promise<void> {
   const read = readBenchOptions(argv, parts, options);
-  if (!read.ok) throw new Error(read.error.join('\n'));
-  const [calls = 0] = read.value.numbers.calls;
-  const [clients = 0] = read.value.numbers.clients;
+  const [calls = 0] = read.numbers.calls;
+  const [clients = 0] = read.numbers.clients;
   await using platform = await startPlatform();
   const { database } = platform;
   using bare = await startBareRoute(platform.databaseUrl, poolMax);
@@ -86,7 +85,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
   };
   const tails = [];
   const fewer = Math.ceil(calls / 4);
-  for (const part of read.value.parts) {
+  for (const part of read.parts) {
     if (part === 'overview') {
       await measure(part, '/api/v1/overview', fewer);
       await database.query(

@@ -4,6 +4,7 @@
  * over. Loads and sides are in ../parts/lock-loads.ts.
  */
 import { startBareNodes } from '../parts/bare-locks.ts';
+import { UsageError } from '../parts/bench-options.ts';
 import { startEtcdCluster } from '../parts/etcd-cluster.ts';
 import {
   formatLoadName,
@@ -29,10 +30,7 @@ type Side = readonly [
 /** @param argv see selectLocks() */
 export async function benchLocks(argv: readonly string[]): Promise<void> {
   const selected = selectLocks(argv);
-  if (!selected.ok) {
-    console.error(selected.error.join('\n'));
-    process.exit(2);
-  }
+  if (!selected.ok) throw new UsageError(selected.error.join('\n'));
   const unary = [await buildPeer('windlasslock')];
   const sides: Readonly<Record<LockSideName, Side>> = {
     etcd: ['etcd', startEtcdCluster, [await buildPeer('etcdlock')]],

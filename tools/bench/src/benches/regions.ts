@@ -25,9 +25,7 @@ const settleMs = 2_000;
 
 /** @param argv `--parts=cost,pairs,lost`, `--rounds=20` (how often the leading region is lost) */
 export async function benchRegions(argv: readonly string[]): Promise<void> {
-  const options = readBenchOptions(argv, allParts, numberOptions);
-  if (!options.ok) throw new Error(options.error.join('\n'));
-  const { numbers, parts } = options.value;
+  const { numbers, parts } = readBenchOptions(argv, allParts, numberOptions);
   const [rounds = 0] = numbers.rounds;
   if (parts.includes('cost')) await benchCost();
   if (!parts.some((part) => part !== 'cost')) return;

@@ -1,9 +1,8 @@
 /** The command line of `databases`. */
-import { ok, type Result } from '@windlass/base';
 import { readBenchOptions } from '../parts/bench-options.ts';
 
 /** In this order. The last line of the output is the result of the last part. */
-export const databaseParts = ['drift', 'latency', 'takeover', 'memory', 'deployments'] as const;
+const databaseParts = ['drift', 'latency', 'takeover', 'memory', 'deployments'] as const;
 export type DatabasePart = (typeof databaseParts)[number];
 
 export type DatabaseOptions = {
@@ -25,21 +24,11 @@ const numberOptions = {
   deployments: { default: '300', min: 100, max: 20_000 },
 } as const;
 
-/**
- * @param argv `--parts=drift,latency,takeover,memory,deployments`, `--databases=1000,10000`,
- *   `--samples=50`, `--rounds=10`, `--deployments=300`
- * @returns the options, or all problems
- * @throws TypeError for an unknown option
- */
-export function parseDatabaseOptions(
-  argv: readonly string[],
-): Result<DatabaseOptions, readonly string[]> {
-  const read = readBenchOptions(argv, databaseParts, numberOptions);
-  if (!read.ok) return read;
-  const { parts, numbers } = read.value;
+export function parseDatabaseOptions(argv: readonly string[]): DatabaseOptions {
+  const { numbers, parts } = readBenchOptions(argv, databaseParts, numberOptions);
   const [samples = 0] = numbers.samples;
   const [rounds = 0] = numbers.rounds;
   const [burstCount = 0] = numbers.deployments;
   const databaseCounts = numbers.databases.toSorted((left, right) => left - right);
-  return ok({ parts, databaseCounts, samples, rounds, burstCount });
+  return { parts, databaseCounts, samples, rounds, burstCount };
 }

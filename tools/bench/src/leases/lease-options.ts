@@ -1,8 +1,7 @@
 /** The command line of `leases`. */
-import { ok, type Result } from '@windlass/base';
 import { readBenchOptions } from '../parts/bench-options.ts';
 
-export const leaseParts = ['drain', 'steady', 'balance', 'kill', 'term'] as const;
+const leaseParts = ['drain', 'steady', 'balance', 'kill', 'term'] as const;
 export type LeasePart = (typeof leaseParts)[number];
 
 export type LeaseOptions = {
@@ -25,21 +24,11 @@ const numberOptions = {
   seconds: { default: '40', min: 5, max: 600 },
 } as const;
 
-/**
- * @param argv `--parts=drain,steady,balance,kill,term`, `--shards=30,160`, `--rate=2000`,
- *   `--records=150000`, `--seconds=40`
- * @returns the options, or all problems
- * @throws TypeError for an unknown option
- */
-export function parseLeaseOptions(
-  argv: readonly string[],
-): Result<LeaseOptions, readonly string[]> {
-  const read = readBenchOptions(argv, leaseParts, numberOptions);
-  if (!read.ok) return read;
-  const { parts, numbers } = read.value;
+export function parseLeaseOptions(argv: readonly string[]): LeaseOptions {
+  const { numbers, parts } = readBenchOptions(argv, leaseParts, numberOptions);
   const [ratePerSecond = 0] = numbers.rate;
   const [drainRecords = 0] = numbers.records;
   const [seconds = 0] = numbers.seconds;
   const shardCounts = numbers.shards;
-  return ok({ parts, shardCounts, ratePerSecond, drainRecords, steadyMs: seconds * 1_000 });
+  return { parts, shardCounts, ratePerSecond, drainRecords, steadyMs: seconds * 1_000 };
 }

@@ -69,7 +69,7 @@ describe('selectLocks', () => {
   });
 
   it('rejects an option that does not exist', () => {
-    expect(() => selectLocks(['--load=64-on-1'])).toThrow(TypeError);
+    expect(() => selectLocks(['--load=64-on-1'])).toThrow('--loads=own-1-on-1,');
   });
 });
 

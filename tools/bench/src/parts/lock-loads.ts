@@ -1,6 +1,6 @@
 /** What `locks` runs: its loads, its sides, the loads of each side, and the command line. */
-import { parseArgs } from 'node:util';
 import { type Result, unreachable } from '@windlass/base';
+import { parseLists } from './bench-options.ts';
 
 export type LockLoad = {
   /** own: one lock per client. shared: one lock for all. session: own, with a session per lock. */
@@ -87,13 +87,13 @@ export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
  * @param argv `--loads=64-on-1,shared-64-on-64` (with or without the mode) and
  *   `--sides=etcd,streams`; by default, all
  * @returns what to run, in the order of the tables above, or all problems
- * @throws TypeError for an unknown option
+ * @throws UsageError for an unknown option
  */
 export function selectLocks(argv: readonly string[]): Result<LockSelection, readonly string[]> {
-  const options = { loads: { type: 'string' }, sides: { type: 'string' } } as const;
-  const { values } = parseArgs({ args: [...argv], options });
-  const requestedLoads = values.loads?.split(',') ?? lockLoads.map(formatLoadName);
-  const requestedSides = values.sides?.split(',') ?? [...lockSides];
+  const defaults = { loads: lockLoads.map(formatLoadName).join(), sides: lockSides.join() };
+  const getItems = parseLists(argv, defaults);
+  const requestedLoads = getItems('loads');
+  const requestedSides = getItems('sides');
   const problems = [
     ...requestedLoads
       .filter((requested) => !lockLoads.some((load) => matchesName(load, requested)))

@@ -44,7 +44,7 @@ export function printMachine(): void {
   const [first] = cpus();
   const gigabytes = Math.round(totalmem() / 2 ** 30);
   console.log(
-    `${cpus().length} × ${first?.model ?? 'unknown'}, ${gigabytes} GiB, ${process.version}`,
+    `${cpus().length} × ${first?.model ?? 'unknown'}, ${gigabytes} GiB, Node.js ${process.version}`,
   );
 }
 
