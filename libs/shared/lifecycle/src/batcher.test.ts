@@ -4,7 +4,7 @@ import { currentTraceparent, runWithTraceparent } from '@windlass/telemetry';
 import { describe, expect, it } from 'vitest';
 import { type Batcher, createBatcher } from './batcher.ts';
 
-/** A finished batch only plans the next one after the test has begun to wait. */
+/** Waits twice, because the batcher calls `setImmediate` later than the test does. */
 const nextTurn = () => setImmediate().then(() => setImmediate());
 
 type Flight = {

@@ -12,7 +12,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LockLoad } from './lock-loads.ts';
 
 export const turnMs = 300;
-/** V8 needs 10,000 pairs to compile the code. Turns vary by a quarter, and 100 rounds by 5 %. */
+/**
+ * The warm-up is long, because V8 optimizes the code only after about 10,000 pairs. Single turns
+ * vary by 25 %, and the median of 100 rounds by 5 %.
+ */
 export const lockPlan = { warmUps: 30, rounds: 100 };
 /** The Go programs exit with this status after a change of leader (peers/lockload/failures.go). */
 const unavailableStatus = 75;
