@@ -19,7 +19,6 @@ import { median } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const burstCount = 1_000;
-const applyInFlight = 16;
 const latencySamples = 10;
 const plan = { warmUps: 2, rounds: 15 };
 
@@ -40,14 +39,17 @@ export async function benchDeployments(): Promise<void> {
       SELECT identifier FROM deployments WHERE recheck_at IS NOT NULL FOR UPDATE SKIP LOCKED)`);
     return turn;
   };
+  const bareLoop = (inFlight: number) => async (round: number) => {
+    const { seconds } = await apply(`bare-${inFlight}-${round}`, burstCount, inFlight);
+    return { operations: burstCount, value: burstCount / seconds };
+  };
   const rates = await alternate(
     {
+      // The worker's default concurrency. The targets were set for 16.
+      bare64: bareLoop(64),
       burst: (round) =>
         measureBurst(api.url, database, `burst-${round}`, burstCount).then(endRechecks),
-      bare: async (round) => {
-        const { seconds } = await apply(`bare-${round}`, burstCount, applyInFlight);
-        return { operations: burstCount, value: burstCount / seconds };
-      },
+      bare: bareLoop(16),
       backlog: async (round) => {
         process.kill(worker.pid, 'SIGSTOP');
         await acceptBurst(api.url, `backlog-${round}`, burstCount);
@@ -80,6 +82,7 @@ export async function benchDeployments(): Promise<void> {
   );
   printResult(compare('deployments.idle-ms', idle.ours, idle.bare));
   printResult(compare('deployments.backlog', rates.backlog, rates.bare));
+  printResult(compare('deployments.burst-64', rates.burst, rates.bare64));
   printResult(compare('deployments.burst', rates.burst, rates.bare));
 }
 

@@ -65,7 +65,7 @@ export async function measureKill(
     const changes: Change[] = [];
     for (const [victim, what] of [
       [names.length - 1, 'SIGKILL of a worker'],
-      [0, 'SIGKILL of the first one by name'],
+      [0, 'SIGKILL of the worker that cleans up'],
     ] as const) {
       changes.push(await removeWorker(fleet, workers, victim, 'kill', what));
       const back = await fleet.start(names[victim] ?? '');
@@ -137,7 +137,6 @@ async function underLoad(
       'moved: gap s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
       'others: gap s': Math.max(0, ...others) / 1_000,
       records,
-      duplicates: 0,
     };
   });
 }
