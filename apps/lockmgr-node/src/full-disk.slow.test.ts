@@ -25,6 +25,8 @@ afterEach(async () => {
 
 /** Enough for one segment of 64 MiB, but not for a snapshot of a state of about 30 MiB. */
 const fullMib = 68;
+/** Without room for it, creating the spare segment fills the disk briefly during the start. */
+const spareMib = 64;
 const roomyMib = 400;
 
 const cannotMount = isSkipped(!canMount(), 'The tests of a full disk need the right to mount.');
@@ -43,7 +45,7 @@ describe.skipIf(cannotMount)('a disk that fills up while a snapshot is written',
     const folder = temporaryFolder();
     cleanups.push(() => folder.remove());
     const name = 'lockmgr-2';
-    const disk = await openSmallDisk(join(folder.path, name, 'data'), fullMib);
+    const disk = await openSmallDisk(join(folder.path, name, 'data'), fullMib + spareMib);
     cleanups.push(disk.close);
     const cluster = await startLockmgr({
       nodes: 3,
