@@ -12,11 +12,17 @@ import { type ConsumeOptions, type Consumption, consume } from './consume/consum
 import { typedHandler } from './consume/typed.ts';
 import { checkSubject, encodeMessage } from './message.ts';
 import { StreamKind, streamName, subjects } from './names.ts';
+import { publishCore } from './publish/core.ts';
 import { publishOrThrow } from './publish/publish.ts';
 
 export type WorkQueue = {
   /** Adds a message at the tail. @throws if JetStream hasn't stored it within 10 s */
   readonly wake: (key: string) => Promise<void>;
+  /**
+   * Like `wake`, but doesn't ask JetStream for an acknowledgement, which costs a tenth of the CPU
+   * of a request to the API. Only for work that the sweeper finds if the message is lost.
+   */
+  readonly wakeUnconfirmed: (key: string) => void;
   /**
    * Adds a message for each key that has none, in the given order. Waiting messages keep their
    * place, and get no duplicate, however many processes call this at the same time.
@@ -72,15 +78,15 @@ function createWorkQueue(
   { kind, consumer, schema, toSubject }: (typeof queues)[keyof typeof queues],
 ): WorkQueue {
   const stream = streamName(prefix, kind);
+  const toMessage = (key: string) => ({
+    subject: toSubject(prefix, key),
+    ...encodeMessage(schema, { key }),
+  });
   const publishKey = (key: string, ifSubjectEmpty: boolean) =>
-    publishOrThrow(bus, {
-      subject: toSubject(prefix, key),
-      id: newUuid(),
-      ifSubjectEmpty,
-      ...encodeMessage(schema, { key }),
-    });
+    publishOrThrow(bus, { ...toMessage(key), id: newUuid(), ifSubjectEmpty });
   return {
     wake: async (key) => publishKey(key, false),
+    wakeUnconfirmed: (key) => void publishCore(bus, toMessage(key)),
     wakeMissing: async (keys) => {
       if (keys.length === 0) return 0;
       const waiting = await listWaitingSubjects(bus, stream, consumer);

@@ -70,8 +70,7 @@ export function startMessaging(options: {
 
   return {
     onCommitted: (queue, key, name) => {
-      // `check` and the metrics of the bus report the reason.
-      queues?.[queue].wake(key).catch((error) => log.debug('wake_not_published', { key, error }));
+      queues?.[queue].wakeUnconfirmed(key);
       activity?.wake(name);
     },
     check: async () => connected().check(),

@@ -1,6 +1,6 @@
 /**
- * Core NATS: messages to the current subscribers, neither stored nor acknowledged. For wake-ups
- * whose readers also poll.
+ * Core NATS: messages that nobody acknowledges. They go to the current subscribers, and to the
+ * stream that has their subject, if there is one. For wake-ups whose readers also poll.
  */
 import { currentTraceparent } from '@windlass/telemetry';
 import type { Bus } from '../connection/bus.ts';
