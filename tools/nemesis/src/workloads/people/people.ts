@@ -67,7 +67,8 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
     const untilMs = Date.now() + shownDeadlineMs;
     for (let shown: Seen | null = null; !signal.aborted; ) {
       shown = await readFromApi(clients, subject);
-      if (shown !== null && matchesSubject(subject, shown)) return;
+      // If the run ends while the API is down, it has shown nothing.
+      if (signal.aborted || (shown !== null && matchesSubject(subject, shown))) return;
       if (Date.now() > untilMs) {
         found.push(violation('stale', subject, 'the API shows other values', shown ?? {}));
         return;
