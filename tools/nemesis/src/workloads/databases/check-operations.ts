@@ -49,10 +49,17 @@ function findDuplicates(
 ): readonly Violation[] {
   const acceptedIds = new Set(accepted.map(({ operationId }) => operationId));
   const open = new Set([...pending.values()].map(({ database }) => database));
+  const recreations = operations.filter(({ type }) => type === 'recreate');
   return operations.flatMap((row) => {
     const subject = databases.get(row.databaseId)?.name ?? row.databaseId;
     const isKnown = acceptedIds.has(row.id) || open.has(subject) || rejectedLate.has(row.key ?? '');
-    if (row.origin !== 'user' || isKnown) return [];
+    // If a creation reuses smaller volumes, the same transaction adds an operation that grows them.
+    const isFollowUp =
+      row.type === 'grow' &&
+      recreations.some(
+        (each) => each.databaseId === row.databaseId && each.createdAtMs === row.createdAtMs,
+      );
+    if (row.origin !== 'user' || isKnown || isFollowUp) return [];
     const detail = `no accepted request matches this ${row.type}`;
     return [{ rule: 'duplicated', subject, detail, fields: { ...row } }];
   });

@@ -113,6 +113,16 @@ describe('the checks of the databases workload', () => {
     expect(operationsBrokenBy({ requests: [request, other] })).toEqual(['duplicated']);
   });
 
+  it('accept a growth only if it was added together with a recreation', () => {
+    const recreation = { ...creation, type: 'recreate' } as const;
+    const growth = { ...recreation, id: deletion.id, type: 'grow', key: null } as const;
+    expect(operationsBrokenBy({ operations: [recreation, scaling, growth] })).toEqual([]);
+    const later = { ...growth, createdAtMs: growth.createdAtMs + 1 };
+    expect(operationsBrokenBy({ operations: [recreation, scaling, later] })).toEqual([
+      'duplicated',
+    ]);
+  });
+
   it('find unfinished operations', () => {
     const open = { ...scaling, status: 'running', isSettled: false, endedAtMs: null };
     expect(operationsBrokenBy({ operations: [creation, open] })).toEqual(['stuck']);
