@@ -43,7 +43,11 @@ export async function bootApp<Settings extends BootSettings>(
   settings: Settings,
   start: (context: AppContext<Settings>) => Promise<void>,
 ): Promise<void> {
-  const log = createLog({ app, level: settings.logLevel, format: settings.logFormat });
+  const metrics = createMetrics(app);
+  const help = "Log lines that were dropped, because standard output wasn't read in time.";
+  const dropped = metrics.counter('log_lines_dropped_total', help);
+  const onDropped = (lines: number) => dropped.inc(lines);
+  const log = createLog({ app, level: settings.logLevel, format: settings.logFormat, onDropped });
   await runApp({
     name: app,
     log,
@@ -52,7 +56,7 @@ export async function bootApp<Settings extends BootSettings>(
       lifetime.onStop('secrets', followSecretFiles(settings, log));
       const tracing = await startTracing({ app, otlpEndpoint: settings.otlpEndpoint });
       lifetime.onStop('tracing', tracing.stop);
-      await start({ app, settings, lifetime, log, metrics: createMetrics(app) });
+      await start({ app, settings, lifetime, log, metrics });
     },
   });
 }

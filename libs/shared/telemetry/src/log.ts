@@ -21,7 +21,7 @@ export type Log = {
   readonly error: LogEvent;
   /** A log that adds these fields to every line. */
   readonly child: (fields: LogFields) => Log;
-  /** Writes all buffered lines before it returns. This also happens when the process exits. */
+  /** Writes the buffered lines now, as far as the reader takes them. Never waits. */
   readonly flush: () => void;
 };
 
@@ -34,14 +34,18 @@ export type LogOptions = {
   readonly format: LogFormat | null;
   /** Receives whole lines. Default: standard output. */
   readonly destination?: LogDestination;
+  /** Called with the number of lines that were dropped, because standard output isn't read. */
+  readonly onDropped?: (lines: number) => void;
 };
 
 /** Lines are buffered up to this size, because one write per line is too slow. */
 const batchBytes = 4_096;
 /** Longest time that a line is buffered. */
 const batchMs = 100;
-/** How long to wait for a full pipe before lines are dropped. */
-const fullWaitMs = 500;
+/** Characters that wait for a stalled reader: about 10,000 lines. */
+const bufferLengthMax = 2 * 1024 * 1024;
+/** How long the exit waits for the reader: enough for a busy one, and far below grace periods. */
+const exitWaitMs = 1_000;
 
 /** Reserved keys. Fields with these names get a trailing underscore. */
 const reservedKeys: ReadonlySet<string> = new Set(['level', 'time', 'app', 'msg', 'trace_id']);
@@ -49,12 +53,13 @@ const reservedKeys: ReadonlySet<string> = new Set(['level', 'time', 'app', 'msg'
 /**
  * Creates the log of an app. Lines are written in order, and buffered for at most 100 ms. Errors,
  * `flush()` and the exit of the process write them immediately. On a terminal, nothing is buffered.
+ * Only the exit waits for a stalled reader; see standard-output.ts.
  */
 export function createLog(options: LogOptions): Log {
   const format = options.format ?? (isatty(1) ? 'text' : 'json');
   const output =
     options.destination === undefined
-      ? openStandardOutput(format)
+      ? openStandardOutput(options, format)
       : { write: options.destination.write, flush: () => undefined };
   // Users control many fields, and even JSON lines reach a terminal, with `kubectl logs`.
   const escaped = { write: (line: string) => output.write(escapeControls(line)) };
@@ -107,13 +112,19 @@ function traceField(): { readonly trace_id?: string } {
   return traceparent === null ? {} : { trace_id: traceparent.slice(3, 35) };
 }
 
-function openStandardOutput(format: LogFormat): LineOutput {
+function openStandardOutput({ app, onDropped }: LogOptions, format: LogFormat): LineOutput {
   const output = createLineOutput({
     batchBytes: format === 'text' ? 0 : batchBytes,
     batchMs,
-    fullWaitMs,
+    bufferLengthMax,
+    onDropped: (lines) => onDropped?.(lines),
+    formatGap: (lines) => {
+      const time = new Date().toISOString();
+      const entry = { level: LogLevel.Warn, time, app, lines, msg: 'log_lines_dropped' };
+      return format === 'text' ? formatTextLine(entry) : `${JSON.stringify(entry)}\n`;
+    },
   });
-  process.once('exit', output.flush);
+  process.once('exit', () => output.drain(exitWaitMs));
   return output;
 }
 

@@ -4,7 +4,13 @@ import { seededRandom } from '@windlass/base';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLineOutput } from './standard-output.ts';
 
-const options = { batchBytes: 20, batchMs: 100, fullWaitMs: 4 };
+const options = {
+  batchBytes: 20,
+  batchMs: 100,
+  bufferLengthMax: 100,
+  onDropped: () => undefined,
+  formatGap: (lines: number) => `gap ${lines}\n`,
+};
 const failing = (code: string) => {
   throw Object.assign(new Error(code), { code });
 };
@@ -55,59 +61,62 @@ describe('createLineOutput', () => {
     expect(state.received).toBe('a longer line than three\n');
   });
 
-  it('drops whole lines while a pipe is full, and waits only once', () => {
+  it('keeps lines while a pipe is full, and retries without further lines', () => {
     const { state, write } = pipe();
     const output = createLineOutput(options, write);
     state.capacity = 8;
     for (const line of ['one\n', 'two and more\n', 'three\n']) output.write(line);
-    output.flush();
     expect(state.received).toBe('one\ntwo ');
     const writesBefore = state.writes;
     output.write('four\n');
-    output.flush();
-    expect(state.writes).toBe(writesBefore + 1);
+    expect(state.writes).toBe(writesBefore);
     state.capacity = 100;
-    output.write('five\n');
-    output.flush();
-    expect(state.received).toBe('one\ntwo and more\nfive\n');
+    vi.advanceTimersByTime(100);
+    expect(state.received).toBe('one\ntwo and more\nthree\nfour\n');
   });
 
-  it.each(['EPIPE', 'EIO', 'EBADF'])(
-    'never throws or waits when its reader is gone: %s',
-    (code) => {
-      const output = createLineOutput({ ...options, fullWaitMs: 60_000 }, () => failing(code));
-      output.write('lost\n'.repeat(10));
-      expect(() => output.flush()).not.toThrow();
-    },
-  );
+  it.each(['EPIPE', 'EIO', 'EBADF', 'ENOSPC'])('never throws or waits after %s', (code) => {
+    const write = vi.fn(() => failing(code));
+    const output = createLineOutput(options, write);
+    output.write('lost\n');
+    output.drain(100);
+    expect(write).toHaveBeenCalledOnce();
+  });
 
-  it('writes complete lines in order, whatever the pipe does', () => {
+  it('writes or counts each line, in order, whatever the pipe does', () => {
     const random = seededRandom('line-output');
     const { state, write } = pipe();
-    const output = createLineOutput({ ...options, fullWaitMs: 0 }, write);
+    let counted = 0;
+    const onDropped = (lines: number) => {
+      counted += lines;
+    };
+    const output = createLineOutput({ ...options, onDropped }, write);
     for (let n = 0; n < 3_000; n += 1) {
-      state.capacity = random.chance(0.3) ? random.integer(0, 30) : 1_000;
+      state.capacity = random.chance(0.9) ? random.integer(0, 10) : 1_000;
       state.chunk = random.integer(1, 40);
       output.write(`line ${n} ${'x'.repeat(random.integer(0, 15))}|\n`);
     }
     state.capacity = 1_000;
     output.flush();
-    output.flush();
-    const lines = state.received.trimEnd().split('\n');
-    expect(lines.filter((line) => !/^line \d+ x*\|$/.test(line))).toEqual([]);
-    const numbers = lines.map((line) => Number(line.split(' ')[1]));
-    expect(numbers).toEqual(numbers.toSorted((left, right) => left - right));
-    expect(numbers.length).toBeGreaterThan(1_000);
+    let [next, missed] = [0, 0];
+    for (const line of state.received.trimEnd().split('\n')) {
+      if (line.startsWith('gap ')) missed += Number(line.slice(4));
+      else expect(line.replace(/x*\|$/, '|')).toBe(`line ${missed + next++} |`);
+    }
+    expect([missed, next]).toEqual([counted, 3_000 - counted]);
+    expect(Math.min(missed, next)).toBeGreaterThan(100);
   });
 });
 
-describe("a process whose output isn't read any more", () => {
+describe('a process whose output is closed', () => {
   it('continues, and exits normally', { timeout: 100_000 }, async () => {
     const from = JSON.stringify(new URL('standard-output.ts', import.meta.url).href);
     const source = `
       import { createLineOutput } from ${from};
-      const output = createLineOutput({ batchBytes: 4096, batchMs: 100, fullWaitMs: 500 });
-      process.once('exit', output.flush);
+      const output = createLineOutput({
+        batchBytes: 4096, batchMs: 100, bufferLengthMax: 1e5, onDropped() {}, formatGap: String,
+      });
+      process.once('exit', () => output.drain(1_000));
       for (let n = 0; n < 500; n += 1) {
         output.write('x'.repeat(3000) + '\\n');
         await new Promise((resolve) => setImmediate(resolve));

@@ -1,97 +1,114 @@
 /**
- * Writes lines to standard output in batches. It never blocks the exit of a process: if the reader
- * is gone, lines are dropped, and a slow reader causes only a limited delay.
+ * Writes lines to standard output in batches, without waiting for its reader. Lines that the reader
+ * doesn't take stay in a buffer. If that is full, the oldest ones are dropped, because the last
+ * ones explain a crash.
+ *
+ * The writes are synchronous, on a non-blocking descriptor. An asynchronous write to a stalled
+ * reader would occupy a thread of the pool that disk writes and DNS lookups need, and would block
+ * the exit.
  */
 import { writeSync } from 'node:fs';
 
 export type LineOutput = {
   /** @param line including its line break */
   readonly write: (line: string) => void;
-  /** Writes all buffered lines before it returns. Never throws. */
+  /** Writes what the reader takes now, and retries the rest later. Never waits or throws. */
   readonly flush: () => void;
+  /** For the exit: blocks until the reader has taken all lines, for about `waitMs` at most. */
+  readonly drain: (waitMs: number) => void;
 };
 
 /** Writes some of the bytes, and returns how many. Throws like `fs.writeSync`. */
 export type WriteBytes = (bytes: Uint8Array) => number;
 
 export type LineOutputOptions = {
-  /** Lines are buffered up to this size, as a system call per line is too slow. 0: no buffer. */
+  /** A batch is written at this size, as a system call per line is too slow. 0: no batches. */
   readonly batchBytes: number;
-  /** Longest time that a line is buffered. */
+  /** Longest time between two attempts to write. */
   readonly batchMs: number;
-  /** How long to wait for a full pipe. Then lines are dropped until it accepts data again. */
-  readonly fullWaitMs: number;
+  /** If more characters than this wait for the current batch, the older half of them is dropped. */
+  readonly bufferLengthMax: number;
+  /** Called with the number of lines as soon as they are dropped. */
+  readonly onDropped: (lines: number) => void;
+  /** Returns the line that the reader gets in place of this many dropped ones. */
+  readonly formatGap: (lines: number) => string;
 };
 
-/** Delay before the next write to a full pipe. */
+/** Delay between the attempts of drain(). */
 const retryMs = 2;
 
-const standardOutputFd = 1;
-
 /**
- * Buffers lines, and writes them in order. A line is written completely or not at all.
+ * Buffers lines, and writes them in order. Only whole lines are dropped.
  *
  * @param writeBytes default: standard output
  */
 export function createLineOutput(
   options: LineOutputOptions,
-  writeBytes: WriteBytes = (bytes) => writeSync(standardOutputFd, bytes),
+  writeBytes: WriteBytes = writeToStandardOutput,
 ): LineOutput {
+  /** The rest of the current batch. It can start in the middle of a line. */
+  let unsent: Uint8Array = new Uint8Array();
+  /** Lines that were dropped between `unsent` and `collected`. */
+  let dropped = 0;
   let collected = '';
-  /** The rest of a partly written line. Invariant: ends with a line break, or is empty. */
-  let begun: Uint8Array = new Uint8Array();
+  /** Characters since the last attempt, so that a stalled reader costs no system call per line. */
+  let added = 0;
   let timer: NodeJS.Timeout | null = null;
-  let isFull = false;
 
-  const flush = (): void => {
+  /** Returns true if the pipe is full, so that waiting can help. */
+  const flush = (): boolean => {
     if (timer !== null) clearTimeout(timer);
     timer = null;
-    const bytes = Buffer.concat([begun, Buffer.from(collected)]);
-    collected = '';
-    const outcome = writeAll(bytes, writeBytes, isFull ? 0 : options.fullWaitMs);
-    isFull = outcome.isFull;
-    if (outcome.written > 0) begun = getRestOfLine(bytes, outcome.written);
+    added = 0;
+    while (unsent.length > 0 || collected !== '') {
+      if (unsent.length === 0) {
+        unsent = Buffer.from(dropped > 0 ? options.formatGap(dropped) + collected : collected);
+        collected = '';
+        dropped = 0;
+      }
+      try {
+        unsent = unsent.subarray(writeBytes(unsent));
+      } catch (error) {
+        // Other errors can pass too: a full disk gets space, and a named pipe a new reader.
+        timer = setTimeout(flush, options.batchMs).unref();
+        return error instanceof Error && 'code' in error && error.code === 'EAGAIN';
+      }
+    }
+    return false;
+  };
+  const dropOlderHalf = (): void => {
+    const end = collected.indexOf('\n', collected.length / 2);
+    const lines = collected.slice(0, end).split('\n').length;
+    collected = collected.slice(end + 1);
+    dropped += lines;
+    options.onDropped(lines);
   };
   return {
     flush,
     write: (line) => {
+      if (collected.length > options.bufferLengthMax) dropOlderHalf();
       collected += line;
-      if (collected.length >= options.batchBytes) flush();
+      added += line.length;
+      if (added >= options.batchBytes) flush();
       else timer ??= setTimeout(flush, options.batchMs).unref();
+    },
+    drain: (waitMs) => {
+      for (let waitedMs = 0; flush() && waitedMs < waitMs; waitedMs += retryMs) {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retryMs);
+      }
     },
   };
 }
 
-function writeAll(
-  bytes: Uint8Array,
-  writeBytes: WriteBytes,
-  fullWaitMs: number,
-): { readonly written: number; readonly isFull: boolean } {
-  let written = 0;
-  let waitedMs = 0;
-  while (written < bytes.length) {
-    try {
-      written += writeBytes(bytes.subarray(written));
-    } catch (error) {
-      // For other errors than a full pipe, the reader is gone, and the lines can't be written
-      // anywhere.
-      if (!isFullPipe(error)) return { written: bytes.length, isFull: false };
-      if (waitedMs >= fullWaitMs) return { written, isFull: true };
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retryMs);
-      waitedMs += retryMs;
-    }
+/**
+ * Pipes, sockets and terminals have a handle, and files have none. The mode is set for each batch,
+ * because any process that shares the pipe can reset it.
+ */
+function writeToStandardOutput(bytes: Uint8Array): number {
+  // Node.js has no public API for this. Standard error gets its warnings, and often has the same
+  // reader.
+  for (const stream of [process.stdout, process.stderr]) {
+    Reflect.get(stream, '_handle')?.setBlocking?.(false);
   }
-  return { written, isFull: false };
-}
-
-/** The bytes that are missing to complete the last written line. */
-function getRestOfLine(bytes: Uint8Array, written: number): Uint8Array {
-  const isWhole = bytes[written - 1] === lineFeed;
-  return isWhole ? new Uint8Array() : bytes.slice(written, bytes.indexOf(lineFeed, written) + 1);
-}
-
-const lineFeed = 0x0a;
-
-function isFullPipe(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'EAGAIN';
+  return writeSync(1, bytes);
 }
