@@ -2,8 +2,15 @@
  * Returns the lists of a lock or session as sorted arrays: holds by token, waiters by ticket.
  * Behaviour may depend on this order. Lists that were restored from a snapshot are unsorted, all
  * others are already sorted.
+ *
+ * Also finds holds. A long list gets an index when a search first needs one, because most lists are
+ * never searched, and an index for all of them would cost memory. No result may depend on whether
+ * there is an index.
  */
-import type { Hold, Lock, Session, Waiter } from './records.ts';
+import { findFirstWaiter, type Hold, type Lock, type Session, type Waiter } from './records.ts';
+
+/** A search reads at most this many holds. Beyond that, it uses an index. */
+const searchedMax = 64;
 
 export function listLockHolds(lock: Lock): Hold[] {
   const holds: Hold[] = [];
@@ -37,28 +44,48 @@ export function findHold(lock: Lock, session: Session): Hold | null {
   return hold;
 }
 
-/** The session's hold on this lock with this token. */
-export function findHoldByToken(lock: Lock, session: Session, token: number): Hold | null {
-  if (lock.details !== null && lock.details.holderCount > session.holdCount) {
-    const hold = findSessionHold(session, token);
-    return hold !== null && hold.lock === lock ? hold : null;
+/** True if the session is in the queue of this lock. Reads the shorter of the two lists. */
+export function isQueued(lock: Lock, session: Session): boolean {
+  if ((lock.details?.waiterCount ?? 0) > session.waitCount) {
+    for (const waiter of session.waiters?.values() ?? []) if (waiter.lock === lock) return true;
+    return false;
   }
+  let waiter = findFirstWaiter(lock);
+  while (waiter !== null && waiter.session !== session) waiter = waiter.behind;
+  return waiter !== null;
+}
+
+/** Like listLockHolds(), for callers that stop early. Don't change the lock while you read. */
+export function readLockHolds(lock: Lock): Iterable<Hold> {
+  return indexLockHolds(lock)?.values() ?? listLockHolds(lock);
+}
+
+/** The hold on this lock with this token, of any session. */
+export function findHoldByToken(lock: Lock, token: number): Hold | null {
+  const index = indexLockHolds(lock);
+  if (index !== null) return index.get(token) ?? null;
   let hold = lock.newestHold;
   while (hold !== null && hold.token !== token) hold = hold.olderInLock;
-  return hold !== null && hold.session === session ? hold : null;
+  return hold;
 }
 
 /** The hold that the acquire with this sequence has created. */
 export function findHoldBySequence(session: Session, sequence: number): Hold | null {
   let hold = session.newestHold;
-  while (hold !== null && hold.sequence !== sequence) hold = hold.olderInSession;
-  return hold;
+  for (let read = 0; session.holdsBySequence === null && read < searchedMax; read += 1) {
+    if (hold === null || hold.sequence === sequence) return hold;
+    hold = hold.olderInSession;
+  }
+  session.holdsBySequence ??= new Map(listSessionHolds(session).map((one) => [one.sequence, one]));
+  return session.holdsBySequence.get(sequence) ?? null;
 }
 
-function findSessionHold(session: Session, token: number): Hold | null {
-  let hold = session.newestHold;
-  while (hold !== null && hold.token !== token) hold = hold.olderInSession;
-  return hold;
+/** Null if the lock has too few holders for an index. */
+function indexLockHolds(lock: Lock): ReadonlyMap<number, Hold> | null {
+  const { details } = lock;
+  if (details === null || details.holderCount <= searchedMax) return null;
+  details.holdsByToken ??= new Map(listLockHolds(lock).map((hold) => [hold.token, hold]));
+  return details.holdsByToken;
 }
 
 function byToken(holds: Hold[]): Hold[] {

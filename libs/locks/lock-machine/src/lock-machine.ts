@@ -7,7 +7,7 @@
 import { assert, fail, ok, type Result } from '@windlass/base';
 import type { Command, SessionOwner } from '@windlass/lock-wire';
 import { applyCommand } from './commands.ts';
-import { findHold, findHoldByToken, listSessionWaiters } from './lists.ts';
+import { findHold, findHoldByToken, isQueued, listSessionWaiters } from './lists.ts';
 import { Output } from './output.ts';
 import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
@@ -93,17 +93,14 @@ export class LockMachine {
     token: number,
   ): { readonly valid: boolean; readonly lastExclusiveToken: number } {
     const lock = this.#state.locks.get(key);
-    let hold = lock === undefined ? null : lock.newestHold;
-    while (hold !== null && hold.token !== token) hold = hold.olderInLock;
+    const hold = lock === undefined ? null : findHoldByToken(lock, token);
     return { valid: hold !== null, lastExclusiveToken: this.#state.lastExclusiveToken(key) };
   }
 
   /** True while the session holds the lock with this token. */
   isHeld(sessionId: number, key: string, token: number): boolean {
-    const session = this.#state.sessions.get(sessionId);
     const lock = this.#state.locks.get(key);
-    if (session === undefined || lock === undefined) return false;
-    return findHoldByToken(lock, session, token) !== null;
+    return lock !== undefined && findHoldByToken(lock, token)?.session.id === sessionId;
   }
 
   /** True while the session holds the lock or waits for it. */
@@ -114,7 +111,7 @@ export class LockMachine {
     if (findHold(lock, session) !== null) return true;
     // Saves the search, which any client can cause with each operation.
     if (session.usage?.waiters.has(lock) === false) return false;
-    return listSessionWaiters(session).some((waiter) => waiter.lock === lock);
+    return isQueued(lock, session);
   }
 
   /** True while the session's acquire is in a queue. */

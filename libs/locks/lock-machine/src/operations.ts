@@ -87,7 +87,8 @@ function describeEarlierAcquire(session: Session, request: AcquireRequest): Oper
 
 function findOwnHold(state: State, session: Session, { key, token }: Operation): Hold | null {
   const lock = state.locks.get(key);
-  return lock === undefined ? null : findHoldByToken(lock, session, token);
+  const hold = lock === undefined ? null : findHoldByToken(lock, token);
+  return hold?.session === session ? hold : null;
 }
 
 function release(state: State, hold: Hold, output: Output): void {

@@ -3,8 +3,8 @@
  * are small, because there can be millions of holds. So they use intrusive lists instead of sets.
  * What only shared locks, semaphores and queues need is in a separate record (LockDetails).
  *
- * Only state.ts changes them. Invariant: a lock is in the table if and only if it is held,
- * because a free lock is immediately granted to the head of its queue.
+ * Only state.ts changes them, except that lists.ts creates the indexes. Invariant: a lock is in the
+ * table if and only if it is held, because a free lock is immediately granted to the head of its queue.
  */
 import type { LockMode, SessionOwner } from '@windlass/lock-wire';
 
@@ -31,6 +31,8 @@ export class Session {
   lastSequence = 0;
   newestHold: Hold | null = null;
   holdCount = 0;
+  /** An index of its holds. Null until lists.ts needs it, and again when no hold is left. */
+  holdsBySequence: Map<number, Hold> | null = null;
   /** By sequence. Null until its first wait, to save memory. */
   waiters: Map<number, Waiter> | null = null;
   /** As in Hold. */
@@ -55,6 +57,8 @@ export class LockDetails {
   limit = 0;
   lastExclusiveToken: number;
   holderCount = 0;
+  /** An index of the holds, in the order of their tokens. Null until lists.ts needs it. */
+  holdsByToken: Map<number, Hold> | null = null;
   permitsHeld = 0;
   head: Waiter | null = null;
   tail: Waiter | null = null;
@@ -187,7 +191,9 @@ export function linkHold(hold: Hold): void {
   if (session.newestHold !== null) session.newestHold.newerInSession = hold;
   session.newestHold = hold;
   session.holdCount += 1;
+  session.holdsBySequence?.set(hold.sequence, hold);
   if (lock.details === null) return;
+  lock.details.holdsByToken?.set(hold.token, hold);
   lock.details.holderCount += 1;
   lock.details.permitsHeld += hold.permits;
 }
@@ -201,7 +207,10 @@ export function unlinkHold(hold: Hold): void {
   else hold.newerInSession.olderInSession = hold.olderInSession;
   if (hold.olderInSession !== null) hold.olderInSession.newerInSession = hold.newerInSession;
   session.holdCount -= 1;
+  session.holdsBySequence?.delete(hold.sequence);
+  if (session.holdCount === 0) session.holdsBySequence = null;
   if (lock.details === null) return;
+  lock.details.holdsByToken?.delete(hold.token);
   lock.details.holderCount -= 1;
   lock.details.permitsHeld -= hold.permits;
 }

@@ -1,7 +1,7 @@
 /** Ends sessions, removes waiters from queues, and force-releases locks. */
 import { LockCode } from '@windlass/lock-wire';
 import { grantToWaiters } from './granting.ts';
-import { listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts';
+import { findHoldByToken, listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts';
 import { noMetadata, type Output } from './output.ts';
 import { ensureDetails, type Hold, type Lock, type Session, type Waiter } from './records.ts';
 import { plainResult } from './results.ts';
@@ -39,7 +39,7 @@ export function endWait(state: State, waiter: Waiter, code: LockCode, output: Ou
 export function forceRelease(state: State, key: string, token: number, output: Output): number {
   const lock = state.locks.get(key);
   if (lock === undefined) return 0;
-  const holds = listLockHolds(lock).filter((hold) => token === 0 || hold.token === token);
+  const holds = token === 0 ? listLockHolds(lock) : [findHoldByToken(lock, token) ?? []].flat();
   for (const hold of holds) revokeHold(state, hold, output);
   if (holds.length > 0) grantToWaiters(state, lock, output);
   return holds.length;

@@ -88,9 +88,11 @@ export class State {
 
   setOwner(session: Session, owner: SessionOwner | null): void {
     this.#beforeSession(session);
-    this.#leaveTenant(session);
+    // Moving reads all its holds, and a new share arrives with each call until it is applied.
+    const isMoved = owner?.tenant !== session.owner?.tenant;
+    if (isMoved) this.#leaveTenant(session);
     session.owner = owner;
-    this.#joinTenant(session);
+    if (isMoved) this.#joinTenant(session);
   }
 
   /** Deletes a session from the table. The caller ends its holds and waits. */

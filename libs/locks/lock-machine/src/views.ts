@@ -1,6 +1,6 @@
 /** Views of the state for callers. They are copies, never the records themselves. */
 import { shownPerLockMax } from './limits.ts';
-import { listLockHolds } from './lists.ts';
+import { readLockHolds } from './lists.ts';
 import {
   countHolders,
   findFirstWaiter,
@@ -38,16 +38,14 @@ export function toLockView(lock: Lock): LockView {
 }
 
 function toHolderViews(lock: Lock): readonly HolderView[] {
-  return listLockHolds(lock)
-    .slice(0, shownPerLockMax)
-    .map(({ session, token, permits, metadata }) => ({
-      sessionId: session.id,
-      token,
-      permits,
-      clientName: session.clientName,
-      identity: session.owner?.identity ?? '',
-      metadata,
-    }));
+  const views: HolderView[] = [];
+  for (const { session, token, permits, metadata } of readLockHolds(lock)) {
+    if (views.length === shownPerLockMax) break;
+    const { id: sessionId, clientName } = session;
+    const identity = session.owner?.identity ?? '';
+    views.push({ sessionId, token, permits, clientName, identity, metadata });
+  }
+  return views;
 }
 
 function toWaiterViews(lock: Lock): readonly WaiterView[] {
