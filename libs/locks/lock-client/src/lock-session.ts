@@ -2,7 +2,7 @@
  * The client's session: its held locks, and its acquires that wait at the lock manager.
  * One timer and one stream drive the engine (session/session-engine.ts).
  */
-import { type LockCode, LockMode } from '@windlass/lock-wire';
+import { LockMode, type Revocation } from '@windlass/lock-wire';
 import { type AcquireRequest, AcquireTask } from './acquire-task.ts';
 import { type Grant, HeldLock, type HoldOwner, type Released } from './held-lock.ts';
 import { MetadataOperation, ReleaseOperation } from './hold-operations.ts';
@@ -26,6 +26,8 @@ export class LockSession {
   readonly #engine: SessionEngine;
   readonly #tasks = new Set<AcquireTask>();
   readonly #holds = new Set<HeldLock>();
+  /** The same holds by key, except for permits of semaphores, because they are never shared. */
+  readonly #holdsByKey = new Map<string, Set<HeldLock>>();
   readonly #holdOwner: HoldOwner;
   readonly #closed = Promise.withResolvers<void>();
   #stream: SessionStream | null = null;
@@ -134,7 +136,7 @@ export class LockSession {
         this.#stream = null;
       },
       held: () => this.#holds,
-      revoked: (key: string, token: number, code: LockCode) => this.#revoked(key, token, code),
+      revoked: (revocations) => this.#revoked(revocations),
       lost: (error: LockError) => this.#lost(error),
       closeAbandoned: (sessionId: number) => void closeSession(sessionId),
       closed: () => {
@@ -175,12 +177,8 @@ export class LockSession {
     return new LockError('ModeConflict', message);
   }
 
-  /** Permits of a semaphore don't count, because they are never shared. */
   #findHold(key: string): HeldLock | null {
-    for (const hold of this.#holds) {
-      if (hold.key === key && hold.mode !== LockMode.Semaphore) return hold;
-    }
-    return null;
+    return this.#holdsByKey.get(key)?.values().next().value ?? null;
   }
 
   /** Adds a hint if the request may have waited for its own task. */
@@ -213,6 +211,9 @@ export class LockSession {
     const hold = new HeldLock(grant, this.#holdOwner);
     grant.handles += 1;
     this.#holds.add(hold);
+    if (hold.mode !== LockMode.Semaphore) {
+      this.#holdsByKey.set(hold.key, (this.#holdsByKey.get(hold.key) ?? new Set()).add(hold));
+    }
     return hold;
   }
 
@@ -233,10 +234,15 @@ export class LockSession {
     });
   }
 
-  #revoked(key: string, token: number, code: LockCode): void {
-    const error = toLockError(code, 'the lock was revoked', key);
-    const isIt = (hold: HeldLock) => hold.token === token && hold.key === key;
-    this.#lose([...this.#holds].filter(isIt), error);
+  #revoked(revocations: readonly Revocation[]): void {
+    const tokens = new Set(revocations.map(({ token }) => token));
+    const named = [...this.#holds].filter(({ token }) => tokens.has(token));
+    const byToken = Map.groupBy(named, ({ token }) => token);
+    for (const { code, key, token } of revocations) {
+      // The listener of an earlier one may have released it.
+      const holds = byToken.get(token)?.filter((hold) => hold.key === key && hold.isHeld);
+      this.#lose(holds ?? [], toLockError(code, 'the lock was revoked', key));
+    }
   }
 
   #lost(error: LockError): void {
@@ -254,6 +260,8 @@ export class LockSession {
 
   #drop(hold: HeldLock): void {
     if (this.#holds.delete(hold)) hold.grant.handles -= 1;
+    const same = this.#holdsByKey.get(hold.key);
+    if (same?.delete(hold) && same.size === 0) this.#holdsByKey.delete(hold.key);
   }
 
   /** Everything that is requested in this turn of the event loop goes into one frame. */

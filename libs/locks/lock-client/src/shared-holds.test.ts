@@ -50,6 +50,28 @@ it('lose all handles of a revoked hold', async () => {
   expect([outer.signal.aborted, inner.signal.aborted]).toEqual([true, true]);
 });
 
+it("are found and revoked without reading the client's other holds each time", async () => {
+  const { client, outer, world } = await holding();
+  let reads = 0;
+  for (const [field, value] of Object.entries({ key: 'a', token: 10 })) {
+    Object.defineProperty(outer, field, {
+      get: () => {
+        reads += 1;
+        return value;
+      },
+    });
+  }
+  const grants = Array.from({ length: 100 }, (_, at) => ({ key: `k${at}`, token: 11 + at }));
+  const acquiring = grants.map(({ key }) => client.acquire(key, reentrant));
+  await world.turn();
+  world.stream.respond(...grants.map(({ token }, at) => ({ sequence: 4 + at, token })));
+  const locks = await Promise.all(acquiring);
+  const code = LockCode.ForceReleased;
+  world.stream.reply({ revocations: grants.map((grant) => ({ ...grant, code })) });
+  expect([outer, ...locks].filter(({ isHeld }) => isHeld).length).toBe(1);
+  expect(reads).toBeLessThan(5);
+});
+
 it("don't share a hold that may have expired during a pause", async () => {
   const { client, world } = await holding();
   world.freeze(ttlMs);

@@ -156,7 +156,7 @@ export class SessionEngine {
       return;
     }
     // After the results, because a lock can be granted and revoked in the same frame.
-    for (const { code, key, token } of frame.revocations) this.#port.revoked(key, token, code);
+    if (frame.revocations.length > 0) this.#port.revoked(frame.revocations);
     if (frame.redirect !== null) {
       this.#pause(this.#plan.redirected(frame.redirect, nowMs), nowMs);
       return;

@@ -1,5 +1,5 @@
 /** The interface and the settings of the session engine. */
-import type { Hold, LockCode, LockScope, SessionRequestFrame } from '@windlass/lock-wire';
+import type { Hold, LockScope, Revocation, SessionRequestFrame } from '@windlass/lock-wire';
 import type { LockError } from '../lock-error.ts';
 import type { Route } from './address-plan.ts';
 
@@ -17,8 +17,8 @@ export type SessionPort = {
   readonly giveUpConnection: () => void;
   /** The locks that the client believes it holds. */
   readonly held: () => Iterable<Hold>;
-  /** A lock was revoked. */
-  readonly revoked: (key: string, token: number, code: LockCode) => void;
+  /** These locks were revoked. One frame can name thousands. */
+  readonly revoked: (revocations: readonly Revocation[]) => void;
   /** The session is lost, with all its locks. */
   readonly lost: (error: LockError) => void;
   /** Closes the previous session, which the client abandoned. It may still hold locks. */
