@@ -109,6 +109,53 @@ it("doesn't store events for a watcher that doesn't read, and reports the gap la
   stream.destroy();
 });
 
+it('reads an event a few times, however many other keys are watched', async () => {
+  const all = watches();
+  const open = (prefix: string) => {
+    const stream = createStream(create(WatchRequestSchema, { prefix }));
+    all.watch(stream);
+    return stream;
+  };
+  const others = Array.from({ length: 100 }, (_, at) => open(`other/${at}`));
+  const [closed, ...matching] = ['a/', 'a/', 'a/b', ''].map(open);
+  for (let turn = 0; turn < 110; turn += 1) await nextTurn();
+  closed?.emit('cancelled');
+  let reads = 0;
+  const event = {
+    kind: 1,
+    sessionId: 1,
+    token: 1,
+    metadata: new Uint8Array(),
+    get key() {
+      reads += 1;
+      return 'a/b';
+    },
+  } as const;
+  member.runner.deliver({ ...nothing, events: [{ index: 1, events: [event] }] });
+  expect(reads).toBeLessThan(30);
+  for (const stream of matching) expect(stream.read()).toMatchObject({ events: [{ key: 'a/b' }] });
+  for (const stream of [closed, ...others]) expect(stream?.read()).toBeNull();
+  for (const stream of [...matching, ...others]) stream.destroy();
+});
+
+it("reports no gap if only other keys' events were lost before the watch fell behind", async () => {
+  const stream = createStream(create(WatchRequestSchema, { prefix: 'a' }));
+  watches().watch(stream);
+  await nextTurn();
+  const event = { kind: 1, sessionId: 1, token: 1, metadata: new Uint8Array(1 << 20) } as const;
+  const deliver = (index: number, key: string) =>
+    member.runner.deliver({ ...nothing, events: [{ index, events: [{ ...event, key }] }] });
+  deliver(1, 'a');
+  // More than the history can store.
+  for (let index = 2; index < 40; index += 1) deliver(index, 'b');
+  deliver(40, 'a');
+  const read: WatchResponse[] = [];
+  stream.on('data', (response) => read.push(response));
+  await expect.poll(() => read.at(-1)?.index).toBe(40n);
+  expect(read.map(({ gap }) => gap)).toEqual([false, false]);
+  stream.destroy();
+});
+
 it('splits the events of one entry into several responses if necessary', async () => {
   const stream = createStream(create(WatchRequestSchema));
   watches().watch(stream);

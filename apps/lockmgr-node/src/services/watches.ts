@@ -20,6 +20,7 @@ import type { LockCalls } from '../group/lock-calls.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { EventHistory } from './event-history.ts';
 import { toSafeInteger } from './lock-messages.ts';
+import { Subscribers } from './subscribers.ts';
 import { type MessageStream, UnreadMessages } from './unread-messages.ts';
 
 /**
@@ -63,6 +64,8 @@ export class Watches {
   readonly #calls: LockCalls;
   readonly #history: EventHistory;
   readonly #catchUps = new CatchUps();
+  /** Null until the first stream, because a node has no runner before it is a member. */
+  #subscribers: Subscribers | null = null;
 
   constructor(calls: LockCalls, history: EventHistory) {
     this.#calls = calls;
@@ -100,17 +103,22 @@ export class Watches {
     };
     const catchUpInTurn = () => this.#catchUps.add(catchUp);
     catchUpInTurn();
-    const stopEvents = runner.onEvents((each) => {
-      if (isBehind || each.index <= index) return;
-      isBehind = unread.bytes > unreadEventsBytesMax;
-      if (isBehind) unread.whenRead(catchUpInTurn);
-      else send(each, false);
-    });
-    // A snapshot replaces the state without events, so report a gap.
-    const stopNotices = runner.onNotice(({ kind }) => {
-      if (kind !== 'state-received') return;
-      index = Math.max(index, runner.replica.machine.appliedIndex);
-      write([toWatchResponse(index, [], true)]);
+    this.#subscribers ??= new Subscribers(runner);
+    const unsubscribe = this.#subscribers.add(prefix, {
+      onEvents: (each) => {
+        if (isBehind || each.index <= index) return;
+        // The entries in between had no events for this watch, so their loss would be no gap.
+        index = each.index - 1;
+        isBehind = unread.bytes > unreadEventsBytesMax;
+        if (isBehind) unread.whenRead(catchUpInTurn);
+        else send(each, false);
+      },
+      // A snapshot replaces the state without events, so report a gap.
+      onNotice: (kind) => {
+        if (kind !== 'state-received') return;
+        index = Math.max(index, runner.replica.machine.appliedIndex);
+        write([toWatchResponse(index, [], true)]);
+      },
     });
     closeWithoutLeader(runner, stream);
     const alive = setInterval(() => {
@@ -119,8 +127,7 @@ export class Watches {
     }, heartbeatIntervalMs);
     onClose(stream, () => {
       isClosed = true;
-      stopEvents();
-      stopNotices();
+      unsubscribe();
       clearInterval(alive);
     });
   }
@@ -153,18 +160,18 @@ export class Watches {
       const sessionId = BigInt(showsSessions ? (holder?.sessionId ?? 0) : 0);
       write([create(ObserveResponseSchema, { term: BigInt(now), sessionId, value })]);
     };
-    const stopEvents = runner.onEvents(({ events }) => {
-      if (events.some(({ key }) => key === election)) notify();
-    });
-    const stopNotices = runner.onNotice(({ kind }) => {
-      if (kind === 'state-received' || kind === 'leader-changed') notify();
+    this.#subscribers ??= new Subscribers(runner);
+    const unsubscribe = this.#subscribers.add(election, {
+      onEvents: ({ events }) => {
+        if (events.some(({ key }) => key === election)) notify();
+      },
+      onNotice: () => notify(),
     });
     closeWithoutLeader(runner, stream);
     const alive = setInterval(() => notify(true), heartbeatIntervalMs);
     onClose(stream, () => {
       isClosed = true;
-      stopEvents();
-      stopNotices();
+      unsubscribe();
       clearInterval(alive);
     });
     await caughtUp();
