@@ -166,6 +166,8 @@ CREATE TABLE dead_letters (
   FOREIGN KEY (identifier, revision) REFERENCES revisions (identifier, revision),
   CONSTRAINT dead_letters_end_check CHECK (replayed_revision IS NULL OR dropped_at IS NULL)
 );
+-- For the status of a failed request. Dead letters are kept forever.
+CREATE INDEX dead_letters_identifier_revision_idx ON dead_letters (identifier, revision);
 CREATE INDEX dead_letters_waiting_idx ON dead_letters (id)
   WHERE replayed_revision IS NULL AND dropped_at IS NULL;
 CREATE INDEX dead_letters_user_waiting_idx ON dead_letters (user_id, id)
