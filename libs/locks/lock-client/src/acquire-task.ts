@@ -25,6 +25,13 @@ export type AcquireOutcome =
 /** Receives the outcome of the task. Called exactly once. */
 export type OnAcquireComplete = (task: AcquireTask, outcome: AcquireOutcome) => void;
 
+/** A signal gets one listener for all its tasks, because adding one reads all the others. */
+const abortListeners = new WeakMap<AbortSignal, Set<() => void>>();
+
+function abortTasks(this: AbortSignal): void {
+  for (const listener of abortListeners.get(this) ?? []) listener();
+}
+
 export class AcquireTask extends SessionOperation {
   readonly request: AcquireRequest;
   readonly #end: OnAcquireComplete;
@@ -47,7 +54,9 @@ export class AcquireTask extends SessionOperation {
     this.#aborted = () => {
       steps.cancel(this, new LockError('Cancelled', `${key}: aborted`, signal?.reason));
     };
-    signal?.addEventListener('abort', this.#aborted, { once: true });
+    if (signal === null) return;
+    abortListeners.set(signal, (abortListeners.get(signal) ?? new Set()).add(this.#aborted));
+    signal.addEventListener('abort', abortTasks);
   }
 
   override queued(position: number): void {
@@ -68,7 +77,10 @@ export class AcquireTask extends SessionOperation {
   #finish(outcome: AcquireOutcome): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.request.signal?.removeEventListener('abort', this.#aborted);
+    const { signal } = this.request;
+    const listeners = signal && abortListeners.get(signal);
+    listeners?.delete(this.#aborted);
+    if (listeners?.size === 0) signal?.removeEventListener('abort', abortTasks);
     this.#end(this, outcome);
   }
 }

@@ -1,4 +1,5 @@
 /** Tasks that use one client and one key. */
+import { getEventListeners } from 'node:events';
 import { LockCode, OperationKind } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import type { AcquireOptions } from './options.ts';
@@ -68,8 +69,22 @@ it("are found and revoked without reading the client's other holds each time", a
   const locks = await Promise.all(acquiring);
   const code = LockCode.ForceReleased;
   world.stream.reply({ revocations: grants.map((grant) => ({ ...grant, code })) });
-  expect([outer, ...locks].filter(({ isHeld }) => isHeld).length).toBe(1);
+  expect([outer, ...locks].filter(({ signal }) => !signal.aborted).length).toBe(1);
   expect(reads).toBeLessThan(5);
+});
+
+it('share one listener of a signal, until the last of them has finished', async () => {
+  const { client, world } = await openClient();
+  const controller = new AbortController();
+  const { signal } = controller;
+  const tasks = ['a', 'b', 'c'].map((key) => watched(client.acquire(key, { signal })));
+  await world.turn();
+  world.stream.grant(3, 10);
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1);
+  controller.abort();
+  await world.turn();
+  expect(tasks.map(({ state }) => state())).toEqual(['resolved', 'rejected', 'rejected']);
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
 it("don't share a hold that may have expired during a pause", async () => {
