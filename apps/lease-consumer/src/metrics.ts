@@ -28,9 +28,9 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
     'stream_overtaken_total',
     'Batches that were rejected because another worker had written to the subject.',
   );
-  const outside = metrics.counter(
-    'stream_records_outside_shard_total',
-    'Records of KPL aggregates whose keys belong to another shard.',
+  const invalid = metrics.counter(
+    'stream_invalid_aggregates_total',
+    'KPL aggregates that could not be unpacked, and were stored as one record.',
   );
   const lost = metrics.counter(
     'stream_lost_total',
@@ -189,9 +189,14 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
           recommended_replicas: event.recommendedReplicas,
         });
         return;
-      case 'records-outside-shard':
-        outside.inc(event.records);
+      case 'aggregate-invalid': {
+        const { reason, sequenceNumber, shardId: shard } = event;
+        invalid.inc();
+        if (logThrottle.shouldLog(`unpacking ${shard} ${reason}`, reason, performance.now())) {
+          log.warn('aggregate_not_unpacked', { shard, sequence_number: sequenceNumber, reason });
+        }
         return;
+      }
       case 'shards-incomplete':
         log.warn('shards_incomplete', { reason: event.reason });
         return;

@@ -72,8 +72,7 @@ async function numbersByKey(stream: Stream): Promise<Map<string, number[]>> {
   }
   return numbers;
 
-  async function readShard({ endingHashKey, shardId, startingHashKey }: Shard) {
-    const range = { start: BigInt(startingHashKey), end: BigInt(endingHashKey) };
+  async function readShard({ shardId }: Shard) {
     const reader = source.open({ shardId, from: { kind: 'trim-horizon' } });
     const records: ShardRecord[] = [];
     for (;;) {
@@ -83,7 +82,7 @@ async function numbersByKey(stream: Stream): Promise<Map<string, number[]>> {
       if (read.isEnd || (read.records.length === 0 && read.millisBehindLatest === 0)) break;
     }
     return records.flatMap((record): UserRecord[] => {
-      return [...disaggregate(record.data, range, md5)].flatMap((part): UserRecord[] => {
+      return [...disaggregate(record.data, md5)].flatMap((part): UserRecord[] => {
         if (part.kind === 'record') return [part.record];
         return part.kind === 'plain' ? [{ ...record, explicitHashKey: null }] : [];
       });

@@ -53,8 +53,13 @@ export type ConsumerEvent =
       readonly recommendedReplicas: number;
       readonly unread: number;
     }
-  /** Skipped records of a KPL aggregate: they belong to another shard, and are sent again. */
-  | { readonly kind: 'records-outside-shard'; readonly shardId: string; readonly records: number }
+  | {
+      /** A record starts like a KPL aggregate, but can't be unpacked. It is delivered as it is. */
+      readonly kind: 'aggregate-invalid';
+      readonly shardId: string;
+      readonly sequenceNumber: string;
+      readonly reason: string;
+    }
   | { readonly kind: 'shards-incomplete'; readonly reason: string }
   | { readonly kind: 'unavailable'; readonly what: string; readonly reason: string }
   /** A call of the processor has failed, or has made no progress for 30 s. */

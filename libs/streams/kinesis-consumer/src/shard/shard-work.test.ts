@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { required } from '@windlass/base';
 import type { ShardRead, ShardRecord } from '@windlass/kinesis';
-import { trimHorizon, unownedLease } from '@windlass/stream-model';
+import { trimHorizon, type UserRecord, unownedLease } from '@windlass/stream-model';
 import { aggregate } from '@windlass/testkit/kpl';
 import { describe, expect, it } from 'vitest';
 import type { ShardProcessor } from '../ports/index.ts';
@@ -27,6 +27,20 @@ describe('records that take long to unpack', () => {
     await time.pass(1_000);
     expect(turns()).toBe(1);
     expect(handed).toEqual([]);
+  });
+});
+
+describe('an aggregate', () => {
+  it('is delivered completely, even if its keys belong to other shards', async () => {
+    const fleet = new FleetModel(4, 1);
+    const texts = Array.from({ length: 50 }, (_, index) => `key-${index}`);
+    const parts = texts.map((text) => {
+      return { partitionKey: text, explicitHashKey: null, data: Buffer.from(text) };
+    });
+    fleet.stream.put(0n, toAggregate(parts));
+    fleet.start('worker-0');
+    await fleet.time.pass(5_000);
+    expect(fleet.stored()).toEqual(texts);
   });
 });
 
@@ -199,11 +213,11 @@ function untilAborted(signal: AbortSignal): Promise<ShardRead> {
 
 function largeAggregate(): ShardRecord {
   const part = { partitionKey: 'key', explicitHashKey: '0', data: new Uint8Array(1) };
-  const md5 = (bytes: Uint8Array) => createHash('md5').update(bytes).digest();
-  const made = aggregate(
-    Array.from({ length: partsCount }, () => part),
-    md5,
-  );
-  const { data } = required(made.ok ? made.value[0] : undefined, 'one aggregate');
+  const data = toAggregate(Array.from({ length: partsCount }, () => part));
   return { sequenceNumber: '1', approximateArrivalMs: 0, partitionKey: 'key', data };
+}
+
+function toAggregate(parts: readonly UserRecord[]): Uint8Array {
+  const made = aggregate(parts, (bytes) => createHash('md5').update(bytes).digest());
+  return required(made.ok ? made.value[0] : undefined, 'one aggregate').data;
 }

@@ -175,9 +175,7 @@ export class ShardWork {
     const { held, observe, time } = this.#deps;
     const { leaseKey: shardId } = held;
     const { millisBehindLatest: behindMs } = read;
-    const outside = (count: number) =>
-      observe({ kind: 'records-outside-shard', shardId, records: count });
-    const records = splitRecords(held.row, buffer.records(), this.#calls.handed, outside);
+    const records = splitRecords(shardId, buffer.records(), this.#calls.handed, observe);
     let turnMs = time.monotonicMs();
     for (const chunk of toChunks(records, this.#deps)) {
       if (this.#stopping.signal.aborted) return false;

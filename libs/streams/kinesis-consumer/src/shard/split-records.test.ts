@@ -2,26 +2,14 @@
 import { createHash } from 'node:crypto';
 import { required } from '@windlass/base';
 import type { ShardRecord } from '@windlass/kinesis';
-import { type Checkpoint, type Lease, unownedLease } from '@windlass/stream-model';
+import type { Checkpoint } from '@windlass/stream-model';
 import { aggregate } from '@windlass/testkit/kpl';
 import { describe, expect, it } from 'vitest';
+import type { ConsumerEvent } from '../ports/index.ts';
 import { splitRecords } from './split-records.ts';
 
-const middle = 2n ** 127n;
+const shardId = 'shardId-000000000000';
 const trimHorizon: Checkpoint = { sequenceNumber: 'TRIM_HORIZON', subSequenceNumber: 0 };
-
-/** An old row, without the hash range of the shard. */
-const lease: Lease = {
-  ...unownedLease({
-    leaseKey: 'shardId-000000000000',
-    checkpoint: trimHorizon,
-    parentShardIds: [],
-    startingHashKey: '',
-    endingHashKey: '',
-  }),
-  startingHashKey: null,
-  endingHashKey: null,
-};
 
 function md5(bytes: Uint8Array): Uint8Array {
   return createHash('md5').update(bytes).digest();
@@ -44,27 +32,25 @@ function aggregated(sequenceNumber: string, hashKeys: readonly bigint[]): ShardR
   return { ...plain(sequenceNumber, ''), data };
 }
 
-function split(records: readonly ShardRecord[], done = trimHorizon, of: Partial<Lease> = {}) {
-  const dropped: number[] = [];
-  const parts = [
-    ...splitRecords({ ...lease, ...of }, records, done, (count) => dropped.push(count)),
-  ].filter((part) => part !== 'working');
+function split(records: readonly ShardRecord[], done = trimHorizon) {
+  const events: ConsumerEvent[] = [];
+  const parts = [...splitRecords(shardId, records, done, (event) => events.push(event))].filter((part) => part !== 'working');
   const positions = parts.map(
     ({ data, sequenceNumber, subSequenceNumber }) =>
       `${sequenceNumber}/${subSequenceNumber} ${Buffer.from(data).toString()}`,
   );
-  return { parts, positions, dropped };
+  return { parts, positions, events };
 }
 
 describe('records', () => {
   it('come in order: plain records unchanged, and aggregates unpacked', () => {
-    const { parts, positions, dropped } = split([
+    const { parts, positions, events } = split([
       plain('7', 'a'),
       aggregated('8', [1n, 2n, 3n]),
       plain('9', 'b'),
     ]);
     expect(positions).toEqual(['7/0 a', '8/0 part 0', '8/1 part 1', '8/2 part 2', '9/0 b']);
-    expect(dropped).toEqual([]);
+    expect(events).toEqual([]);
     expect(parts[0]).toMatchObject({
       partitionKey: 'key',
       explicitHashKey: null,
@@ -75,7 +61,7 @@ describe('records', () => {
       explicitHashKey: '2',
       arrivalMs: 1_000,
     });
-    for (const { shardId } of parts) expect(shardId).toBe(lease.leaseKey);
+    for (const part of parts) expect(part.shardId).toBe(shardId);
   });
 
   it('that are already processed are skipped, even within an aggregate', () => {
@@ -88,32 +74,15 @@ describe('records', () => {
     ]);
   });
 
-  it('that belong to another shard are skipped and counted, and the others keep their positions', () => {
-    const range = { startingHashKey: '0', endingHashKey: `${middle - 1n}` };
-    const { positions, dropped } = split(
-      [aggregated('8', [1n, middle, 2n, middle + 1n])],
-      trimHorizon,
-      range,
-    );
-    expect(positions).toEqual(['8/0 part 0', '8/2 part 2']);
-    expect(dropped).toEqual([2]);
-  });
-
-  it('from another shard are counted once, even if reading resumes mid-aggregate', () => {
-    const range = { startingHashKey: '0', endingHashKey: `${middle - 1n}` };
-    const records = [aggregated('8', [1n, middle, 2n, middle + 1n])];
-    const { dropped } = split(records, { sequenceNumber: '8', subSequenceNumber: 2 }, range);
-    expect(dropped).toEqual([1]);
-  });
-
-  it('around a damaged aggregate are kept, and the aggregate is passed on as it is', () => {
+  it('around a damaged aggregate are kept, and the aggregate is reported, and passed on as it is', () => {
     const broken = aggregated('8', [1n, 2n]);
     const data = Buffer.from(broken.data);
     data[data.length - 1] = (data.at(-1) ?? 0) ^ 1;
-    const { parts, positions } = split([plain('7', 'a'), { ...broken, data }, plain('9', 'b')]);
+    const { events, parts, positions } = split([plain('7', 'a'), { ...broken, data }, plain('9', 'b')]);
     expect(positions[0]).toBe('7/0 a');
     expect(parts[1]?.data).toEqual(data);
     expect(positions[2]).toBe('9/0 b');
+    expect(events).toEqual([{ kind: 'aggregate-invalid', shardId, sequenceNumber: '8', reason: 'bad-digest' }]);
   });
 
   it('are unpacked one at a time, so the first one does not wait for the rest', () => {
@@ -121,7 +90,7 @@ describe('records', () => {
       '8',
       Array.from({ length: 2_000 }, (_, index) => BigInt(index)),
     );
-    const iterator = splitRecords(lease, [many, many], trimHorizon, () => undefined);
+    const iterator = splitRecords(shardId, [many, many], trimHorizon, () => undefined);
     expect(iterator.next().value).toMatchObject({ subSequenceNumber: 0 });
     expect(iterator.next().value).toMatchObject({ subSequenceNumber: 1 });
   });

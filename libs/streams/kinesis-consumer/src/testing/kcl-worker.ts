@@ -361,7 +361,9 @@ export class KclWorkerModel {
       const { leaseKey } = lease;
       const last = output.entriesOf(leaseKey).at(-1);
       const done = last === undefined ? lease.checkpoint : last.record;
-      const records = [...splitRecords(lease, stream.recordsOf(leaseKey), done, () => undefined)]
+      const records = [
+        ...splitRecords(lease.leaseKey, stream.recordsOf(leaseKey), done, () => undefined),
+      ]
         .filter((record) => record !== 'working')
         .slice(0, recordsPerRead);
       const stored = output.publish(leaseKey, records, last?.sequence ?? 0);

@@ -3,48 +3,42 @@
  * unchanged, as a plain record. So no data is lost.
  *
  * The whole aggregate is checked before the first sub-record is returned. The largest ones take a second, so
- * this happens in steps: the part `working` lets the caller do other work in between. Partition keys are
- * hashed later, when the sub-records are returned. `workMax` limits all steps except the MD5 of the whole.
+ * this happens in steps: the part `working` lets the caller do other work in between. `workMax` limits all
+ * steps except the MD5 of the whole.
  *
- * Memory: 4 bytes for the position of each entry of the two tables, and 1 byte for whether its key
- * is in range. An entry takes at least 2 bytes of the record, so this is at most 2.5 times the
- * record's size. Sub-records are created one at a time, and their data are views of the record.
- * Time is proportional to the size: each byte is read four times, and each key is hashed once.
+ * Memory: 4 bytes for the position of each entry of the two tables. An entry takes at least 2 bytes
+ * of the record, so this is at most twice the record's size. Sub-records are created one at a time,
+ * and their data are views of the record. Time is proportional to the size: each byte is read four times.
  */
 import { assert } from '@windlass/base';
-import { createHashKeyMatcher, type HashKeyMatcher, type KeyMatch } from './hash-keys.ts';
 import {
   AggregateField,
   digestBytes,
   type Md5,
   magic,
   RecordField,
-  type ShardHashRange,
   type SubRecord,
 } from './types.ts';
 import { type Cursor, createCursor, decodeUtf8, nextField } from './wire.ts';
 
 /**
- * `no-magic`, `too-short`, `bad-digest`: an ordinary record. `malformed`: not a valid message, or it has
- * indices without an entry, partition keys that are too long, or invalid explicit hash keys. `too-many`: more
- * than `subRecordsMax`.
+ * `no-magic`: an ordinary record. All others start like an aggregate. `malformed`: not a valid message, or
+ * it has indices without an entry, or keys that are too long. `empty`: no sub-records. `too-many`: more than
+ * `subRecordsMax`.
  */
-type PlainReason = 'no-magic' | 'too-short' | 'bad-digest' | 'malformed' | 'too-many';
+type PlainReason = 'no-magic' | 'too-short' | 'bad-digest' | 'malformed' | 'empty' | 'too-many';
 
 /** The parts of a Kinesis record, in order. */
 export type Part =
   /** The record isn't an aggregate. There are no other parts then, except `working`. */
   | { readonly kind: 'plain'; readonly reason: PlainReason }
-  /** A sub-record in the shard's range. */
   | { readonly kind: 'record'; readonly record: SubRecord }
-  /** A sub-record outside the shard's range, which is left out. */
-  | { readonly kind: 'outside'; readonly subSequenceNumber: number }
   /** There is more work to do. The caller can let other tasks of the event loop run first. */
   | { readonly kind: 'working' };
 
 export type DisaggregationBounds = {
   readonly subRecordsMax: number;
-  /** Work between two `working` parts, in fields that are read. Hashing a key counts as `hashWork` fields. */
+  /** Work between two `working` parts, in fields that are read. */
   readonly workMax: number;
 };
 
@@ -58,35 +52,28 @@ export const disaggregationBounds: DisaggregationBounds = {
   workMax: 50_000,
 };
 
-/** Hashing a key takes as long as reading this number of fields. */
-const hashWork = 20;
-
 /**
  * Kinesis allows keys of up to 256 characters. Each sub-record has its own copy of its key, so a key of several
  * megabytes that many sub-records use would fill the memory.
  */
-const partitionKeyBytesMax = 1_024;
+const keyBytesMax = 1_024;
 
 /**
- * After a reshard, an aggregate can contain records of another shard. The producer sends these records again, so
- * they are left out here, one by one. KCL drops the whole aggregate instead. This loses the other records if the
- * producer doesn't send them again. If it does send the whole aggregate again, our caller gets the other records
- * twice, which is better than losing them.
+ * Returns all sub-records, even those whose keys hash to another shard. KCL drops those, because the KPL
+ * sends them again after a reshard. But other producers mix the keys of all shards, and send each record once.
  */
 export function* disaggregate(
   data: Uint8Array,
-  shard: ShardHashRange,
   md5: Md5,
   bounds: DisaggregationBounds = disaggregationBounds,
 ): Generator<Part, undefined> {
-  const reason = yield* splitAggregate(data, shard, md5, bounds);
+  const reason = yield* splitAggregate(data, md5, bounds);
   if (reason !== null) yield { kind: 'plain', reason };
 }
 
 /** Returns why the record isn't an aggregate; null if it is one. */
 function* splitAggregate(
   data: Uint8Array,
-  shard: ShardHashRange,
   md5: Md5,
   { subRecordsMax, workMax }: DisaggregationBounds,
 ): Generator<Part, PlainReason | null> {
@@ -98,11 +85,11 @@ function* splitAggregate(
   const work: Work = { done: 0, max: workMax };
   const sizes = yield* countEntries(createCursor(data, magic.length, end), work);
   if (sizes === null) return 'malformed';
+  if (sizes.records === 0) return 'empty';
   if (sizes.records > subRecordsMax) return 'too-many';
   const aggregate = yield* readTables(data, end, sizes, work);
-  const checks = createKeyChecks(aggregate, createHashKeyMatcher(shard, md5), work);
-  if (!(yield* areRecordsValid(aggregate, checks, work))) return 'malformed';
-  yield* subRecords(aggregate, checks, work);
+  if (!(yield* areRecordsValid(aggregate, work))) return 'malformed';
+  yield* subRecords(aggregate, work);
   return null;
 }
 
@@ -171,46 +158,15 @@ function* readTables(
   return { data, end, partitionKeys, explicitHashKeys };
 }
 
-type KeyChecks = {
-  /** Whether the keys of a record exist and are valid. Hashes nothing. */
-  readonly hasKeys: (record: RecordFields) => boolean;
-  readonly isInside: (record: RecordFields) => boolean;
-};
-
-function createKeyChecks(aggregate: Aggregate, matcher: HashKeyMatcher, work: Work): KeyChecks {
+/** Whether all records are complete, with keys that exist and aren't too long. */
+function* areRecordsValid(aggregate: Aggregate, work: Work): Generator<Part, boolean> {
   const { data, end, explicitHashKeys, partitionKeys } = aggregate;
   const entry = createCursor(data, 0, end);
-  const matchPartitionKey = memoize(partitionKeys, (position) => {
-    work.done += hashWork;
-    return matcher.ofPartitionKey(readContentAt(entry, position));
-  });
-  const matchExplicitKey = memoize(explicitHashKeys, (position) =>
-    matcher.ofExplicitKey(readContentAt(entry, position)),
-  );
-  const isShort = (position: number) =>
-    readContentAt(entry, position).length <= partitionKeyBytesMax;
-  return {
-    hasKeys: ({ partitionKey, explicitHashKey }) => {
-      const position = partitionKeys[partitionKey];
-      if (position === undefined || !isShort(position)) return false;
-      return explicitHashKey === none || matchExplicitKey(explicitHashKey) !== 'not-a-key';
-    },
-    isInside: ({ partitionKey, explicitHashKey }) => {
-      const isByPartition = explicitHashKey === none;
-      return (
-        (isByPartition ? matchPartitionKey(partitionKey) : matchExplicitKey(explicitHashKey)) ===
-        'in'
-      );
-    },
-  };
-}
-
-/** Whether all records are complete, with valid keys. */
-function* areRecordsValid(
-  aggregate: Aggregate,
-  { hasKeys }: KeyChecks,
-  work: Work,
-): Generator<Part, boolean> {
+  const isKey = (position: number | undefined) =>
+    position !== undefined && readContentAt(entry, position).length <= keyBytesMax;
+  const hasKeys = ({ explicitHashKey, partitionKey }: RecordFields) =>
+    isKey(partitionKeys[partitionKey]) &&
+    (explicitHashKey === none || isKey(explicitHashKeys[explicitHashKey]));
   const walk = walkRecords(aggregate, work);
   for (let record = nextRecord(walk); record !== null; record = nextRecord(walk)) {
     if (record === 'working') yield working;
@@ -219,26 +175,7 @@ function* areRecordsValid(
   return true;
 }
 
-/** Stores one byte for each entry of the table, so that a key is hashed only once, even if many records use it. */
-function memoize(
-  table: Uint32Array,
-  matchAt: (position: number) => KeyMatch,
-): (index: number) => KeyMatch {
-  const matches: readonly KeyMatch[] = ['in', 'out', 'not-a-key'];
-  const known = new Uint8Array(table.length);
-  return (index) => {
-    const position = table[index];
-    if (position === undefined) return 'not-a-key';
-    if (known[index] === 0) known[index] = 1 + matches.indexOf(matchAt(position));
-    return matches[(known[index] ?? 0) - 1] ?? 'not-a-key';
-  };
-}
-
-function* subRecords(
-  aggregate: Aggregate,
-  { isInside }: KeyChecks,
-  work: Work,
-): Generator<Part, undefined> {
+function* subRecords(aggregate: Aggregate, work: Work): Generator<Part, undefined> {
   const entry = createCursor(aggregate.data, 0, aggregate.end);
   const textAt = (table: Uint32Array, index: number) =>
     decodeUtf8(readContentAt(entry, table[index] ?? 0));
@@ -250,17 +187,15 @@ function* subRecords(
       continue;
     }
     assert(record !== 'malformed', 'all records have been read before');
-    if (isInside(record)) {
-      const { partitionKey, explicitHashKey, dataStart, dataEnd } = record;
-      const subRecord = {
-        partitionKey: textAt(aggregate.partitionKeys, partitionKey),
-        explicitHashKey:
-          explicitHashKey === none ? null : textAt(aggregate.explicitHashKeys, explicitHashKey),
-        data: aggregate.data.subarray(dataStart, dataEnd),
-        subSequenceNumber,
-      };
-      yield { kind: 'record', record: subRecord };
-    } else yield { kind: 'outside', subSequenceNumber };
+    const { partitionKey, explicitHashKey, dataStart, dataEnd } = record;
+    const subRecord = {
+      partitionKey: textAt(aggregate.partitionKeys, partitionKey),
+      explicitHashKey:
+        explicitHashKey === none ? null : textAt(aggregate.explicitHashKeys, explicitHashKey),
+      data: aggregate.data.subarray(dataStart, dataEnd),
+      subSequenceNumber,
+    };
+    yield { kind: 'record', record: subRecord };
     subSequenceNumber += 1;
   }
 }

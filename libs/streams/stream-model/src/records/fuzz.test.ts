@@ -9,18 +9,16 @@ import { md5, referenceDisaggregate, type Unpacked } from './reference.test-supp
 import type { UserRecord } from './types.ts';
 
 const seeds = 1_500;
-const hashKeyEnd = 2n ** 128n - 1n;
 
 describe('a damaged aggregate', () => {
   it('is read as in the reference implementation, without affecting its neighbours', () => {
-    const kinds = { plain: 0, aggregated: 0, dropped: 0 };
+    const kinds = { plain: 0, aggregated: 0 };
     for (let seed = 0; seed < seeds; seed += 1) {
       const random = seededRandom(seed);
-      const range = randomRange(random);
       const sound = made(randomRecords(random));
       const neighbours = [sound, damaged(sound, random), sound].map((data) => {
-        const result = seen(data, range);
-        const expected = referenceDisaggregate(data, range.start, range.end);
+        const result = seen(data);
+        const expected = referenceDisaggregate(data);
         const [read, reference] = [JSON.stringify(result), JSON.stringify(expected)];
         assert(read === reference, `seed ${seed}: ${read} instead of ${reference}`);
         return result;
@@ -28,7 +26,6 @@ describe('a damaged aggregate', () => {
       assert(neighbours[0] !== null && neighbours[2] !== null, `seed ${seed}: a neighbour is lost`);
       const [, middle] = neighbours;
       kinds[middle === null || middle === undefined ? 'plain' : 'aggregated'] += 1;
-      kinds.dropped += middle?.dropped ?? 0;
     }
     for (const count of Object.values(kinds)) expect(count).toBeGreaterThan(seeds / 20);
   });
@@ -40,23 +37,21 @@ describe('an aggregate of very many sub-records', () => {
     const data = smallest(count);
     const before = retainedBytes();
     let [records, retainedMost] = [0, 0];
-    for (const part of disaggregate(data, lowerHalf, md5)) {
+    for (const part of disaggregate(data, md5)) {
       if (part.kind !== 'record') continue;
       records += 1;
       if (records % 25_000 === 0) retainedMost = Math.max(retainedMost, retainedBytes() - before);
     }
-    expect(records).toBe(count / 2);
+    expect(records).toBe(count);
     // An object for each record would take ten times as much.
     expect(retainedMost).toBeLessThan(2 ** 20);
   });
 
-  it('takes time in proportion to its size, and hashes each key once', () => {
-    const tenth = workOn(smallest(5_000), 250);
-    const whole = workOn(smallest(50_000), 250);
-    // The digest of the whole, and two keys.
-    expect([tenth.hashes, whole.hashes]).toEqual([3, 3]);
-    expect(whole.steps / tenth.steps).toBeGreaterThan(9);
-    expect(whole.steps / tenth.steps).toBeLessThan(11);
+  it('takes time in proportion to its size', () => {
+    const tenth = countSteps(smallest(5_000), 250);
+    const whole = countSteps(smallest(50_000), 250);
+    expect(whole / tenth).toBeGreaterThan(9);
+    expect(whole / tenth).toBeLessThan(11);
   });
 
   it('is always read in small steps', () => {
@@ -68,28 +63,21 @@ describe('an aggregate of very many sub-records', () => {
     length[2] = Math.floor(fields.length / 128 / 128);
     const inRecord = new Uint8Array([0x1a, ...length, ...fields]);
     // Unknown fields are read four times: to count them, to find the tables, to check the records, to return them.
-    expect(workOn(sealed(fields), workMax).steps).toBeGreaterThanOrEqual((4 * count) / workMax);
+    const afterRecord = Buffer.concat([smallest(1).subarray(4, -16), fields]);
+    expect(countSteps(sealed(afterRecord), workMax)).toBeGreaterThanOrEqual((4 * count) / workMax);
     // The same fields in one record, which has no key.
-    expect(workOn(sealed(inRecord), workMax).steps).toBeGreaterThanOrEqual(count / workMax);
-    const keys = Array.from({ length: 5_000 }, (_, index) => ({
-      partitionKey: `key ${index}`,
-      explicitHashKey: null,
-      data: new Uint8Array(),
-    }));
-    const { hashesMost } = workOn(made(keys), workMax);
-    expect(hashesMost).toBeGreaterThan(10);
-    expect(hashesMost).toBeLessThanOrEqual(workMax / 20);
+    expect(countSteps(sealed(inRecord), workMax)).toBeGreaterThanOrEqual(count / workMax);
   });
 
   it('handles huge key tables without allocating the keys', () => {
     const message = new Uint8Array(1_000_000);
     for (let at = 0; at < message.length; at += 2) message[at] = at % 4 === 0 ? 0x0a : 0x12;
-    const result = seen(sealed(message), { start: 0n, end: hashKeyEnd });
-    expect(result).toEqual({ records: [], dropped: 0 });
+    const afterRecord = Buffer.concat([smallest(1).subarray(4, -16), message]);
+    expect(seen(sealed(afterRecord))?.records).toHaveLength(1);
   });
 });
 
-/** The smallest possible sub-records: 6 bytes each. They alternate between two keys, one in each half of the range. */
+/** The smallest possible sub-records: 6 bytes each. They alternate between two keys. */
 function smallest(count: number): Uint8Array {
   const message = new Uint8Array(6 + 6 * count);
   message.set([0x0a, 1, 0x61, 0x0a, 1, 0x62]);
@@ -99,24 +87,9 @@ function smallest(count: number): Uint8Array {
   return sealed(message);
 }
 
-const lowerHalf = { start: 0n, end: 2n ** 127n - 1n };
-
-/** The number of steps and of hashes, and the most hashes between two pauses. */
-function workOn(data: Uint8Array, workMax: number) {
-  let [hashes, hashesSince, hashesMost, steps] = [0, 0, 0, 0];
-  const counted = (bytes: Uint8Array) => {
-    hashes += 1;
-    hashesSince += 1;
-    hashesMost = Math.max(hashesMost, hashesSince);
-    return md5(bytes);
-  };
-  const bounds = { ...disaggregationBounds, workMax };
-  for (const { kind } of disaggregate(data, lowerHalf, counted, bounds)) {
-    if (kind !== 'working') continue;
-    steps += 1;
-    hashesSince = 0;
-  }
-  return { steps, hashes, hashesMost };
+function countSteps(data: Uint8Array, workMax: number): number {
+  const parts = [...disaggregate(data, md5, { ...disaggregationBounds, workMax })];
+  return parts.filter(({ kind }) => kind === 'working').length;
 }
 
 setFlagsFromString('--expose-gc');
@@ -130,8 +103,8 @@ function retainedBytes(): number {
   return heapUsed + arrayBuffers;
 }
 
-function seen(data: Uint8Array, range: { start: bigint; end: bigint }): Unpacked | null {
-  const parts = [...disaggregate(data, range, md5)];
+function seen(data: Uint8Array): Unpacked | null {
+  const parts = [...disaggregate(data, md5)];
   if (parts.some(({ kind }) => kind === 'plain')) return null;
   const records = parts.flatMap((part) => {
     if (part.kind !== 'record') return [];
@@ -139,7 +112,7 @@ function seen(data: Uint8Array, range: { start: bigint; end: bigint }): Unpacked
     const shown = { partitionKey, explicitHashKey, data: Buffer.from(content).toString('hex') };
     return [{ ...shown, subSequenceNumber }];
   });
-  return { records, dropped: parts.filter(({ kind }) => kind === 'outside').length };
+  return { records };
 }
 
 function randomRecords(random: Random): readonly UserRecord[] {
@@ -179,15 +152,4 @@ function damaged(sound: Uint8Array, random: Random): Uint8Array {
   const data = sealed(new Uint8Array(message));
   if (random.chance(0.9)) return data;
   return random.chance(0.5) ? data.subarray(0, random.integer(0, data.length)) : data.fill(1, 0, 2);
-}
-
-function randomRange(random: Random) {
-  const cut = BigInt(random.integer(0, 15)) * 2n ** 124n;
-  const ranges = [
-    { start: 0n, end: hashKeyEnd },
-    { start: 0n, end: cut },
-    { start: cut, end: hashKeyEnd },
-    { start: cut, end: cut },
-  ];
-  return random.pick(ranges);
 }

@@ -5,8 +5,6 @@ import { disaggregate, disaggregationBounds, type Part } from './disaggregate.ts
 import { md5 } from './reference.test-support.ts';
 import type { SubRecord, UserRecord } from './types.ts';
 
-const whole = { start: 0n, end: 2n ** 128n - 1n };
-
 function record(partitionKey: string, data = 'data', explicitHashKey: string | null = null) {
   return { partitionKey, explicitHashKey, data: new TextEncoder().encode(data) };
 }
@@ -28,8 +26,8 @@ function sealed(message: readonly number[]): Uint8Array {
   return new Uint8Array([0xf3, 0x89, 0x9a, 0xc2, ...bytes, ...md5(bytes)]);
 }
 
-function taken(data: Uint8Array, range = whole): readonly SubRecord[] {
-  return listParts(data, range).flatMap((part) => {
+function taken(data: Uint8Array): readonly SubRecord[] {
+  return listParts(data).flatMap((part) => {
     assert(part.kind !== 'plain', 'plain');
     return part.kind === 'record' ? [part.record] : [];
   });
@@ -38,10 +36,9 @@ function taken(data: Uint8Array, range = whole): readonly SubRecord[] {
 /** All parts except `working`. */
 function listParts(
   data: Uint8Array,
-  range = whole,
   bounds = disaggregationBounds,
 ): readonly Part[] {
-  return [...disaggregate(data, range, md5, bounds)].filter(({ kind }) => kind !== 'working');
+  return [...disaggregate(data, md5, bounds)].filter(({ kind }) => kind !== 'working');
 }
 
 const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
@@ -79,6 +76,10 @@ describe('the format', () => {
     expect(taken(data)).toMatchObject([{ partitionKey: 'a', subSequenceNumber: 0 }]);
   });
 
+  it("can have explicit hash keys that aren't numbers, because nothing depends on them", () => {
+    expect(taken(one([record('a', 'x', '1e3')]))).toMatchObject([{ explicitHashKey: '1e3' }]);
+  });
+
   it('returns the data as views of the record', () => {
     const data = one([record('a'), record('b')]);
     for (const each of taken(data)) expect(each.data.buffer).toBe(data.buffer);
@@ -104,8 +105,7 @@ describe("a record that isn't an aggregate", () => {
     ['a field number 0', sealed([0x02, 0]), 'malformed'],
     ['a group', sealed([0x0b, 0x0c]), 'malformed'],
     ['a truncated varint', sealed([0x08, ...Array.from({ length: 11 }, () => 0xff)]), 'malformed'],
-    ['an invalid explicit key', one([record('a'), record('b', 'x', '1e3')]), 'malformed'],
-    ['an explicit key of 129 bits', one([record('a', 'x', String(2n ** 128n))]), 'malformed'],
+    ['no sub-records', sealed([0x0a, 1, 0x61]), 'empty'],
     ['a megabyte of digits as a key', one([record('a', 'x', '1'.repeat(1_000_000))]), 'malformed'],
     ['a partition key that is too long', one([record('k'.repeat(1_025), 'x')]), 'malformed'],
   ])('is returned as a plain record with %s', (_, data, reason) => {
@@ -115,44 +115,9 @@ describe("a record that isn't an aggregate", () => {
   it('is returned as a plain record if it has too many sub-records', () => {
     const data = one([record('a'), record('b'), record('c')]);
     const within = (subRecordsMax: number) =>
-      listParts(data, whole, { ...disaggregationBounds, subRecordsMax });
+      listParts(data, { ...disaggregationBounds, subRecordsMax });
     expect(within(2)).toEqual([{ kind: 'plain', reason: 'too-many' }]);
     expect(within(3)).toHaveLength(3);
-  });
-});
-
-describe('after a reshard', () => {
-  const half = 2n ** 127n;
-
-  it('leaves out the records of another shard, and keeps the numbers of the others', () => {
-    const records = [record('x', '0', '5'), record('x', '1', String(half)), record('x', '2', '6')];
-    const parts = listParts(one(records), { start: 0n, end: half - 1n });
-    expect(parts).toMatchObject([
-      { kind: 'record', record: { subSequenceNumber: 0 } },
-      { kind: 'outside', subSequenceNumber: 1 },
-      { kind: 'record', record: { subSequenceNumber: 2 } },
-    ]);
-  });
-
-  it('returns each record in exactly one shard, by the MD5 of its partition key', () => {
-    const random = seededRandom('split');
-    const records = Array.from({ length: 200 }, () => record(`key ${random.integer(0, 50)}`));
-    const data = one(records);
-    const lower = taken(data, { start: 0n, end: half - 1n });
-    const upper = taken(data, { start: half, end: whole.end });
-    expect(Math.min(lower.length, upper.length)).toBeGreaterThan(20);
-    const numbers = [...lower, ...upper].map((each) => each.subSequenceNumber);
-    expect(numbers.toSorted((a, b) => a - b)).toEqual(records.map((_, index) => index));
-    for (const { partitionKey } of lower) {
-      const [first = 0] = md5(new TextEncoder().encode(partitionKey));
-      expect(first).toBeLessThan(128);
-    }
-  });
-
-  it('includes both ends of a range', () => {
-    const records = ['9', '10', '20', '21'].map((key) => record('x', key, key));
-    const kept = taken(one(records), { start: 10n, end: 20n });
-    expect(kept.map((each) => each.explicitHashKey)).toEqual(['10', '20']);
   });
 });
 

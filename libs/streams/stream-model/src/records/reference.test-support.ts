@@ -1,6 +1,6 @@
 /**
  * A simple version of `disaggregate`, to compare its results with. It creates an object for each entry and
- * record, and uses bigints for the keys. It doesn't limit its memory, and shares no code with the real one.
+ * record. It doesn't limit its memory, and shares no code with the real one.
  */
 import { createHash } from 'node:crypto';
 
@@ -15,21 +15,16 @@ export type Unpacked = {
     readonly data: string;
     readonly subSequenceNumber: number;
   }[];
-  readonly dropped: number;
 };
 
 /** Null: a plain record. */
-export function referenceDisaggregate(
-  data: Uint8Array,
-  start: bigint,
-  end: bigint,
-): Unpacked | null {
+export function referenceDisaggregate(data: Uint8Array): Unpacked | null {
   const bytes = Buffer.from(data);
   if (bytes.subarray(0, 4).toString('hex') !== 'f3899ac2' || bytes.length <= 20) return null;
   const message = bytes.subarray(4, -16);
   if (!Buffer.from(md5(message)).equals(bytes.subarray(-16))) return null;
   try {
-    return readMessage(message, start, end);
+    return readMessage(message);
   } catch (error) {
     if (error instanceof Malformed) return null;
     throw error;
@@ -38,15 +33,14 @@ export function referenceDisaggregate(
 
 class Malformed extends Error {}
 
-function readMessage(message: Buffer, start: bigint, end: bigint): Unpacked {
+function readMessage(message: Buffer): Unpacked {
   const fields = readFields(message);
   const contents = (number: number) =>
     fields.flatMap((field) =>
       field.number === number && typeof field.value !== 'bigint' ? [field.value] : [],
     );
   const [partitionKeys, explicitHashKeys] = [contents(1), contents(2)];
-  let dropped = 0;
-  const records = contents(3).flatMap((body, subSequenceNumber) => {
+  const records = contents(3).map((body, subSequenceNumber) => {
     const inner = readFields(body);
     const last = (number: number, type: string) =>
       inner.findLast((field) => field.number === number && field.type === type)?.value;
@@ -55,21 +49,13 @@ function readMessage(message: Buffer, start: bigint, end: bigint): Unpacked {
     const partitionKey = partitionKeys[Number(key)];
     const hashKey = typeof explicit === 'bigint' ? explicitHashKeys[Number(explicit)] : null;
     if (partitionKey === undefined || hashKey === undefined) throw new Malformed();
-    if (partitionKey.length > 1_024) throw new Malformed();
+    if (partitionKey.length > 1_024 || (hashKey?.length ?? 0) > 1_024) throw new Malformed();
     const text = hashKey?.toString() ?? null;
-    if (text !== null && !(/^\d{1,39}$/.test(text) && BigInt(text) < 2n ** 128n)) {
-      throw new Malformed();
-    }
-    const hashValue =
-      text === null ? BigInt(`0x${Buffer.from(md5(partitionKey)).toString('hex')}`) : BigInt(text);
-    if (hashValue < start || hashValue > end) {
-      dropped += 1;
-      return [];
-    }
     const shown = { partitionKey: partitionKey.toString(), explicitHashKey: text };
-    return [{ ...shown, data: payload.toString('hex'), subSequenceNumber }];
+    return { ...shown, data: payload.toString('hex'), subSequenceNumber };
   });
-  return { records, dropped };
+  if (records.length === 0) throw new Malformed();
+  return { records };
 }
 
 type WireField = {

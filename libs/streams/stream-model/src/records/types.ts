@@ -32,9 +32,6 @@ export type UserRecord = {
 };
 
 export type SubRecord = UserRecord & {
-  /** Position in the aggregate, from 0. Records that were left out count too. */
+  /** Position in the aggregate, from 0. */
   readonly subSequenceNumber: number;
 };
-
-/** The hash keys of a shard, both ends included. */
-export type ShardHashRange = { readonly start: bigint; readonly end: bigint };

@@ -50,14 +50,14 @@ export type KinesisRecord = Message<"windlass.stream.v1.KinesisRecord"> & {
   subSequenceNumber: number;
 
   /**
-   * The producer's partition key, which determines the shard.
+   * The producer's partition key, which determines the shard unless the record was aggregated.
    *
    * @generated from field: string partition_key = 5;
    */
   partitionKey: string;
 
   /**
-   * Decimal, 128 bits; empty if the producer didn't set one.
+   * The explicit hash key of an aggregated record, as the producer wrote it; empty if it has none.
    *
    * @generated from field: string explicit_hash_key = 6;
    */
