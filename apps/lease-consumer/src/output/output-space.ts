@@ -6,7 +6,7 @@
  * All workers do this, without a leader, because doing it twice does no harm.
  */
 import { pause } from '@windlass/base';
-import { type Bus, purgeAcknowledged, readStreamSpace, type StreamSpace } from '@windlass/nats';
+import { type Bus, listConsumersBehind, purgeAcknowledged, readStreamSpace, type StreamSpace } from '@windlass/nats';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeForecast, computeUsedRatio } from './output-forecast.ts';
 
@@ -16,6 +16,8 @@ const pollMs = 5_000;
 const purgeRatio = 0.5;
 /** Above this, an error is logged. By then, everything deletable has been deleted. */
 const alarmRatio = 0.8;
+/** An error is logged if an unread record has reached this fraction of the maximum age. */
+const alarmAgeRatio = 0.8;
 /** The rate of records is measured over this time. */
 const rateMs = 60_000;
 
@@ -41,6 +43,7 @@ export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
     'Maximum size of the JetStream stream, in bytes; 0: no limit.',
   );
   const logForecast = createForecastLogger(deps);
+  const logExpiry = createExpiryLogger(deps);
   let isFilling = false;
   while (!signal.aborted) {
     const space = await purgeAndMeasure(deps);
@@ -55,6 +58,7 @@ export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
         log.error('output_filling', { ...used, hint: suggestFix(space) });
       } else if (isFilling && usedRatio < alarmRatio) log.info('output_has_room', used);
       isFilling = usedRatio >= alarmRatio;
+      await logExpiry();
     }
     await pause(pollMs, signal);
   }
@@ -71,6 +75,18 @@ async function purgeAndMeasure({ bus, log, stream }: OutputSpaceDeps): Promise<S
   log.debug('output_purged', { stream, messages: purged.value });
   const after = await readStreamSpace(bus, stream);
   return after.ok ? after.value : null;
+}
+
+/** JetStream deletes old records silently. Logs each change of the consumers that this threatens. */
+function createExpiryLogger({ bus, log, maxAgeMs, stream }: OutputSpaceDeps): () => Promise<void> {
+  let logged = '';
+  return async () => {
+    const behind = await listConsumersBehind(bus, stream, Date.now() - alarmAgeRatio * maxAgeMs);
+    if (!behind.ok || behind.value.join(' ') === logged) return;
+    logged = behind.value.join(' ');
+    const hint = 'Unread records will be deleted. Fix these consumers, or increase OUTPUT_MAX_AGE_MS.';
+    if (logged !== '') log.error('output_expiring', { stream, consumers: logged, hint });
+  };
 }
 
 /** Logs once how long the space lasts, after the first minute with records. */

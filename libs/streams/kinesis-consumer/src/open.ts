@@ -146,6 +146,7 @@ async function createConsumer(
   const { marksEntityType } = kcl;
   const leaseTable = openLeaseTable(dynamodb, { tableName: application, marksEntityType });
   const metadata = openMetadataTable(dynamodb, metadataTableName(application));
+  let retentionMs: number | null = null;
   const consumer = new StreamConsumer({
     ports: {
       time: { ...systemClock, sleep: (ms, until) => systemTiming.sleep(ms, until ?? never) },
@@ -169,6 +170,7 @@ async function createConsumer(
         version: options.version ?? null,
       }),
       shards: createShardSource(kinesis, directory, { application, retrieval, signal }),
+      retentionMs: () => retentionMs,
       replicas,
       hints: options.hints ?? noHints,
       processorOf,
@@ -178,16 +180,17 @@ async function createConsumer(
     settings: { ...defaultSettings, ...settings, worker, incarnation: newUuid() },
     failed,
   });
-  if (onRetention !== undefined) {
-    followRetention({
-      directory,
-      timing: systemTiming,
-      signal,
-      onRetention: guard(onRetention),
-      onFailure: ({ message }) =>
-        observe({ kind: 'unavailable', what: 'retention', reason: message }),
-    }).catch(failed);
-  }
+  followRetention({
+    directory,
+    timing: systemTiming,
+    signal,
+    onRetention: guard((ms: number) => {
+      retentionMs = ms;
+      return onRetention?.(ms);
+    }),
+    onFailure: ({ message }) =>
+      observe({ kind: 'unavailable', what: 'retention', reason: message }),
+  }).catch(failed);
   return {
     consumer,
     close: () => {

@@ -40,6 +40,38 @@ describe('a fleet that was down for longer than the retention period', () => {
     await fleet.time.pass(5_000);
     expect(fleet.stored()).toEqual(['read', 'left']);
     const lost = later.events.filter(({ kind }) => kind === 'records-lost');
-    expect(lost).toMatchObject([{ reason: 'the record of the checkpoint has expired' }]);
+    expect(lost).toMatchObject([{ reason: expect.stringContaining('instead of the last record') }]);
+  });
+
+  it.each([
+    { retentionMs: 30_000, reports: 1 },
+    { retentionMs: 90_000, reports: 0 },
+  ])('reports an idle shard that was unread for a minute: %o', async ({ reports, retentionMs }) => {
+    const fleet = new FleetModel(1, 1);
+    fleet.stream.retentionMs = retentionMs;
+    const former = fleet.start('worker-0');
+    await fleet.time.pass(5_000);
+    void former.stop();
+    await fleet.time.pass(60_000);
+    const later = fleet.start('worker-0');
+    await fleet.time.pass(5_000);
+    expect(later.events.filter(({ kind }) => kind === 'records-lost')).toHaveLength(reports);
+  });
+});
+
+describe('a worker whose processor was stuck for longer than the retention period', () => {
+  it('reports that records may be lost', async () => {
+    const stuck = Promise.withResolvers<void>();
+    const fleet = new FleetModel(1, 1, { bend: () => ({ process: () => stuck.promise }) });
+    fleet.stream.retentionMs = 10_000;
+    const { events } = fleet.start('worker-0');
+    const listLosses = () => events.filter(({ kind }) => kind === 'records-lost');
+    await fleet.time.pass(15_000);
+    fleet.stream.put(1n, 'slow');
+    await fleet.time.pass(15_000);
+    expect(listLosses()).toEqual([]);
+    stuck.resolve();
+    await fleet.time.pass(1_000);
+    expect(listLosses()).toHaveLength(1);
   });
 });

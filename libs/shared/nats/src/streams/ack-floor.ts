@@ -27,9 +27,13 @@ export function isDurable({ config }: Pick<Reader, 'config'>): boolean {
   return config.durable_name !== undefined;
 }
 
-function reads({ filter_subject, filter_subjects }: Reader['config'], subject: string): boolean {
-  const filters = filter_subjects ?? (filter_subject === undefined ? [] : [filter_subject]);
-  return filters.length === 0 || filters.some((filter) => matches(filter, subject));
+/** The subjects that a consumer reads, with wildcards. */
+export function listFilters({ filter_subject, filter_subjects }: Reader['config']): string[] {
+  return filter_subjects?.length ? filter_subjects : [filter_subject ?? '>'];
+}
+
+function reads(config: Reader['config'], subject: string): boolean {
+  return listFilters(config).some((filter) => matches(filter, subject));
 }
 
 /** `*` matches one token, `>` all remaining ones. */
@@ -41,7 +45,8 @@ function matches(filter: string, subject: string): boolean {
   return fixed.every((token, at) => token === '*' || token === tokens[at]);
 }
 
-function getConsumerFloor(consumer: Reader, lastSequence: number): number {
+/** The stream's sequence up to which one consumer has acknowledged. */
+export function getConsumerFloor(consumer: Reader, lastSequence: number): number {
   const { ack_floor, config, delivered, num_ack_pending, num_pending } = consumer;
   const isAllAcknowledged = config.ack_policy === AckPolicy.None || num_ack_pending === 0;
   if (!isAllAcknowledged) return ack_floor.stream_seq;

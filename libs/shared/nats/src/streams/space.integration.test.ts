@@ -3,10 +3,10 @@ import { eventually } from '@windlass/testkit';
 import { AckPolicy, headers } from 'nats';
 import { describe, expect, it } from 'vitest';
 import { getManager, openBus, testPrefix } from '../testing/harness.ts';
-import { purgeAcknowledged, readStreamSpace } from './space.ts';
+import { listConsumersBehind, purgeAcknowledged, readStreamSpace } from './space.ts';
 
 describe('a stream that is read', () => {
-  it('frees the space of acknowledged messages, except for the newest one of each subject', async () => {
+  it('frees the space of acknowledged messages, except for the newest one of each subject, and names the consumers that are behind', async () => {
     const { prefix, url } = await testPrefix();
     const bus = await openBus(url);
     const manager = await getManager(bus);
@@ -44,5 +44,18 @@ describe('a stream that is read', () => {
     expect(Object.fromEntries(await counts())).toEqual({ quiet: 1, busy: 2, unread: 3 });
     const space = { bytesMax: 1e6, messages: 6, lastSequence: 11, durableConsumers: 1 };
     expect(await readStreamSpace(bus, stream)).toMatchObject({ ok: true, value: space });
+    const toReader = (name: string) => ({
+      durable_name: name,
+      ack_policy: AckPolicy.Explicit,
+      filter_subject: `${prefix}.space.${name}`,
+    });
+    for (const name of ['late', 'none']) await manager.consumers.add(stream, toReader(name));
+    const older = await manager.streams.getMessage(stream, { seq: 11 });
+    const beforeMs = older.time.getTime() + 1;
+    await eventually(() => Date.now() > beforeMs);
+    await put('late', 1);
+    const behind = (ms: number) => listConsumersBehind(bus, stream, ms);
+    expect(await behind(beforeMs)).toEqual({ ok: true, value: ['reader'] });
+    expect(await behind(Date.now() + 1_000)).toEqual({ ok: true, value: ['late', 'reader'] });
   });
 });

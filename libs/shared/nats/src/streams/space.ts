@@ -6,7 +6,7 @@ import type { Result } from '@windlass/base';
 import type { ConsumerInfo, JetStreamManager, StreamInfo } from 'nats';
 import { type ApiFailure, catchApiFailure } from '../api-failure.ts';
 import { type Bus, requireClients } from '../connection/bus.ts';
-import { computeAckFloor, isDurable } from './ack-floor.ts';
+import { computeAckFloor, getConsumerFloor, isDurable, listFilters } from './ack-floor.ts';
 
 export type StreamSpace = {
   readonly bytes: number;
@@ -59,6 +59,30 @@ export function purgeAcknowledged(bus: Bus, stream: string): Promise<Result<numb
       purged += (await manager.streams.purge(stream, { filter: subject, seq })).purged;
     }
     return purged;
+  });
+}
+
+/** The durable consumers with an unacknowledged message from before this time. Never throws. */
+export function listConsumersBehind(
+  bus: Bus,
+  stream: string,
+  beforeMs: number,
+): Promise<Result<readonly string[], ApiFailure>> {
+  return catchApiFailure(async () => {
+    const { manager } = requireClients(bus.internal.link);
+    const { state } = await manager.streams.info(stream);
+    if (Date.parse(state.first_ts) >= beforeMs) return [];
+    const names = new Set<string>();
+    for (const consumer of (await listConsumers(manager, stream)).filter(isDurable)) {
+      const seq = getConsumerFloor(consumer, state.last_seq) + 1;
+      for (const next_by_subj of seq > state.last_seq ? [] : listFilters(consumer.config)) {
+        const query = { seq, next_by_subj };
+        // It fails if this filter has no further message.
+        const next = await catchApiFailure(() => manager.streams.getMessage(stream, query));
+        if (next.ok && next.value.time.getTime() < beforeMs) names.add(consumer.name);
+      }
+    }
+    return [...names].toSorted();
   });
 }
 

@@ -18,7 +18,7 @@ export type ConsumerEvent =
     }
   | { readonly kind: 'lease-lost'; readonly shardId: string; readonly reason: string }
   | { readonly kind: 'shard-finished'; readonly shardId: string; readonly children: number }
-  /** The retention period ended before the records were read. */
+  /** Part of the shard expired before it was read. Kinesis can't tell whether it had records. */
   | { readonly kind: 'records-lost'; readonly shardId: string; readonly reason: string }
   | { readonly kind: 'lease-created'; readonly shardId: string }
   | { readonly kind: 'lease-removed'; readonly shardId: string }

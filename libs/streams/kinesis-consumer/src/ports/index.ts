@@ -67,6 +67,8 @@ export type ConsumerPorts = {
   readonly fleet: FleetTable;
   readonly kcl: KclFleet;
   readonly shards: ShardSource;
+  /** The retention period of the stream. null while it is unknown. */
+  readonly retentionMs: () => number | null;
   readonly replicas: ReplicaSource;
   readonly hints: Hints;
   readonly processorOf: (shardId: string) => ShardProcessor;

@@ -167,7 +167,8 @@ export class ShardBuffer {
     if (first === null || record === undefined) return false;
     this.#first = null;
     if (record.sequenceNumber === first.sequenceNumber) return first.isRepeated;
-    observe({ kind: 'records-lost', shardId, reason: 'the record of the checkpoint has expired' });
+    const reason = `Kinesis returned ${record.sequenceNumber} instead of the last record that was read, ${first.sequenceNumber}`;
+    observe({ kind: 'records-lost', shardId, reason });
     return false;
   }
 

@@ -174,6 +174,7 @@ function workOn(changes: Partial<ShardWorkDeps> = {}, turned = () => undefined a
     observe: () => undefined,
     budget: newBudget(),
     beganMs: null,
+    retentionMs: () => null,
     ...defaultSettings,
     from: trimHorizon,
     reachesOutput: notCalled,

@@ -33,7 +33,7 @@ export type WorkEnd =
   | { readonly kind: 'lost' };
 
 export type ShardWorkDeps = Omit<ProcessorCallsDeps, 'context' | 'ending'> &
-  Pick<ConsumerPorts, 'shards'> &
+  Pick<ConsumerPorts, 'retentionMs' | 'shards'> &
   Pick<ConsumerSettings, 'batchRecordsMax' | 'initialPosition'> & {
     readonly held: HeldLease;
     readonly budget: BytesBudget;
@@ -158,16 +158,32 @@ export class ShardWork {
     );
     const buffer = new ShardBuffer({ ...this.#deps, shardId: held.leaseKey }, from);
     this.#buffer = buffer;
+    let lastReadMs = from.kind === 'at-timestamp' ? (held.row.readUntil?.ms ?? null) : null;
     try {
       for (;;) {
         const read = await buffer.next();
-        if (read === null || (read.isEnd && read.isEmpty)) return read;
+        if (read === null) return null;
+        this.#reportGap(lastReadMs);
+        lastReadMs = shards.serviceMs();
+        if (read.isEnd && read.isEmpty) return read;
         this.#throughput.bytes += read.dataBytes;
         if (!(await this.#process(buffer, read))) return null;
       }
     } finally {
       buffer.close();
     }
+  }
+
+  /**
+   * If a position has expired, Kinesis continues with its oldest record, without an error.
+   * @param lastReadMs when the shard was last read, by the clock of Kinesis; null if unknown
+   */
+  #reportGap(lastReadMs: number | null): void {
+    const { held, observe, retentionMs, shards } = this.#deps;
+    const unreadMs = (shards.serviceMs() ?? 0) - (lastReadMs ?? Infinity);
+    if (unreadMs <= (retentionMs() ?? Infinity)) return;
+    const reason = 'the shard was not read for longer than the retention period';
+    observe({ kind: 'records-lost', shardId: held.leaseKey, reason });
   }
 
   /** Returns false if it stopped before all records were stored. */

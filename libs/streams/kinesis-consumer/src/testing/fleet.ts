@@ -178,6 +178,7 @@ export class FleetModel {
       fleet: this.tables.fleetTable(links.tables),
       kcl: this.tables.kclFleet(links.tables),
       shards: this.stream.source(links.stream),
+      retentionMs: () => this.stream.retentionMs,
       replicas: this.#replicaSource(process),
       hints: {
         send: () => {

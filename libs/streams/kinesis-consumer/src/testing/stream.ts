@@ -37,6 +37,8 @@ export class StreamModel {
   listAgeMs = 0;
   /** How many of the newest shards the lists lack, as if a page were missing. */
   listLacks = 0;
+  /** The retention period that workers are told. Only expire() and trim() remove anything. */
+  retentionMs: number | null = null;
   /** The stream was deleted. */
   isMissing = false;
   /** Reads of these shards time out. */

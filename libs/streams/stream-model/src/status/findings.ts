@@ -189,8 +189,8 @@ function checkLostRecords({ application: { loss }, nowMs }: ApplicationView): St
     severity: 'critical',
     state: 'records-lost',
     sinceMs: loss.atMs,
-    title: 'Records were lost',
-    summary: `Records in ${formatShardName(loss.shardId)} expired ${formatAge(nowMs - loss.atMs)} ago, before they were read`,
+    title: 'Records may have been lost',
+    summary: `Part of ${formatShardName(loss.shardId)} expired before it was read (noticed ${formatAge(nowMs - loss.atMs)} ago)`,
     isLosingData: true,
   };
 }

@@ -351,7 +351,7 @@ describe('problems', () => {
     ],
     [
       { loss: { shardId: toShardId(3), ageSeconds: 600 } },
-      'critical: Records were lost | Records in shard 3 expired 10 min ago, before they were read',
+      'critical: Records may have been lost | Part of shard 3 expired before it was read (noticed 10 min ago)',
     ],
     [
       { fleet: fleet({ ...over, overSeconds: 60 }) },
