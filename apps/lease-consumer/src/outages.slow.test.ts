@@ -218,6 +218,6 @@ describe('deleting a resource that a worker is using', () => {
     await fleet.source.remove();
     await fleet.source.createAgain();
     expect(await worker.exited).toEqual({ code: 1, signal: null });
-    expect(worker.output()).toContain('the stream was deleted and recreated');
+    expect(worker.output()).toContain('was recreated at');
   });
 });

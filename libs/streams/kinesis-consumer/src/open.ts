@@ -151,13 +151,13 @@ async function createConsumer(
     ports: {
       time: { ...systemClock, sleep: (ms, until) => systemTiming.sleep(ms, until ?? never) },
       random: systemRandom,
-      claim: tableClaim({
+      ...tableClaim({
         directory,
         leases: leaseTable,
         leasesSince,
         metadata,
         notDescribed: (reason) =>
-          observe({ kind: 'unavailable', what: 'the stream’s ARN', reason }),
+          observe({ kind: 'unavailable', what: 'the stream’s creation time', reason }),
         signal,
       }),
       leases: createLeaseTablePort(leaseTable, kcl, (reason) =>

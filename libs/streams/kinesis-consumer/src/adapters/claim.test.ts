@@ -28,8 +28,9 @@ function claimed(
 ) {
   const written: StreamIdentity[] = [];
   const reported: string[] = [];
-  const claim = tableClaim({
-    directory: { streamName: 'orders', describe: () => Promise.resolve(described) },
+  let response = described;
+  const { claim, recheckClaim } = tableClaim({
+    directory: { streamName: 'orders', describe: () => Promise.resolve(response) },
     leases: { tableName: 'app', scan: () => Promise.resolve(fakeScan(leaseKeys)) },
     leasesSince: new Date(leasesSince),
     metadata: {
@@ -43,7 +44,13 @@ function claimed(
     notDescribed: (reason) => reported.push(reason),
     signal: new AbortController().signal,
   });
-  return { result: claim(), reported, written };
+  const result = claim();
+  const recheck = async (later: typeof described) => {
+    await result;
+    response = later;
+    return recheckClaim();
+  };
+  return { result, recheck, reported, written };
 }
 
 function fakeScan(leaseKeys: readonly string[]) {
@@ -55,6 +62,34 @@ function fakeScan(leaseKeys: readonly string[]) {
   const kcl = { leader: null, workerMetrics: [], kclClientVersion: null };
   return { kind: 'read', leases, problems: [], ...kcl } as const;
 }
+
+describe('a stream that looks like a new one', () => {
+  const recreated = ok({ ...summary, createdMs: createdMs + 1_000 });
+
+  it.each([
+    ['new tables', null],
+    ['tables that lack the creation time', { stream: 'orders', streamCreatedAt: null }],
+  ])('is only rejected if its creation time has changed, with %s', async (_, theirs) => {
+    const { recheck, reported } = claimed(theirs);
+    expect(await recheck(ok(summary))).toEqual(ok(null));
+    expect(await recheck(recreated)).toEqual(ok(expect.stringContaining('was recreated at')));
+    expect(reported).toEqual([]);
+  });
+
+  it('is neither accepted nor rejected while Kinesis is throttling', async () => {
+    const throttled = fail<KinesisFailure>({ kind: 'deadline', message: 'throttled' });
+    expect(await claimed(null).recheck(throttled)).toMatchObject({ ok: false });
+  });
+
+  it.each([
+    ['now', ok(summary), denied],
+    ['at the start', denied, recreated],
+  ])('is accepted with a warning if the permission is missing %s', async (_, first, later) => {
+    const { recheck, reported } = claimed(null, first);
+    expect(await recheck(later)).toEqual(ok(null));
+    expect(reported.at(-1)).toContain('as if the stream was recreated');
+  });
+});
 
 describe('the tables of an application', () => {
   it('belong to the first stream that uses them', async () => {

@@ -5,7 +5,7 @@
 import { fail, ok, type Result } from '@windlass/base';
 import type { StreamDirectory } from '@windlass/kinesis';
 import type { LeaseTable, MetadataTable, StreamIdentity } from '@windlass/lease-table';
-import type { Claim, Unavailable } from '../ports/index.ts';
+import type { Claim, ConsumerPorts, Unavailable } from '../ports/index.ts';
 import { catchFailures } from './dynamodb-failures.ts';
 import { isShardId } from './lease-table-port.ts';
 
@@ -18,14 +18,16 @@ type ClaimDeps = {
   /** When the lease table was created. null if unknown. */
   readonly leasesSince: Date | null;
   readonly metadata: Pick<MetadataTable, 'claim' | 'tableName'>;
-  /** Called if DescribeStreamSummary is denied. Only the stream's name is compared then. */
+  /** Called if the creation time is unknown. Only the stream's name is compared then. */
   readonly notDescribed: (reason: string) => void;
   readonly signal: AbortSignal;
 };
 
-export function tableClaim(deps: ClaimDeps): Claim {
-  const { leases, leasesSince, metadata } = deps;
-  return async () => {
+export function tableClaim(deps: ClaimDeps): Pick<ConsumerPorts, 'claim' | 'recheckClaim'> {
+  const { leases, leasesSince, metadata, notDescribed } = deps;
+  /** The stream at the claim. The table lacks its time if the first worker had no permission. */
+  let claimedStream: StreamIdentity | null = null;
+  const claim: Claim = async () => {
     const own = await identify(deps);
     if (!own.ok) return own;
     const scanned = await catchFailures(() => leases.scan());
@@ -39,14 +41,27 @@ export function tableClaim(deps: ClaimDeps): Claim {
     // and this worker would be skipped.
     const createdAt = scanned.leases.length > 0 ? (leasesSince?.toISOString() ?? null) : null;
     const claimed = await catchFailures(() => metadata.claim({ ...own.value, createdAt }));
+    claimedStream = own.value;
     if (claimed.kind === 'done') return ok(null);
     if (claimed.kind === 'conflict')
       return ok(describeMismatch(metadata, claimed.current, own.value));
     return fail(claimed);
   };
+  const recheckClaim: Claim = async () => {
+    if (claimedStream === null) return ok(null);
+    const own = await identify(deps);
+    if (!own.ok) return own;
+    if (claimedStream.streamCreatedAt === null || own.value.streamCreatedAt === null) {
+      notDescribed(maybeRecreated);
+    }
+    return ok(describeMismatch(metadata, claimedStream, own.value));
+  };
+  return { claim, recheckClaim };
 }
 
 const otherName = 'Use a different application name';
+const maybeRecreated =
+  'the shards have changed as if the stream was recreated, in which case records may be skipped. To let the worker check this, allow kinesis:DescribeStreamSummary and restart it.';
 
 async function identify(deps: ClaimDeps): Promise<Result<StreamIdentity, Unavailable>> {
   const { directory, notDescribed, signal } = deps;

@@ -1,5 +1,5 @@
 /** The rules of each worker: expired leases, outdated lists, and who corrects the counts. */
-import { assert, ok, seededRandom } from '@windlass/base';
+import { assert, fail, ok, seededRandom } from '@windlass/base';
 import {
   type Coordination,
   type Lease,
@@ -152,6 +152,7 @@ describe('shard sync', () => {
         time,
         leases: table,
         observe: () => undefined,
+        recheckClaim: never,
         shards: { list: () => Promise.resolve(ok(old)), serviceMs, firstReadBytes: 0, open: never },
       },
       settings: { initialPosition: { kind: 'trim-horizon' }, shardSyncMs: 2_000 },
@@ -159,6 +160,29 @@ describe('shard sync', () => {
     expect(await sync.list()).toBe(true);
     expect(await sync.write(leases, { rank: 0, mayRemove: () => true })).toBe(false);
     expect(fleet.tables.leases.size).toBe(0);
+  });
+});
+
+describe('a shard whose starting sequence number changes', () => {
+  it('is accepted once the creation time has been found unchanged', async () => {
+    const { stream, tables, time } = new FleetModel(2, 1);
+    let { shards } = stream;
+    const checks = [fail({ kind: 'unavailable', reason: 'throttled' } as const), ok(null)];
+    const events: unknown[] = [];
+    const sync = new ShardSync({
+      ports: {
+        time: time.process().time,
+        leases: tables.leaseTable(createLink(), 'me'),
+        observe: (event) => events.push(event),
+        recheckClaim: async () => checks.shift() ?? never(),
+        shards: { list: async () => ok(shards), serviceMs, firstReadBytes: 0, open: never },
+      },
+      settings: { initialPosition: { kind: 'trim-horizon' }, shardSyncMs: 2_000 },
+    });
+    expect(await sync.list()).toBe(true);
+    shards = shards.map((shard, at) => (at > 0 ? shard : { ...shard, startingSequenceNumber: '1' }));
+    expect([await sync.list(), await sync.list(), await sync.list()]).toEqual([false, true, true]);
+    expect(events).toMatchObject([{ kind: 'unavailable', reason: 'throttled' }]);
   });
 });
 
@@ -220,6 +244,7 @@ describe('a finished lease that is no longer needed', () => {
         time: process.time,
         leases: fleet.tables.leaseTable(new Link(deps), 'me'),
         observe: () => undefined,
+        recheckClaim: never,
         shards: {
           list: () => Promise.resolve(ok(shards)),
           serviceMs,

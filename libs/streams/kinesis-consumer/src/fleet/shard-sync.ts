@@ -25,7 +25,7 @@ const concurrentWritesMax = 20;
 const oldListMs = 60_000;
 
 type ShardSyncDeps = {
-  readonly ports: Pick<ConsumerPorts, 'leases' | 'observe' | 'shards' | 'time'>;
+  readonly ports: Pick<ConsumerPorts, 'leases' | 'observe' | 'recheckClaim' | 'shards' | 'time'>;
   readonly settings: { readonly initialPosition: InitialPosition; readonly shardSyncMs: number };
 };
 
@@ -61,13 +61,13 @@ export class ShardSync {
   }
 
   /**
-   * Lists the shards. Returns false if the request failed, or if the list has gaps.
+   * Lists the shards. Returns false if a request failed, or if the list has gaps.
    *
    * @throws if the stream was deleted after the first list, even if there is a new one with the
-   *   same name: only a restart checks whether the tables belong to the stream
+   *   same name
    */
   async list(): Promise<boolean> {
-    const { observe, shards } = this.#deps.ports;
+    const { observe, recheckClaim, shards } = this.#deps.ports;
     const listed = await shards.list();
     if (!listed.ok) {
       const { isMissing, reason } = listed.error;
@@ -77,8 +77,14 @@ export class ShardSync {
       }
       return false;
     }
-    if (this.#shards !== null && isOtherStream(this.#shards, listed.value)) {
-      throw new Error('the stream was deleted and recreated');
+    if (this.#shards !== null && mayBeOtherStream(this.#shards, listed.value)) {
+      const checked = await recheckClaim();
+      if (!checked.ok) {
+        // The old list stays, so the next one is checked again.
+        observe({ kind: 'unavailable', what: 'stream', reason: checked.error.reason });
+        return false;
+      }
+      if (checked.value !== null) throw new Error(checked.value);
     }
     const coverage = coversHashRange(listed.value);
     if (coverage.ok) {
@@ -190,14 +196,15 @@ export class ShardSync {
 }
 
 /**
- * Shards are numbered in the order of their creation. So a later list of the same stream has some
- * of the same shards, or only newer ones. A new stream uses the same numbers again, but its shards
- * start with other sequence numbers.
+ * A new stream uses the same shard IDs again, but with other starting sequence numbers, and it lacks
+ * the shards that reshards have made. This is no proof: all known shards may have expired, and in
+ * moto, a stand-in for Kinesis, a shard's starting sequence number changes with its first record.
  */
-function isOtherStream(before: readonly Shard[], now: readonly Shard[]): boolean {
+function mayBeOtherStream(before: readonly Shard[], now: readonly Shard[]): boolean {
   const starts = new Map(before.map((shard) => [shard.shardId, shard.startingSequenceNumber]));
-  const hasSame = now.some((shard) => starts.get(shard.shardId) === shard.startingSequenceNumber);
-  return !hasSame && now.some(({ shardId }) => before.some((known) => shardId <= known.shardId));
+  const known = now.filter(({ shardId }) => starts.has(shardId));
+  const hasChanged = (shard: Shard) => starts.get(shard.shardId) !== shard.startingSequenceNumber;
+  return known.length === 0 || known.some(hasChanged);
 }
 
 /**

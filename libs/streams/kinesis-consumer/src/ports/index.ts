@@ -53,7 +53,7 @@ export type Hints = {
 /** Checks whether this worker's tables belong to its stream. */
 export type Claim = () => Promise<
   Result<
-    /** Null if they do, which never changes. Otherwise, why shards would stay unread. */
+    /** Null if they do. Otherwise, why shards would stay unread. */
     string | null,
     Unavailable
   >
@@ -63,6 +63,8 @@ export type ConsumerPorts = {
   readonly time: Time;
   readonly random: Pick<Random, 'next'>;
   readonly claim: Claim;
+  /** Compares the stream's creation time with the one at the claim. Null if it isn't known to differ. */
+  readonly recheckClaim: Claim;
   readonly leases: LeaseTable;
   readonly fleet: FleetTable;
   readonly kcl: KclFleet;

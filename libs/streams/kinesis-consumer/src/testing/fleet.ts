@@ -171,9 +171,12 @@ export class FleetModel {
 
   #ports(writer: string, process: VirtualProcess, links: FleetLinks) {
     const { time } = process;
+    const { creations } = this.stream;
     return {
       time,
       claim: () => Promise.resolve(ok(null)),
+      recheckClaim: () =>
+        Promise.resolve(ok(creations === this.stream.creations ? null : 'the stream was recreated')),
       leases: this.tables.leaseTable(links.tables, writer),
       fleet: this.tables.fleetTable(links.tables),
       kcl: this.tables.kclFleet(links.tables),

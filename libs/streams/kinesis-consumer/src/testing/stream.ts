@@ -41,6 +41,8 @@ export class StreamModel {
   retentionMs: number | null = null;
   /** The stream was deleted. */
   isMissing = false;
+  /** How often the stream was created. */
+  creations = 0;
   /** Reads of these shards time out. */
   readonly unreadable = new Set<string>();
   readonly #time: VirtualTime;
@@ -56,6 +58,7 @@ export class StreamModel {
 
   /** Replaces the stream by a new one with the same name. */
   create(shardCount: number): void {
+    this.creations += 1;
     this.#shards.clear();
     this.#shardNumber = 0;
     const size = (hashKeyMax + 1n) / BigInt(shardCount);
