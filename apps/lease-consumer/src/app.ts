@@ -44,6 +44,7 @@ import { createJetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';
 import { messageBytesMax, recordStream } from './output/record-stream.ts';
 import { watchAws } from './readiness.ts';
+import { assumeStreamRole } from './stream-role.ts';
 
 const createDeadlineMs = 60_000;
 
@@ -91,8 +92,9 @@ async function startWorker(
   const aws = {
     ...(settings.awsRegion === null ? {} : { region: settings.awsRegion }),
     ...(settings.awsEndpointUrl === null ? {} : { endpoint: settings.awsEndpointUrl }),
+    stream: assumeStreamRole(settings, worker),
   };
-  await ensureStream(settings, aws, lifetime.signal);
+  await ensureStream(settings, { ...aws, ...aws.stream }, lifetime.signal);
   const watch = watchAws(health, systemClock, settings);
   const opened = await openKinesisConsumer({
     application: applicationName,

@@ -43,6 +43,8 @@ describe('settings', () => {
     [{ INITIAL_POSITION: 'at-timestamp', INITIAL_TIMESTAMP: '2026-13-21T12:00:00Z' }],
     [{ STREAM_NAME: 'two words' }],
     [{ STREAM_NAME: `${streamArn}/consumer` }],
+    [{ STREAM_ROLE_ARN: 'reader' }],
+    [{ STREAM_ROLE_EXTERNAL_ID: 'billing' }],
     [{ APPLICATION_NAME: 'a' }],
     [{ APPLICATION_NAME: 'a'.repeat(247) }],
     // The stream is named `WINDLASS_RECORDS_`, both names and separators. NATS allows 255

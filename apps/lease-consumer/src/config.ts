@@ -34,6 +34,22 @@ export const settings = defineSettings(
       form: 'the name or the ARN of a Kinesis stream',
       description: 'Name of the Kinesis stream, or its ARN if it belongs to another account.',
     }),
+    streamRoleArn: setting.string({
+      env: 'STREAM_ROLE_ARN',
+      optional: true,
+      pattern: /^arn:[^:]+:iam::\d{12}:role\/\S+$/,
+      form: 'the ARN of an IAM role',
+      description:
+        "Role to assume for all requests to Kinesis. DynamoDB still uses the worker's own credentials.",
+    }),
+    streamRoleExternalId: setting.string({
+      env: 'STREAM_ROLE_EXTERNAL_ID',
+      needs: ['STREAM_ROLE_ARN'],
+      optional: true,
+      pattern: /^[\w+=,.@:/-]{2,1224}$/,
+      form: '2 to 1,224 letters, digits or _+=,.@:/-',
+      description: "External ID, if the role's trust policy requires one.",
+    }),
     initialShardCount: setting.integer({
       env: 'INITIAL_SHARD_COUNT',
       default: 0,

@@ -51,6 +51,8 @@ http:
 settings:
   # Name of the lease table in DynamoDB. Default: the release's name.
   #   APPLICATION_NAME: kds-consumer
+  # A role to assume for the stream, for example in another account. The tables keep the pod's own credentials.
+  #   STREAM_ROLE_ARN: arn:aws:iam::210987654321:role/orders-reader
   # The Service `nats` in the namespace of this release.
   NATS_URL: nats://nats:4222
 

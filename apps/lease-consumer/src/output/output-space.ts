@@ -6,7 +6,13 @@
  * All workers do this, without a leader, because doing it twice does no harm.
  */
 import { pause } from '@windlass/base';
-import { type Bus, listConsumersBehind, purgeAcknowledged, readStreamSpace, type StreamSpace } from '@windlass/nats';
+import {
+  type Bus,
+  listConsumersBehind,
+  purgeAcknowledged,
+  readStreamSpace,
+  type StreamSpace,
+} from '@windlass/nats';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeForecast, computeUsedRatio } from './output-forecast.ts';
 
@@ -84,7 +90,8 @@ function createExpiryLogger({ bus, log, maxAgeMs, stream }: OutputSpaceDeps): ()
     const behind = await listConsumersBehind(bus, stream, Date.now() - alarmAgeRatio * maxAgeMs);
     if (!behind.ok || behind.value.join(' ') === logged) return;
     logged = behind.value.join(' ');
-    const hint = 'Unread records will be deleted. Fix these consumers, or increase OUTPUT_MAX_AGE_MS.';
+    const hint =
+      'Unread records will be deleted. Fix these consumers, or increase OUTPUT_MAX_AGE_MS.';
     if (logged !== '') log.error('output_expiring', { stream, consumers: logged, hint });
   };
 }

@@ -38,5 +38,10 @@ export { type StreamDefinition, workerStreams } from './streams/definitions.ts';
 export { ensureStreams } from './streams/ensure.ts';
 
 export { listRecordStreams, type Replication, readReplication } from './streams/replication.ts';
-export { listConsumersBehind, purgeAcknowledged, readStreamSpace, type StreamSpace } from './streams/space.ts';
+export {
+  listConsumersBehind,
+  purgeAcknowledged,
+  readStreamSpace,
+  type StreamSpace,
+} from './streams/space.ts';
 export { createWorkQueues, type WorkQueue, type WorkQueues } from './work-queue.ts';

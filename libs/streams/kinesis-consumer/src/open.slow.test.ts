@@ -106,6 +106,17 @@ describe('a program with its own processor', () => {
     }
   });
 
+  it('gets the error of the credential provider for the tables', async () => {
+    const tables = { credentials: () => Promise.reject(new Error('the vault is sealed')) };
+    const rejected = await openKinesisConsumer({
+      ...buildOptions('none', 'worker-0'),
+      aws: { region, credentials, tables },
+      processorOf: () => unused(),
+    });
+    const state = expect.stringMatching(/^there are no credentials .*the vault is sealed/);
+    expect(rejected).toMatchObject({ ok: false, error: { state } });
+  });
+
   it('gets an error for a table that it cannot use', async () => {
     const name = await newStream();
     const dynamodb = connectDynamodb({ region, credentials });

@@ -35,6 +35,8 @@ import { StreamConsumer } from './consumer.ts';
 import type { ConsumerEvent, Hints, ReplicaSource, ShardProcessor } from './ports/index.ts';
 import { type ConsumerSettings, defaultSettings } from './settings.ts';
 
+type AwsOptions = Pick<KinesisConnectionOptions, 'credentials' | 'endpoint' | 'region'>;
+
 export type KinesisConsumerOptions = {
   /** Also the name of the lease table. The other table is `<application>-metadata`. */
   readonly application: string;
@@ -53,8 +55,11 @@ export type KinesisConsumerOptions = {
   readonly failed: (error: unknown) => void;
   /** Aborts waiting for the tables. It doesn't stop an open consumer: use stop() and close(). */
   readonly signal?: AbortSignal;
-  /** Default: resolved by the AWS SDK. */
-  readonly aws?: Pick<KinesisConnectionOptions, 'credentials' | 'endpoint' | 'region'>;
+  /**
+   * For both services, unless `stream` (Kinesis) or `tables` (DynamoDB) has its own value. Default:
+   * resolved by the AWS SDK. A credential provider must respond within 8 seconds.
+   */
+  readonly aws?: AwsOptions & { readonly stream?: AwsOptions; readonly tables?: AwsOptions };
   /** Default: polling. */
   readonly retrieval?: Retrieval;
   /** Settings that differ from the defaults. */
@@ -103,7 +108,7 @@ export async function openKinesisConsumer(
   const { application, aws, onDynamodbCall, signal = never } = options;
   checkCounts({ ...defaultSettings, ...options.settings });
   const onCall = onDynamodbCall === undefined ? {} : { onCall: guard(onDynamodbCall) };
-  const dynamodb = connectDynamodb({ ...aws, ...onCall });
+  const dynamodb = connectDynamodb({ ...aws, ...aws?.tables, ...onCall });
   const since = new Map<string, Date | null>();
   for (const schema of [leaseTableSchema(application), metadataTableSchema(application)]) {
     const created = await ensureTable(dynamodb, schema, { signal });
@@ -131,7 +136,11 @@ async function createConsumer(
     options;
   const observe = guard(options.observe ?? (() => undefined));
   const region = findStreamRegion(options.streamName);
-  const kinesis = connectKinesis({ ...aws, ...(region === null ? {} : { region }) });
+  const kinesis = connectKinesis({
+    ...aws,
+    ...aws?.stream,
+    ...(region === null ? {} : { region }),
+  });
   const directory = streamDirectory(kinesis, { streamName: options.streamName });
   const retrieval = options.retrieval ?? { mode: 'polling' };
   // Aborts on close(), not on stop(): a worker that is stopping still lists shards, to finish some.

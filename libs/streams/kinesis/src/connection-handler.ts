@@ -12,6 +12,8 @@ import { EgressAgent, openEgress } from '@windlass/proxy';
 const connectTimeoutMs = 3_000;
 /** Less than 60 s, after which the load balancers of Kinesis close idle connections. */
 const idleSocketMs = 50_000;
+/** For STS, which credential providers call through this handler, without a deadline of their own. */
+const credentialsTimeoutMs = 5_000;
 /** For 80 shards and other calls. More calls wait. Subscriptions don't count. */
 const socketsMax = 100;
 /** For the stand-in. More than the number of shards that one worker reads. */
@@ -31,6 +33,7 @@ export class KinesisHandler extends NodeHttpHandler {
     const agentOptions = { keepAlive: true, maxSockets: socketsMax, timeout: idleSocketMs };
     super({
       connectionTimeout: connectTimeoutMs,
+      throwOnRequestTimeout: true,
       httpAgent: new HttpAgent(agentOptions),
       httpsAgent: new EgressAgent(agentOptions),
     });
@@ -50,6 +53,8 @@ export class KinesisHandler extends NodeHttpHandler {
 
   async #send(...[request, options]: Parameters<Handle>): ReturnType<Handle> {
     const target = request.headers['x-amz-target'] ?? '';
+    if (target === '')
+      return super.handle(request, { ...options, requestTimeout: credentialsTimeoutMs });
     if (!target.endsWith('.SubscribeToShard')) return super.handle(request, options);
     if (request.protocol !== 'https:') return this.#plain.handle(request, options);
     // HTTP/2 sends the host in this header. The signature has it as `host`.

@@ -7,7 +7,13 @@
  * The SDK finds AWS_ENDPOINT_URL(_KINESIS), AWS_REGION and the credentials as usual.
  */
 import { KinesisClient } from '@aws-sdk/client-kinesis';
-import { rereadFiles, unusedMiddleware, withFreshCredentials } from './aws/index.ts';
+import {
+  type AwsCredentials,
+  guardCredentials,
+  rereadFiles,
+  unusedMiddleware,
+  withFreshCredentials,
+} from './aws/index.ts';
 import { KinesisHandler } from './connection-handler.ts';
 
 export type KinesisConnectionOptions = {
@@ -16,7 +22,7 @@ export type KinesisConnectionOptions = {
   /** Default: AWS_ENDPOINT_URL_KINESIS, AWS_ENDPOINT_URL, or the endpoint of the region. */
   readonly endpoint?: string;
   /** Default: found by the SDK (environment, files, web identity, container, instance). */
-  readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
+  readonly credentials?: AwsCredentials;
 };
 
 export type KinesisConnection = {
@@ -37,7 +43,7 @@ export function connectKinesis(options: KinesisConnectionOptions = {}): KinesisC
     ...rereadFiles,
     ...(region === undefined ? {} : { region }),
     ...(endpoint === undefined ? {} : { endpoint }),
-    ...(credentials === undefined ? {} : { credentials }),
+    ...(credentials === undefined ? {} : { credentials: guardCredentials(credentials) }),
     maxAttempts: 1,
     cacheMiddleware: true,
     requestHandler: handler,

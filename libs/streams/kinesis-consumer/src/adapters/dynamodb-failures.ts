@@ -30,6 +30,9 @@ export function describeDynamodbFailure(failure: DynamodbFailure): string {
   const table = `table ${failure.tableName}`;
   if (failure.kind === 'throttled') return `DynamoDB is throttling requests to ${table}`;
   if (failure.kind === 'table-missing') return `DynamoDB ${table} was not found`;
+  if (failure.reason.startsWith('CredentialsProviderError')) {
+    return `there are no credentials for DynamoDB ${table} (${failure.reason})`;
+  }
   return `DynamoDB denied access to ${table} (${failure.reason})`;
 }
 

@@ -180,7 +180,9 @@ describe('a shard whose starting sequence number changes', () => {
       settings: { initialPosition: { kind: 'trim-horizon' }, shardSyncMs: 2_000 },
     });
     expect(await sync.list()).toBe(true);
-    shards = shards.map((shard, at) => (at > 0 ? shard : { ...shard, startingSequenceNumber: '1' }));
+    shards = shards.map((shard, at) =>
+      at > 0 ? shard : { ...shard, startingSequenceNumber: '1' },
+    );
     expect([await sync.list(), await sync.list(), await sync.list()]).toEqual([false, true, true]);
     expect(events).toMatchObject([{ kind: 'unavailable', reason: 'throttled' }]);
   });

@@ -34,7 +34,9 @@ function aggregated(sequenceNumber: string, hashKeys: readonly bigint[]): ShardR
 
 function split(records: readonly ShardRecord[], done = trimHorizon) {
   const events: ConsumerEvent[] = [];
-  const parts = [...splitRecords(shardId, records, done, (event) => events.push(event))].filter((part) => part !== 'working');
+  const parts = [...splitRecords(shardId, records, done, (event) => events.push(event))].filter(
+    (part) => part !== 'working',
+  );
   const positions = parts.map(
     ({ data, sequenceNumber, subSequenceNumber }) =>
       `${sequenceNumber}/${subSequenceNumber} ${Buffer.from(data).toString()}`,
@@ -78,11 +80,17 @@ describe('records', () => {
     const broken = aggregated('8', [1n, 2n]);
     const data = Buffer.from(broken.data);
     data[data.length - 1] = (data.at(-1) ?? 0) ^ 1;
-    const { events, parts, positions } = split([plain('7', 'a'), { ...broken, data }, plain('9', 'b')]);
+    const { events, parts, positions } = split([
+      plain('7', 'a'),
+      { ...broken, data },
+      plain('9', 'b'),
+    ]);
     expect(positions[0]).toBe('7/0 a');
     expect(parts[1]?.data).toEqual(data);
     expect(positions[2]).toBe('9/0 b');
-    expect(events).toEqual([{ kind: 'aggregate-invalid', shardId, sequenceNumber: '8', reason: 'bad-digest' }]);
+    expect(events).toEqual([
+      { kind: 'aggregate-invalid', shardId, sequenceNumber: '8', reason: 'bad-digest' },
+    ]);
   });
 
   it('are unpacked one at a time, so the first one does not wait for the rest', () => {

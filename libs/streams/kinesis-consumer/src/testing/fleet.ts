@@ -176,7 +176,9 @@ export class FleetModel {
       time,
       claim: () => Promise.resolve(ok(null)),
       recheckClaim: () =>
-        Promise.resolve(ok(creations === this.stream.creations ? null : 'the stream was recreated')),
+        Promise.resolve(
+          ok(creations === this.stream.creations ? null : 'the stream was recreated'),
+        ),
       leases: this.tables.leaseTable(links.tables, writer),
       fleet: this.tables.fleetTable(links.tables),
       kcl: this.tables.kclFleet(links.tables),

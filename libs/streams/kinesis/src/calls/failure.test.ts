@@ -17,7 +17,7 @@ describe('toKinesisFailure', () => {
     ['ResourceNotFoundException', 400, 'not-found'],
     ['ResourceInUseException', 400, 'conflict'],
     ['AccessDeniedException', 400, 'denied'],
-    ['CredentialsProviderError', undefined, 'denied'],
+    ['CredentialsProviderError', undefined, 'no-credentials'],
     ['InvalidArgumentException', 400, 'invalid'],
     ['RequestTimeoutException', 408, 'unavailable'],
     ['SomethingNew', 400, 'rejected'],

@@ -17,6 +17,8 @@ type KinesisFailureKind =
   | 'conflict'
   /** Problem with the credentials, the permissions or an encryption key. */
   | 'denied'
+  /** The credential provider has failed, so nothing was sent. */
+  | 'no-credentials'
   /** An argument is wrong, for example a sequence number that has expired. */
   | 'invalid'
   /** Another 4xx, for example from a proxy. The arguments may be valid. */
@@ -50,7 +52,7 @@ const kinds: ReadonlyMap<string, KinesisFailureKind> = new Map([
   ['ValidationException', 'invalid'],
   ['ValidationError', 'invalid'],
   ['AccessDeniedException', 'denied'],
-  ['CredentialsProviderError', 'denied'],
+  ['CredentialsProviderError', 'no-credentials'],
   ['ExpiredTokenException', 'denied'],
   ['IncompleteSignature', 'denied'],
   ['InvalidClientTokenId', 'denied'],

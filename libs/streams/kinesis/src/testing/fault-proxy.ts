@@ -64,6 +64,8 @@ export type ProxyCall = {
   /** The response is complete, or one side has closed the connection. */
   isOver: boolean;
   readonly httpVersion: string;
+  /** The access key that signed the call. */
+  readonly accessKeyId: string;
 };
 
 type Incoming = IncomingMessage | Http2ServerRequest;
@@ -87,7 +89,17 @@ export async function startFaultProxy(
       const body: Record<string, unknown> = JSON.parse(bytes.toString('utf8'));
       const { httpVersion } = incoming;
       const atMs = performance.now();
-      const call: ProxyCall = { action, body, atMs, responseBytes: 0, isOver: false, httpVersion };
+      const [, accessKeyId = ''] =
+        /Credential=([^/]+)/.exec(incoming.headers.authorization ?? '') ?? [];
+      const call: ProxyCall = {
+        action,
+        body,
+        atMs,
+        responseBytes: 0,
+        isOver: false,
+        httpVersion,
+        accessKeyId,
+      };
       calls.push(call);
       response.on('close', () => {
         call.isOver = true;

@@ -1,8 +1,14 @@
 /** The connection to DynamoDB: HTTP/1.1 with keep-alive, named timeouts, and one retry policy. */
 import { Agent as HttpAgent } from 'node:http';
-import { DynamoDBClient, type DynamoDBClientConfig } from '@aws-sdk/client-dynamodb';
+import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
-import { rereadFiles, unusedMiddleware, withFreshCredentials } from '@windlass/kinesis/aws';
+import {
+  type AwsCredentials,
+  guardCredentials,
+  rereadFiles,
+  unusedMiddleware,
+  withFreshCredentials,
+} from '@windlass/kinesis/aws';
 import { EgressAgent } from '@windlass/proxy';
 import { type Caller, type CallerOptions, newCaller } from './calls.ts';
 import { attemptDeadlineMs, connectDeadlineMs, socketsMax } from './limits.ts';
@@ -13,7 +19,7 @@ export type DynamodbOptions = CallerOptions & {
   /** Default: AWS_ENDPOINT_URL_DYNAMODB, AWS_ENDPOINT_URL, the profile, or the region's endpoint. */
   readonly endpoint?: string;
   /** Default: found by the AWS SDK (environment, web identity, container, instance, …). */
-  readonly credentials?: NonNullable<DynamoDBClientConfig['credentials']>;
+  readonly credentials?: AwsCredentials;
   /** For opening a connection. */
   readonly connectDeadlineMs?: number;
   /** For one request and its response. */
@@ -32,7 +38,9 @@ export function connectDynamodb(options: DynamodbOptions = {}): Dynamodb {
     ...rereadFiles,
     ...(options.region === undefined ? {} : { region: options.region }),
     ...(options.endpoint === undefined ? {} : { endpoint: options.endpoint }),
-    ...(options.credentials === undefined ? {} : { credentials: options.credentials }),
+    ...(options.credentials === undefined
+      ? {}
+      : { credentials: guardCredentials(options.credentials) }),
     // Only this library retries. Two retry policies would multiply.
     maxAttempts: 1,
     cacheMiddleware: true,

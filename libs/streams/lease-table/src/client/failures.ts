@@ -77,9 +77,10 @@ export function classifyError(error: unknown): ErrorClass {
   return { kind: transient ? 'unavailable' : 'rejected' };
 }
 
-/** The name of the error, and the missing permission if the message has one. Nothing else. */
+/** The name of the error, and the missing permission if the message has one. Of a provider's error, the message too. */
 export function describeDenial(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown';
+  if (error.name === 'CredentialsProviderError') return `${error.name}: ${error.message}`;
   const right = /perform: (dynamodb:[A-Za-z]+)/.exec(error.message)?.[1];
   return right === undefined ? error.name : `${error.name}: no permission for ${right}`;
 }

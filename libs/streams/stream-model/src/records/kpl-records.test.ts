@@ -34,10 +34,7 @@ function taken(data: Uint8Array): readonly SubRecord[] {
 }
 
 /** All parts except `working`. */
-function listParts(
-  data: Uint8Array,
-  bounds = disaggregationBounds,
-): readonly Part[] {
+function listParts(data: Uint8Array, bounds = disaggregationBounds): readonly Part[] {
   return [...disaggregate(data, md5, bounds)].filter(({ kind }) => kind !== 'working');
 }
 
