@@ -81,7 +81,7 @@ export type ApiDeps = {
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
   readonly recovery: RecoveryStore;
-  /** The probes report this. The API adds checks for NATS and the teams. */
+  /** The probes report this. The API adds checks for PostgreSQL, NATS and the teams. */
   readonly health: Health;
   /**
    * Connects to NATS; called again after a failure. Without NATS, the API still accepts requests,
@@ -165,7 +165,8 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const rules = toSafetyPolicy(settings);
   const teams = startTeamDirectory({ store: deps.teams, rules, monotonicMs, log });
   lifetime.onStop('teams', teams.stop);
-  health.readiness('teams', teams.ping);
+  health.requiredOnce('postgres', journal.ping);
+  health.requiredOnce('teams', teams.ping);
   const locks = await startLocks(deps);
   const server = createServer(deps);
   const listened = new Promise((resolve) => server.server.once('listening', resolve));

@@ -18,8 +18,6 @@ export async function connectApi(context: AppContext<ApiSettings>) {
   const { settings, lifetime, log, metrics } = context;
   const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
   lifetime.onStop('postgres', postgres.close);
-  const health = createHealth();
-  health.readiness('postgres', postgres.ping);
   const stores = {
     ...createDeploymentStores(postgres),
     installation: () => readInstallation(postgres),
@@ -28,7 +26,7 @@ export async function connectApi(context: AppContext<ApiSettings>) {
     databases: createDatabaseStore(postgres),
     teams: createTeamStore(postgres),
   };
-  return { postgres, stores, health, kube: await connectCluster(context) };
+  return { postgres, stores, health: createHealth(), kube: await connectCluster(context) };
 }
 
 /** Null without access to a cluster, which most of the API doesn't need. */

@@ -104,7 +104,7 @@ app.kubernetes.io/name: {{ include "windlass.name" . | trunc 58 | trimSuffix "-"
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
-{{/* For `helm test`: checks that the release responds and is ready. */}}
+{{/* For `helm test`: checks that the release is ready, and can use PostgreSQL, without which the API stays ready. */}}
 {{- define "windlass.test" -}}
 {{- $test := default dict .Values.test -}}
 {{- if hasKey (default dict $test.podAnnotations) "helm.sh/hook" -}}
@@ -139,8 +139,9 @@ spec:
       args:
         - |
           const response = await fetch(process.argv[1], { signal: AbortSignal.timeout(10_000) });
-          console.log(response.status, await response.text());
-          process.exitCode = response.ok ? 0 : 1;
+          const text = await response.text();
+          console.log(response.status, text);
+          process.exitCode = response.ok && !text.includes('"postgres":"unavailable"') ? 0 : 1;
         - http://{{ include "windlass.fullname" . }}.{{ include "windlass.namespace" . }}:{{ $port }}/ready
       {{- /* A ResourceQuota rejects pods without them. The program needs 62 MiB, and 0.3 s of CPU time. */}}
       resources:

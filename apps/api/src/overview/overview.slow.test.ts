@@ -184,6 +184,24 @@ it('lists a NATS outage first', async () => {
   }
 });
 
+it('stays ready if it loses its tables, and names PostgreSQL in its 503', async () => {
+  const own = await startTestApi({ nats: null });
+  try {
+    await eventually(async () => (await own.call(null, 'GET', '/ready')).status === 200);
+    await queryOnce(own.databaseUrl, 'DROP TABLE _prisma_migrations, deployments CASCADE');
+    expect(await own.call(null, 'GET', '/ready')).toMatchObject({
+      status: 200,
+      body: { dependencies: { postgres: 'unavailable' } },
+    });
+    expect(await own.call('owner', 'GET', '/api/v1/deployments')).toMatchObject({
+      status: 503,
+      body: { detail: expect.stringContaining('PostgreSQL') },
+    });
+  } finally {
+    await own.stop();
+  }
+});
+
 // PgBouncer would reject the option.
 it.skipIf(isPooled)('reports a read-only PostgreSQL', async () => {
   const databaseUrl = `${api.databaseUrl}?options=-c%20default_transaction_read_only%3Don`;

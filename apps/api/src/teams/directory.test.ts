@@ -51,13 +51,17 @@ it("doesn't use the teams from before an outage", async () => {
   expect(await directory.getTeams(ada)).toMatchObject({ own: [] });
 });
 
-it('blames PostgreSQL if a read hangs for five seconds', async () => {
+it.each([
+  { hangsMs: teamsAgeMsMax + 1, waitMs: 5_000 },
+  { hangsMs: 10_001, waitMs: 1_000 },
+])('blames PostgreSQL within $waitMs ms after a hang of $hangsMs', async ({ hangsMs, waitMs }) => {
   const { table, directory } = start(['ada']);
+  await directory.ping();
   const { promise, resolve } = Promise.withResolvers<void>();
   table.responded = promise;
-  await vi.advanceTimersByTimeAsync(teamsAgeMsMax + 1);
+  await vi.advanceTimersByTimeAsync(hangsMs);
   const failure = Promise.resolve(directory.getTeams(ada)).catch((error: unknown) => error);
-  await vi.advanceTimersByTimeAsync(5_000);
+  await vi.advanceTimersByTimeAsync(waitMs);
   resolve();
-  expect(await failure).toMatchObject({ code: 'unavailable' });
+  expect(await failure).toMatchObject({ status: 503, detail: 'PostgreSQL is not responding.' });
 });

@@ -30,6 +30,10 @@ const readIntervalMs = 2_000;
 export const teamsAgeMsMax = 5_000;
 /** Below the console's deadline, so that it can name PostgreSQL as the cause of a hang. */
 const waitMsMax = 5_000;
+/** If no read has succeeded for this long, PostgreSQL isn't just slow. */
+const outageAfterMs = 10_000;
+/** Enough for a server that has just come back. Callers shouldn't wait long for a certain 503. */
+const outageWaitMsMax = 1_000;
 
 export function startTeamDirectory(options: {
   readonly store: Pick<TeamStore, 'listNamespaces'>;
@@ -41,7 +45,8 @@ export function startTeamDirectory(options: {
   let known: { readonly membership: Membership; readonly readStartedAtMs: number } | null = null;
   const none = buildMembership([], rules);
   const latest = () => known?.membership ?? none;
-  const isFresh = () => known !== null && monotonicMs() - known.readStartedAtMs <= teamsAgeMsMax;
+  const getAgeMs = () => (known === null ? 0 : monotonicMs() - known.readStartedAtMs);
+  const isFresh = () => known !== null && getAgeMs() <= teamsAgeMsMax;
 
   const read = async () => {
     const readStartedAtMs = monotonicMs();
@@ -73,7 +78,7 @@ export function startTeamDirectory(options: {
     getTeams: (identity) =>
       isFresh()
         ? getCallerTeams(identity, latest)
-        : withReadDeadline(readShared()).then(() => getCallerTeams(identity, latest)),
+        : withReadDeadline(readShared(), getAgeMs()).then(() => getCallerTeams(identity, latest)),
     getLastKnownTeams: (identity) => getCallerTeams(identity, latest),
     ping: async () => {
       if (!isFresh()) await readShared();
@@ -86,8 +91,9 @@ export function startTeamDirectory(options: {
   };
 }
 
-function withReadDeadline(reading: Promise<void>): Promise<void> {
-  return withDeadline(reading, waitMsMax, 'reading the teams').catch((cause: unknown) => {
+function withReadDeadline(reading: Promise<void>, ageMs: number): Promise<void> {
+  const waitMs = ageMs > outageAfterMs ? outageWaitMsMax : waitMsMax;
+  return withDeadline(reading, waitMs, 'reading the teams').catch((cause: unknown) => {
     if (!(cause instanceof WindlassError) || cause.code !== 'deadline') throw cause;
     throw new WindlassError('unavailable', 'PostgreSQL is not responding.', { cause });
   });

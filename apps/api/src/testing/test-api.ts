@@ -121,7 +121,6 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   const journal = createJournal(postgres);
   const teams = createTeamStore(postgres);
   const health = createHealth();
-  health.readiness('postgres', postgres.ping);
   const kube =
     cluster &&
     (await connectKube({ kubeconfigPath: cluster.kubeconfigPath, context: null, log, metrics }));

@@ -59,6 +59,18 @@ describe('createHealth', () => {
     expect((await health.ready()).ok).toBe(false);
   });
 
+  it('needs a shared dependency only until it has worked once, but still shows it', async () => {
+    const health = createHealth();
+    let isUp = false;
+    health.requiredOnce('postgres', () => (isUp ? null : Promise.reject(new Error('down'))));
+    const seen = [];
+    for (isUp of [false, false, true, false]) {
+      const { ok, components } = await health.ready();
+      seen.push(`${ok} ${components['postgres']?.ok}`);
+    }
+    expect(seen).toEqual(['false false', 'false false', 'true true', 'true false']);
+  });
+
   it('is live, but not ready, until the start has finished', async () => {
     const health = createHealth();
     const started = health.starting();

@@ -26,6 +26,12 @@ export type Health = {
   /** Adds a check for a dependency. Names must be unique. */
   readonly readiness: (name: string, check: HealthCheck) => void;
   /**
+   * Like `readiness` until the check has passed once, and like `optional` from then on. For a
+   * dependency that all replicas behind a Service share: if they all left it, none could tell its
+   * callers what is down.
+   */
+  readonly requiredOnce: (name: string, check: HealthCheck) => void;
+  /**
    * Adds a check for a dependency that the process can run without. Readiness shows its state, but
    * doesn't fail. Names must be unique among all readiness checks.
    */
@@ -44,7 +50,9 @@ export type Health = {
 /** A check that takes longer has failed. Below the 1 s that Kubernetes waits by default. */
 export const healthCheckDeadlineMs = 900;
 
-type Check = { readonly run: () => Promise<unknown>; readonly isOptional: boolean };
+/** When a failure of the check fails the whole report. */
+type Need = 'always' | 'once' | 'never';
+type Check = { readonly run: () => Promise<unknown>; need: Need };
 type Checks = Map<string, Check>;
 
 const startName = 'start';
@@ -60,19 +68,20 @@ function buildHealth(
   readiness: Checks,
   added: (remove: () => void) => void,
 ): Health {
-  const add = (checks: Checks, name: string, check: HealthCheck, isOptional: boolean) => {
+  const add = (checks: Checks, name: string, check: HealthCheck, need: Need) => {
     assert(!checks.has(name), `the health check ${name} is registered twice`);
-    checks.set(name, { run: oneAtATime(check), isOptional });
+    checks.set(name, { run: oneAtATime(check), need });
     const remove = () => void checks.delete(name);
     added(remove);
     return remove;
   };
   return {
-    liveness: (name, check) => void add(liveness, name, check, false),
-    remote: (name, check) => void add(liveness, name, check, true),
-    readiness: (name, check) => void add(readiness, name, check, false),
-    optional: (name, check) => void add(readiness, name, check, true),
-    starting: () => add(readiness, startName, stillStarting, false),
+    liveness: (name, check) => void add(liveness, name, check, 'always'),
+    remote: (name, check) => void add(liveness, name, check, 'never'),
+    readiness: (name, check) => void add(readiness, name, check, 'always'),
+    requiredOnce: (name, check) => void add(readiness, name, check, 'once'),
+    optional: (name, check) => void add(readiness, name, check, 'never'),
+    starting: () => add(readiness, startName, stillStarting, 'always'),
     forComponent: () => {
       const removes: (() => void)[] = [];
       const health = buildHealth(liveness, readiness, (remove) => removes.push(remove));
@@ -103,8 +112,10 @@ function oneAtATime(check: HealthCheck): () => Promise<unknown> {
 async function report(checks: Checks): Promise<HealthReport> {
   const inOrder = [...checks].toSorted(([left], [right]) => (left < right ? -1 : 1));
   const outcomes = await Promise.all(
-    inOrder.map(async ([name, { run, isOptional }]) => {
-      return { name, isOptional, health: await runCheck(name, run) };
+    inOrder.map(async ([name, check]) => {
+      const health = await runCheck(name, check.run);
+      if (health.ok && check.need === 'once') check.need = 'never';
+      return { name, isOptional: check.need === 'never', health };
     }),
   );
   return {
