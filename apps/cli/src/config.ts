@@ -122,7 +122,7 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   const login = 'Check WINDLASS_TOKEN or WINDLASS_USER.';
   if (url && contextName === undefined) {
     const same = contexts.find((each) => toBase(each.url) === base);
-    const address = 'Check WINDLASS_URL and your network connection.';
+    const address = 'Check WINDLASS_URL.';
     return withProxy({ url, as: own ?? same ?? {}, address, login }, env);
   }
   const context = contexts.find(({ name }) => name === (contextName ?? name));
@@ -140,7 +140,7 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
       url: context.url,
       namespace: context.namespace,
       as,
-      address: `Check the url of ${source}, and your network connection.`,
+      address: `Check the url of ${source}.`,
       login: as === own ? login : `Check the user or tokenCommand of ${source}.`,
     };
     return withProxy(target, env);

@@ -76,7 +76,8 @@ export function toFailure(error: unknown, advice: Advice | null): Failure {
     const text = isSlow
       ? `Timed out waiting for the API at ${advice.url}.`
       : `Unable to connect to the API at ${advice.url}: ${getRootMessage(error)}.`;
-    return new Failure('unreachable', text, { notes: [advice.address] });
+    const causes = 'If the URL is correct, the API is down, busy, or unreachable from here.';
+    return new Failure('unreachable', text, { notes: [advice.address, causes] });
   }
   if (advice !== null && error instanceof ApiProblem) return problemToFailure(error, advice);
   // The bodies of responses aren't validated, so a missing field only shows when it is used.
@@ -102,6 +103,11 @@ function problemToFailure(problem: ApiProblem, advice: Advice): Failure {
   if (status < 400) {
     const what = status < 300 ? 'It may be a login page.' : detail;
     return new Failure(code, `${text} ${what}`, { notes: [advice.address, advice.login] });
+  }
+  if ([502, 503, 504].includes(status)) {
+    const proxy =
+      "A proxy sends this if it gets no response from the API. Try again, or ask an admin to check the API's pods.";
+    return new Failure('unreachable', text, { notes: [proxy, advice.address] });
   }
   const isTransient = status >= 500 || status === 429;
   return new Failure(isTransient ? 'unreachable' : code, text, { notes: [advice.address] });

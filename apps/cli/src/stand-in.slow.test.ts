@@ -85,6 +85,8 @@ it('names the address of an API that is down, unresponsive, or behind a broken p
       expect([code, stdout, api.calls]).toEqual([4, '', []]);
       expect(stderr).toContain(api.url);
       expect(stderr).toContain('Check WINDLASS_URL');
+      expect(stderr).toContain(Array.isArray(ping) ? "check the API's pods" : 'the API is down');
+      expect(stderr).not.toContain('network');
     }),
   );
 });

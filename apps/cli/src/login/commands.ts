@@ -34,7 +34,7 @@ export async function login(io: Io, url: string | undefined, options: LoginOptio
   const file = getConfigPath(io.env);
   const context = chooseContext(readContexts(file), url, options);
   const advice = {
-    address: 'Check the URL and your network connection.',
+    address: 'Check the URL.',
     login: 'Nothing was saved.',
   };
   const target = withProxy({ url: context.url, as: context, ...advice }, io.env);

@@ -34,7 +34,7 @@ function setUp(replies: readonly [Reply, ...Reply[]], deadlineMs = 60_000) {
       },
     },
   });
-  return { send, pausesMs, attempts: () => attempts };
+  return { send, pausesMs, attempts: () => attempts, pass: (ms: number) => (nowMs += ms) };
 }
 
 const get = (path = '') => new Request(`http://127.0.0.1/${path}`);
@@ -60,6 +60,16 @@ describe('send', () => {
     const send = (request: Request) => setUp([busy('0'), hangs], 50).send(request);
     expect((await send(get())).status).toBe(503);
     await expect(send(post(keyed))).rejects.toThrow(ApiUnreachable);
+  });
+
+  it('returns a slow 503 instead of starting an attempt that has no time to finish', async () => {
+    const slow: Reply = (request) => {
+      pass(5_000);
+      return busy('1')(request);
+    };
+    const { send, attempts, pass } = setUp([slow], 20_000);
+    expect((await send(post(keyed))).status).toBe(503);
+    expect(attempts()).toBe(3);
   });
 
   it('waits longer after each failure, and gives up after ATTEMPTS_MAX', async () => {

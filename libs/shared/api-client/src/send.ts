@@ -63,6 +63,7 @@ async function sendUntil(
   const body = request.body === null ? null : await request.text();
   let lastResponse: Response | null = null;
   for (let attempts = 1; ; attempts += 1) {
+    const startedAtMs = clock.monotonicMs();
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
     if (outcome.kind === 'no-response' && deadline.expired.aborted) {
@@ -74,7 +75,10 @@ async function sendUntil(
     lastResponse = outcome.kind === 'response' ? outcome.response : null;
     const delayMs =
       delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(attempts, backoff, random);
-    const inTime = clock.monotonicMs() + delayMs < deadline.deadlineAtMs;
+    // An attempt that the deadline cuts off would replace the API's reason with a timeout. So the
+    // next one needs the time that this response took, with a margin.
+    const neededMs = lastResponse === null ? 0 : 1.5 * (clock.monotonicMs() - startedAtMs);
+    const inTime = clock.monotonicMs() + delayMs + neededMs < deadline.deadlineAtMs;
     if (attempts < ATTEMPTS_MAX && inTime && mayRetry(request, outcome)) {
       await deps.pause(delayMs, signal);
       request.signal.throwIfAborted();
