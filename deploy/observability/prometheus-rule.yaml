@@ -103,6 +103,14 @@ spec:
           annotations:
             summary: "{{ $value }} lock manager node(s) stopped responding to the leader."
             runbook_url: https://windlass.example.com/runbooks/lock-node-lost
+        - alert: WindlassLockNodesTogether
+          expr: max by (cluster, region, namespace, job) (windlass_lockmgr_shared_kubernetes_nodes) > 0 or max by (cluster, region, namespace, job) (windlass_lockmgr_regions_shared_kubernetes_nodes) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: Lock manager nodes share a Kubernetes node. Its failure would stop all grants.
+            runbook_url: https://windlass.example.com/runbooks/lock-nodes-together
         - alert: WindlassLockDiskSlow
           expr: histogram_quantile(0.99, rate(windlass_lockmgr_log_sync_seconds_bucket[2m])) > 0.05
           for: 5m

@@ -3,9 +3,21 @@ import { describe, expect, it } from 'vitest';
 import { patiently, testCluster } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
-const { connect, cluster } = testCluster();
+const nodeEnv = (name: string) => ({ KUBERNETES_NODE_NAME: name === 'lockmgr-0' ? 'a' : 'b' });
+const { connect, cluster } = testCluster(async () => ({ nodeEnv }));
 
 describe('a cluster of three', () => {
+  it('reports the Kubernetes node that two of them share', async () => {
+    await eventually(async () => {
+      const leader = await cluster().leader();
+      const status = await connect(leader.address).operators.status({}, { deadlineMs });
+      expect(status.members.map((each) => each.kubernetesNode).toSorted()).toEqual(['a', 'b', 'b']);
+      expect(status.sharedKubernetesNodes).toEqual(['b']);
+      const metrics = await (await fetch(`${leader.httpUrl()}/metrics`)).text();
+      expect(metrics).toMatch(/^windlass_lockmgr_shared_kubernetes_nodes\S* 1$/m);
+    }, patiently);
+  });
+
   it('accepts calls on every node, and keeps locks when its leader is killed', async () => {
     const { leader, followers } = await cluster().roles();
     const first = connect(followers[0].address).locks;

@@ -133,7 +133,8 @@ shutdown:
 # An additional pause between two pods of an upgrade. A pod is only ready when it has caught up, so none is needed.
 minReadySeconds: 0
 
-# required: two pods never run on the same machine. preferred: they don't, if possible. none: no rule.
+# required: two pods never run on the same machine. preferred: they do if no other is free, and a local volume then keeps
+# them there. none: no rule. Use required in production.
 antiAffinity: preferred
 
 serviceAccount:

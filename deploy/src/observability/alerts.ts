@@ -151,6 +151,14 @@ const locks: readonly Alert[] = [
     runbook: 'lock-node-lost',
   },
   {
+    name: 'WindlassLockNodesTogether',
+    severity: 'warning',
+    expr: `${max('windlass_lockmgr_shared_kubernetes_nodes')} > 0 or ${max('windlass_lockmgr_regions_shared_kubernetes_nodes')} > 0`,
+    for: '5m',
+    summary: 'Lock manager nodes share a Kubernetes node. Its failure would stop all grants.',
+    runbook: 'lock-nodes-together',
+  },
+  {
     name: 'WindlassLockDiskSlow',
     severity: 'warning',
     expr: 'histogram_quantile(0.99, rate(windlass_lockmgr_log_sync_seconds_bucket[2m])) > 0.05',

@@ -120,6 +120,12 @@ export const incidents: readonly Incident[] = [
 
   ...allZero('WindlassLocksNoLeader', 30, 'lockmgr', 'windlass_lockmgr_has_leader'),
   ...above('WindlassLockNodeLost', 300, 'lockmgr-0 windlass_lockmgr_members_silent', 0),
+  ...above(
+    'WindlassLockNodesTogether',
+    300,
+    'lockmgr-0 windlass_lockmgr_shared_kubernetes_nodes',
+    0,
+  ),
   ...slow(
     'WindlassLockDiskSlow',
     330,

@@ -62,6 +62,8 @@ const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly 
     lockmgr: {
       windlass_lockmgr_has_leader: 1,
       windlass_lockmgr_members_silent: 0,
+      windlass_lockmgr_shared_kubernetes_nodes: 0,
+      windlass_lockmgr_regions_shared_kubernetes_nodes: 0,
       windlass_lockmgr_regions_has_leader: 1,
       'windlass_lockmgr_regions_may_be_lost{region="a"}': [1, null],
       'windlass_lockmgr_regions_may_be_lost{region="b"}': [1, null],

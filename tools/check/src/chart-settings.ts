@@ -51,6 +51,7 @@ const ownValues: Readonly<Record<string, string | null>> = {
 const lockmgrValues: typeof ownValues = {
   CONFIG_FILE: null,
   NODE_NAME: null,
+  KUBERNETES_NODE_NAME: null,
   LOCKMGR_PEERS: null,
   DATA_FOLDER: null,
   // One value for all pods would give all of them the same address.

@@ -30,7 +30,11 @@ let windlass: Windlass;
 
 beforeAll(async () => {
   const installLocks = async () => {
-    await runDocumented('docs/operations/separate-charts.md', 'install_region()');
+    // The cluster may have only one node.
+    const shared = ['--set=settings.ALLOW_SHARED_KUBERNETES_NODE=true'];
+    await runDocumented('docs/operations/separate-charts.md', 'install_region()', {
+      helm: { [east]: shared, [west]: shared },
+    });
     await runDocumented('docs/operations/separate-charts.md', 'lockmgr-regions');
     await Promise.all([east, west].map(rolledOut));
   };

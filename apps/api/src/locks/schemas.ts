@@ -121,6 +121,7 @@ const nodeSchema = Type.Object(
       ['leading', 'following', 'behind', 'waiting', 'lost', 'unknown'],
     ),
     isVoter: Type.Boolean({ description: 'False while a new node is catching up.' }),
+    kubernetesNode: nullableText('The Kubernetes node that it runs on. Null: none, or unknown.'),
     logIndex: nullableInteger(
       'The index of its last log entry. The log does not start at 0. Null: unknown.',
     ),
@@ -164,7 +165,12 @@ const clusterSchema = schemaFor<LockCluster>()(
       }),
       leader: nullableText('The name of the leader.'),
       mayFail: Type.Integer({
-        description: 'How many more node failures it can tolerate. For GLOBAL: region failures.',
+        description:
+          'How many more failures it can tolerate. Nodes on the same Kubernetes node fail together. For GLOBAL: region failures, but 0 if a shared Kubernetes node could stop it.',
+      }),
+      sharedKubernetesNodes: Type.Array(Type.String(), {
+        description:
+          'Kubernetes nodes with several voters, whose loss would stop all grants. Empty if the lock manager allows this.',
       }),
       term: Type.Integer({ description: 'The Raft term. Each election raises it.' }),
       commitIndex: Type.Integer({ description: 'The newest entry that is known to be committed.' }),

@@ -249,6 +249,7 @@ export const lockNodes: Table<Schemas['LockNode'] | Schemas['LockRegion']> = {
     NAME: (it) => it.name,
     KIND: (it) => ('isVoter' in it ? 'node' : 'region'),
     STATE: (it) => it.summary,
+    'KUBERNETES NODE': (it) => ('isVoter' in it ? it.kubernetesNode : null),
   },
 };
 

@@ -57,6 +57,7 @@ export function Nodes({ of: cluster, isOutdated }: Props) {
               </Group>
               <Text c="dimmed" fz={13}>
                 {isOutdated ? <LastSeen of={node} /> : describeNode(node, cluster)}
+                {node.kubernetesNode !== null && ` · On ${node.kubernetesNode}`}
                 {!node.isVoter && ' · Not voting yet'}
               </Text>
             </Card>

@@ -21,6 +21,19 @@ const nodeSettings = {
     form: 'a host name',
     description: 'Stable name of this node, such as the name of its pod.',
   }),
+  kubernetesNode: setting.string({
+    env: 'KUBERNETES_NODE_NAME',
+    optional: true,
+    maxLength: 253,
+    description:
+      'Kubernetes node that this node runs on. Nodes with the same value count as one failure.',
+  }),
+  allowsSharedKubernetesNode: setting.boolean({
+    env: 'ALLOW_SHARED_KUBERNETES_NODE',
+    default: false,
+    description:
+      "Don't warn if the loss of one Kubernetes node would stop all grants. For development clusters.",
+  }),
   peers: setting.list({
     env: 'LOCKMGR_PEERS',
     default: [],

@@ -4,6 +4,7 @@ import { LockScope } from '@windlass/lock-wire';
 import { RaftRole } from '@windlass/raft';
 import type { Metrics } from '@windlass/telemetry';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
+import type { Placement } from './placement.ts';
 import { computeRegionViews } from './region-views.ts';
 
 function getMetricPrefix(scope: LockScope): string {
@@ -38,7 +39,12 @@ export function reportLeader(
 }
 
 /** Adds the gauges for a replica and its log. */
-export function reportReplica(metrics: Metrics, scope: LockScope, runner: ReplicaRunner): void {
+export function reportReplica(
+  metrics: Metrics,
+  scope: LockScope,
+  runner: ReplicaRunner,
+  placement: Placement,
+): void {
   const { replica, wal } = runner;
   const gauge = (name: string, help: string, value: () => number) =>
     metrics.gauge(`${getMetricPrefix(scope)}_${name}`, help, [], (made) => made.set(value()));
@@ -50,6 +56,11 @@ export function reportReplica(metrics: Metrics, scope: LockScope, runner: Replic
     'members_silent',
     "Members that don't respond to the leader; 0 on other nodes.",
     () => replica.raft.status().progress.filter((member) => !member.recentlyActive).length,
+  );
+  gauge(
+    'shared_kubernetes_nodes',
+    'Kubernetes nodes with several voters, whose loss would stop all grants; 0 on followers, and if this is allowed.',
+    () => (placement.allowsShared ? 0 : placement.findShared(replica.raft.status()).length),
   );
   gauge('term', 'Raft term.', () => replica.raft.term);
   gauge('commit_index', 'Newest committed index.', () => replica.raft.status().commit);

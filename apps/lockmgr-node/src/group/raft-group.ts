@@ -15,10 +15,9 @@
  */
 import { join } from 'node:path';
 import { systemClock } from '@windlass/base';
-import type { LockReplica } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
 import type { FormRequest } from '@windlass/proto/lock/internal/v1/raft';
-import type { Member, NodeId } from '@windlass/raft';
+import { type Member, type NodeId, RaftRole } from '@windlass/raft';
 import { type Identity, type OpenedWal, openWal, type WalStart } from '@windlass/wal';
 import type { LockmgrDeps } from '../base/deps.ts';
 import { newSessionId, randomId } from '../base/ids.ts';
@@ -29,7 +28,6 @@ import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
 import { deleteCandidateId, loadCandidateId } from '../bootstrap/candidate-id.ts';
 import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
-import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
 import { openReplica, toReplicaSettings } from '../replica/open-replica.ts';
@@ -37,9 +35,10 @@ import { ReplicaRunner } from '../replica/replica-runner.ts';
 import { LockCalls } from './lock-calls.ts';
 import { reportLeader, reportReplica, reportWrites } from './metrics.ts';
 import { announceAddress, followsSettings, getStoredAddress } from './own-address.ts';
+import { Placement } from './placement.ts';
 
-/** Versions only change when a node restarts, which takes longer than this. */
-const versionPollMs = 5_000;
+/** What a peer reports only changes when it restarts, which takes longer than this. */
+const peerPollMs = 5_000;
 
 type GroupOptions = {
   /** Scope of the group's locks. */
@@ -56,6 +55,7 @@ export class RaftGroup {
   readonly self: Member;
   readonly network: PeerNetwork;
   readonly calls: LockCalls;
+  readonly placement: Placement;
   /** True once this process has applied a leader's log. Only services/startup.ts sets it. */
   hasCaughtUp = false;
   readonly #disk: OpenedWal;
@@ -97,6 +97,8 @@ export class RaftGroup {
     this.self = { ...options.self, id };
     this.network = openPeerNetwork(deps, options.routes);
     this.calls = new LockCalls(this);
+    this.placement = new Placement(deps.settings.allowsSharedKubernetesNode);
+    this.placement.nodes.set(id, deps.settings.kubernetesNode ?? '');
     this.#disk = disk;
   }
 
@@ -268,8 +270,8 @@ export class RaftGroup {
       if (kind === 'configuration-changed') transport.setMembers(replica.members);
     });
     runner.start(transport.send);
-    reportReplica(metrics, scope, runner);
-    this.#stopTimers.push(pollPeerVersions(self, replica, network.peerCalls));
+    reportReplica(metrics, scope, runner, this.placement);
+    this.#stopTimers.push(pollPeers(this, runner));
     this.#runner = runner;
     this.#transport = transport;
     this.#running.resolve(runner);
@@ -303,21 +305,30 @@ export class RaftGroup {
 }
 
 /**
- * While this node is the leader, polls the members' versions, so that the replica can enable new
- * behaviour once all of them support it. Returns a function that stops the polling.
+ * While this node is the leader, polls the members for their Kubernetes nodes, and for their
+ * versions, so that the replica can enable new behaviour once all of them support it. Returns a
+ * function that stops the polling.
  */
-function pollPeerVersions(self: Member, replica: LockReplica, calls: PeerCalls): () => void {
+function pollPeers({ network, placement, self }: RaftGroup, runner: ReplicaRunner): () => void {
+  const { replica } = runner;
   const request = { name: self.name, memberId: BigInt(self.id) };
-  const poll = async () => {
-    if (!replica.isServing) return;
-    for (const { address, id } of replica.raft.status().configuration.members) {
-      if (id === self.id) continue;
-      const probed = await calls.probe(address, request, versionPollMs);
-      if (probed.ok && Number(probed.value.memberId) === id) {
-        replica.setPeerVersion(id, probed.value.machineVersionMax);
-      }
-    }
+  const probe = async ({ address, id }: Member) => {
+    const probed = await network.peerCalls.probe(address, request, peerPollMs);
+    if (!probed.ok || Number(probed.value.memberId) !== id) return;
+    replica.setPeerVersion(id, probed.value.machineVersionMax);
+    placement.nodes.set(id, probed.value.kubernetesNode);
   };
-  const timer = setInterval(() => void poll(), versionPollMs);
-  return () => clearInterval(timer);
+  const poll = () => {
+    if (replica.raft.role !== RaftRole.Leader) return;
+    for (const member of replica.members) if (member.id !== self.id) void probe(member);
+  };
+  const timer = setInterval(poll, peerPollMs);
+  // Otherwise, the status would overstate the tolerance until the next poll.
+  const stopListening = runner.onNotice(({ kind }) => {
+    if (kind === 'leadership-acquired' || kind === 'configuration-changed') poll();
+  });
+  return () => {
+    clearInterval(timer);
+    stopListening();
+  };
 }

@@ -5,6 +5,7 @@ import { MessageKind } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
+import { Placement } from '../group/placement.ts';
 import { fromLeader, newMember } from '../testing/new-member.ts';
 import { createAccessRules } from './access.ts';
 import { createMemberCalls } from './cluster-service.ts';
@@ -21,7 +22,7 @@ it('lets the leader decide whether a member is unknown', async () => {
     calls: new LockCalls(group),
     checks: { requireScope: () => undefined },
     forwarding: { unary },
-    group: { ...group, hasCaughtUp: true },
+    group: { ...group, hasCaughtUp: true, placement: new Placement(false) },
     peerCalls: { probe: noPeers, form: noPeers, join: noPeers, close: () => undefined },
     peers: [],
     log: createLog({ app: 'test', level: 'error', format: 'json' }),

@@ -26,7 +26,7 @@ import {
   type TransferLeadershipResponse,
   TransferLeadershipResponseSchema,
 } from '@windlass/proto/lock/v1/cluster';
-import type { Configuration, RaftStatus } from '@windlass/raft';
+import type { Configuration, NodeId, RaftStatus } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import { versionTooOldError } from '../base/machine-versions.ts';
@@ -61,7 +61,7 @@ type ClusterServiceDeps = {
   readonly forwarding: Forwarding;
   readonly group: Pick<
     RaftGroup,
-    'foundLeader' | 'hasCaughtUp' | 'isSuspended' | 'runner' | 'scope' | 'self'
+    'foundLeader' | 'hasCaughtUp' | 'isSuspended' | 'placement' | 'runner' | 'scope' | 'self'
   >;
   readonly peerCalls: PeerCalls;
   /** The nodes in LOCKMGR_PEERS. */
@@ -147,7 +147,7 @@ async function fetchStatusWithLeader(
 
 function buildStatus(deps: ClusterServiceDeps): StatusResponse {
   const { buildVersion, enforcesTenants, group, region, tenants } = deps;
-  const { foundLeader, isSuspended, runner, self } = group;
+  const { foundLeader, isSuspended, placement, runner, self } = group;
   const common = {
     memberId: BigInt(self.id),
     name: self.name,
@@ -175,7 +175,7 @@ function buildStatus(deps: ClusterServiceDeps): StatusResponse {
     appliedIndex: BigInt(replica.machine.appliedIndex),
     lastIndex: BigInt(status.lastIndex),
     snapshotIndex: BigInt(runner.wal.stats().snapshotIndex),
-    members: toMemberMessages(status.configuration, status.progress),
+    members: toMemberMessages(status.configuration, status.progress, placement.nodes),
     machineVersion: counts.version,
     sessionCount: BigInt(counts.sessions),
     lockCount: BigInt(counts.locks),
@@ -183,12 +183,15 @@ function buildStatus(deps: ClusterServiceDeps): StatusResponse {
     regions: computeRegionViews(status).map((view) => create(RegionSchema, view)),
     suspended: isSuspended,
     caughtUp: group.hasCaughtUp,
+    sharedKubernetesNodes: placement.findShared(status),
+    allowsSharedKubernetesNode: placement.allowsShared,
   });
 }
 
 function toMemberMessages(
   configuration: Configuration,
   progress: RaftStatus['progress'],
+  kubernetesNodes?: ReadonlyMap<NodeId, string>,
 ): MemberMessage[] {
   return configuration.members.map(({ address, id, name }) => {
     const view = progress.find((each) => each.id === id);
@@ -198,7 +201,7 @@ function toMemberMessages(
       address,
       role: configuration.learners.includes(id) ? MemberRole.LEARNER : MemberRole.VOTER,
       matchIndex: BigInt(view?.match ?? 0),
-      ...(view === undefined ? {} : { active: view.recentlyActive }),
+      ...(view && { active: view.recentlyActive, kubernetesNode: kubernetesNodes?.get(id) ?? '' }),
     });
   });
 }

@@ -152,6 +152,7 @@ function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest
     machineVersionMax,
     advertisedAddress: advertised ?? '',
     tokenFloor: BigInt(deps.settings.tokenFloor),
+    kubernetesNode: deps.settings.kubernetesNode ?? '',
     ...(describeRegion === null ? {} : { region: describeRegion() }),
   };
   if (runner === null) return create(ProbeResponseSchema, common);

@@ -73,6 +73,9 @@ spec:
             - name: NODE_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            - name: KUBERNETES_NODE_NAME
+              valueFrom:
+                fieldRef: {fieldPath: spec.nodeName}
             - name: LOCKMGR_PEERS
               value: {{ include "lockmgr.peers" . | quote }}
             - name: CONFIG_FILE

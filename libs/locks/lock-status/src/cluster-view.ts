@@ -18,6 +18,8 @@ export type NodeStatus = Readonly<
   readonly caughtUp: boolean;
   readonly enforcesTenants: boolean;
   readonly tenants: readonly string[];
+  readonly sharedKubernetesNodes: readonly string[];
+  readonly allowsSharedKubernetesNode: boolean;
   readonly members: readonly Member[];
   readonly regions: readonly { readonly id: string; readonly available: boolean }[];
   readonly leader?: NodeStatus | undefined;
@@ -29,6 +31,7 @@ type Member = {
   readonly isVoter: boolean;
   readonly matchIndex: bigint;
   readonly active?: boolean | undefined;
+  readonly kubernetesNode: string;
 };
 
 /** The API's schemas document the fields of these three types. */
@@ -36,6 +39,7 @@ export type LockNode = {
   readonly name: string;
   readonly state: 'leading' | 'following' | 'behind' | 'waiting' | 'lost' | 'unknown';
   readonly isVoter: boolean;
+  readonly kubernetesNode: string | null;
   readonly logIndex: number | null;
   readonly entriesBehind: number | null;
   readonly summary: string;
@@ -56,6 +60,7 @@ export type ClusterView = {
   readonly tenants: readonly string[];
   readonly leader: string | null;
   readonly mayFail: number;
+  readonly sharedKubernetesNodes: readonly string[];
   readonly term: number;
   readonly commitIndex: number;
   readonly lockCount: number;
@@ -99,6 +104,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
       summary,
       term: 0,
       ...nothing,
+      sharedKubernetesNodes: [],
       nodes: [],
       regions: [],
     };
@@ -120,9 +126,10 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
     commitIndex: Number(best.commitIndex),
     lockCount: Number(best.lockCount),
     waiterCount: Number(best.waiterCount),
+    sharedKubernetesNodes: best.allowsSharedKubernetesNode ? [] : best.sharedKubernetesNodes,
     nodes,
     ...(scope === 'REGIONAL'
-      ? describeNodeQuorum(state, nodes)
+      ? describeNodeQuorum(state, nodes, best)
       : describeRegionQuorum(state, best)),
   };
 }
@@ -171,7 +178,8 @@ function toLockNode(
   const index = matchIndex > 0n ? matchIndex : (own?.lastIndex ?? 0n);
   const logIndex = index === 0n ? null : Number(index);
   const entriesBehind = logIndex === null ? null : Math.max(0, Number(best.commitIndex) - logIndex);
-  const node = { name, isVoter, logIndex, entriesBehind };
+  const kubernetesNode = member.kubernetesNode || null;
+  const node = { name, isVoter, kubernetesNode, logIndex, entriesBehind };
   const isInRegion = scope === 'REGIONAL' || name.startsWith(`${region}/`);
   const isUp = member.active ?? (own !== undefined || (isInRegion ? false : null));
 
@@ -197,14 +205,26 @@ function toLockNode(
 
 type Quorum = Pick<ClusterView, 'summary' | 'mayFail' | 'regions'>;
 
-function describeNodeQuorum(state: ClusterView['state'], nodes: readonly LockNode[]): Quorum {
+function describeNodeQuorum(
+  state: ClusterView['state'],
+  nodes: readonly LockNode[],
+  status: NodeStatus,
+): Quorum {
   const none = { mayFail: 0, regions: [] };
   if (nodes.length === 0) return { ...none, summary: 'The nodes have not formed a cluster yet.' };
   const { up, total } = countVoters(nodes);
-  if (state === 'working') return { ...describeTolerance(up, total, 'node'), regions: [] };
+  if (state === 'working')
+    return { ...describeTolerance(listFailureSizes(nodes), total, 'node', status), regions: [] };
   const quorum = getQuorumSize(total);
   const reason = up < quorum ? `a quorum needs ${quorum}` : 'they have not elected a leader';
   return { ...none, summary: `${formatUp(up, total, 'node')}, but ${reason}.` };
+}
+
+/** How many running voters each failure takes down, worst first. A Kubernetes node fails as one. */
+function listFailureSizes(nodes: readonly LockNode[]): readonly number[] {
+  const up = nodes.filter(({ isVoter, state }) => isVoter && state !== 'lost');
+  const groups = Map.groupBy(up, (node) => node.kubernetesNode ?? node);
+  return [...groups.values()].map(({ length }) => length).toSorted((left, right) => right - left);
 }
 
 function describeRegionQuorum(state: ClusterView['state'], status: NodeStatus): Quorum {
@@ -216,9 +236,9 @@ function describeRegionQuorum(state: ClusterView['state'], status: NodeStatus): 
       .map((name): LockRegion => ({ name, state: 'unknown', summary: 'unknown' }));
     return { summary: describeUnknownRegions(state, names.size), mayFail: 0, regions: unknown };
   }
-  const up = regions.filter(({ available }) => available).length;
+  const sizes = regions.filter(({ available }) => available).map(() => 1);
   return {
-    ...describeTolerance(up, regions.length, 'region'),
+    ...describeTolerance(sizes, regions.length, 'region', status),
     regions: regions.map(({ id: name, available }) =>
       available
         ? { name, state: 'available', summary: 'available' }
@@ -235,12 +255,25 @@ function describeUnknownRegions(state: ClusterView['state'], total: number): str
   return `There is no leader: ${getQuorumSize(total)} of ${total} regions must be able to reach each other.`;
 }
 
-function describeTolerance(up: number, total: number, noun: string) {
-  const mayFail = Math.max(0, up - getQuorumSize(total));
+/** @param sizes how many of those that are up each failure takes down, worst first */
+function describeTolerance(
+  sizes: readonly number[],
+  total: number,
+  noun: string,
+  { sharedKubernetesNodes: shared }: NodeStatus,
+) {
+  const countLeft = (failures: number) => sizes.slice(failures).reduce((sum, n) => sum + n, 0);
+  const up = countLeft(0);
+  let mayFail = 0;
+  while (shared.length === 0 && countLeft(mayFail + 1) >= getQuorumSize(total)) mayFail += 1;
+  const failure =
+    shared.length > 0
+      ? `A failure of the Kubernetes node ${shared.join(' or ')}`
+      : `${up < total ? 'One more' : 'Any'} failure`;
   const tolerance =
     mayFail > 0
       ? `The cluster can tolerate ${formatCount(mayFail, 'failure')}.`
-      : `${up < total ? 'One more' : 'Any'} failure would lose the quorum.`;
+      : `${failure} would lose the quorum.`;
   return { summary: `${formatUp(up, total, noun)}. ${tolerance}`, mayFail };
 }
 

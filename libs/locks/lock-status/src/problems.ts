@@ -66,7 +66,7 @@ export function presentCluster(view: ClusterView, history: History): LockCluster
   return {
     ...view,
     nodes: view.nodes.map((node) => ({ ...node, lastSeenAt: lastSeenAt.get(node.name) ?? null })),
-    problems: diagnoseCluster(view, history),
+    problems: [...diagnoseCluster(view, history), ...diagnoseSharedNodes(view)],
     readAt: new Date(readAtMs).toISOString(),
   };
 }
@@ -107,6 +107,27 @@ function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
         },
       );
     });
+}
+
+function diagnoseSharedNodes(view: ClusterView): Diagnosis[] {
+  const { scope, state, summary, nodes, sharedKubernetesNodes: shared } = view;
+  if (state !== 'working' || shared.length === 0) return [];
+  const listNames = (on: string) =>
+    nodes.flatMap((it) => (it.kubernetesNode === on ? it.name : []));
+  return [
+    toDiagnosis(
+      { kind: 'locks', scope, name: `${scope} locks`, stillWorks: 'Locks are still available' },
+      {
+        severity: 'warning',
+        state: 'shared-kubernetes-node',
+        since: null,
+        title: 'Lock nodes share a Kubernetes node',
+        summary,
+        causes: shared.map((on) => `${on} runs ${listNames(on).toSorted().join(', ')}`),
+        next: [showNodes, runbook('lock-nodes-together')],
+      },
+    ),
+  ];
 }
 
 function diagnoseOutage(

@@ -8,16 +8,17 @@ const minuteMs = 60_000;
 const nodes = ['lockmgr-0', 'lockmgr-1', 'lockmgr-2'];
 const regions = ['east/lockmgr-0', 'eu/lockmgr-0', 'west/lockmgr-0'];
 
-/** @param progress for each member, its match index and whether it responds to the leader */
+/** @param progress for each member, its match index, whether it responds, and its Kubernetes node */
 function status(
   names: readonly string[],
   own: number,
   fields: Partial<NodeStatus>,
-  progress: readonly (readonly [number, boolean?])[] = [],
+  progress: readonly (readonly [number, boolean?, string?])[] = [],
 ): NodeStatus {
   const members = names.map((name, index) => {
-    const [match = 0, active] = progress[index] ?? [];
-    return { id: BigInt(index + 1), name, isVoter: true, matchIndex: BigInt(match), active };
+    const [match = 0, active, kubernetesNode = ''] = progress[index] ?? [];
+    const id = BigInt(index + 1);
+    return { id, name, isVoter: true, matchIndex: BigInt(match), active, kubernetesNode };
   });
   const node = {
     memberId: BigInt(own + 1),
@@ -27,6 +28,8 @@ function status(
     caughtUp: true,
     enforcesTenants: true,
     tenants: [],
+    sharedKubernetesNodes: [],
+    allowsSharedKubernetesNode: false,
   };
   const raft = { leaderId: 0n, term: 2n, commitIndex: 9_000n, lastIndex: 9_000n, suspended: false };
   return { ...node, ...raft, lockCount: 0n, waiterCount: 0n, regions: [], members, ...fields };
@@ -136,6 +139,35 @@ describe('the cluster', () => {
       'lockmgr-2: unreachable',
       'critical REGIONAL locks: Unavailable for at least 14 min /runbooks/lock-quorum-lost',
     ]);
+  });
+
+  it.each([
+    ['a b c', 1],
+    ['a b c d e', 2],
+    ['a a b b c', 1],
+    ['a b c d d', 1],
+    ['a a a b b c c', 1],
+  ])('with nodes on %s, tolerates %d failures', (placement, mayFail) => {
+    const progress = placement.split(' ').map((on) => [...current, on] as const);
+    const names = progress.map((_, index) => `lockmgr-${index}`);
+    expect(toClusterView('REGIONAL', [status(names, 1, asLeader, progress)]).mayFail).toBe(mayFail);
+  });
+
+  it.each([
+    ['REGIONAL', nodes, 'nodes', 'b runs lockmgr-1, lockmgr-2'],
+    ['GLOBAL', regions, 'regions', 'b runs eu/lockmgr-0, west/lockmgr-0'],
+  ] as const)('warns if one Kubernetes node can stop %s locks', (scope, names, noun, cause) => {
+    const present = (allowsSharedKubernetesNode: boolean) => {
+      const up = ['east', 'eu', 'west'].map((id) => ({ id, available: true }));
+      const shared = { sharedKubernetesNodes: ['b'], allowsSharedKubernetesNode, regions: up };
+      const progress = ['a', 'b', 'b'].map((on) => [...current, on] as const);
+      const view = toClusterView(scope, [status(names, 1, { ...asLeader, ...shared }, progress)]);
+      return presentCluster(view, updateHistory(null, view, 0));
+    };
+    const summary = `3 of 3 ${noun} are up. A failure of the Kubernetes node b would lose the quorum.`;
+    const problems = [{ severity: 'warning', causes: [cause] }];
+    expect(present(false)).toMatchObject({ mayFail: 0, summary, problems });
+    expect(present(true)).toMatchObject({ mayFail: 0, summary, problems: [] });
   });
 
   it('reports a lost region', () => {

@@ -5344,6 +5344,8 @@ export interface components {
             state: "leading" | "following" | "behind" | "waiting" | "lost" | "unknown";
             /** @description False while a new node is catching up. */
             isVoter: boolean;
+            /** @description The Kubernetes node that it runs on. Null: none, or unknown. */
+            kubernetesNode: string | null;
             /** @description The index of its last log entry. The log does not start at 0. Null: unknown. */
             logIndex: number | null;
             /** @description Committed entries that it lacks; null: unknown. */
@@ -5389,8 +5391,10 @@ export interface components {
             enforcesTenants: boolean;
             /** @description The name of the leader. */
             leader: string | null;
-            /** @description How many more node failures it can tolerate. For GLOBAL: region failures. */
+            /** @description How many more failures it can tolerate. Nodes on the same Kubernetes node fail together. For GLOBAL: region failures, but 0 if a shared Kubernetes node could stop it. */
             mayFail: number;
+            /** @description Kubernetes nodes with several voters, whose loss would stop all grants. Empty if the lock manager allows this. */
+            sharedKubernetesNodes: string[];
             /** @description The Raft term. Each election raises it. */
             term: number;
             /** @description The newest entry that is known to be committed. */
