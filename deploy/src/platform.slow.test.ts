@@ -67,6 +67,19 @@ it.each([
   expect(getApiSettings(objects)['BUNDLED_SERVERS']).toBe(noted);
 });
 
+it('gives the values for high availability to each app that uses NATS', async () => {
+  const values = ['../../high-availability/values.yaml'];
+  const objects = await render('platform', { values, set: [everything] });
+  for (const app of ['api', 'worker', 'watcher', 'consumer']) {
+    const workload = findWorkload(objects, app);
+    expect(getEnvironment(getContainer(workload))['NATS_STREAM_REPLICAS']).toBe('3');
+    expect(JSON.stringify(workload)).toContain('"name":"windlass-nats","items":[{"key":"token"');
+  }
+  expect(JSON.stringify(findWorkload(objects, 'lockmgr'))).toContain('requiredDuringScheduling');
+  const { stderr } = await tryRender('platform', { values, set: ['global.natsUrl='] });
+  expect(stderr).toContain('need global.natsUrl');
+});
+
 it('lets only its own namespace connect to the bundled servers', async () => {
   const policies = (await renderWith()).filter(({ kind }) => kind === 'NetworkPolicy');
   const own = [{ from: [{ podSelector: {} }] }];

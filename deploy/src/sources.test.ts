@@ -81,6 +81,7 @@ describe('versions', () => {
     );
     const image = `nats:${pinned.slice(1)}-alpine`;
     expect(readImages('nats/nats.yaml')).toEqual([image]);
+    expect(readImages('../high-availability/servers.yaml')).toEqual([image]);
     expect(compose.services['nats']?.image).toBe(image);
     expect(readImages('postgres/postgres.yaml')).toEqual([compose.services['postgresql']?.image]);
     expect(parse(read('deploy/charts/platform/values.yaml'))).toMatchObject({

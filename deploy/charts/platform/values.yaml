@@ -10,6 +10,10 @@ global:
   databaseSecret: ""
   # Your own NATS, such as nats://nats.example.com:4222. Empty: this chart runs one.
   natsUrl: ""
+  # If your own NATS needs a token: the name of a Secret whose key `token` has it.
+  natsSecret: ""
+  # Replicas of each stream in your own NATS, for all parts. Use 3 for a cluster.
+  natsStreamReplicas: 1
   # Also install the lock manager, for one region, and connect the API to it.
   locks: false
   # Also install lease consumers. Set lease-consumer.consumer.stream.name.

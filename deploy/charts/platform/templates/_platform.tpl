@@ -10,6 +10,12 @@
 {{- if eq (toString $settings.NATS_URL) "nats://nats:4222" -}}
 {{- if $global.natsUrl -}}
 {{- $_ := set $settings "NATS_URL" $global.natsUrl -}}
+{{- $_ := set $settings "NATS_STREAM_REPLICAS" (default $global.natsStreamReplicas $settings.NATS_STREAM_REPLICAS) -}}
+{{- with $global.natsSecret -}}
+{{- $_ := set $values.secrets "NATS_TOKEN" (default (dict "secret" . "key" "token") $values.secrets.NATS_TOKEN) -}}
+{{- end -}}
+{{- else if or $global.natsSecret (gt (int $global.natsStreamReplicas) 1) -}}
+{{- fail "global.natsSecret and global.natsStreamReplicas need global.natsUrl, because the bundled NATS is one server with its own token" -}}
 {{- else -}}
 {{- $_ := set $values.secrets "NATS_TOKEN" (dict "secret" "windlass-bundled-nats" "key" "password") -}}
 {{- end -}}
@@ -35,7 +41,7 @@
 
 {{/* Also replaces the library's template, so that the notes of the subcharts don't list our own values as unknown. */}}
 {{- define "windlass.knownGlobals" -}}
-imageRegistry imagePullSecrets omitUserIds databaseSecret natsUrl locks streams
+imageRegistry imagePullSecrets omitUserIds databaseSecret natsUrl natsSecret natsStreamReplicas locks streams
 {{- end -}}
 
 {{/* Their names, separated by commas. */}}
