@@ -31,9 +31,11 @@ const tokenSeconds = 600;
 /** The limit of a suite. It also stops the programs of a run that was killed. */
 const podSecondsMax = 1_200;
 
+/** @param nodeName by default, the scheduler chooses */
 export async function createClientPod(
   name: string,
   namespace = 'windlass-clients',
+  nodeName?: string,
 ): Promise<ClientPod> {
   await createNamespace(namespace);
   const container = {
@@ -55,6 +57,7 @@ export async function createClientPod(
     kind: 'Pod',
     metadata: { name, namespace },
     spec: {
+      nodeName,
       restartPolicy: 'Never',
       terminationGracePeriodSeconds: 0,
       containers: [container],

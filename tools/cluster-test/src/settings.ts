@@ -18,6 +18,8 @@ export const settings = {
   suites: (env.ONLY ?? '').split(',').filter((name) => name !== ''),
   /** Leaves the installation of the last suite in the cluster, for debugging. */
   keep: env.KEEP === '1',
+  /** A shell command that gets `off` or `on`, and the name of a node. Empty: there is none. */
+  nodePower: env.NODE_POWER ?? '',
   /** As in `make release`, a registry on this machine needs no TLS. */
   isPlainHttp: /^(?:localhost|127\.0\.0\.1)(?:[:/]|$)/.test(registry),
 };

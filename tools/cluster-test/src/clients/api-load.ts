@@ -5,6 +5,8 @@ export type ApiLoad = {
   readonly reads: number;
   /** The last change has set `terminationGracePeriodSeconds` to this number. */
   readonly changes: number;
+  /** The numbers of the changes that the API has accepted. */
+  readonly accepted: readonly number[];
   readonly failures: readonly string[];
   readonly slowestMs: number;
 };
@@ -12,6 +14,7 @@ export type ApiLoad = {
 const [url, image] = process.argv.slice(2);
 const headers = { 'x-user-id': 'admin', 'content-type': 'application/json' };
 const failures: string[] = [];
+const accepted: number[] = [];
 let slowestMs = 0;
 
 process.stdin.resume();
@@ -23,7 +26,7 @@ const [reads, changes] = await Promise.all([
     body: JSON.stringify({ image, replicas: 0, terminationGracePeriodSeconds: count }),
   })),
 ]);
-console.log(JSON.stringify({ reads, changes, failures, slowestMs } satisfies ApiLoad));
+console.log(JSON.stringify({ reads, changes, accepted, failures, slowestMs } satisfies ApiLoad));
 
 async function repeat(
   pauseMs: number,
@@ -39,6 +42,7 @@ async function repeat(
       const response = await fetch(`${url}/api/v1/${path}`, { ...init(count), headers, signal });
       const body = await response.text();
       if (!response.ok) failures.push(`${path}: ${response.status} ${body}`);
+      else if (init(count).method === 'PUT') accepted.push(count);
     } catch (error) {
       failures.push(`${path}: ${String(error instanceof Error ? (error.cause ?? error) : error)}`);
     }
