@@ -11,7 +11,7 @@ export NODE_COMPILE_CACHE ?= $(CURDIR)/node_modules/.cache/node
 
 .DEFAULT_GOAL := help
 .PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader test test-slow verify docs docs-site clean nemesis bench release \
-	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster coverage
+	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster coverage soak
 
 # `##@` starts a group, `##` describes a command.
 help:
@@ -93,6 +93,9 @@ bench: ## Run a benchmark (ARGS=locks)
 	$(node) tools/bench/src/main.ts $(ARGS)
 nemesis: ## Inject faults for 10 minutes, and check that nothing is lost
 	$(node) tools/nemesis/src/main.ts $(ARGS)
+soak: ## Run all apps under steady work, and check that nothing keeps growing (MINUTES=60)
+	$(node) tools/infra/src/main.ts nats kubernetes kwok
+	@node_modules/.bin/node tools/nemesis/src/soak/main.ts $(MINUTES)
 test-upgrade: ## Upgrade from the last release under load, then roll back (FROM=v0.1.0: from this tag or commit)
 	$(node) tools/infra/src/main.ts nats kubernetes kwok
 	@node_modules/.bin/node tools/nemesis/src/upgrade/main.ts $(FROM)

@@ -1,7 +1,8 @@
 /** Checks that the tables and the processes have the versions that a step claims. Pure. */
 import { sep } from 'node:path';
+import type { Member } from '../fleet/members.ts';
 import type { Violation } from '../workloads/workload.ts';
-import type { Age, Member, Step } from './plan.ts';
+import type { Age, Step } from './plan.ts';
 
 export type Version = {
   /** Absolute, with links resolved. */

@@ -4,10 +4,9 @@
  */
 import { openSync, writeSync } from 'node:fs';
 import { registerHooks } from 'node:module';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const list = openSync(join(process.env['MODULES_FOLDER'] ?? '', `${process.pid}.modules`), 'a');
+const list = openSync(process.env['REPORT_FILE'] ?? '', 'a');
 
 registerHooks({
   resolve: (specifier, context, next) => {

@@ -5,20 +5,24 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { formatTable } from '@windlass/base';
+import { formatTable, seededRandom } from '@windlass/base';
 import { installCommit, isCommit, temporaryFolder } from '@windlass/testkit';
+import { createFleet } from '../fleet/fleet.ts';
+import { connectLoad } from '../fleet/load.ts';
+import { members } from '../fleet/members.ts';
+import { startServers } from '../fleet/servers.ts';
 import { formatClock } from '../nemesis.ts';
 import { violationLines } from '../report.ts';
 import { combineWorkloads } from '../workloads/combine.ts';
 import type { Violation } from '../workloads/workload.ts';
-import { createFleet } from './fleet.ts';
-import { createLoad } from './load.ts';
-import { members } from './plan.ts';
-import { startServers } from './servers.ts';
 import { runUpgrade } from './upgrade.ts';
 import { findDefaultBaseline, migrate, readVersion } from './versions.ts';
 
 const exitCodes = { ok: 0, violations: 1, usage: 2 } as const;
+const seed = 42;
+/** With more, database operations queue up and delay each step. */
+const rates = { deployments: 3, databases: 0.6 };
+const preload = new URL('list-modules.ts', import.meta.url);
 const repository = resolve(import.meta.dirname, '../../../..');
 
 // When this process exits, even after Ctrl-C, testkit stops its children and deletes the folder.
@@ -60,9 +64,10 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   const added = versions.new.migrations.filter((name) => !versions.old.migrations.includes(name));
   log(`starting ${from}; migrations since then: ${added.join(', ') || 'none'}`);
   await migrate(versions.old, databaseUrl);
-  const fleet = await createFleet(servers, data, logs);
-  await Promise.all(members.map((member) => fleet.replace(member, versions.old)));
-  const { kube, workloads } = await createLoad(servers, fleet, join(logs, 'nemesis.log'));
+  const fleet = await createFleet({ servers, data, logs, preload, getSettings: () => ({}) });
+  await Promise.all(members.map((member) => fleet.replace(member, versions.old.folder)));
+  const { kube, createWorkloads } = await connectLoad(servers, fleet, join(logs, 'nemesis.log'));
+  const workloads = await createWorkloads({ runId: 'upgrade', rates, random: seededRandom(seed) });
   const violations = await runUpgrade({ versions, databaseUrl, kube, fleet, workloads, log });
   // After an early failure, the summary would be incomplete.
   if (violations.length > 0) return violations;

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { members, planSteps } from './plan.ts';
+import { members } from '../fleet/members.ts';
+import { planSteps } from './plan.ts';
 
 it('migrates first, upgrades one member after the other, and rolls back all but the lock managers', () => {
   const steps = planSteps();

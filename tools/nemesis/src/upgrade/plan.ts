@@ -1,20 +1,7 @@
 /** The steps of the upgrade test, in the order of UPGRADING.md, and what runs after each. Pure. */
-export type Age = 'old' | 'new';
+import { type Member, members } from '../fleet/members.ts';
 
-/** The single pod is the second replica of the four apps, so old and new ones share the work. */
-export const members = [
-  { name: 'api', app: 'api' },
-  { name: 'worker', app: 'worker' },
-  { name: 'watcher', app: 'watcher' },
-  { name: 'reconciler', app: 'reconciler' },
-  { name: 'single-pod', app: 'single-pod' },
-  { name: 'consumer-0', app: 'lease-consumer' },
-  { name: 'consumer-1', app: 'lease-consumer' },
-  { name: 'lockmgr-0', app: 'lockmgr-node' },
-  { name: 'lockmgr-1', app: 'lockmgr-node' },
-  { name: 'lockmgr-2', app: 'lockmgr-node' },
-] as const;
-export type Member = (typeof members)[number];
+export type Age = 'old' | 'new';
 
 type Action =
   | { readonly kind: 'none' }

@@ -1,15 +1,17 @@
 /** Runs the steps of the plan while the clients work, and then runs the checks of the nemesis. */
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import type { KubeClient } from '@windlass/kube';
+import type { Fleet } from '../fleet/fleet.ts';
+import { members } from '../fleet/members.ts';
 import { settle } from '../nemesis.ts';
 import { combineWorkloads } from '../workloads/combine.ts';
 import { queryOnce } from '../workloads/query.ts';
 import type { CountedWorkload, Violation } from '../workloads/workload.ts';
 import { checkVersions, type Version } from './check-versions.ts';
-import type { Fleet } from './fleet.ts';
 import { checkOldDeployments, createOldDeployments } from './old-deployments.ts';
-import { type Age, members, planSteps, type Step } from './plan.ts';
+import { type Age, planSteps, type Step } from './plan.ts';
 import { migrate } from './versions.ts';
 
 export type Upgrade = {
@@ -63,7 +65,7 @@ async function act({ action }: Step, { databaseUrl, fleet, versions }: Upgrade):
     case 'migrate':
       return migrate(versions.new, databaseUrl);
     case 'replace':
-      return fleet.replace(action.member, versions[action.age]);
+      return fleet.replace(action.member, versions[action.age].folder);
     default:
       return action satisfies never;
   }
@@ -93,8 +95,14 @@ async function awaitRequests(step: Step, { log, workloads }: Upgrade): Promise<V
   }
 }
 
+/** What list-modules.ts has written for each member. */
+function readModules({ list }: Fleet) {
+  const read = (file: string) => readFileSync(file, 'utf8').split('\n').slice(0, -1);
+  return new Map(list().map(({ name, reportFile }) => [name, read(reportFile)]));
+}
+
 async function wrongVersions(step: Step, { databaseUrl, fleet, versions }: Upgrade) {
   const [rows = []] = await queryOnce<{ name: string }>(databaseUrl, [[appliedText, []]]);
   const migrations = rows.map(({ name }) => name).toSorted();
-  return checkVersions(step, versions, { migrations, modules: fleet.modules() });
+  return checkVersions(step, versions, { migrations, modules: readModules(fleet) });
 }

@@ -1,10 +1,11 @@
 /** Finds the old version, and runs the programs of a version. */
 import { execFile } from 'node:child_process';
 import { globSync, realpathSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { required } from '@windlass/base';
 import { plainEnv } from '@windlass/testkit';
+import { getNodePath } from '../fleet/fleet.ts';
 import type { Version } from './check-versions.ts';
 
 const execute = promisify(execFile);
@@ -28,17 +29,13 @@ export function readVersion(folder: string): Version {
   return { folder: realpathSync(folder), migrations };
 }
 
-export function getNodePath({ folder }: Version): string {
-  return join(folder, 'node_modules/.bin/node');
-}
-
 /** Runs the migrations of the version. @throws Error with their log */
 export async function migrate(version: Version, databaseUrl: string): Promise<void> {
   const cwd = version.folder;
   const [file] = globSync(`${postgresPackage}/src/migrate/main.ts`, { cwd });
   const env = { ...plainEnv(), DATABASE_URL: databaseUrl };
   const program = required(file, `the migration command in ${cwd}`);
-  await execute(getNodePath(version), [program], { cwd, env }).catch((error: unknown) => {
+  await execute(getNodePath(cwd), [program], { cwd, env }).catch((error: unknown) => {
     const log = error instanceof Error && 'stdout' in error ? String(error.stdout) : '';
     throw new Error(`the migrations have failed:\n${log}`, { cause: error });
   });

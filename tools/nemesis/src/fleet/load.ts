@@ -1,6 +1,6 @@
 /** The clients of all four systems. */
 import { appendFileSync } from 'node:fs';
-import { seededRandom } from '@windlass/base';
+import { type Random } from '@windlass/base';
 import { connectKube, type KubeClient } from '@windlass/kube';
 import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
@@ -12,16 +12,26 @@ import type { Fleet } from './fleet.ts';
 import { createRecordsWorkload } from './records.ts';
 import type { Servers } from './servers.ts';
 
-const runId = 'upgrade';
-const seed = 42;
-/** Requests per second. With more, database operations queue up and delay each step. */
-const rates = { deployments: 3, databases: 0.6 } as const;
+type Run = {
+  /** Part of all names: letters, digits and hyphens. */
+  readonly runId: string;
+  readonly random: Random;
+  /** Requests per second. */
+  readonly rates: Readonly<Record<'deployments' | 'databases', number>>;
+  /** For lock managers that authenticate their clients. */
+  readonly token?: string;
+};
 
-export async function createLoad(
+export type Load = {
+  readonly kube: KubeClient;
+  readonly createWorkloads: (run: Run) => Promise<readonly CountedWorkload[]>;
+};
+
+export async function connectLoad(
   servers: Servers,
-  { apiUrls, lockAddresses }: Fleet,
+  { apiUrls, lockAddresses }: Pick<Fleet, 'apiUrls' | 'lockAddresses'>,
   logFile: string,
-): Promise<{ readonly kube: KubeClient; readonly workloads: readonly CountedWorkload[] }> {
+): Promise<Load> {
   const { databaseUrl, kubeconfigPath, natsUrl } = servers;
   const destination = { write: (line: string) => appendFileSync(logFile, line) };
   const log = createLog({ app: 'nemesis', level: LogLevel.Info, format: 'json', destination });
@@ -29,11 +39,11 @@ export async function createLoad(
   const kube = await connectKube({ kubeconfigPath, context: null, log, metrics });
   const connection = { url: natsUrl, tls: null, credentials: null };
   const bus = await connectNats({ ...connection, name: 'nemesis', log, metrics });
-  const random = seededRandom(seed);
-  const shared = { apiUrls, databaseUrl, kube, runId };
-  const workloads = [
+  const shared = { apiUrls, databaseUrl, kube };
+  const createWorkloads = async ({ random, rates, ...run }: Run) => [
     createDeploymentsWorkload({
       ...shared,
+      ...run,
       bus,
       natsPrefix: 'windlass',
       ratePerSecond: rates.deployments,
@@ -42,16 +52,17 @@ export async function createLoad(
     }),
     createDatabasesWorkload({
       ...shared,
+      ...run,
       ratePerSecond: rates.databases,
       random: random.child('databases'),
     }),
     createLocksWorkload({
+      ...run,
       addresses: lockAddresses,
       components: [],
-      runId,
       random: random.child('locks'),
     }),
-    await createRecordsWorkload(servers),
+    await createRecordsWorkload(servers, run.runId),
   ];
-  return { kube, workloads };
+  return { kube, createWorkloads };
 }

@@ -1,6 +1,6 @@
 /** The streams workload: writes records to Kinesis, and looks for each one in JetStream. */
-import { connectKinesis } from '@windlass/kinesis';
-import { must } from '@windlass/kinesis/testing';
+import { connectKinesis, streamDirectory } from '@windlass/kinesis';
+import { must, reshardTo } from '@windlass/kinesis/testing';
 import { recordStreamName } from '@windlass/nats';
 import {
   checkStored,
@@ -12,11 +12,10 @@ import { produce, producedRecords, recordNames } from '@windlass/tool-streams';
 import type { CountedWorkload } from '../workloads/workload.ts';
 
 /** The consumers create the stream. */
-export const recordsSource = { application: 'upgrade', stream: 'upgrade', shardsCount: 4 } as const;
+export const recordsSource = { application: 'nemesis', stream: 'nemesis', shardsCount: 4 } as const;
 
 const load = {
   streamName: recordsSource.stream,
-  runId: 'upgrade',
   keysCount: 40,
   ratePerSecond: 20,
   aggregateCount: 1,
@@ -25,7 +24,22 @@ const load = {
   lanesCount: 1,
 } as const;
 
-export async function createRecordsWorkload(servers: StreamServers): Promise<CountedWorkload> {
+/** Alternates between the initial number of shards, and half of it. */
+export async function reshardRecords({ kinesisUrl }: StreamServers): Promise<void> {
+  const connection = connectKinesis({ ...standInAws, endpoint: kinesisUrl });
+  const directory = streamDirectory(connection, { streamName: recordsSource.stream });
+  const wait = { deadlineMs: 60_000, signal: new AbortController().signal };
+  const { shardsCount } = recordsSource;
+  const { openShardCount } = must(await directory.whenActive(wait));
+  const target = openShardCount === shardsCount ? shardsCount / 2 : shardsCount;
+  must(await reshardTo({ connection, directory }, target, wait));
+  connection.close();
+}
+
+export async function createRecordsWorkload(
+  servers: StreamServers,
+  runId: string,
+): Promise<CountedWorkload> {
   const { application, stream } = recordsSource;
   const kinesis = connectKinesis({ ...standInAws, endpoint: servers.kinesisUrl });
   const output = recordStreamName('windlass', application, stream);
@@ -37,7 +51,12 @@ export async function createRecordsWorkload(servers: StreamServers): Promise<Cou
     name: 'records',
     faults: [],
     start: () => {
-      writing = produce(kinesis, load, stopping.signal, (records) => void (written = records));
+      writing = produce(
+        kinesis,
+        { ...load, runId },
+        stopping.signal,
+        (records) => void (written = records),
+      );
       return Promise.resolve();
     },
     burst: () => undefined,

@@ -1,5 +1,5 @@
-/** The apps as processes of either version. Nothing restarts them, so no crash stays hidden. */
-import { readFileSync } from 'node:fs';
+/** The apps as processes of any checkout. Nothing restarts them, so no crash stays hidden. */
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { required } from '@windlass/base';
 import {
@@ -13,11 +13,26 @@ import {
 } from '@windlass/testkit';
 import { standInEnv } from '@windlass/testkit/streams';
 import type { Violation } from '../workloads/workload.ts';
-import type { Observed, Version } from './check-versions.ts';
-import { type Member, members } from './plan.ts';
+import { type Member, members } from './members.ts';
 import { recordsSource } from './records.ts';
 import type { Servers } from './servers.ts';
-import { getNodePath } from './versions.ts';
+
+export type FleetOptions = {
+  readonly servers: Servers;
+  readonly data: string;
+  readonly logs: string;
+  /** Loaded into each process. It can write to the file that the variable REPORT_FILE names. */
+  readonly preload: URL;
+  /** Further environment variables, which override the others. */
+  readonly getSettings: (member: Member) => Readonly<Record<string, string>>;
+};
+
+export type RunningMember = Member & {
+  readonly process: ServerProcess;
+  /** Of its probes and metrics. */
+  readonly url: string;
+  readonly reportFile: string;
+};
 
 export type Fleet = {
   readonly apiUrls: readonly string[];
@@ -27,8 +42,8 @@ export type Fleet = {
    *
    * @throws ServerStartError with the end of its log, if it doesn't become ready
    */
-  readonly replace: (member: Member, version: Version) => Promise<void>;
-  readonly modules: () => Observed['modules'];
+  readonly replace: (member: Member, checkout: string) => Promise<void>;
+  readonly list: () => readonly RunningMember[];
   /** Processes that have exited unexpectedly, or with an error after SIGTERM. */
   readonly crashes: () => readonly Violation[];
 };
@@ -37,55 +52,63 @@ export type Fleet = {
 const readyDeadlineMs = 120_000;
 /** Longer than the grace periods of the apps. */
 const stopDeadlineMs = 60_000;
-const listModules = new URL('list-modules.ts', import.meta.url).href;
 
 const listMembers = (...apps: readonly Member['app'][]) =>
   members.filter(({ app }) => apps.includes(app));
 
-export async function createFleet(servers: Servers, data: string, logs: string): Promise<Fleet> {
+export function getNodePath(checkout: string): string {
+  return join(checkout, 'node_modules/.bin/node');
+}
+
+export async function createFleet(options: FleetOptions): Promise<Fleet> {
+  const { servers, data, logs, preload, getSettings } = options;
   const ports = await choosePorts();
-  const running = new Map<Member['name'], ServerProcess>();
+  const running = new Map<Member['name'], RunningMember>();
   const crashes: Violation[] = [];
 
   const watch = async (name: Member['name'], started: ServerProcess) => {
     const exit = await started.exited;
-    const wasStopped = running.get(name) !== started;
+    const wasStopped = running.get(name)?.process !== started;
     if (wasStopped && exit.code === 0) return;
     const detail = wasStopped ? 'it failed after SIGTERM' : 'it exited unexpectedly';
     crashes.push({ rule: 'crashed', subject: name, detail, fields: exit });
   };
-  const replace = async (member: Member, version: Version) => {
+  const replace = async (member: Member, checkout: string) => {
     const { app, name } = member;
     const before = running.get(name);
     running.delete(name);
-    await before?.stop();
+    await before?.process.stop();
+    const reportFile = join(data, `${name}.report`);
+    rmSync(reportFile, { force: true });
+    const url = `http://127.0.0.1:${ports.http(member)}`;
     const logFile = join(logs, `${name}.log`);
     const logOffset = logSize(logFile);
     const started = await startProcess({
       name,
-      command: getNodePath(version),
-      args: ['--import', listModules, join(version.folder, 'apps', app, 'src/main.ts')],
-      env: { ...plainEnv(), ...buildSettings(member, servers, ports, data), MODULES_FOLDER: data },
+      command: getNodePath(checkout),
+      args: ['--import', preload.href, join(checkout, 'apps', app, 'src/main.ts')],
+      env: {
+        ...plainEnv(),
+        ...buildSettings(member, servers, ports, data),
+        ...getSettings(member),
+        REPORT_FILE: reportFile,
+      },
       workDir: data,
       logFile,
       pidFile: join(data, `${name}.pid`),
       stopSignal: 'SIGTERM',
       stopDeadlineMs,
     });
-    running.set(name, started);
+    running.set(name, { ...member, process: started, url, reportFile });
     void watch(name, started);
-    const check = () => isHealthy(`http://127.0.0.1:${ports.http(member)}/ready`);
+    const check = () => isHealthy(`${url}/ready`);
     await whenReady({ process: started, logOffset, deadlineMs: readyDeadlineMs, check });
   };
-  const readModules = ({ pid }: ServerProcess) =>
-    readFileSync(join(data, `${pid}.modules`), 'utf8')
-      .split('\n')
-      .slice(0, -1);
   return {
     apiUrls: listMembers('api', 'single-pod').map((each) => `http://127.0.0.1:${ports.http(each)}`),
     lockAddresses: listMembers('lockmgr-node').map((each) => `127.0.0.1:${ports.grpc(each)}`),
     replace,
-    modules: () => new Map([...running].map(([name, each]) => [name, readModules(each)])),
+    list: () => members.flatMap(({ name }) => running.get(name) ?? []),
     crashes: () => crashes,
   };
 }

@@ -1,0 +1,73 @@
+/** Reads everything that must not keep growing. */
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually, kubeRequester } from '@windlass/testkit';
+import type { Fleet, RunningMember } from '../fleet/fleet.ts';
+import type { Servers } from '../fleet/servers.ts';
+import { queryOnce } from '../workloads/query.ts';
+import { activityRetentionMs } from './short-intervals.ts';
+
+/** By subject, and then by measure. */
+export type Sample = Readonly<Record<string, Readonly<Record<string, number>>>>;
+
+/** A probe needs about a second of CPU. */
+const deadline = { deadlineMs: 60_000 };
+
+/** These have no retention: they are the history of each name, as docs/schema.md says. */
+const historyTables = [
+  ...['users', 'identifiers', 'deployment_requests', 'revisions', 'idempotency_keys'],
+  ...['deployments', 'dead_letters', 'audit_log', 'databases', 'database_operations'],
+  // The last 50 of each request are kept.
+  'working_specs',
+];
+
+/** All other tables count, so that a new table needs a retention, or an entry above. */
+const rowsText = `
+SELECT (SELECT count(*) FROM activity WHERE at < now() - $1 * interval '2 ms')
+     + sum((xpath('//count/text()', query_to_xml(
+             format('SELECT count(*) FROM %I', tablename), false, false, '')))[1]::text::int) AS rows
+  FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'activity' AND tablename <> ALL ($2)`;
+
+export async function takeSample(servers: Servers, fleet: Fleet, data: string): Promise<Sample> {
+  const apps = fleet.list().map(async (each) => [each.name, await measureApp(each, data)]);
+  const statement = [rowsText, [activityRetentionMs, historyTables]] as const;
+  const [[found] = []] = await queryOnce<{ rows: string }>(servers.databaseUrl, [statement]);
+  return {
+    ...Object.fromEntries(await Promise.all(apps)),
+    postgres: { 'rows past retention': Number(found?.rows) },
+    kubernetes: { objects: await eventually(() => countObjects(servers), deadline) },
+  };
+}
+
+async function measureApp({ name, app, url, reportFile, process }: RunningMember, data: string) {
+  rmSync(reportFile, { force: true });
+  globalThis.process.kill(process.pid, 'SIGUSR2');
+  const probed = await eventually(() => JSON.parse(readFileSync(reportFile, 'utf8')), deadline);
+  const metrics = await eventually(async () => (await fetch(`${url}/metrics`)).text(), deadline);
+  // The first sample of a histogram adds all its buckets.
+  const series = metrics.split('\n').filter((line) => /^\w/.test(line) && !line.includes('le="'));
+  const files = app === 'lockmgr-node' ? measureFolder(join(data, name)) : {};
+  return { ...probed, 'metric series': series.length, ...files };
+}
+
+function measureFolder(folder: string) {
+  const sizes = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map(
+    (name) => statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0,
+  );
+  return { files: sizes.length, 'disk MiB': sizes.reduce((sum, size) => sum + size, 0) / 2 ** 20 };
+}
+
+const resources = [
+  ...['secrets', 'configmaps', 'services', 'persistentvolumeclaims'].map(
+    (each) => `api/v1/${each}`,
+  ),
+  ...['apis/apps/v1/deployments', 'apis/batch/v1/jobs', 'apis/batch/v1/cronjobs'],
+  ...['postgres', 'redis'].map((each) => `apis/ops.kubedb.com/v1alpha1/${each}opsrequests`),
+];
+
+/** What the apps or their operator create, and might leave behind after a deletion. */
+async function countObjects({ kubeconfigPath }: Servers): Promise<number> {
+  const { send, close } = kubeRequester(kubeconfigPath);
+  const lists = await Promise.all(resources.map((each) => send('GET', `/${each}`))).finally(close);
+  return lists.reduce((sum, { text }) => sum + JSON.parse(text).items.length, 0);
+}
