@@ -3,10 +3,10 @@
  * several times the CPU of the request itself.
  */
 import { createHash } from 'node:crypto';
-import { setMaxListeners } from 'node:events';
 import type { RequestOptions } from 'node:https';
+import { Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
-import { Agent, type Dispatcher, ProxyAgent } from 'undici';
+import { Agent, buildConnector, type Dispatcher, Pool, ProxyAgent } from 'undici';
 import {
   callSocketsMax,
   idleSocketMs,
@@ -36,10 +36,8 @@ export type Connections = {
 
 export function createConnections(): Connections {
   const pools = new Map<PoolName, Dispatcher>();
-  const closing = new AbortController();
-  // One listener per socket.
-  setMaxListeners(0, closing.signal);
-  const tcp = { keepAliveInitialDelay: tcpKeepAliveMs, signal: closing.signal };
+  const sockets = createSockets();
+  const tcp = { keepAliveInitialDelay: tcpKeepAliveMs };
   let route = { fingerprint: '', connect: tcp, proxyUrl: '' };
 
   const retire = (pool: Dispatcher) => {
@@ -61,9 +59,17 @@ export function createConnections(): Connections {
       bodyTimeout: 0,
       ...poolOptions[name],
     };
-    return proxyUrl === ''
-      ? new Agent({ ...options, connect })
-      : new ProxyAgent({ ...options, uri: proxyUrl, proxyTls: tcp, requestTls: connect });
+    if (proxyUrl === '') {
+      const direct = buildConnector({ ...connect, allowH2: false });
+      return new Agent({ ...options, connect: sockets.track(direct) });
+    }
+    // ProxyAgent builds its own connectors, for the proxy and for the tunnels.
+    const factory = (origin: string | URL, given: object) => {
+      const { connect: connector } = given as { readonly connect: buildConnector.connector };
+      return new Pool(origin, { ...given, connect: sockets.track(connector) });
+    };
+    const routing = { uri: proxyUrl, proxyTls: tcp, requestTls: connect };
+    return new ProxyAgent({ ...options, ...routing, factory, clientFactory: factory });
   };
   return {
     configure: ({ ca, cert, key, servername, rejectUnauthorized = true }, proxyUrl = '') => {
@@ -84,6 +90,29 @@ export function createConnections(): Connections {
       return pool;
     },
     retire,
-    close: () => closing.abort(),
+    close: sockets.close,
   };
+}
+
+/**
+ * The open sockets of all pools, because undici can't destroy a pool that is already closing.
+ * A shared `signal` would leak: Node doesn't remove a socket's listener from it.
+ */
+function createSockets() {
+  const open = new Set<Socket>();
+  let isClosed = false;
+  const close = () => {
+    isClosed = true;
+    for (const socket of open) socket.destroy(new Error('the client is closed'));
+  };
+  const track = (connector: buildConnector.connector): buildConnector.connector => {
+    return (options, callback) => {
+      // A tunnel has no socket yet. It ends with the socket to the proxy.
+      const socket: unknown = connector(options, callback);
+      if (!(socket instanceof Socket)) return;
+      open.add(socket.once('close', () => open.delete(socket)));
+      if (isClosed) close();
+    };
+  };
+  return { track, close };
 }
