@@ -18,7 +18,7 @@ import type { HealthAssessment } from './read-health.ts';
 export function toObservedDeployment(
   names: DeploymentNames,
   object: Deployment,
-  { health, podsVersion, isSettled, recheckInMs }: HealthAssessment,
+  { health, podsVersion, isSettled, recheckInMs, node }: HealthAssessment,
 ): ObservedDeployment {
   const { metadata, spec, status } = object;
   const ownership = readOwnership(metadata);
@@ -56,6 +56,7 @@ export function toObservedDeployment(
     outsideChanges: listOutsideChanges(object, fieldManager),
     running: { ...running, ...readRolloutFields(spec ?? {}) },
     podHash: hashPodSpec(spec?.template ?? {}),
+    node,
     isSettled,
     recheckInMs,
     createdAt: new Date(required(metadata.creationTimestamp, 'metadata.creationTimestamp')),

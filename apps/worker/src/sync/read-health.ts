@@ -3,6 +3,7 @@
 import {
   assessRollout,
   findNewestPods,
+  findOwnPods,
   findUnstablePods,
   Health,
   isComplete,
@@ -16,10 +17,7 @@ import {
   formatSelector,
   type KubeClient,
   type KubeEvent,
-  type KubeList,
-  type Pod,
   pods,
-  type ReplicaSet,
   replicaSets,
 } from '@windlass/kube';
 
@@ -33,7 +31,6 @@ const recentProgressMs = 5_000;
 const replicaSetsMax = 200;
 /** More than the maximum number of pods of a deployment. */
 const podsMax = 5_000;
-const templateHash = 'pod-template-hash';
 
 /** Pods whose events are read, with one list per pod. The others usually have the same problem. */
 const podsWithEventsMax = 3;
@@ -48,6 +45,8 @@ export type HealthAssessment = {
   readonly isSettled: boolean;
   /** Time until the health changes even without an event; undefined if unknown. */
   readonly recheckInMs: number | undefined;
+  /** The node of one of its running pods. */
+  readonly node?: string | undefined;
 };
 
 /**
@@ -73,7 +72,9 @@ function assess(input: RolloutInput, podsVersion: string | null): HealthAssessme
   const nowMs = Date.now();
   const health = assessRollout(input, nowMs);
   const recheckInMs = health.recheckAtMs === undefined ? undefined : health.recheckAtMs - nowMs;
-  const isStable = health.health === Health.Healthy || health.health === Health.Suspended;
+  // The pods of a paused deployment can change without it, for example after an eviction.
+  const isPaused = health.health === Health.Suspended && !needsPods(input.deployment, nowMs);
+  const isStable = health.health === Health.Healthy || isPaused;
   return { health, podsVersion, isSettled: isStable && recheckInMs === undefined, recheckInMs };
 }
 
@@ -89,7 +90,7 @@ export async function readHealth(
   deployment: Deployment,
   signal: AbortSignal,
 ): Promise<HealthAssessment> {
-  if (!needsPods(deployment)) return assessWithoutPods(deployment);
+  if (!needsPods(deployment, Date.now())) return assessWithoutPods(deployment);
   const { namespace = '' } = deployment.metadata;
   const labelSelector = formatSelector(deployment.spec?.selector);
   const sets = await kube.list(replicaSets, {
@@ -98,32 +99,15 @@ export async function readHealth(
     limit: replicaSetsMax,
     signal,
   });
-  const podList = await readNewPods(kube, deployment, sets.items, labelSelector, signal);
+  // All of them: only one of 1,000 may fail, and an old one on a lost node can block the rollout.
+  const podList = await kube.listAll(pods, { namespace, labelSelector, itemsMax: podsMax, signal });
   const related = { deployment, replicaSets: sets.items, pods: podList.items, events: [] };
   const found = await readEvents(kube, namespace, related, signal);
-  return assess({ ...related, events: found }, podList.resourceVersion);
-}
-
-/** Reads all pods of the newest template, by its hash, because only one of 1,000 may fail. */
-async function readNewPods(
-  kube: KubeClient,
-  deployment: Deployment,
-  sets: readonly ReplicaSet[],
-  labelSelector: string,
-  signal: AbortSignal,
-): Promise<KubeList<Pod>> {
-  const { namespace = '' } = deployment.metadata;
-  const input = { deployment, replicaSets: sets, pods: [], events: [] };
-  const { replicaSet } = findNewestPods(deployment, input);
-  const uid = replicaSet?.metadata?.uid;
-  const hash = sets.find(({ metadata }) => metadata.uid === uid)?.metadata.labels?.[templateHash];
-  const hashSelector = hash === undefined ? '' : `,${templateHash}=${hash}`;
-  return kube.listAll(pods, {
-    namespace,
-    labelSelector: `${labelSelector}${hashSelector}`,
-    itemsMax: podsMax,
-    signal,
-  });
+  const running = findOwnPods(deployment, related).find(
+    ({ status }) => status?.phase === 'Running',
+  );
+  const node = running?.spec?.nodeName;
+  return { ...assess({ ...related, events: found }, podList.resourceVersion), node };
 }
 
 /** Reads them per object, because a namespace may have thousands of other events. */

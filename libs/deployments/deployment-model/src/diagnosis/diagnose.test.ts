@@ -51,6 +51,7 @@ const createDetails = (
   deployment: {
     health: 'Degraded',
     healthSince: ago(14),
+    downSince: null,
     healthReason: 'CrashLoopBackOff',
     healthMessage: 'Pod web-7f9: container app keeps exiting',
     revision: 41,
@@ -84,6 +85,41 @@ it('blames the revision that introduced the pods, not a later one that kept them
     'This started with revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3)',
     '3 pods are serving traffic',
     'View logs before the crash; View changes in revision 41; Roll back the pods; /runbooks/crash-loop',
+  ]);
+});
+
+it('blames no revision for a lost node, and reports it at once', () => {
+  const lost = { healthReason: 'NodeNotResponding', healthMessage: 'Pod a', healthSince: ago(0) };
+  expect(diagnose([broke, worked], { ...lost, readyReplicas: 0, downSince: ago(0) })).toEqual([
+    'critical: A node is not responding',
+    'Degraded for 0 s, with no pods serving traffic (NodeNotResponding). Pod a',
+    'View events; /runbooks/node-lost',
+  ]);
+  const [partial] = diagnose([worked], { ...lost, health: 'Progressing', readyReplicas: 2 });
+  expect(partial).toBe('warning: A node is not responding');
+});
+
+it.each([
+  ['a first rollout', 9, null, 'none: Progressing for 9 min'],
+  ['a short outage', 9, 1, 'none: Progressing for 9 min'],
+  ['a long outage', 9, 2, 'critical: No pods are ready'],
+  ['a rollout that began during an outage', 0, 1, 'critical: No pods are ready'],
+])('judges %s without ready pods', (_name, minutes, downMinutes, expected) => {
+  const details = createDetails([broke, worked], {
+    health: 'Progressing',
+    healthReason: 'UpdatingReplicas',
+    healthSince: ago(minutes),
+    downSince: downMinutes === null ? null : ago(downMinutes),
+    readyReplicas: 0,
+  });
+  expect(render(details)[0]).toBe(expected);
+  expect(selectUnhealthy([details], nowMs)).toHaveLength(expected.startsWith('none') ? 0 : 1);
+});
+
+it("doesn't blame a revision for an outage that is older", () => {
+  expect(diagnose([broke, worked], { readyReplicas: 0, downSince: ago(20) }).slice(1, 3)).toEqual([
+    expect.stringContaining('Degraded for 14 min, with no pods serving traffic for 20 min'),
+    expect.stringContaining('The outage began before revision 41'),
   ]);
 });
 

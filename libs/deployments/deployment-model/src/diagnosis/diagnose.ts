@@ -9,6 +9,7 @@ import {
   type Finding,
   formatSince,
   formatTotals,
+  isNodeReason,
   runbook,
   showEvents,
   showLogs,
@@ -223,12 +224,16 @@ function explainLastKnownHealth(
 }
 
 function explainFailure(observed: Observed, { revisions, exitCode, nowMs }: Context): Explanation {
-  const { health, healthSince, healthReason, healthMessage, readyReplicas } = observed;
+  const { health, healthSince, healthReason, healthMessage, readyReplicas, downSince } = observed;
   const { next, hasWorked = false, ...cause } = findCause(observed, revisions, nowMs);
-  const outage = readyReplicas === 0 ? ', with no pods serving traffic' : '';
+  const [age, downAge] = [healthSince, downSince ?? healthSince].map((at) =>
+    formatSince(at, nowMs),
+  );
+  const duration = downAge === age ? '' : ` for ${downAge}`;
+  const outage = readyReplicas === 0 ? `, with no pods serving traffic${duration}` : '';
   return {
     title: getTitle(observed, exitCode, hasWorked),
-    summary: `${health} for ${formatSince(healthSince, nowMs)}${outage} (${healthReason}). ${healthMessage}`,
+    summary: `${health} for ${age}${outage} (${healthReason}). ${healthMessage}`,
     ...cause,
     next: [...getSteps(observed), ...next],
     ...adviseOnSecret(observed),
@@ -243,7 +248,9 @@ function explainPause(observed: Observed, context: Context, isProblem: boolean):
     summary: `The rollout was paused ${formatSince(healthSince, nowMs)} ago, so changes do not reach the pods`,
   };
   const resume = { action: 'resume', label: 'Resume' } as const;
-  // The health of a paused deployment doesn't reflect its pods.
+  if (isNodeReason(observed.healthReason))
+    return { ...paused, summary: observed.healthMessage, next: [...getSteps(observed), resume] };
+  // Otherwise, the health of a paused deployment doesn't reflect its pods.
   const failing = pods?.filter((pod) => pod.reason !== null && pod.deletedAt === null) ?? [];
   if (!isProblem && failing.length === 0) return { ...paused, next: [resume] };
   const count = formatCount(failing.length, 'pod is', 'pods are');

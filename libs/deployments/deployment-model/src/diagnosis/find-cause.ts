@@ -1,6 +1,6 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
 import { canonicalJson } from '@windlass/base';
-import { formatSince, type NextStep, type Suspect } from '@windlass/diagnosis';
+import { formatSince, isNodeReason, type NextStep, type Suspect } from '@windlass/diagnosis';
 import { pickDependentFields } from '../changes/index.ts';
 import { describeRevision, hasSamePodFields, summarizeRevision } from '../spec/index.ts';
 import type { Observed, Revision } from './types.ts';
@@ -25,7 +25,12 @@ export function findCause(
 ): Cause {
   const applied = revisions.filter(({ status }) => status === 'SUCCESS');
   const [current] = applied;
-  if (current === undefined) return { causes: [], next: [] };
+  // No change has caused a lost node, and no rollback repairs it.
+  if (current === undefined || isNodeReason(observed.healthReason)) return { causes: [], next: [] };
+  const blame = (each: Revision) => {
+    const wasDown = observed.downSince !== null && observed.downSince < each.createdAt;
+    return toSuspect(wasDown ? 'The outage began before' : 'This started with', each, nowMs);
+  };
   const end = applied.findIndex(({ spec }) => !hasSamePodFields(spec, current.spec));
   const samePods = end < 0 ? applied : applied.slice(0, end);
   const first = samePods.at(-1) ?? current;
@@ -42,7 +47,7 @@ export function findCause(
   }
   const target = applied.slice(samePods.length).find(({ healthy }) => healthy);
   if (restart !== undefined) {
-    const suspect = toSuspect('This started with', restart, nowMs);
+    const suspect = blame(restart);
     if (restart.restartCause !== null) {
       const advice = `Check the ${restart.restartCause}. A rollback does not restore its previous value.`;
       return { causes: [suspect.text, advice], suspect, next: [] };
@@ -57,7 +62,7 @@ export function findCause(
     const later = current === first ? [] : [describeLastChange(current, nowMs)];
     return { causes: [cause, ...later], next: [], hasWorked };
   }
-  const suspect = toSuspect('This started with', first, nowMs);
+  const suspect = blame(first);
   return target === undefined
     ? { causes: [suspect.text, 'No earlier revision is known to be healthy'], suspect, next: [] }
     : {

@@ -4,7 +4,7 @@
  */
 
 import { namespaceDeletedReason } from '@windlass/base';
-import { problemThresholds } from '@windlass/diagnosis';
+import { isNodeReason, problemThresholds } from '@windlass/diagnosis';
 import { type Drift } from '../changes/index.ts';
 import type { Health } from '../health/index.ts';
 import type { CronJobStatus } from '../jobs/index.ts';
@@ -26,6 +26,8 @@ export type DeploymentFacts = {
     readonly health: Health;
     readonly healthReason: string;
     readonly healthSince: Date;
+    /** Since when it has no ready pod, although it should. Null during its first rollout. */
+    readonly downSince: Date | null;
     readonly replicas: number;
     readonly readyReplicas: number;
     readonly jobs: readonly CronJobStatus[];
@@ -47,7 +49,7 @@ export type DeploymentFacts = {
 type Severity = 'critical' | 'warning' | 'none';
 
 /** The Progressing reasons of a normal rollout. All others indicate a problem. */
-const normalProgressReasons: ReadonlySet<string> = new Set([
+export const normalProgressReasons: ReadonlySet<string> = new Set([
   'NotObserved',
   'Starting',
   'TerminatingOldReplicas',
@@ -83,10 +85,24 @@ export function getHealthSeverity(facts: DeploymentFacts, nowMs: number): Severi
       return readyReplicas < replicas ? byReadyPods : 'none';
     // It may still recover, but users should know before the rollout's deadline.
     case 'Progressing':
+      if (isNodeReason(healthReason)) return byReadyPods;
+      if (isOutage(facts.deployment, nowMs)) return 'critical';
       return isOverdue && !normalProgressReasons.has(healthReason) ? byReadyPods : 'none';
     default:
       return health satisfies never;
   }
+}
+
+/**
+ * Whatever the reason, a deployment that has lost all its pods is down. A rollout may cause that for
+ * a short time, but it doesn't end an outage that began under another health.
+ */
+function isOutage(
+  { downSince, healthSince }: NonNullable<DeploymentFacts['deployment']>,
+  nowMs: number,
+): boolean {
+  if (downSince === null) return false;
+  return downSince < healthSince || nowMs - downSince.getTime() >= problemThresholds.pendingMs;
 }
 
 type ChangeProblem = {
@@ -180,8 +196,8 @@ function getPriority(facts: DeploymentFacts, nowMs: number) {
   if (deployment !== null && severity !== 'none') {
     const since = deployment.healthSince;
     if (isNamespaceDeleted(facts)) return { rank: ranks.namespaceDeleted, since };
-    const isOutage = severity === 'critical' && deployment.readyReplicas === 0;
-    return { rank: isOutage ? ranks.outage : ranks[severity], since };
+    const isDown = severity === 'critical' && deployment.readyReplicas === 0;
+    return { rank: isDown ? ranks.outage : ranks[severity], since };
   }
   const [drift] = listDriftProblems(facts);
   if (drift) return { rank: ranks[drift.severity], since: drift.since };

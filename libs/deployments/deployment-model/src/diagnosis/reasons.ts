@@ -1,6 +1,14 @@
 /** The title and the next steps for each reason why a rollout fails. */
-import { type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
+import {
+  isNodeReason,
+  type NextStep,
+  NodeReason,
+  runbook,
+  showEvents,
+  showLogs,
+} from '@windlass/diagnosis';
 import { isCrash } from '../health/index.ts';
+import { normalProgressReasons } from './problems.ts';
 import type { Observed } from './types.ts';
 
 const imageReasons = ['ErrImageNeverPull', 'ErrImagePull', 'ImagePullBackOff', 'InvalidImageName'];
@@ -24,9 +32,19 @@ const symptoms: Readonly<Record<string, string>> = {
   Evicted: 'are being evicted',
 };
 
+/** These don't depend on the revision. */
+const nodeTitles: Readonly<Record<string, string>> = {
+  [NodeReason.NotResponding]: 'A node is not responding',
+  [NodeReason.StuckTerminating]: 'A stuck pod blocks the rollout',
+  [NodeReason.VolumeUnreachable]: 'Pods cannot reach their volume',
+};
+
 /** @param hasWorked whether the same pods have been healthy before */
 export function getTitle(observed: Observed, exitCode: number | null, hasWorked: boolean): string {
-  const { healthReason, healthMessage } = observed;
+  const { healthReason, healthMessage, downSince } = observed;
+  const nodeTitle = nodeTitles[healthReason];
+  if (nodeTitle !== undefined) return nodeTitle;
+  if (downSince !== null && normalProgressReasons.has(healthReason)) return 'No pods are ready';
   if (healthReason === 'CrashLoopBackOff' || healthReason === 'ContainerExited') {
     const title = hasWorked ? 'Pods keep crashing' : 'New pods crash on startup';
     return exitCode === null ? title : `${title} (exit code ${exitCode})`;
@@ -42,6 +60,7 @@ export function getSteps({ healthReason, healthMessage }: Observed): readonly Ne
     const logs = { action: 'logs', label: 'View logs before the crash', previous: true } as const;
     return [logs, runbook('crash-loop')];
   }
+  if (isNodeReason(healthReason)) return [showEvents, runbook('node-lost')];
   if (imageReasons.includes(healthReason)) return [showEvents, runbook('image-pull')];
   const page = isQuotaError(healthMessage) ? 'quota' : 'rollout-stuck';
   return [healthReason === 'NotReady' ? showLogs : showEvents, runbook(page)];

@@ -2,10 +2,11 @@
  * A short text format for clusters in tests. Each line is an object. The text after ` :: ` is its message.
  *
  *   deployment replicas=3 current=4 updated=1 ready=3 available=3 generation=2 observed=2 deadline=60
- *   deployment replicas=3 paused deleting finalizer=a
+ *   deployment replicas=3 paused deleting finalizer=a strategy=Recreate
  *   condition Progressing=False reason=ProgressDeadlineExceeded :: text
- *   rs new revision=2 [foreign]
- *   pod a of=new phase=Pending [reason=Evicted] [created=10] [reported=12] [deleting]
+ *   rs new revision=2 [foreign] [replicas=0]
+ *   pod a of=new phase=Pending [reason=Evicted] [created=10] [reported=12] [deleting] [node=n1] [claim=data]
+ *   pod a of=new node=n1 lost                        as the node controller leaves a pod that was ready
  *   pod-condition a PodScheduled=False reason=Unschedulable :: text
  *   container a web [init] [ready] [restarts=3] waiting=CrashLoopBackOff :: text
  *   container a web running [started=50] last=OOMKilled/137
@@ -79,6 +80,7 @@ function readDeployment(line: Line, conditions: readonly Line[]): Sketch<Deploym
     },
     spec: {
       replicas: line.named.has('replicas') ? count('replicas') : undefined,
+      strategy: { type: line.named.get('strategy') },
       paused: line.words.includes('paused'),
       progressDeadlineSeconds: line.named.has('deadline') ? count('deadline') : undefined,
     },
@@ -118,6 +120,7 @@ function readReplicaSet(line: Line): Sketch<ReplicaSet> {
       annotations: { 'deployment.kubernetes.io/revision': line.named.get('revision') ?? '' },
       ownerReferences: [{ uid: line.words.includes('foreign') ? 'uid-other' : 'uid-deployment' }],
     },
+    spec: { replicas: Number(line.named.get('replicas') ?? 1) },
   };
 }
 
@@ -130,21 +133,31 @@ function readPod(
   const mine = (other: Line) => other.words[0] === name;
   const statuses = containers.filter(mine);
   const isInit = (other: Line) => other.words.includes('init');
+  const claimName = line.named.get('claim');
+  const marks = [
+    { type: 'Ready', status: 'False' },
+    { type: 'ContainersReady', status: 'True' },
+  ];
   return {
     metadata: {
       name,
+      namespace: 'shop',
       uid: `uid-${name}`,
       creationTimestamp: second(line.named.get('created')),
       deletionTimestamp: line.words.includes('deleting') ? '2031-01-01T00:00:00Z' : undefined,
       managedFields: [{ subresource: 'status', time: second(line.named.get('reported')) }],
       ownerReferences: [{ uid: `uid-${line.named.get('of')}` }],
     },
-    spec: { containers: statuses.map(readContainerSpec) },
+    spec: {
+      containers: statuses.map(readContainerSpec),
+      nodeName: line.named.get('node'),
+      volumes: claimName === undefined ? [] : [{ persistentVolumeClaim: { claimName } }],
+    },
     status: {
       phase: line.named.get('phase') ?? 'Running',
       reason: line.named.get('reason'),
       message: line.message,
-      conditions: conditions.filter(mine).map(readCondition),
+      conditions: line.words.includes('lost') ? marks : conditions.filter(mine).map(readCondition),
       initContainerStatuses: statuses.filter(isInit).map(readContainer),
       containerStatuses: statuses.filter((other) => !isInit(other)).map(readContainer),
     },

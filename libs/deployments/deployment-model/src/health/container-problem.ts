@@ -133,7 +133,7 @@ function toExitProblem(container: Container, exit: ContainerStateTerminated): Po
     exitCode === undefined ? [] : `exit code ${exitCode}`,
     restarts,
   ];
-  const detail = exit.message === undefined ? guessCause(container, exit) : `: ${exit.message}`;
+  const detail = exit.message === undefined ? '' : `: ${exit.message}`;
   const verb = isBackOff ? 'keeps exiting' : 'exited';
   const redacted = `container ${name} ${verb} (${facts.flat().join(', ')})`;
   const exitReason = isPlainExit ? 'ContainerExited' : reason;
@@ -163,11 +163,4 @@ function findStopCause({ events }: Container, exit: ContainerStateTerminated) {
   );
   const text = failure?.message?.replace(cause.detail ?? '', '').trim() ?? '';
   return { ...cause, detail: text === '' ? '' : `: ${text}` };
-}
-
-/** Events expire after an hour. After that, only the exit code hints at a failed probe. */
-function guessCause({ spec }: Container, { reason, exitCode }: ContainerStateTerminated): string {
-  const isProbed = spec.livenessProbe !== undefined || spec.startupProbe !== undefined;
-  const isStop = reason !== 'OOMKilled' && stopCodes.has(exitCode);
-  return isProbed && isStop ? ', possibly because a probe failed' : '';
 }

@@ -1,4 +1,4 @@
-/** Finds the pods with the newest template. Older replica sets don't affect the rollout's health. */
+/** Finds the pods with the newest template. Older ones only matter if their node is lost. */
 import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-types';
 import type { RolloutInput } from './types.ts';
 
@@ -15,11 +15,20 @@ export function findNewestPods(deployment: Deployment, input: RolloutInput): New
     input.replicaSets.filter((candidate) => isOwnedBy(candidate, deployment)),
   );
   if (replicaSet === null) return { replicaSet, pods: [] };
-  const pods = input.pods
-    .filter((pod) => isOwnedBy(pod, replicaSet))
-    .filter((pod) => pod.metadata.deletionTimestamp === undefined)
+  const pods = findOwnPods(deployment, input, (each) => each === replicaSet);
+  return { replicaSet, pods: pods.filter((pod) => pod.metadata.deletionTimestamp === undefined) };
+}
+
+/** The pods of the replica sets that pass the filter, including terminating pods. Sorted by name. */
+export function findOwnPods(
+  deployment: Deployment,
+  { replicaSets, pods }: RolloutInput,
+  isMatch: (replicaSet: ReplicaSet) => boolean = () => true,
+): readonly Pod[] {
+  const owners = replicaSets.filter((each) => isOwnedBy(each, deployment) && isMatch(each));
+  return pods
+    .filter((pod) => owners.some((owner) => isOwnedBy(pod, owner)))
     .sort((left, right) => compareText(getName(left), getName(right)));
-  return { replicaSet, pods };
 }
 
 /** The deployment controller numbers its replica sets; a rollback gives an old one the newest number. */

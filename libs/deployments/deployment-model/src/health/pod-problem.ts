@@ -1,4 +1,12 @@
-import type { KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
+import {
+  describeLostUser,
+  findNodeProblem,
+  findPodCondition,
+  isTerminated,
+  listClaims,
+  NodeReason,
+} from '@windlass/diagnosis';
+import type { KubeEvent, Pod } from '@windlass/kube-types';
 import { findRecheckEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';
@@ -8,18 +16,29 @@ import { getProblemRank, type PodProblem } from './problem.ts';
 /** Matches the events of a volume whose ConfigMap, Secret or key doesn't exist. */
 const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;
 
-/** The worst problem of a pod; null if there is none (yet). */
+/** A working node reports on a new pod within seconds. */
+const firstReportMsMax = 60_000;
+
+/**
+ * The worst problem of a pod; null if there is none (yet).
+ *
+ * @param others the pods of the same workload, which may hold its volume
+ */
 export function findPodProblem(
   pod: Pod,
   events: readonly KubeEvent[],
   nowMs: number,
+  others: readonly Pod[] = [],
 ): PodProblem | null {
+  // On a lost node, the status of the containers is out of date. Kubernetes replaces such a pod.
+  const lost = findNodeProblem(pod, nowMs, others);
+  if (lost !== null) return { ...lost, stuck: lost.reason === NodeReason.VolumeUnreachable };
   const containers = getContainers(pod, events).map((each) => findContainerProblem(each, nowMs));
   if (pod.status?.phase === 'Failed') return toFailedPodProblem(pod.status, findWorst(containers));
   return findWorst([
     ...listConditionProblems(pod),
     ...containers,
-    ...listStartProblems(pod, events),
+    ...listStartProblems(pod, events, nowMs, others),
   ]);
 }
 
@@ -31,7 +50,8 @@ export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly 
       const problem = findPodProblem(pod, [], nowMs);
       if (problem !== null) return [{ pod, rank: getProblemRank(problem) }];
       const isStable =
-        condition(pod, 'Ready')?.status === 'True' && findRecheckMs([pod], nowMs) === undefined;
+        findPodCondition(pod, 'Ready')?.status === 'True' &&
+        findRecheckMs([pod], nowMs) === undefined;
       return isStable ? [] : [{ pod, rank: Number.MAX_SAFE_INTEGER }];
     })
     .toSorted((left, right) => left.rank - right.rank)
@@ -45,16 +65,11 @@ export function findRecheckMs(pods: readonly Pod[], nowMs: number): number | und
   return ends.length === 0 ? undefined : Math.max(...ends);
 }
 
-/** Such a pod was replaced. Kubernetes keeps it until it is deleted or garbage-collected. */
-export function isTerminated({ status }: Pod): boolean {
-  return status?.phase === 'Failed' || status?.phase === 'Succeeded';
-}
-
 /** If its program exits with 0, the kubelet reports no reason. Other evictions have a condition. */
 function hasExceededStorage(pod: Pod): boolean {
   const { phase, reason, message = '' } = pod.status ?? {};
   if (reason === 'Evicted') return /exceed.* limit/.test(message);
-  return phase === 'Succeeded' && condition(pod, 'DisruptionTarget') === undefined;
+  return phase === 'Succeeded' && findPodCondition(pod, 'DisruptionTarget') === undefined;
 }
 
 /** Pods that exceed their own storage limit are evicted and replaced, so no restart count shows the loop. */
@@ -63,7 +78,7 @@ export function findEvictionLoop(pods: readonly Pod[], nowMs: number): PodProble
     .filter(hasExceededStorage)
     .map(({ metadata, status }) => ({
       untilMs: Date.parse(metadata?.creationTimestamp ?? '') + longRunMs,
-      message: status?.message?.trim() ?? 'they have probably exceeded a storage limit',
+      message: status?.message?.trim() ?? 'their node has given no reason',
     }))
     .filter(({ untilMs }) => nowMs < untilMs)
     .toSorted((left, right) => right.untilMs - left.untilMs);
@@ -87,16 +102,16 @@ function toFailedPodProblem(
 
 function listConditionProblems(pod: Pod): readonly PodProblem[] {
   const problems: PodProblem[] = [];
-  const scheduled = condition(pod, 'PodScheduled');
+  const scheduled = findPodCondition(pod, 'PodScheduled');
   if (scheduled?.status === 'False' && scheduled.reason === 'Unschedulable') {
     const message = scheduled.message ?? 'no node can run the pod';
     const since = scheduled.lastTransitionTime;
     problems.push({ reason: 'Unschedulable', message, stuck: true, since });
   }
-  if (condition(pod, 'ContainersReady')?.status === 'True') {
-    const ready = condition(pod, 'Ready');
+  if (findPodCondition(pod, 'ContainersReady')?.status === 'True') {
+    const ready = findPodCondition(pod, 'Ready');
     if (ready?.status === 'False') {
-      const message = ready.message ?? 'a readiness gate is not ready';
+      const message = ready.message ?? 'its containers are ready, but the pod is not';
       problems.push({ reason: 'NotReady', message, stuck: false });
     }
   }
@@ -104,11 +119,22 @@ function listConditionProblems(pod: Pod): readonly PodProblem[] {
 }
 
 /** If a pod doesn't start, only its events have the reason, such as FailedMount. */
-function listStartProblems(pod: Pod, events: readonly KubeEvent[]): readonly PodProblem[] {
+function listStartProblems(
+  pod: Pod,
+  events: readonly KubeEvent[],
+  nowMs: number,
+  others: readonly Pod[],
+): readonly PodProblem[] {
   const started = (pod.status?.containerStatuses ?? []).some(
     (status) => status.state?.running !== undefined || status.state?.terminated !== undefined,
   );
   if (pod.status?.phase !== 'Pending' || started) return [];
+  const scheduledMs = Date.parse(findPodCondition(pod, 'PodScheduled')?.lastTransitionTime ?? '');
+  const node = pod.spec?.nodeName;
+  if (node && !pod.status.containerStatuses?.length && nowMs > scheduledMs + firstReportMsMax)
+    return [
+      { reason: 'NotStarted', message: `its node ${node} has not reported on it`, stuck: false },
+    ];
   // The kubelet pulls images after it has mounted all volumes. A pull can take minutes, and the warning stays.
   const isMounted = events.some(
     ({ reason, involvedObject }) =>
@@ -119,11 +145,12 @@ function listStartProblems(pod: Pod, events: readonly KubeEvent[]): readonly Pod
   const mount = findNewestWarning(pod, missing, (reason) => reason === 'FailedMount');
   if (mount !== null) return [{ ...mount, stuck: true }];
   const warning = findNewestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
+  const user = warning?.message.includes('Multi-Attach') && describeLostUser(pod, others, nowMs);
+  if (user) {
+    const message = `its volume ${listClaims(pod).join(', ')} is still attached, and ${user}`;
+    return [{ reason: NodeReason.VolumeUnreachable, message, stuck: true }];
+  }
   return warning === null ? [] : [{ ...warning, stuck: false }];
-}
-
-function condition(pod: Pod, type: string): ObjectCondition | undefined {
-  return pod.status?.conditions?.find((candidate) => candidate.type === type);
 }
 
 function findWorst(problems: readonly (PodProblem | null)[]): PodProblem | null {

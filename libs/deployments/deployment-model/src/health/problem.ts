@@ -26,6 +26,7 @@ export type PodProblem = {
  */
 const gracePeriodSeconds: Readonly<Record<string, number>> = {
   Unschedulable: 180,
+  VolumeUnreachable: 180,
   FailedCreate: 30,
   ReplicaSetCreateError: 30,
   ImagePullBackOff: 30,
@@ -66,7 +67,9 @@ const order = [
   'LivenessProbeFailed',
   'CrashLoopBackOff',
   'ContainerExited',
+  'VolumeUnreachable',
   'Unschedulable',
+  'NodeNotResponding',
 ] as const;
 
 /** The problem with the lowest rank is reported. */

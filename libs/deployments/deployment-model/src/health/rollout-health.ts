@@ -7,26 +7,36 @@
  * | health | when | reason |
  * |---|---|---|
  * | Missing | there is no Deployment | `NotFound` |
- * | Deleting | it is being deleted | `Terminating` |
- * | Suspended | it is paused | `Paused` |
+ * | Deleting | it is being deleted | `Terminating`, `StuckTerminating` |
+ * | Suspended | it is paused | `Paused`, `NodeNotResponding`, `VolumeUnreachable` |
  * | Progressing, Degraded after a grace period | its controller can't create the new replica set | `ReplicaSetCreateError` |
  * | Progressing | its controller hasn't seen the newest generation | `NotObserved` |
  * | Healthy | all replicas are new, available and stable (container.ts), and no old one is left | `ScaledToZero`, `RolloutComplete` |
  * | Progressing, Degraded after a grace period | pods can't be created (a quota, an admission webhook …) | from the condition, such as `FailedCreate` |
+ * | Degraded | `Recreate` waits for an old pod that won't go away | `StuckTerminating` |
+ * | Degraded | all new pods are on lost nodes, and no other pod is ready | `NodeNotResponding` |
  * | Progressing, Degraded after a grace period | a new pod has a problem that probably needs action | from the pod, in the order of problem.ts |
  * | Progressing, Degraded after the deadline | a new pod has a problem that may be transient | from the pod, such as `Starting`, `NotReady`, `Evicted` |
+ * | Progressing, Degraded after the deadline | no pod is ready, and an old one is on a lost node | `NodeNotResponding` |
  * | Progressing, Degraded after the deadline | new pods are missing, and there is a warning about it | from the event |
  * | Degraded | the deadline for progress has passed | `ProgressDeadlineExceeded` |
  * | Progressing, Degraded after the deadline | not all replicas are new and available yet | `UpdatingReplicas`, `TerminatingOldReplicas`, `WaitingForReplicas` |
  *
- * Pods of older replica sets are ignored. The deadline is the Deployment's `progressDeadlineSeconds`. Kubernetes only
+ * Otherwise, old and terminating pods are ignored. The deadline is the Deployment's `progressDeadlineSeconds`. Kubernetes only
  * applies it to rollouts. After a rollout, Windlass counts it from when Available became False.
  */
 import { formatCount } from '@windlass/base';
+import {
+  describeStuckPod,
+  findNodeProblem,
+  isOnLostNode,
+  isTerminated,
+  NodeReason,
+} from '@windlass/diagnosis';
 import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findNewestWarning } from './events.ts';
-import { findNewestPods, getName, type NewestPods } from './newest-pods.ts';
-import { findEvictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-problem.ts';
+import { findNewestPods, findOwnPods, getName, type NewestPods } from './newest-pods.ts';
+import { findEvictionLoop, findPodProblem, findRecheckMs } from './pod-problem.ts';
 import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './problem.ts';
 import { Health, type RolloutHealth, type RolloutInput, stoppedMessage } from './types.ts';
 
@@ -35,6 +45,9 @@ const messageLengthMax = 1024;
 
 /** The default of Kubernetes. */
 const progressDeadlineSecondsDefault = 600;
+
+/** Most deletions are over by then, and never need their pods. */
+const deletionMs = 30_000;
 
 /**
  * The health of a rollout. The order of the lists doesn't matter.
@@ -45,17 +58,24 @@ export function assessRollout(input: RolloutInput, nowMs: number): RolloutHealth
   const { deployment } = input;
   if (deployment === null) return missing;
   const settled = getHealthWithoutPods(deployment);
-  if (settled !== null) return settled;
+  const all = findOwnPods(deployment, input);
+  if (settled !== null)
+    return needsPods(deployment, nowMs) ? addNodeProblem(settled, all, nowMs) : settled;
   const newest = findNewestPods(deployment, input);
   if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
   const pastDeadline = findExceededDeadline(newest, deployment);
+  const lost = all.filter((pod) => isOnLostNode(pod, nowMs));
+  const isDown = getReplicaCounts(deployment).ready === 0;
   const problem =
     findCreationFailure(deployment) ??
     findReplicaFailure(deployment) ??
+    findBlockedRecreation(deployment, input, nowMs) ??
     findEvictionLoop(newest.pods, nowMs) ??
-    findWorstPodProblem(newest.pods, input.events, nowMs) ??
+    findWorstPodProblem(newest.pods, input.events, nowMs, all) ??
+    findWorstPodProblem(isDown ? lost : [], [], nowMs) ??
     explainMissingPods(deployment, newest, input.events);
-  const isOutage = isLongUnavailable(deployment, newest, nowMs);
+  const isOutage =
+    isLongUnavailable(deployment, newest, nowMs) || (isDown && isAllLost(deployment, newest, lost));
   if (problem !== null) return toHealth(problem, pastDeadline !== null || isOutage, nowMs);
   if (pastDeadline !== null) {
     const message = truncate(pastDeadline.message ?? 'The rollout exceeded its progress deadline');
@@ -69,8 +89,48 @@ export function assessRollout(input: RolloutInput, nowMs: number): RolloutHealth
  * True if replica sets, pods and events can change the result. Otherwise the Deployment is enough,
  * and the lists can be empty.
  */
-export function needsPods(deployment: Deployment | null): boolean {
-  return deployment !== null && getHealthWithoutPods(deployment) === null;
+export function needsPods(deployment: Deployment | null, nowMs: number): boolean {
+  if (deployment === null) return false;
+  const { deletionTimestamp } = deployment.metadata;
+  if (deletionTimestamp !== undefined) return nowMs > Date.parse(deletionTimestamp) + deletionMs;
+  const { desired, ready } = getReplicaCounts(deployment);
+  return deployment.spec?.paused ? ready < desired : getHealthWithoutPods(deployment) === null;
+}
+
+/** A deletion or a pause determines the health, but must not hide a lost node. */
+function addNodeProblem(known: RolloutHealth, pods: readonly Pod[], nowMs: number): RolloutHealth {
+  const affected = pods.filter((pod) => findNodeProblem(pod, nowMs) !== null);
+  const stuck = known.health === Health.Deleting ? describeStuckPod(pods, nowMs) : null;
+  const live = affected.filter((pod) => pod.metadata.deletionTimestamp === undefined);
+  const problem = stuck
+    ? { reason: NodeReason.StuckTerminating, message: stuck }
+    : findWorstPodProblem(live, [], nowMs, pods);
+  if (problem === null) return known;
+  const message = truncate(`${known.message}. ${problem.message}`);
+  return { ...known, reason: problem.reason, message };
+}
+
+/** False if a rollout or a scale-up is about to start a pod on another node. */
+function isAllLost(deployment: Deployment, { pods }: NewestPods, lost: readonly Pod[]): boolean {
+  const { desired, updated } = getReplicaCounts(deployment);
+  const live = pods.filter((pod) => !isTerminated(pod));
+  const isFull = desired > 0 && Math.min(updated, live.length) >= desired;
+  return isFull && live.every((pod) => lost.includes(pod));
+}
+
+/** Kubernetes waits for the pods of all replica sets that it has scaled down, without any deadline. */
+function findBlockedRecreation(
+  deployment: Deployment,
+  input: RolloutInput,
+  nowMs: number,
+): PodProblem | null {
+  const { desired, updated } = getReplicaCounts(deployment);
+  if (deployment.spec?.strategy?.type !== 'Recreate' || updated > 0 || desired === 0) return null;
+  const old = findOwnPods(deployment, input, ({ spec }) => spec?.replicas === 0);
+  const stuck = describeStuckPod(old, nowMs);
+  if (stuck === null) return null;
+  const message = `With the strategy Recreate, no pod starts until the old ones are gone. ${stuck}`;
+  return { reason: NodeReason.StuckTerminating, message, stuck: true };
 }
 
 const missing: RolloutHealth = {
@@ -251,11 +311,12 @@ function findWorstPodProblem(
   pods: readonly Pod[],
   events: readonly KubeEvent[],
   nowMs: number,
+  others: readonly Pod[] = [],
 ): PodProblem | null {
   const isInGracePeriod = (problem: PodProblem) => Number(nowMs < getGracePeriodEndMs(problem));
   const unhealthy = pods
     .flatMap((pod) => {
-      const problem = findPodProblem(pod, events, nowMs);
+      const problem = findPodProblem(pod, events, nowMs, others);
       if (problem === null) return [];
       return [
         { name: getName(pod), problem: { since: pod.metadata.creationTimestamp, ...problem } },

@@ -20,7 +20,7 @@ function run(directive: Directive): string {
     expect(assessRollout(shuffled(input, seed), nowMs)).toEqual(reported);
   }
   const alone = { ...input, replicaSets: [], pods: [], events: [] };
-  const needs = needsPods(input.deployment);
+  const needs = needsPods(input.deployment, nowMs);
   if (!needs) expect(assessRollout(alone, nowMs)).toEqual(reported);
   const { recheckAtMs, exitCode } = reported;
   const exit = exitCode === undefined ? '' : `, exit code ${exitCode}`;

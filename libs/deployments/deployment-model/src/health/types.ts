@@ -1,3 +1,4 @@
+import { NodeReason } from '@windlass/diagnosis';
 import type { Deployment, KubeEvent, Pod, ReplicaSet } from '@windlass/kube-types';
 
 /** The Kubernetes objects that determine the health. */
@@ -48,6 +49,12 @@ export function getShownHealth({
   if (health !== Health.Healthy) return health;
   if (drift.length > 0) return Health.Degraded;
   return replicas === 0 ? ShownHealth.Stopped : health;
+}
+
+/** Once the pod that used a local volume is gone, only Windlass's record tells where that was. */
+export function addLastNode(reason: string, message: string, node: string | null): string {
+  const isMissing = reason === NodeReason.VolumeUnreachable && !message.includes(' on node ');
+  return isMissing && node !== null ? `${message}. A pod last ran on node ${node}` : message;
 }
 
 export type RolloutHealth = {

@@ -1,7 +1,8 @@
 /** The result of a Job. It ends with the main container, because injected sidecars may never exit. */
+import { findNodeProblem, isStuckTerminating, isTerminated } from '@windlass/diagnosis';
 import type { ContainerStateTerminated, Job, KubeEvent, Pod } from '@windlass/kube-types';
 import { findNewestWarning } from '../health/events.ts';
-import { findPodProblem, isTerminated } from '../health/pod-problem.ts';
+import { findPodProblem } from '../health/pod-problem.ts';
 import { getGracePeriodEndMs, type PodProblem } from '../health/problem.ts';
 
 export const jobStates = ['pending', 'running', 'succeeded', 'failed'] as const;
@@ -97,6 +98,12 @@ export function readJobResult(
   const main = pod?.status?.containerStatuses?.find(({ name }) => name === getJobContainer(job));
   const { running, terminated } = main?.state ?? {};
   if (pod && terminated && !isPhaseLate(pod)) return readExit(job, pod, terminated);
+  // Its node enforces the timeout, so nothing else would end it. The command may still be running.
+  if (pod && isStuckTerminating(pod, nowMs)) {
+    const message = `lost its pod ${pod.metadata.name}: ${findNodeProblem(pod, nowMs)?.message}`;
+    const startedAt = running?.startedAt ?? null;
+    return { ...pending, state: 'failed', reason: 'PodLost', message, startedAt };
+  }
   const isPodActive = pod !== undefined && !isTerminated(pod);
   const started = isPodActive && (running ?? terminated);
   if (started) return { ...pending, state: 'running', startedAt: started.startedAt ?? null };

@@ -7,8 +7,8 @@
  * `start` creates the Job suspended, and then records its UID, which needs the claim. Only that Job is
  * ever resumed. So if a paused worker creates a Job late, it never runs.
  */
+import { isStuckTerminating, isTerminated } from '@windlass/diagnosis';
 import type { Job, Pod } from '@windlass/kube-types';
-import { isTerminated } from '../health/pod-problem.ts';
 import { type ObservedJob, readJobResult, toEndPatch, toStopPatch } from '../jobs/index.ts';
 import type { ReleaseCommandRecord } from './record.ts';
 
@@ -36,9 +36,6 @@ export type ReleaseCommandStep =
 /** Ending an injected sidecar deletes the pod. Until then, a waiting client can read the log. */
 const logKeptSeconds = 30;
 
-/** A pod on a lost node is never reported as ended. It counts as ended this long after its grace period. */
-const lostPodMs = 60_000;
-
 /** A termination message that doesn't look like a version isn't stored: it may be anything. */
 const versionPattern = /^[\w.+-]{1,64}$/;
 
@@ -58,7 +55,8 @@ export function nextReleaseCommandStep(
   if (record.status === 'succeeded') return { kind: 'done' };
   const own = found?.job.metadata.uid === record.uid ? found : undefined;
   if (record.status === 'failed') {
-    if (!own?.result.active || isLost(own.pod, nowMs)) return toFailStep(record);
+    // A pod on a lost node is never reported as ended.
+    if (!own?.result.active || own.result.reason === 'PodLost') return toFailStep(record);
     if (own.job.spec?.suspend) return { kind: 'delete', job: own.job };
     if (own.job.spec?.activeDeadlineSeconds === 1) return { kind: 'wait' };
     return { kind: 'wait', patch: toStopPatch(record.message ?? 'was stopped') };
@@ -70,7 +68,7 @@ export function nextReleaseCommandStep(
   });
   if (own === undefined)
     return recordFailure({ reason: 'JobDeleted', message: 'failed, because its Job was deleted' });
-  const { job, pod, result } = own;
+  const { job, result } = own;
   const { exitCode, reason, message } = result;
   if (result.state === 'failed') return recordFailure({ exitCode, reason, message });
   if (result.state === 'succeeded') {
@@ -82,7 +80,6 @@ export function nextReleaseCommandStep(
     return { kind: 'record', record: succeeded, ...(end && { patch: { ...end, spec } }) };
   }
   if (stop !== null) return recordFailure(stop);
-  if (isLost(pod, nowMs)) return recordFailure({ reason: 'PodLost', message: 'lost its node' });
   if (!job.spec?.suspend) return { kind: 'wait' };
   const { generation, resourceVersion } = job.metadata;
   const resume = { metadata: { resourceVersion }, spec: { suspend: false } };
@@ -112,13 +109,9 @@ export function findActiveReleaseCommand(
 ): string | undefined {
   const hasExited = ({ status }: Pod) =>
     status?.containerStatuses?.some(({ name, state }) => name === main && state?.terminated);
-  const live = pods.filter((pod) => !isLost(pod, nowMs));
+  const live = pods.filter((pod) => !isStuckTerminating(pod, nowMs));
   const isActive = (job: Job) =>
     !job.spec?.suspend && !job.status?.failed && readJobResult(job, live, nowMs).active;
   return (jobs.find(isActive) ?? live.find((pod) => !isTerminated(pod) && !hasExited(pod)))
     ?.metadata.name;
-}
-
-function isLost(pod: Pod | undefined, nowMs: number): boolean {
-  return nowMs > Date.parse(pod?.metadata.deletionTimestamp ?? '') + lostPodMs;
 }

@@ -95,12 +95,17 @@ describe('nextReleaseCommandStep', () => {
   const running = { ...toReleaseCommandRecord('job', spec, 0), uid: 'u' };
   const failed = { ...running, status: 'failed' } as const;
   const stoppedBy = { revision: 3, operation: 'ROLLBACK' };
-  const lostPod: Pod = { metadata: { deletionTimestamp: '2026-01-01T00:58:00Z' } };
+  const ownerReferences = [{ uid: 'u', name: 'job', kind: 'Job', apiVersion: 'batch/v1' }];
+  const lostPod: Pod = { metadata: { deletionTimestamp: '2026-01-01T00:58:00Z', ownerReferences } };
   type Found = { uid?: string; generation?: number; spec?: object; pod?: Pod } & Partial<JobResult>;
   const step = (state: Partial<ReleaseCommandState>, found: Found) => {
     const { uid = 'u', generation = 1, spec: fields, pod, ...result } = found;
     const job: Job = { metadata: { uid, generation }, spec: { template: {}, ...fields } };
-    const observed = { job, pod, result: { ...readJobResult(job, [], nowMs), ...result } };
+    const observed = {
+      job,
+      pod,
+      result: { ...readJobResult(job, pod ? [pod] : [], nowMs), ...result },
+    };
     return nextReleaseCommandStep({ record: running, stoppedBy: null, nowMs, ...state }, observed);
   };
   const suspended = { spec: { suspend: true } };

@@ -46,9 +46,9 @@ export const listReadingColumns = (prefix: '' | 'i.' | 'excluded.' = '') =>
 
 /**
  * The remaining columns: the owner and its first revision, whether the row is a tombstone, the last
- * visible change, and when to read the deployment again.
+ * visible change, when to read the deployment again, and the node of a pod.
  */
-export const holderColumns = sql`user_id, first_revision, tombstone, shown_txid, recheck_at`;
+export const holderColumns = sql`user_id, first_revision, tombstone, shown_txid, recheck_at, last_node`;
 
 /**
  * The conflict clause of INSERT INTO deployments AS d (readingColumns, holderColumns).
@@ -56,7 +56,8 @@ export const holderColumns = sql`user_id, first_revision, tombstone, shown_txid,
  * An older observation, or one of a previous owner's deployment, changes nothing. `shown_txid` is
  * set to this transaction if a user-visible column changed. `running_before_edits` keeps the
  * revision's first observation once a later one differs. An unsettled health can change over time,
- * so it is updated even without a newer resource version.
+ * so it is updated even without a newer resource version. `down_since` starts when the last ready pod
+ * is lost, when it is scaled up from 0, or if an adopted deployment has none after a complete rollout.
  */
 export const writeNewer = sql`
   ON CONFLICT (identifier) DO UPDATE
@@ -72,6 +73,11 @@ export const writeNewer = sql`
          cron_job_results = CASE WHEN d.request_id = excluded.request_id THEN d.cron_job_results END,
          drift = CASE WHEN d.request_id = excluded.request_id THEN d.drift ELSE '[]' END,
          scaled_at = CASE WHEN d.replicas = excluded.replicas THEN d.scaled_at ELSE now() END,
+         last_node = coalesce(excluded.last_node, CASE WHEN d.request_id = excluded.request_id THEN d.last_node END),
+         down_since = CASE
+           WHEN excluded.ready_replicas > 0 OR excluded.replicas = 0 OR d.request_id <> excluded.request_id THEN NULL
+           WHEN d.ready_replicas > 0 OR d.replicas = 0 OR d.conditions @> '[{"reason": "NewReplicaSetAvailable"}]'
+           THEN coalesce(d.down_since, now()) ELSE d.down_since END,
          shown_txid = CASE
            WHEN d.tombstone AND excluded.tombstone THEN d.shown_txid
            WHEN d.tombstone <> excluded.tombstone

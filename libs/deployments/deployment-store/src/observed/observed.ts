@@ -9,6 +9,7 @@ export type ObservedDeployment = Omit<
   | 'changedBy'
   | 'drift'
   | 'scaledAt'
+  | 'downSince'
   | 'failedRevision'
   | 'healthSince'
   | 'jobs'
@@ -24,6 +25,8 @@ export type ObservedDeployment = Omit<
   readonly podHash: string;
   /** Exit code of the container that the health refers to, if it has exited. */
   readonly exitCode?: number | undefined;
+  /** The node of one of its running pods. Undefined if there is none, or they weren't read. */
+  readonly node?: string | undefined;
   /** If false, the deployment is read again soon, because pods change without their Deployment. */
   readonly isSettled: boolean;
   /** If it isn't settled: the next reading is due after this time at the latest. */

@@ -29,7 +29,7 @@ export async function recordAbsent(
              NULL, NULL, NULL, ${resourceVersion}::numeric(20, 0),
              ${resourceVersion}::numeric(20, 0), q.created_at,
              x.user_id, x.first_revision, q.type = 'DELETE',
-             CASE WHEN q.type = 'DELETE' THEN '0' ELSE pg_current_xact_id() END, NULL
+             CASE WHEN q.type = 'DELETE' THEN '0' ELSE pg_current_xact_id() END, NULL, NULL
         FROM identifiers x
         JOIN deployment_requests q ON q.id = x.request_id
         JOIN revisions r ON r.identifier = x.identifier AND r.revision = x.last_revision

@@ -57,9 +57,31 @@ describe('recordObserved', () => {
       changedAt: time,
       failedRevision: null,
       scaledAt: time,
+      downSince: null,
       drift: [],
     };
     expect(record).toEqual({ ...shown, ...read, ...changed, userId: 'alice' });
+  });
+
+  it('remembers since when no pod is ready, and the last node, across revisions', async () => {
+    await created('down');
+    let version = 0;
+    const record = async (fields: Parameters<typeof observing>[2]) => {
+      await db.store.recordObserved(observing('down', ++version, { readyReplicas: 0, ...fields }));
+      return required(await db.store.getDeployment(everything, 'down'), 'the deployment');
+    };
+    await record({});
+    expect((await record({})).downSince).toBeNull();
+    await record({ readyReplicas: 1, node: 'node-2' });
+    expect((await record({ health: 'Degraded' })).downSince).not.toBeNull();
+    await db.rows(`UPDATE deployments SET down_since = 'epoch' WHERE identifier = 'down'`);
+    expect(await record({ healthReason: 'VolumeUnreachable', healthMessage: 'M' })).toMatchObject({
+      downSince: new Date(0),
+      healthMessage: 'M. A pod last ran on node node-2',
+    });
+    expect((await record({ replicas: 0 })).downSince).toBeNull();
+    expect((await record({})).downSince).not.toBeNull();
+    expect((await record({ readyReplicas: 1 })).downSince).toBeNull();
   });
 
   it('keeps the health timestamp until the health changes or the name is reused', async () => {

@@ -91,6 +91,7 @@ function toInputRow(observed: ObservedDeployment) {
     running: observed.running,
     pod_hash: observed.podHash,
     exit_code: observed.exitCode,
+    last_node: observed.node,
     settled: observed.isSettled,
     recheck_in_ms: observed.recheckInMs,
     crashed: isCrash(observed.healthReason),
@@ -107,7 +108,7 @@ WITH input AS MATERIALIZED (
     ready_replicas integer, updated_replicas integer, available_replicas integer, paused boolean,
     health text, health_reason text, health_message text, conditions jsonb, labels jsonb,
     outside_changes jsonb, running jsonb, pod_hash text, settled boolean, recheck_in_ms float8,
-    crashed boolean, exit_code integer, created_at timestamptz)
+    crashed boolean, exit_code integer, last_node text, created_at timestamptz)
   ${limitItems(rows.length)}
 ), written AS (
   INSERT INTO deployments AS d (${listReadingColumns()}, ${holderColumns})
@@ -117,7 +118,8 @@ WITH input AS MATERIALIZED (
            now() + i.recheck_in_ms * interval '1 millisecond',
            coalesce((SELECT o.recheck_at FROM deployments o
                       WHERE o.identifier = i.identifier AND o.resource_version = i.resource_version),
-                    now() + ${firstRecheckSeconds} * interval '1 second')) END
+                    now() + ${firstRecheckSeconds} * interval '1 second')) END,
+         i.last_node
     FROM input i
     JOIN LATERAL (
       SELECT x.user_id, x.first_revision FROM identifiers x

@@ -1,6 +1,7 @@
 /** Converts rows of deployments to records. */
 
 import {
+  addLastNode,
   type CronJobEntry,
   type CronJobStatus,
   Health,
@@ -64,6 +65,7 @@ export const deploymentColumns = sql`
   d.health, d.health_reason AS "healthReason", d.health_message AS "healthMessage",
   d.health_version::text AS "healthVersion", d.conditions, d.labels, d.drift, d.scaled_at AS "scaledAt",
   d.outside_changes AS "outsideChanges", d.created_at AS "createdAt", d.synced_at AS "syncedAt",
+  d.down_since AS "downSince", d.last_node AS "lastNode",
   d.health_since AS "healthSince", ${deploymentsUnreadSince} AS "unreadSince",
   ${selectLive(sql`created_by`)} AS "changedBy", ${selectLive(sql`created_at`)} AS "changedAt",
   CASE WHEN newest.status = 'FAILURE' THEN newest.revision::int END AS "failedRevision",
@@ -77,7 +79,7 @@ export const shownHealth = sql`
        ELSE d.health END`;
 
 export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
-  const { ingress, jobs, cronJobResults, ...row } = selected;
+  const { ingress, jobs, cronJobResults, lastNode, ...row } = selected;
   const results: readonly CronJobStatus[] = fromJson(cronJobResults ?? []);
   return {
     ...row,
@@ -89,6 +91,7 @@ export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
       (job) => results.find(({ name }) => name === job.name) ?? toInitialStatus(job),
     ),
     health: oneOf(Health, row.health),
+    healthMessage: addLastNode(row.healthReason, row.healthMessage, lastNode),
     conditions: fromJson(row.conditions),
     drift: fromJson(row.drift),
     labels: fromJson(row.labels),

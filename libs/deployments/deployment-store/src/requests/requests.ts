@@ -99,6 +99,8 @@ export type DeploymentRecord = {
   readonly paused: boolean;
   /** When a change of `replicas` was last observed. */
   readonly scaledAt: Date;
+  /** Since when it has no ready pod, although it should. Null during its first rollout. */
+  readonly downSince: Date | null;
   /** Problems of its other objects, as they were last checked. */
   readonly drift: readonly Drift[];
   /** Of the Deployment and its pods. Users see the result of `getShownHealth`. */

@@ -138,6 +138,10 @@ CREATE TABLE deployments (
   exit_code            integer,
   cron_job_results     jsonb,
   drift                jsonb          NOT NULL DEFAULT '[]',
+  -- Since when it has no ready pod, although it should. NULL during its first rollout.
+  down_since           timestamptz(3),
+  -- The node that one of its pods last ran on. It outlives the pod, and tells where a local volume is.
+  last_node            text,
   scaled_at            timestamptz(3) NOT NULL DEFAULT now()
 ) WITH (fillfactor = 80);
 CREATE INDEX deployments_shown_idx ON deployments (user_id, identifier) WHERE NOT tombstone;
