@@ -42,6 +42,7 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { createBulkhead, slowAfterMs } from './bulkhead.ts';
 import type { WorkerSettings } from './config.ts';
 import { requestMissedChecks, startDatabaseConsumer } from './databases/consumer.ts';
+import { requestInstanceChecks } from './databases/instances.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
 import { createWorkerMetrics } from './metrics.ts';
 import { runRecoveryLoop } from './recovery/check-loop.ts';
@@ -171,6 +172,9 @@ export function startWorker(givenDeps: WorkerDeps): void {
     readDeployments(kube, observed, getReadingValidMs(settings), signal),
   );
   runEvery('status sync', { intervalMs }, (signal) => requestMissedChecks(databaseDeps, signal));
+  runEvery('database pods', { intervalMs }, (signal) =>
+    requestInstanceChecks({ ...databaseDeps, signal }),
+  );
   runEvery('drift', { intervalMs }, (signal) => checkDrift({ ...settings, ...sync, signal }));
   const teams = runTeamSyncLoop(deps, lifetime.signal);
   lifetime.onStop('teams', () => teams);

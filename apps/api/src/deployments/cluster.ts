@@ -95,7 +95,7 @@ export async function readPods(
     const owners = pod.metadata.ownerReferences ?? [];
     const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
     const revision = set === undefined ? null : getPodRevision(set, record.requestId);
-    return presentPod(pod, container, revision);
+    return presentPod(pod, pods, container, revision);
   });
 }
 

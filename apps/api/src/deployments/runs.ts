@@ -70,11 +70,12 @@ export async function requireRun(context: RunContext, name: string) {
 }
 
 /** Omits the command, which may contain a password. */
-export function presentRun({ job: { metadata }, result }: Omit<ObservedJob, 'pod'>) {
+export function presentRun({ job: { metadata }, pod, result }: ObservedJob) {
   const { name = '', creationTimestamp: createdAt = '', labels = {}, annotations = {} } = metadata;
   const { [jobLabelNames.type]: type, [jobLabelNames.job]: job = null } = labels;
   const { terminationMessage: _message, ...shown } = result;
-  return { name, type, job, startedBy: annotations[startedByName] ?? null, createdAt, ...shown };
+  const [startedBy, node] = [annotations[startedByName] ?? null, pod?.spec?.nodeName ?? null];
+  return { name, type, job, startedBy, node, createdAt, ...shown };
 }
 
 /** @param key the X-Request-ID. It names the Job, so a retry finds that of the first attempt */
@@ -101,7 +102,10 @@ export async function startRun(context: RunContext, key: string, body: RunBody) 
       return true;
     });
     const job = await fromCluster(kube.create(jobs, object, options));
-    return { run: presentRun({ job, result: readJobResult(job, [], 0) }), isNew: true };
+    return {
+      run: presentRun({ job, pod: undefined, result: readJobResult(job, [], 0) }),
+      isNew: true,
+    };
   } catch (error) {
     // A concurrent retry may have created it.
     const [raced] = await readRuns(context, name);

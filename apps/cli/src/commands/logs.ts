@@ -18,6 +18,8 @@ export type LogsOptions = {
   readonly since?: number;
 };
 
+type Source = { pods: readonly string[]; podCount: number; notice?: string | undefined };
+
 function toLogQuery(options: LogsOptions) {
   const { previous, allPods, timestamps, pod, run, container, tail: tailLines, since } = options;
   const sinceSeconds = since === undefined ? undefined : Math.ceil(since / 1_000);
@@ -32,6 +34,7 @@ export async function readLog({ api }: Session, { kind, name }: Owner, options: 
   return {
     pods: response.headers.get('x-pod')?.split(',') ?? [],
     podCount: Number(response.headers.get('x-pod-count')),
+    notice: response.headers.get('x-notice') ?? undefined,
     container: response.headers.get('x-container'),
     lines: data === '' ? [] : data.replace(/\n$/, '').split('\n'),
   };
@@ -40,7 +43,8 @@ export async function readLog({ api }: Session, { kind, name }: Owner, options: 
 export async function logs(session: Session, text: string, options: LogsOptions) {
   const { api, io, out } = session;
   const owner = await resolveOwner(session, text);
-  const reportPods = ({ pods, podCount }: { pods: readonly string[]; podCount: number }) => {
+  const reportPods = ({ pods, podCount, notice }: Source) => {
+    if (notice !== undefined) out.note(notice);
     if (pods.length >= podCount || options.pod !== undefined) return;
     const hint = options.allPods ? '' : ' Use --all-pods to see the rest.';
     out.note(`Showing ${pods.length} of ${podCount} pods: ${pods.join(', ')}.${hint}`);

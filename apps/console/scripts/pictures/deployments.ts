@@ -167,6 +167,7 @@ export const runs = Array.from({ length: 8 }, (_, day): Schemas['Run'] => ({
   active: false,
   reason: null,
   startedBy: null,
+  node: 'node-1',
   ...(day === 3
     ? { state: 'failed', exitCode: 3, message: 'exited with code 3' }
     : { state: 'succeeded', exitCode: 0, message: null }),

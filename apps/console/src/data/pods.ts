@@ -16,6 +16,7 @@ export function getPodState({ deletedAt, ready, reason, restarts }: Pod): {
   if (deletedAt !== null) return { tone: 'quiet', word: 'terminating' };
   if (ready) return { tone: 'healthy', word: 'ready' };
   if (reason === 'CrashLoopBackOff') return { tone: 'critical', word: 'crashing' };
+  if (reason === 'NodeNotResponding') return { tone: 'critical', word: 'unreachable' };
   if (reason === null) return { tone: restarts > 0 ? 'warning' : 'progress', word: 'not ready' };
   if (/ContainerCreating|PodInitializing/.test(reason))
     return { tone: 'progress', word: 'starting' };

@@ -55,6 +55,7 @@ function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
     { title: 'Status', widthRem: 12, phone: 'state', cell: renderPodStatus },
     { title: 'Revision', widthRem: 4.5, phone: 'hidden', cell: (it) => it.revision },
     { title: 'Restarts', widthRem: 4.5, phone: 'hidden', cell: (it) => it.restarts },
+    { title: 'Node', widthRem: 10, phone: 'hidden', cell: (it) => it.node },
     { title: 'Age', widthRem: 5, phone: 'hidden', cell: (it) => <Age at={it.createdAt} /> },
   ];
   return columns.filter(({ title }) => kind === 'deployment' || title !== 'Revision');

@@ -66,9 +66,10 @@ export function NextRun({ of, prefix = '' }: { readonly of: Job; readonly prefix
   );
 }
 
-function describeRun({ type, job, startedBy }: Run): string {
-  if (type === 'release') return 'Release command';
-  return `${job === null ? 'Command' : `Job ${job}`}${startedBy === null ? '' : `, by ${startedBy}`}`;
+function describeRun({ type, job, startedBy, node }: Run): string {
+  const where = node === null ? '' : `, on ${node}`;
+  if (type === 'release') return `Release command${where}`;
+  return `${job === null ? 'Command' : `Job ${job}`}${startedBy === null ? '' : `, by ${startedBy}`}${where}`;
 }
 
 function formatRunTime({ startedAt, finishedAt }: Run) {

@@ -134,7 +134,8 @@ export class LogFollower {
       if (signal.aborted) return;
       if (event.kind === 'line') this.#takeLine(event.text);
       else if (event.kind === 'ready') {
-        const { pods, podCount, containers } = event;
+        const { pods, podCount, containers, notice } = event;
+        if (notice !== undefined && this.source === null) this.#note(notice);
         if (this.source && !options.allPods && pods[0] !== this.source.pods[0])
           this.#note(`The pod is gone. Continuing with ${pods[0]}.`);
         this.source = { pods, podCount, container: containers[0] };

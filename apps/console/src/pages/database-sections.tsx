@@ -42,7 +42,7 @@ export function Instances({ of: { name, spec } }: Pick<CardProps, 'of'>) {
                   <div>
                     {pod.name} {pod.isPrimary && <StateBadge of="primary" tone="progress" />}
                     <Text c="dimmed" fz={13}>
-                      {text}
+                      {pod.node === null ? text : `${text}, on ${pod.node}`}
                     </Text>
                   </div>
                 </Group>

@@ -31,6 +31,7 @@ import type { OwnerDeps } from './adoption.ts';
 import { applyStep, deleteResource, type StepOutcome } from './apply.ts';
 import { addDefaultSchedule } from './backups.ts';
 import { chooseOperator } from './choose-operator.ts';
+import { addInstances } from './instances.ts';
 import { catchUpIfNewer, markResource } from './marks.ts';
 import {
   findResource,
@@ -91,6 +92,7 @@ export async function advanceDatabase(
   attempting?.(lease.database.namespace);
   const update = await takeStep(deps, lease)
     .then((taken) => explainAbsence(deps, lease, taken))
+    .then((taken) => addInstances(deps, lease.database, taken))
     .catch((error) => handleError(deps, lease, error));
   const released = await deps.store.recordAndRelease(lease, update);
   logProgress(deps.log, lease, update);

@@ -9,6 +9,7 @@ import { eventually, testNats, testPostgres } from '@windlass/testkit';
 import { afterEach, expect, it } from 'vitest';
 import { leaseMs } from './advance-database.ts';
 import { type ConsumerDeps, requestMissedChecks, startDatabaseConsumer } from './consumer.ts';
+import { requestInstanceChecks } from './instances.ts';
 
 const stops: (() => unknown)[] = [];
 afterEach(async () => {
@@ -85,6 +86,9 @@ async function setUp(operator: Operator, methods: object, { isCreated = true } =
     wake: () => queue.wake(key),
     sweep: async () => queue.wakeMissing(await store.findDue()),
     sync: () => requestMissedChecks(consumerDeps, new AbortController().signal),
+    syncPods: () =>
+      requestInstanceChecks({ ...consumerDeps, signal: new AbortController().signal }),
+    read: () => store.getDatabase({ userId: 'alice' }, 'orders'),
     outcomes,
     readings,
   };
@@ -159,6 +163,33 @@ it('notices a missed change while the API service of another operator is down', 
   await sweep();
   await eventually(() => expect(checks).toBeGreaterThan(0));
   expect(new Set(readings)).toEqual(new Set(['cloudnative-pg']));
+});
+
+it("notices a lost primary and its return, although the operator's status never changes", async () => {
+  let ready = 'False';
+  const labels = { 'cnpg.io/cluster': resourceName, 'cnpg.io/instanceRole': 'primary' };
+  const { syncPods, sweep, read } = await setUp('cloudnative-pg', {
+    serves: async () => true,
+    get: async () => ({
+      metadata: { name: resourceName, resourceVersion: '7' },
+      status: { phase: 'Cluster in healthy state', readyInstances: 1 },
+    }),
+    listAll: async () => {
+      const conditions = [
+        { type: 'Ready', status: ready },
+        { type: 'ContainersReady', status: 'True' },
+      ];
+      return { items: [{ metadata: { labels }, status: { conditions } }] };
+    },
+  });
+  const expectHealth = (expected: object) =>
+    eventually(async () => {
+      await syncPods().then(sweep);
+      expect(await read()).toMatchObject(expected);
+    });
+  await expectHealth({ health: 'unhealthy', healthReason: 'NodeNotResponding' });
+  ready = 'True';
+  await expectHealth({ health: 'healthy' });
 });
 
 it('creates a database after an outage of the cluster that was longer than its deadline', async () => {

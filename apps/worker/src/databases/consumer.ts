@@ -16,6 +16,7 @@ import { createBulkhead, slowAfterMs } from '../bulkhead.ts';
 import type { WorkerSettings } from '../config.ts';
 import { getReadingValidMs } from '../sync/cluster-reading.ts';
 import { advanceDatabase } from './advance-database.ts';
+import { syncPageMax } from './instances.ts';
 
 export type ConsumerDeps = {
   readonly settings: Pick<
@@ -32,9 +33,6 @@ export type ConsumerDeps = {
   readonly log: Log;
   readonly wakeActivity: (name: string) => void;
 };
-
-/** Rows per query of the status sync. */
-const syncPageMax = 1_000;
 
 /** The caller stops this consumer, together with the worker's other consumers. */
 export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {

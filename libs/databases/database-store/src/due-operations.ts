@@ -47,6 +47,7 @@ export async function listKnownResources(
       engine: true,
       operator: true,
       resourceVersion: true,
+      health: true,
     },
     orderBy: { id: 'asc' },
     take: limit,

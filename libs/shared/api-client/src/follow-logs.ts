@@ -22,6 +22,8 @@ export type LogEvent =
       readonly pods: readonly string[];
       readonly containers: readonly string[];
       readonly podCount: number;
+      /** For users: which pods were skipped, because their node is not responding. */
+      readonly notice?: string | undefined;
     }
   /** Without a line break. With `allPods`, it is prefixed with the pod name. */
   | { readonly kind: 'line'; readonly text: string }
@@ -51,7 +53,14 @@ export async function* followLogs(
   try {
     const pods = headers.get('x-pod')?.split(',') ?? [];
     const containers = headers.get('x-container')?.split(',') ?? [];
-    yield { kind: 'ready', pods, containers, podCount: Number(headers.get('x-pod-count')) };
+    const podCount = Number(headers.get('x-pod-count'));
+    yield {
+      kind: 'ready',
+      pods,
+      containers,
+      podCount,
+      notice: headers.get('x-notice') ?? undefined,
+    };
     for await (const sent of stream.events()) {
       const event = toLogEvent(sent);
       if (event !== null) yield event;

@@ -13,10 +13,13 @@ export type LogChoice = {
   /** Default: a failing container, otherwise the main one. */
   readonly container?: string;
   readonly previous?: boolean;
+  /** The nodes that don't respond. Their pods come last, and aren't read. */
+  readonly lostNodes?: ReadonlySet<string | undefined>;
 };
 
 export type LogTarget = {
   readonly pod: string;
+  readonly node?: string | undefined;
   readonly container: string;
   /** What to request from the kubelet. */
   readonly previous: boolean;
@@ -36,12 +39,20 @@ export function chooseLogs(
   mainContainer?: string,
 ): readonly LogTarget[] {
   const previous = choice.previous === true;
+  const isLost = ({ spec }: Pod) => Number(choice.lostNodes?.has(spec?.nodeName) === true);
   return pods
     .filter(({ metadata }) => choice.pod === undefined || metadata.name === choice.pod)
-    .toSorted((left, right) => rankPod(left, previous) - rankPod(right, previous))
+    .toSorted(
+      (left, right) =>
+        isLost(left) - isLost(right) || rankPod(left, previous) - rankPod(right, previous),
+    )
     .flatMap((pod) => {
       const container = chooseContainer(pod, choice, mainContainer);
-      return container === undefined ? [] : [toTarget(pod, container, previous)];
+      if (container === undefined) return [];
+      const target = { ...toTarget(pod, container, previous), node: pod.spec?.nodeName };
+      if (!isLost(pod)) return [target];
+      const detail = `The log of pod ${target.pod} can't be read, because its node ${target.node} is not responding.`;
+      return [{ ...target, absence: new WindlassError('conflict', detail) }];
     })
     .slice(0, choice.allPods === true ? allPodsMax : 1);
 }

@@ -1,4 +1,5 @@
 /** The query, responses and handler that the log endpoints of deployments and databases share. */
+import { isOnLostNode } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import type { KubeClient, Pod } from '@windlass/kube';
 import type { FastifyReply } from 'fastify';
@@ -7,7 +8,7 @@ import { integer, label, subdomain } from '../http/schemas/primitives.ts';
 import { eventStreamContent, problemResponses, responseHeader } from '../http/schemas/responses.ts';
 import { allPodsMax, chooseLogs } from './choose-logs.ts';
 import type { Follow, LogStreams } from './log-streams.ts';
-import { readLogs } from './logs.ts';
+import { isNodeFailure, readLogs } from './logs.ts';
 
 /** About the 10 MiB that a kubelet keeps. Only `follow` returns that much, because it streams. */
 const tailLinesMax = 100_000;
@@ -18,7 +19,9 @@ export function logQuery(tailLinesDefault?: number) {
   return Type.Object(
     {
       pod: Type.Optional(
-        subdomain('Name of the pod. Default: an unhealthy pod, otherwise the newest.'),
+        subdomain(
+          'Name of the pod. Default: an unhealthy pod, otherwise the newest, on a node that responds.',
+        ),
       ),
       allPods: flag(
         `Reads up to ${allPodsMax} pods, unhealthy ones first. Each line is prefixed with the pod name and a space.`,
@@ -57,6 +60,7 @@ export const logResponses = {
       'X-Pod': responseHeader('The pods that were read, separated by commas.'),
       'X-Container': responseHeader('The container that was read in each of them.'),
       'X-Pod-Count': responseHeader('The total number of pods, whether read or not.'),
+      'X-Notice': responseHeader('Only if a node is not responding: which pods were skipped.'),
     },
     content: {
       'text/plain': { schema: { type: 'string' } },
@@ -102,15 +106,34 @@ export async function sendLogs(
       fields: [{ field: 'query.sinceTime', message: 'cannot be combined with sinceSeconds' }],
     });
   }
-  const targets = chooseLogs(pods, query, mainContainer);
+  const lost = pods.filter((each) => isOnLostNode(each, Date.now()));
+  const lostNodes = new Set(lost.map(({ spec }) => spec?.nodeName));
+  const choose = () => chooseLogs(pods, { ...query, lostNodes }, mainContainer);
+  let targets = choose();
   if (targets.length === 0) {
     throw new WindlassError('not-found', 'The pod or container was not found.');
   }
-  const read = { kube, namespace, targets, options, prefixWithPod: allPods };
-  const { caller } = reply.request;
-  const body = follow
-    ? await streams.open({ caller, read, isVisible, signal: whenClosed(reply) })
-    : await readLogs(read);
+  const open = async () => {
+    const read = { kube, namespace, targets, options, prefixWithPod: allPods };
+    const { caller } = reply.request;
+    if (!follow) return readLogs(read);
+    return streams.open({ caller, read, isVisible, signal: whenClosed(reply) });
+  };
+  // Kubernetes needs about a minute to notice a lost node, and only marks pods that were ready.
+  const body = await open().catch((error: unknown) => {
+    if (!(error instanceof WindlassError && isNodeFailure(error.cause)) || allPods) throw error;
+    lostNodes.add(targets[0]?.node);
+    targets = choose();
+    if (targets[0]?.absence) throw error;
+    return open();
+  });
+  const skipped = pods.filter(({ spec }) => pod === undefined && lostNodes.has(spec?.nodeName));
+  const [first] = skipped;
+  if (first !== undefined) {
+    const more = skipped.length === 1 ? '' : ` (and ${skipped.length - 1} more)`;
+    const notice = `Skipped pod ${first.metadata.name}${more}, because its node ${first.spec?.nodeName} is not responding.`;
+    reply.header('x-notice', notice);
+  }
   // Otherwise, buffering proxies would delay the lines.
   if (follow) reply.header('x-accel-buffering', 'no');
   return reply

@@ -2,14 +2,17 @@ import { once } from 'node:events';
 import type { PassThrough } from 'node:stream';
 import { type KubeClient, KubeError, type Pod } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
+import type { FastifyReply } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { testCaller } from '../../testing/teams.ts';
 import { chooseLogs, type LogChoice } from './choose-logs.ts';
+import { sendLogs } from './log-endpoint.ts';
 import {
   accessCheckMs,
   createLogStreams,
   type Follow,
   followMaxMs,
+  type LogStreams,
   logStreamLimits,
 } from './log-streams.ts';
 import { type LogRead, lineLengthMax, readLogs } from './logs.ts';
@@ -42,7 +45,7 @@ const pod: Pod = {
 };
 
 it('shows the init container that a pod waits for', () => {
-  expect(presentPod(pod)).toMatchObject({
+  expect(presentPod(pod, [])).toMatchObject({
     reason: 'CrashLoopBackOff',
     restarts: 3,
     containers: [{ name: 'migrate' }, { name: 'web' }],
@@ -121,11 +124,13 @@ const noKubelet = new KubeError({
   reason: '',
   message: 'no route',
 });
-const unavailable = (name: string) => `The log of pod ${name} is not available: no route`;
+const unavailable = (name: string) =>
+  `The log of pod ${name} on node n1 is not available: no route`;
 
 function createLogRead(names: readonly string[], kube: Partial<KubeClient>): LogRead {
   const targets = names.map((name) => ({
     pod: name,
+    node: 'n1',
     container: 'web',
     previous: false,
     absence: null,
@@ -143,6 +148,58 @@ it('names the pod in each line, and only fails if all pods do', async () => {
   );
   await expect(readLogs(createLogRead(['lost'], kube))).rejects.toMatchObject({
     code: 'unavailable',
+  });
+});
+
+describe('with a lost node', () => {
+  const onNode = (name: string, nodeName: string, conditions: readonly object[]) =>
+    ({
+      metadata: { name },
+      spec: { nodeName, containers: [{ name: 'web' }] },
+      status: { conditions, containerStatuses: [{ name: 'web', state: { running: {} } }] },
+    }) as unknown as Pod;
+  const unready = { type: 'Ready', status: 'False' };
+  const marked = onNode('marked', 'n1', [unready, { type: 'ContainersReady', status: 'True' }]);
+  const unmarked = onNode('unmarked', 'n1', [unready]);
+  const fine = onNode('fine', 'n2', [{ type: 'Ready', status: 'True' }]);
+
+  /** The pods that were requested from the cluster, the notice, and the log. */
+  async function send(pods: readonly Pod[], query = {}) {
+    const seen: unknown[] = [];
+    const timeout = { operation: 'logs', status: 0, reason: 'DeadlineExceeded', message: 'slow' };
+    const podLogs: KubeClient['podLogs'] = async ({ name }) => {
+      seen.push(name);
+      return name === 'fine' ? 'text' : Promise.reject(new KubeError(timeout));
+    };
+    const reply = {
+      request: {},
+      header: (name: string, value: string) => {
+        if (name === 'x-notice') seen.push(value);
+        return reply;
+      },
+      type: () => reply,
+      send: (body: string) => void seen.push(body),
+    };
+    const source = { kube: { podLogs } as KubeClient, namespace: 'shop', pods };
+    await sendLogs({} as LogStreams, reply as unknown as FastifyReply, query, {
+      ...source,
+      isVisible: async () => true,
+    });
+    return seen;
+  }
+
+  it('skips all its pods without trying them', async () => {
+    const notice = 'Skipped pod unmarked (and 1 more), because its node n1 is not responding.';
+    expect(await send([unmarked, marked, fine])).toEqual(['fine', notice, 'text']);
+    await expect(send([marked, fine], { pod: 'marked' })).rejects.toThrow(
+      "The log of pod marked can't be read, because its node n1 is not responding.",
+    );
+  });
+
+  it("tries another node if Kubernetes hasn't marked it", async () => {
+    const notice = 'Skipped pod unmarked, because its node n1 is not responding.';
+    expect(await send([unmarked, fine])).toEqual(['unmarked', 'fine', notice, 'text']);
+    await expect(send([unmarked])).rejects.toThrow('pod unmarked on node n1 is not available');
   });
 });
 

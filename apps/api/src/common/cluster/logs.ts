@@ -77,14 +77,18 @@ export async function followLog(
 }
 
 /** The error for the client. Errors of other types are bugs, and are thrown. */
-export function logFailure({ pod }: LogTarget, error: unknown): WindlassError {
+export function logFailure({ pod, node }: LogTarget, error: unknown): WindlassError {
   if (error instanceof WindlassError) return error;
   const failure = clusterFailure(error);
   if (!(error instanceof KubeError && failure instanceof WindlassError)) throw error;
-  if (error.status < 500) return failure;
-  // The API server is available, but the kubelet isn't.
-  const message = `The log of pod ${pod} is not available: ${error.message}`;
+  if (!isNodeFailure(error)) return failure;
+  const message = `The log of pod ${pod} on node ${node} is not available: ${error.message}`;
   return new WindlassError('unavailable', message, { cause: error });
+}
+
+/** The API server has just listed the pod, so it is the kubelet that fails or doesn't respond. */
+export function isNodeFailure(error: unknown): boolean {
+  return error instanceof KubeError && (error.status >= 500 || error.reason === 'DeadlineExceeded');
 }
 
 function toLogOptions({ namespace, options }: LogRead, { pod, container, previous }: LogTarget) {

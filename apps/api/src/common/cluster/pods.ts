@@ -1,4 +1,5 @@
 /** Lists the pods of a deployment or database, with a short summary of each. */
+import { findNodeProblem } from '@windlass/diagnosis';
 import {
   type CallOptions,
   type ContainerStatus,
@@ -26,8 +27,16 @@ export async function listPods(
   );
 }
 
-/** @param container the one whose image is shown; default: the first */
-export function presentPod(pod: KubePod, container?: string, revision: number | null = null): Pod {
+/**
+ * @param others the pods of the same deployment or database
+ * @param container the one whose image is shown; default: the first
+ */
+export function presentPod(
+  pod: KubePod,
+  others: readonly KubePod[],
+  container?: string,
+  revision: number | null = null,
+): Pod {
   const { containers = [], initContainers } = pod.spec ?? {};
   const statuses = getActiveStatuses(pod);
   const failing = statuses.find((status) => getReason(status) !== null);
@@ -45,6 +54,8 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
     podIp: pod.status?.podIP ?? null,
     reason: pod.status?.reason ?? getReason(failing) ?? unscheduled?.reason ?? null,
     message: pod.status?.message ?? getMessage(failing) ?? unscheduled?.message ?? null,
+    // On a lost node, the status of the containers is out of date.
+    ...findNodeProblem(pod, Date.now(), others),
     containers: statuses.map((status) => ({
       name: status.name,
       ready: status.ready,

@@ -22,7 +22,9 @@ const podSchema = Type.Object(
     image: Type.String(),
     node: nullableText('The node that it runs on; null until it is scheduled.'),
     podIp: nullableText('The IP address; null until it has one.'),
-    reason: nullableText('Why the pod is not running, such as CrashLoopBackOff; null if it is.'),
+    reason: nullableText(
+      'Why the pod is not running, such as CrashLoopBackOff or NodeNotResponding; null if it is.',
+    ),
     message: nullableText('A human-readable description of the reason.'),
     containers: Type.Array(
       Type.Object({

@@ -6,6 +6,7 @@ import {
   type FinishedRequest,
   findForeignDriver,
   groupFinishedRequests,
+  isPrimary,
   planDatabase,
   planSchedule,
   toResourceKey,
@@ -13,7 +14,7 @@ import {
 import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { type KubeClient, type Pod, secrets, services } from '@windlass/kube';
+import { type KubeClient, secrets, services } from '@windlass/kube';
 import { auditRead } from '../../audit/audit-read.ts';
 import {
   clusterDeadlineMs,
@@ -49,12 +50,6 @@ function describeRead(description: string, schemaName: string) {
     ...problemResponses('not-found', 'conflict'),
   };
   return { params: databaseParams, response };
-}
-
-/** KubeDB calls the primary of Redis `master`. */
-function isPrimary({ metadata: { labels } }: Pod): boolean {
-  const role = labels?.['cnpg.io/instanceRole'] ?? labels?.['kubedb.com/role'];
-  return role === 'primary' || role === 'master';
 }
 
 /** Operators set this label on everything that belongs to a resource. */
@@ -146,7 +141,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
     handler: async (request, reply) => {
       const { database } = await requireRunning(deps, request.caller, request.params.id);
       const pods = await listDatabasePods(requireKube(deps.kube), database);
-      const items = pods.map((pod) => ({ ...presentPod(pod), isPrimary: isPrimary(pod) }));
+      const items = pods.map((pod) => ({ ...presentPod(pod, pods), isPrimary: isPrimary(pod) }));
       return reply.send({ items, nextCursor: null });
     },
   });

@@ -31,6 +31,7 @@ const runSchema = Type.Object(
     reason: nullableText('Why it failed or is pending, such as OOMKilled or Stopped.'),
     message: nullableText('The reason in words, such as "exited with code 3".'),
     startedBy: nullableText('The user who started it.'),
+    node: nullableText('The node of its pod; null if it has no pod, or that is not scheduled.'),
     createdAt: timestamp('When it was created.'),
     startedAt: nullableTimestamp('When the command started.'),
     finishedAt: nullableTimestamp('When it finished.'),

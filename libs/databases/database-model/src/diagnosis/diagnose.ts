@@ -18,6 +18,7 @@ import {
   type Finding,
   formatSince,
   formatTotals,
+  isNodeReason,
   type NextStep,
   namespaceDeletedState,
   problemThresholds,
@@ -157,7 +158,7 @@ export function summarizeOperation(
 
 function describeAvailability({ health, status, unreadSince }: Database): string | null {
   if (status !== 'present' || unreadSince !== null) return null;
-  if (health === 'degraded') return 'The database still accepts connections';
+  if (health === 'degraded') return 'Its primary is still ready';
   return health === 'healthy' ? 'The database is healthy' : null;
 }
 
@@ -195,7 +196,8 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
     causes: running === undefined ? [] : [describeRunning(running, nowMs)],
   };
   // An operation restarts the pods one by one. Its deadline detects if that takes too long.
-  const isExpected = running !== undefined && health !== 'unhealthy';
+  const hasLostNode = isNodeReason(database.healthReason);
+  const isExpected = running !== undefined && health !== 'unhealthy' && !hasLostNode;
   const isLongUnknown = health === 'unknown' && ageMs >= problemThresholds.pendingMs;
   const isDown = health === 'unhealthy' || health === 'missing';
   if (isExpected || !(isDown || isLongUnknown || health === 'degraded')) {
@@ -219,7 +221,7 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
   const next = [
     ...suggestEvents(database),
     ...(health === 'missing' ? recreate : [showLogs]),
-    runbook('database-unhealthy'),
+    runbook(hasLostNode ? 'node-lost' : 'database-unhealthy'),
   ];
   const correction = running?.type === 'resize' && {
     advice:

@@ -79,6 +79,7 @@ export const cloudNativePgDriver: Driver = {
   replicasProblem: () => null,
   toResource,
   read,
+  instances: { selector: 'cnpg.io/podRole=instance', nameLabel: 'cnpg.io/cluster' },
   offers,
   getMethod: (type) => {
     if (type === OperationType.Backup) return 'request';

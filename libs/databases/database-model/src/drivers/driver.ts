@@ -38,6 +38,8 @@ export type Driver = {
     recreatedAt?: Date,
   ) => Manifest;
   readonly read: (resource: ClusterObject) => Reading;
+  /** Selects the pods of all its databases. Their label `nameLabel` has the name of the resource. */
+  readonly instances: { readonly selector: string; readonly nameLabel: string };
   /** The versions that new databases may have. */
   readonly offers: (catalogue: readonly ClusterObject[]) => readonly Offer[];
 

@@ -23,6 +23,7 @@ export type {
   ScheduleWrite,
   SecretReference,
 } from './driver.ts';
+export { checkInstances, isPrimary, isServing } from './instances.ts';
 export { kubeStashKinds } from './kubestash.ts';
 export {
   canKeepData,

@@ -74,6 +74,10 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
     replicasProblem: (desired, current) => replicasProblem(engine, desired, current),
     toResource: (identity, spec) => toManifest(resource, identity, resourceSpec(engine, spec)),
     read: (object) => read(engine, object),
+    instances: {
+      selector: `app.kubernetes.io/name=${plural}.${resource.group}`,
+      nameLabel: 'app.kubernetes.io/instance',
+    },
     offers,
     getMethod,
     requests: {

@@ -3037,7 +3037,7 @@ export interface components {
             node: string | null;
             /** @description The IP address; null until it has one. */
             podIp: string | null;
-            /** @description Why the pod is not running, such as CrashLoopBackOff; null if it is. */
+            /** @description Why the pod is not running, such as CrashLoopBackOff or NodeNotResponding; null if it is. */
             reason: string | null;
             /** @description A human-readable description of the reason. */
             message: string | null;
@@ -4381,6 +4381,8 @@ export interface components {
             message: string | null;
             /** @description The user who started it. */
             startedBy: string | null;
+            /** @description The node of its pod; null if it has no pod, or that is not scheduled. */
+            node: string | null;
             /**
              * Format: date-time
              * @description When it was created.
@@ -7726,7 +7728,7 @@ export interface operations {
     getDeploymentLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest. */
+                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest, on a node that responds. */
                 pod?: string;
                 /** @description Reads up to 10 pods, unhealthy ones first. Each line is prefixed with the pod name and a space. */
                 allPods?: boolean;
@@ -7765,6 +7767,8 @@ export interface operations {
                     "X-Container"?: string;
                     /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
+                    /** @description Only if a node is not responding: which pods were skipped. */
+                    "X-Notice"?: string;
                     [name: string]: unknown;
                 };
                 content: {
@@ -11944,7 +11948,7 @@ export interface operations {
     getDatabaseLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest. */
+                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest, on a node that responds. */
                 pod?: string;
                 /** @description Reads up to 10 pods, unhealthy ones first. Each line is prefixed with the pod name and a space. */
                 allPods?: boolean;
@@ -11981,6 +11985,8 @@ export interface operations {
                     "X-Container"?: string;
                     /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
+                    /** @description Only if a node is not responding: which pods were skipped. */
+                    "X-Notice"?: string;
                     [name: string]: unknown;
                 };
                 content: {
