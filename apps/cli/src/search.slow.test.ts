@@ -8,6 +8,8 @@
  * 4. Nothing fails without a cause. Once it is gone, the last good file can be applied.
  * 5. A deployment isn't healthy for long while one of its objects is missing or changed.
  * 6. A revision that was reported as healthy is also healthy in the history.
+ * 7. A deployment that had ready pods, should have some, and has none for long is never without an issue.
+ * 8. A diagnosis names only causes that Windlass has seen.
  *
  * The short run has fixed seeds. SEARCH_MINUTES=30 searches with new ones, and shrinks a failure to
  * a few steps. SEARCH_SEED repeats a seed that it has printed.
@@ -18,6 +20,7 @@ import { required } from '@windlass/base';
 import {
   eventually,
   kubeRequester,
+  queryOnce,
   testKubernetes,
   testNats,
   testPostgres,
@@ -28,6 +31,7 @@ import { startPod } from './testing/pod.ts';
 import { type Admission, startWebhook } from './testing/search/admission.ts';
 import { apply, type Model, type Step, type World, windlass } from './testing/search/checks.ts';
 import { anyFields, type Fields } from './testing/search/files.ts';
+import { outageSteps } from './testing/search/nodes.ts';
 import { readComparable, toPath } from './testing/search/objects.ts';
 import { otherSteps, setQuota, templateSteps } from './testing/search/others.ts';
 import { applyFile, remove, userSteps, versionSteps } from './testing/search/users.ts';
@@ -38,10 +42,10 @@ const firstSeed = Number(process.env['SEARCH_SEED'] ?? (searchMs > 0 ? randomInt
 const seeds = [0, 1, 2, 3].map((offset) => firstSeed + offset);
 /** Damage makes the target of a rollback uncertain, so some searches leave it out (swarm testing). */
 const mixes = [
-  [...userSteps, ...versionSteps, ...templateSteps, ...otherSteps],
+  [...userSteps, ...versionSteps, ...templateSteps, ...otherSteps, ...outageSteps],
   [...userSteps, ...otherSteps],
   [...userSteps, ...versionSteps, ...versionSteps, ...templateSteps],
-  [...versionSteps, ...templateSteps],
+  [...versionSteps, ...templateSteps, ...outageSteps],
 ];
 const worlds: World[] = [];
 const cleanups = new AsyncDisposableStack();
@@ -67,8 +71,15 @@ beforeAll(async () => {
     STATUS_SYNC_INTERVAL: '1',
   });
   cleanups.defer(stop);
+  const skipMinutes: World['skipMinutes'] = ({ name, namespace }, minutes) =>
+    queryOnce(
+      database.url,
+      `UPDATE deployments SET health_since = health_since - interval '${minutes} minutes',
+                              down_since = down_since - interval '${minutes} minutes'
+        WHERE identifier = '${name}.${namespace}'`,
+    );
   for (const [namespace, admission] of admissions) {
-    const world = { kube, namespace, name: '', url, admission, source };
+    const world = { kube, namespace, name: '', url, admission, source, skipMinutes };
     await eventually(async () => (await windlass(world, 'secret set keys KEY', 'a')).code === 0);
     await windlass(world, 'secret set certificate tls.crt', 'a');
     worlds.push(world);

@@ -26,6 +26,8 @@ export type World = Target & {
   readonly url: string;
   readonly admission: Admission;
   readonly source: string;
+  /** Makes the deployment's health and outage older, so that no step has to wait that long. */
+  readonly skipMinutes: (world: World, minutes: number) => Promise<unknown>;
 };
 export type Step = fc.AsyncCommand<Model, World>;
 

@@ -5,6 +5,7 @@ import { bodySize, type Fact } from './files.ts';
 
 const groups = {
   deployments: 'apis/apps/v1',
+  pods: 'api/v1',
   services: 'api/v1',
   ingresses: 'apis/networking.k8s.io/v1',
   horizontalpodautoscalers: 'apis/autoscaling/v2',
