@@ -1,7 +1,6 @@
 /** Diagnoses, and the overview of all systems. Pure. Read next: diagnosis.ts, overview.ts. */
 export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
 export * from './diagnosis.ts';
-export * from './lost-node.ts';
 export * from './overview.ts';
 export { diagnoseRestore, diagnoseUnknownObjects, restoreShownMs } from './recovery.ts';
 export * from './tile.ts';

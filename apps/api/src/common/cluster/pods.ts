@@ -1,5 +1,5 @@
 /** Lists the pods of a deployment or database, with a short summary of each. */
-import { findNodeProblem } from '@windlass/diagnosis';
+
 import {
   type CallOptions,
   type ContainerStatus,
@@ -7,6 +7,7 @@ import {
   type Pod as KubePod,
   pods,
 } from '@windlass/kube';
+import { findNodeProblem } from '@windlass/lost-node';
 import { clusterDeadlineMs, fromCluster } from './connection.ts';
 import type { Pod } from './schemas.ts';
 

@@ -18,7 +18,6 @@ import {
   type Finding,
   formatSince,
   formatTotals,
-  isNodeReason,
   type NextStep,
   namespaceDeletedState,
   problemThresholds,
@@ -29,6 +28,7 @@ import {
   toDiagnosis,
   toTile,
 } from '@windlass/diagnosis';
+import { isNodeReason } from '@windlass/lost-node';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
 import {

@@ -2,14 +2,14 @@
  * Corrects the operator's health with the pods. An operator counts ready instances, whether or not
  * one is the primary. And its status stays as it was if it ran on a lost node itself.
  */
+import { problemThresholds } from '@windlass/diagnosis';
+import type { Pod } from '@windlass/kube-types';
 import {
   describeStuckPod,
   findNodeProblem,
   findPodCondition,
   isTerminated,
-  problemThresholds,
-} from '@windlass/diagnosis';
-import type { Pod } from '@windlass/kube-types';
+} from '@windlass/lost-node';
 import { DatabaseHealth, type Reading } from '../spec/types.ts';
 
 type State = Pick<Reading, 'health' | 'reason' | 'message'>;

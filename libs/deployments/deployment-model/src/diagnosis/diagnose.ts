@@ -9,13 +9,13 @@ import {
   type Finding,
   formatSince,
   formatTotals,
-  isNodeReason,
   runbook,
   showEvents,
   showLogs,
   toDiagnosis,
   toTile,
 } from '@windlass/diagnosis';
+import { isNodeReason } from '@windlass/lost-node';
 import { getShownHealth, ShownHealth } from '../health/index.ts';
 import { addDataWarning } from './data-warning.ts';
 import {

@@ -4,7 +4,8 @@
  */
 
 import { namespaceDeletedReason } from '@windlass/base';
-import { isNodeReason, problemThresholds } from '@windlass/diagnosis';
+import { problemThresholds } from '@windlass/diagnosis';
+import { isNodeReason } from '@windlass/lost-node';
 import { type Drift } from '../changes/index.ts';
 import type { Health } from '../health/index.ts';
 import type { CronJobStatus } from '../jobs/index.ts';

@@ -1,3 +1,4 @@
+import type { KubeEvent, Pod } from '@windlass/kube-types';
 import {
   describeLostUser,
   findNodeProblem,
@@ -5,8 +6,7 @@ import {
   isTerminated,
   listClaims,
   NodeReason,
-} from '@windlass/diagnosis';
-import type { KubeEvent, Pod } from '@windlass/kube-types';
+} from '@windlass/lost-node';
 import { findRecheckEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';

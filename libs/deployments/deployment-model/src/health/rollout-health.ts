@@ -26,14 +26,14 @@
  * applies it to rollouts. After a rollout, Windlass counts it from when Available became False.
  */
 import { formatCount } from '@windlass/base';
+import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import {
   describeStuckPod,
   findNodeProblem,
   isOnLostNode,
   isTerminated,
   NodeReason,
-} from '@windlass/diagnosis';
-import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
+} from '@windlass/lost-node';
 import { findNewestWarning } from './events.ts';
 import { findNewestPods, findOwnPods, getName, type NewestPods } from './newest-pods.ts';
 import { findEvictionLoop, findPodProblem, findRecheckMs } from './pod-problem.ts';

@@ -1,5 +1,5 @@
-import { NodeReason } from '@windlass/diagnosis';
 import type { Deployment, KubeEvent, Pod, ReplicaSet } from '@windlass/kube-types';
+import { NodeReason } from '@windlass/lost-node';
 
 /** The Kubernetes objects that determine the health. */
 export type RolloutInput = {

@@ -1,6 +1,7 @@
 /** The result of a Job. It ends with the main container, because injected sidecars may never exit. */
-import { findNodeProblem, isStuckTerminating, isTerminated } from '@windlass/diagnosis';
+
 import type { ContainerStateTerminated, Job, KubeEvent, Pod } from '@windlass/kube-types';
+import { findNodeProblem, isStuckTerminating, isTerminated } from '@windlass/lost-node';
 import { findNewestWarning } from '../health/events.ts';
 import { findPodProblem } from '../health/pod-problem.ts';
 import { getGracePeriodEndMs, type PodProblem } from '../health/problem.ts';

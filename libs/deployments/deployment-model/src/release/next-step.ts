@@ -7,8 +7,9 @@
  * `start` creates the Job suspended, and then records its UID, which needs the claim. Only that Job is
  * ever resumed. So if a paused worker creates a Job late, it never runs.
  */
-import { isStuckTerminating, isTerminated } from '@windlass/diagnosis';
+
 import type { Job, Pod } from '@windlass/kube-types';
+import { isStuckTerminating, isTerminated } from '@windlass/lost-node';
 import { type ObservedJob, readJobResult, toEndPatch, toStopPatch } from '../jobs/index.ts';
 import type { ReleaseCommandRecord } from './record.ts';
 
