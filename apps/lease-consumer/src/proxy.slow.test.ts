@@ -1,6 +1,6 @@
 /** A worker that gets its credentials from STS, in a network in which only a proxy can reach AWS. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type FaultProxy, startFaultProxy } from '@windlass/kinesis/testing/fault-proxy';
@@ -22,7 +22,7 @@ function formatCredentials(action: string, key: string, validMs: number): string
 
 /** Denies the stream's role once, then grants it until just after renewal is due, then for an hour. */
 function createSts(requests: Record<string, string>[]) {
-  return createServer(async (request, response) => {
+  const respond = async (request: IncomingMessage, response: ServerResponse) => {
     const form = Object.fromEntries(new URLSearchParams(await text(request)));
     const { Action = '' } = form;
     if (Action !== 'AssumeRole') return response.end(formatCredentials(Action, 'own', 3_600_000));
@@ -31,7 +31,8 @@ function createSts(requests: Record<string, string>[]) {
     if (count > 1) return response.end(formatCredentials(Action, `role-${count}`, validMs));
     const error = '<Error><Code>AccessDenied</Code><Message>not trusted</Message></Error>';
     return response.writeHead(403).end(`<ErrorResponse>${error}</ErrorResponse>`);
-  });
+  };
+  return createServer((request, response) => void respond(request, response));
 }
 
 function listKeys({ calls }: FaultProxy): readonly string[] {

@@ -130,7 +130,8 @@ it('reports an application that is down as critical, and names its node', async 
 it('names the pod that blocks a restart with Recreate, its node, and the way out', async () => {
   const pod = await findVictimPod(users, 'down');
   await windlass.succeed('restart', 'down', '--no-wait');
-  await explain('down', pod, victim, `kubectl delete pod ${pod}`, '--force');
+  const text = await explain('down', pod, victim, `kubectl delete pod ${pod}`, '--force');
+  expect(text).not.toMatch(/rolling out/i);
 });
 
 it('says which local volume keeps a new pod from starting, and where it is', async () => {

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import type { RequestOptions } from 'node:https';
 import { Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
+import { assert } from '@windlass/base';
 import { Agent, buildConnector, type Dispatcher, Pool, ProxyAgent } from 'undici';
 import {
   callSocketsMax,
@@ -47,6 +48,11 @@ export function createConnections(): Connections {
       void pool.close();
     }
   };
+  // ProxyAgent builds its own connectors, for the proxy and for the tunnels.
+  const factory = (origin: string | URL, given: Pool.Options) => {
+    assert(typeof given.connect === 'function', 'ProxyAgent passes a connector');
+    return new Pool(origin, { ...given, connect: sockets.track(given.connect) });
+  };
   const createPool = (name: PoolName): Dispatcher => {
     const { connect, proxyUrl } = route;
     const options = {
@@ -63,11 +69,6 @@ export function createConnections(): Connections {
       const direct = buildConnector({ ...connect, allowH2: false });
       return new Agent({ ...options, connect: sockets.track(direct) });
     }
-    // ProxyAgent builds its own connectors, for the proxy and for the tunnels.
-    const factory = (origin: string | URL, given: object) => {
-      const { connect: connector } = given as { readonly connect: buildConnector.connector };
-      return new Pool(origin, { ...given, connect: sockets.track(connector) });
-    };
     const routing = { uri: proxyUrl, proxyTls: tcp, requestTls: connect };
     return new ProxyAgent({ ...options, ...routing, factory, clientFactory: factory });
   };

@@ -64,12 +64,14 @@ it('keeps running, and exits on SIGTERM', options, async () => {
 it('tells a reader that comes back how many lines it has missed', options, async () => {
   const { child, dropped } = await startApp('pipe');
   let [next, missed] = [0, 0];
+  const misplaced: number[] = [];
   for await (const line of createInterface(required(child.stdout, 'the output'))) {
     const { lines, msg, n } = JSON.parse(line);
     if (msg === 'app_started') break;
     if (msg === 'log_lines_dropped') missed += lines;
-    else expect(n).toBe(missed + next++);
+    else if (n !== missed + next++) misplaced.push(n);
   }
+  expect(misplaced).toEqual([]);
   expect([missed, next]).toEqual([dropped, lineCount - dropped]);
   expect(dropped).toBeGreaterThan(0);
 });

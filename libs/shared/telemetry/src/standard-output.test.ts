@@ -76,7 +76,7 @@ describe('createLineOutput', () => {
   });
 
   it.each(['EPIPE', 'EIO', 'EBADF', 'ENOSPC'])('never throws or waits after %s', (code) => {
-    const write = vi.fn(() => failing(code));
+    const write = vi.fn<() => number>(() => failing(code));
     const output = createLineOutput(options, write);
     output.write('lost\n');
     output.drain(100);
@@ -99,10 +99,12 @@ describe('createLineOutput', () => {
     state.capacity = 1_000;
     output.flush();
     let [next, missed] = [0, 0];
+    const misplaced: string[] = [];
     for (const line of state.received.trimEnd().split('\n')) {
       if (line.startsWith('gap ')) missed += Number(line.slice(4));
-      else expect(line.replace(/x*\|$/, '|')).toBe(`line ${missed + next++} |`);
+      else if (line.replace(/x*\|$/, '|') !== `line ${missed + next++} |`) misplaced.push(line);
     }
+    expect(misplaced).toEqual([]);
     expect([missed, next]).toEqual([counted, 3_000 - counted]);
     expect(Math.min(missed, next)).toBeGreaterThan(100);
   });

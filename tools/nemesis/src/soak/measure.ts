@@ -15,8 +15,16 @@ const deadline = { deadlineMs: 60_000 };
 
 /** These have no retention: they are the history of each name, as docs/schema.md says. */
 const historyTables = [
-  ...['users', 'identifiers', 'deployment_requests', 'revisions', 'idempotency_keys'],
-  ...['deployments', 'dead_letters', 'audit_log', 'databases', 'database_operations'],
+  'users',
+  'identifiers',
+  'deployment_requests',
+  'revisions',
+  'idempotency_keys',
+  'deployments',
+  'dead_letters',
+  'audit_log',
+  'databases',
+  'database_operations',
   // The last 50 of each request are kept.
   'working_specs',
 ];
@@ -61,7 +69,9 @@ const resources = [
   ...['secrets', 'configmaps', 'services', 'persistentvolumeclaims'].map(
     (each) => `api/v1/${each}`,
   ),
-  ...['apis/apps/v1/deployments', 'apis/batch/v1/jobs', 'apis/batch/v1/cronjobs'],
+  'apis/apps/v1/deployments',
+  'apis/batch/v1/jobs',
+  'apis/batch/v1/cronjobs',
   ...['postgres', 'redis'].map((each) => `apis/ops.kubedb.com/v1alpha1/${each}opsrequests`),
 ];
 

@@ -73,4 +73,4 @@ async function report(): Promise<void> {
   renameSync(`${reportFile}.next`, reportFile);
 }
 
-process.on('SIGUSR2', report);
+process.on('SIGUSR2', () => void report());

@@ -22,8 +22,18 @@ const visitMsMax = 12_000;
 const cleanUpMs = 30_000;
 
 const listPages = (name: string) => [
-  ...['overview', 'deployments', 'databases', 'locks', 'locks/cluster', 'streams', 'audit', 'me'],
-  ...['events', `events?deployment=${name}`, `why/${name}`, `no-such-page/${name}`],
+  'overview',
+  'deployments',
+  'databases',
+  'locks',
+  'locks/cluster',
+  'streams',
+  'audit',
+  'me',
+  'events',
+  `events?deployment=${name}`,
+  `why/${name}`,
+  `no-such-page/${name}`,
   ...['pods', 'events', 'history', 'logs?follow=true'].map((each) => `deployments/${name}/${each}`),
 ];
 

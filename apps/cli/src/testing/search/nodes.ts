@@ -2,6 +2,7 @@
  * Outages. The cluster is shared with other tests, so no node is really lost: the steps do to the pods
  * what the node controller does, and a finalizer keeps them terminating, as a silent kubelet would.
  */
+// oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
 import { required } from '@windlass/base';
 import type { Deployment, Pod } from '@windlass/kube-types';
 import { eventually } from '@windlass/testkit';
