@@ -28,6 +28,8 @@ const seed = 42;
 /** With the apps' shortened intervals, two cores can't do much more. */
 const rates = { deployments: 1, databases: 0.2 };
 const roundMs = 40_000;
+/** Near the end, because on two cores, Kubernetes takes minutes to start while the clients work. */
+const faultAtMs = 35_000;
 /** Longer than a lease on a shard, and than the TTL of the lock clients. */
 const freezeMs = 12_000;
 /** A deletion can be rejected while earlier operations wait, so it is repeated after later rounds. */
@@ -85,8 +87,11 @@ async function runRound(soak: Soak, round: number) {
   });
   const [fault, inject] = required(faults[round % faults.length], 'a fault');
   await Promise.all(workloads.map(({ start }) => start()));
-  await Promise.all([sleep(roundMs), sleep(roundMs / 4).then(inject), freezeOne(fleet, random)]);
-  await Promise.all(workloads.map(({ stop }) => stop()));
+  await Promise.all([
+    sleep(roundMs).then(() => Promise.all(workloads.map(({ stop }) => stop()))),
+    sleep(faultAtMs).then(inject),
+    freezeOne(fleet, random),
+  ]);
   const counts = await Promise.all(
     counters.map(async ({ name, read }) => [name, await read()] as const),
   );

@@ -15,7 +15,7 @@ type VisitorsOptions = {
 };
 
 export const audience = 'windlass';
-const visitorsCount = 3;
+const visitorsCount = 2;
 const tokenSeconds = 8;
 /** Often longer than the token lasts. */
 const visitMsMax = 12_000;
