@@ -44,6 +44,7 @@ export async function createRecordsWorkload(
   const kinesis = connectKinesis({ ...standInAws, endpoint: servers.kinesisUrl });
   const output = recordStreamName('windlass', application, stream);
   const log = await openRecordLog(servers.natsUrl, output);
+  const ofEarlierRuns = await log.count();
   const stopping = new AbortController();
   let writing: ReturnType<typeof produce> | null = null;
   let written = 0;
@@ -66,7 +67,7 @@ export async function createRecordsWorkload(
     },
     progress: () => Promise.resolve(`written ${written}`),
     countFromNow: () => {
-      const before = written;
+      const before = ofEarlierRuns + written;
       return async () => Math.max(0, (await log.count()) - before);
     },
     check: async () => {

@@ -49,6 +49,8 @@ export async function runSoak(soak: Soak) {
     const { workloads, counts, fault } = await runRound(soak, round);
     recent = [...recent, workloads].slice(-clearedRounds);
     await Promise.all(recent.flat().map(({ clear }) => clear()));
+    // Not during a round: for a few seconds, the apps may reject tokens with the new key.
+    await soak.issuer.rotate();
     log(`round ${round}, ${fault}: ${counts.map((each) => each.join(' ')).join(', ')}`);
     for (const [subject, count] of counts) {
       idleRounds.set(subject, count > 0 ? 0 : (idleRounds.get(subject) ?? 0) + 1);
@@ -73,7 +75,6 @@ async function runRound(soak: Soak, round: number) {
   const { fleet, issuer, load, servers } = soak;
   const random = seededRandom(seed).child(`round ${round}`);
   const runId = `soak${round}`;
-  await issuer.rotate();
   // Long enough for a round with a slow restart.
   const exp = Math.ceil(Date.now() / 1_000) + 300;
   const token = await issuer.issue('nemesis', { sub: runId, exp });
