@@ -142,3 +142,19 @@ it('suggests a probe only in apply, and reports a certificate while it is missin
   await send('POST', '/secrets', secret);
   await eventually(async () => expect(await run('why door')).toMatch(/^0 (?!.*Secret door)/s));
 });
+
+it('reports a change that a quota has stopped halfway, until the next one succeeds', async () => {
+  const spec = { hard: { 'count/cronjobs.batch': '1' } };
+  await send('POST', '/resourcequotas', { metadata: { name: 'jobs' }, spec });
+  await apply([{ deployment: 'half' }]);
+  await eventually(async () => Boolean((await send('GET', '/resourcequotas/jobs')).status.used));
+  const jobs = ['a', 'b'].map((name) => ({ name, schedule: '0 4 29 2 *', args: [name] }));
+  const service = { ports: [{ port: 80 }] };
+  expect(await apply([{ deployment: 'half', service, jobs }])).toMatch(/^1 .*exceeded quota/s);
+  await eventually(
+    async () => expect(await run('why half')).toContain('after a part of it was applied'),
+    { deadlineMs: 90_000 },
+  );
+  expect(await apply([{ deployment: 'half' }])).toMatch(/^0 .*is healthy/s);
+  expect(await send('GET', '/services/half')).toMatchObject({ code: 404 });
+});

@@ -230,15 +230,16 @@ async function readAndPlan(
   };
   const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
-  const state =
+  const found =
     isFirstAttempt && operation === 'CREATE' && !dependentRows.some(({ field }) => spec[field])
       ? emptyState
       : await readDeploymentState(kube, change, { signal });
-  const stopped = await checkRecords(deps, claim, state, isFirstAttempt);
+  const stopped = await checkRecords(deps, claim, found, isFirstAttempt);
   if (stopped !== null) return stopped;
-  const shown = findUnexpectedRevision(change, state);
+  const shown = findUnexpectedRevision(change, found);
   const unexpectedSpec = shown === null ? null : await deps.findSpec(claim.identifier, shown);
-  const plan = planRevision(change, unexpectedSpec === null ? state : { ...state, unexpectedSpec });
+  const state = unexpectedSpec === null ? found : { ...found, unexpectedSpec };
+  const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
   const rejected =
@@ -284,7 +285,8 @@ async function send(
   }
   // Before the revision finishes, so that a waiting client sees what it has repaired, and what not.
   const mayHaveDrift =
-    applied && dependentRows.some(({ field }) => spec[field] ?? applied.spec[field]);
+    applied &&
+    dependentRows.some(({ field }) => spec[field] ?? applied.spec[field] ?? state.unexpectedSpec);
   const mayHaveWarnings =
     lasting.length > 0 ||
     (live && listReferences(spec, live)[0]) ||

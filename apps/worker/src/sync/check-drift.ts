@@ -6,6 +6,7 @@ import {
   type ClusterState,
   findAutoscalerProblem,
   findDrift,
+  findPartialChange,
   type Referenced,
   type Warning,
 } from '@windlass/deployment-model';
@@ -81,6 +82,7 @@ export async function saveDrift(
   const applied = { ...checked, identity: toIdentity(checked) };
   const drift = [
     ...findDrift(applied, objects),
+    ...findPartialChange(applied, objects),
     ...findAutoscalerProblem(applied, objects, Date.now(), ignoreMissingMetrics),
   ];
   const warnings = lasting.filter(

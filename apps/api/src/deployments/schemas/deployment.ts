@@ -68,6 +68,7 @@ const driftSchema = Type.Object({
     'ObjectDeleting',
     'ObjectReplaced',
     'ObjectChanged',
+    'PartlyApplied',
     'AutoscalerInactive',
   ]),
   kind: Type.String(),

@@ -34,6 +34,8 @@ async function settle(
   const isRefused = model.isDamaged && model.file?.hasClaim && isRefusal({ code, stdout, stderr });
   if (isRefused || (code !== 0 && model.hasQuota && stderr.includes('exceeded quota'))) {
     model.previous = null;
+    // A quota admits each of two new jobs in its dry run, so the change can fail halfway.
+    model.isDamaged ||= stderr.includes('cronjobs') && (file.jobs?.length ?? 0) > 1;
     return false;
   }
   // Only a whole file repairs everything. Other changes must say what is still wrong.

@@ -6,6 +6,7 @@ import {
   containerName,
   hasFiles,
   ownAnnotations,
+  readOwnership,
   toDeployment,
   toDeploymentSpec,
 } from '../spec/index.ts';
@@ -24,6 +25,7 @@ export type Drift = {
     | 'ObjectDeleting'
     | 'ObjectReplaced'
     | 'ObjectChanged'
+    | 'PartlyApplied'
     | 'AutoscalerInactive';
   readonly kind: string;
   readonly name: string;
@@ -102,6 +104,18 @@ function assess(
     `was changed outside of Windlass: ${formatNames(fields)}`,
     isCritical,
   );
+}
+
+/** A revision can fail between two writes, such as when a quota has room for one of its two jobs. */
+export function findPartialChange(
+  { identity, appliedRevision = identity.revision }: Applied & { appliedRevision?: number },
+  { deployment }: Objects,
+): readonly Drift[] {
+  const revision = deployment && readOwnership(deployment.metadata).revision;
+  if (!revision || revision <= appliedRevision || revision > identity.revision) return [];
+  const [kind, name] = ['Deployment', shortName(identity.identifier)] as const;
+  const message = `Revision ${revision} failed after a part of it was applied`;
+  return [{ reason: 'PartlyApplied', kind, name, message, isCritical: false }];
 }
 
 /** @param ignoresMetrics for a cluster that is known to have no metrics server */

@@ -4,7 +4,13 @@ export { podSelector } from './calls.ts';
 export { listClaimUsers } from './claim-users.ts';
 export { readCronJobEntries } from './cron-job-row.ts';
 export { dependentRows, isInput, pickDependentFields } from './dependents.ts';
-export { type Drift, findAutoscalerProblem, findDrift, needsRepair } from './drift.ts';
+export {
+  type Drift,
+  findAutoscalerProblem,
+  findDrift,
+  findPartialChange,
+  needsRepair,
+} from './drift.ts';
 export { formerTemplate } from './former-template.ts';
 export type {
   ClusterState,

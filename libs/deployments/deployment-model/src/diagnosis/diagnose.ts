@@ -151,6 +151,7 @@ function explainDrift({
         'differs from the spec',
         `${repair}. To keep the change, add it to the file first`,
       ],
+      PartlyApplied: ['is partly changed', `${repair}, once the cause of that failure is fixed`],
       AutoscalerInactive: [
         'is inactive',
         'Check that the cluster has a metrics server, and that every container has a CPU request',

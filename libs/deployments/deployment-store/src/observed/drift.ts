@@ -16,6 +16,7 @@ type Checked = Pick<ClaimedRevision, 'identifier' | 'request' | 'revision'>;
 export type DriftCandidate = Checked &
   Pick<ClaimedRevision, 'namespace' | 'userId' | 'adopted' | 'installation' | 'uid'> & {
     readonly spec: DeploymentSpec;
+    readonly appliedRevision: number;
     readonly drift: readonly Drift[];
     readonly warnings: readonly Warning[];
     readonly cronJobResults: readonly CronJobStatus[] | null;
@@ -26,11 +27,11 @@ const candidates = sql`
   deployments d
   JOIN identifiers x ON x.identifier = d.identifier AND x.request_id::text = d.request_id
   JOIN deployment_requests q ON q.id = x.request_id AND q.status <> 'CREATED'
-  JOIN LATERAL (SELECT spec FROM revisions r
+  JOIN LATERAL (SELECT spec, revision FROM revisions r
                  WHERE r.identifier = d.identifier AND r.request_id = q.id AND r.status = 'SUCCESS'
                  ORDER BY r.revision DESC
                  LIMIT 1) a
-    ON d.drift <> '[]' OR d.warnings <> '[]' OR d.cron_job_results IS NOT NULL
+    ON d.drift <> '[]' OR d.warnings <> '[]' OR d.cron_job_results IS NOT NULL OR q.status = 'FAILURE'
        OR a.spec ?| ${dependentRows.map(({ field }) => field)}
        OR a.spec::text ~ '(Ref|database|volumes|imagePullSecrets|serviceAccountName)":'
   WHERE NOT d.tombstone AND d.health NOT IN ('Missing', 'Deleting')`;
@@ -46,7 +47,7 @@ export function listDriftCandidates({ prisma }: Postgres, namespace: string) {
   return prisma.$queryRaw<DriftCandidate[]>`
     SELECT d.identifier, d.namespace, d.user_id AS "userId", d.request_id AS request, d.uid, d.drift,
            x.adopted, x.last_revision::int AS revision, a.spec, d.cron_job_results AS "cronJobResults",
-           d.warnings, (SELECT id FROM installation WHERE singleton) AS installation
+           d.warnings, a.revision::int AS "appliedRevision", (SELECT id FROM installation WHERE singleton) AS installation
       FROM ${candidates} AND d.namespace = ${namespace}`;
 }
 

@@ -2837,7 +2837,7 @@ export interface components {
                  * @description What is wrong.
                  * @enum {string}
                  */
-                reason: "ObjectMissing" | "ObjectDeleting" | "ObjectReplaced" | "ObjectChanged" | "AutoscalerInactive";
+                reason: "ObjectMissing" | "ObjectDeleting" | "ObjectReplaced" | "ObjectChanged" | "PartlyApplied" | "AutoscalerInactive";
                 kind: string;
                 name: string;
                 message: string;
