@@ -1,7 +1,7 @@
 /** The entry point: reads the settings, connects, and starts the API. Stops in reverse order. */
 import { loadSettings } from '@windlass/config';
 import { type AppContext, bootApp } from '@windlass/lifecycle';
-import { type Bus, connectNats, toNatsOptions } from '@windlass/nats';
+import { type Bus, connectAppToNats } from '@windlass/nats';
 import { startApi } from './app.ts';
 import { type ApiSettings, settings as definition } from './config.ts';
 import { connectApi } from './connect.ts';
@@ -18,18 +18,10 @@ async function start(context: AppContext<ApiSettings>): Promise<void> {
 }
 
 function createBusConnector(context: AppContext<ApiSettings>): () => Promise<Bus> {
-  const { app, settings, lifetime, log, metrics } = context;
   let bus: Bus | null = null;
-  lifetime.onStop('nats', async () => bus?.close());
+  context.lifetime.onStop('nats', async () => bus?.close());
   return async () => {
-    bus = await connectNats({
-      ...toNatsOptions(settings),
-      name: app,
-      log,
-      metrics,
-      connectDeadlineMs: natsConnectDeadlineMs,
-      signal: lifetime.signal,
-    });
+    bus = await connectAppToNats({ ...context, connectDeadlineMs: natsConnectDeadlineMs });
     return bus;
   };
 }

@@ -3,7 +3,7 @@ import { loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
 import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { connectNats, toNatsOptions } from '@windlass/nats';
+import { connectAppToNats } from '@windlass/nats';
 import { startLeaseConsumer } from './app.ts';
 import { settings as definition, type LeaseConsumerSettings } from './config.ts';
 
@@ -11,18 +11,12 @@ const settings = loadSettings(definition, { argv: process.argv.slice(2), env: pr
 await bootApp('lease-consumer', settings, start);
 
 async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> {
-  const { app, settings, lifetime, log, metrics } = context;
+  const { settings, lifetime, log, metrics } = context;
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
 
-  const bus = await connectNats({
-    ...toNatsOptions(settings),
-    name: app,
-    log,
-    metrics,
-    signal: lifetime.signal,
-  });
+  const bus = await connectAppToNats(context);
   lifetime.onStop('nats', bus.close);
   health.readiness('nats', bus.check);
 

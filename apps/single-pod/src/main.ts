@@ -12,7 +12,7 @@ import { startWorker } from '@windlass/app-worker';
 import { loadSettings } from '@windlass/config';
 import { createReconcilerStore } from '@windlass/database-store';
 import { type AppContext, bootApp, type Health, startComponent } from '@windlass/lifecycle';
-import { type Bus, connectNats, toNatsOptions } from '@windlass/nats';
+import { type Bus, connectAppToNats } from '@windlass/nats';
 import { settings as definition, type SinglePodSettings } from './config.ts';
 
 const argv = process.argv.slice(2);
@@ -69,18 +69,10 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
 
 /** One connection for all components. The API accepts requests before it is established. */
 function createBusConnector(context: AppContext<SinglePodSettings>): () => Promise<Bus> {
-  const { app, settings, lifetime, log, metrics } = context;
   let connecting: Promise<Bus> | null = null;
-  lifetime.onStop('nats', async () => (await connecting?.catch(() => null))?.close());
+  context.lifetime.onStop('nats', async () => (await connecting?.catch(() => null))?.close());
   return () => {
-    const options = {
-      ...toNatsOptions(settings),
-      name: app,
-      log,
-      metrics,
-      signal: lifetime.signal,
-    };
-    connecting ??= connectNats(options).catch((error: unknown) => {
+    connecting ??= connectAppToNats(context).catch((error: unknown) => {
       connecting = null;
       throw error;
     });

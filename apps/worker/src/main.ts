@@ -5,7 +5,7 @@ import { createDeploymentStores } from '@windlass/deployment-store';
 import { serveProbes } from '@windlass/http';
 import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
-import { connectNats, ensureStreams, toNatsOptions, workerStreams } from '@windlass/nats';
+import { connectAppToNats, ensureStreams, workerStreams } from '@windlass/nats';
 import {
   connectPostgres,
   createRecoveryStore,
@@ -19,7 +19,7 @@ const settings = loadSettings(definition, { argv: process.argv.slice(2), env: pr
 await bootApp('worker', settings, start);
 
 async function start(context: AppContext<WorkerSettings>): Promise<void> {
-  const { app, settings, lifetime, log, metrics } = context;
+  const { settings, lifetime, log, metrics } = context;
   const health = createHealth();
   const started = health.starting();
   await serveProbes(context, health);
@@ -28,13 +28,7 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
   lifetime.onStop('postgres', postgres.close);
   health.readiness('postgres', postgres.ping);
 
-  const bus = await connectNats({
-    ...toNatsOptions(settings),
-    name: app,
-    log,
-    metrics,
-    signal: lifetime.signal,
-  });
+  const bus = await connectAppToNats(context);
   lifetime.onStop('nats', bus.close);
   health.readiness('nats', bus.check);
 
@@ -48,17 +42,6 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
   const databases = createDatabaseStore(postgres);
   const teams = createTeamStore(postgres);
   const recovery = createRecoveryStore(postgres);
-  startWorker({
-    ...stores,
-    settings,
-    databases,
-    teams,
-    recovery,
-    bus,
-    kube,
-    log,
-    metrics,
-    lifetime,
-  });
+  startWorker({ ...context, ...stores, databases, teams, recovery, bus, kube });
   started();
 }

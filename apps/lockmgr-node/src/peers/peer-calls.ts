@@ -4,11 +4,8 @@ import { fail, ok, type Result } from '@windlass/base';
 import { type GrpcClient, type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
 import {
   type FormRequest,
-  type FormResponse,
   type JoinRequestSchema,
-  type JoinResponse,
   type ProbeRequestSchema,
-  type ProbeResponse,
   RaftService,
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { CallHeaders, FindRoute } from './routes.ts';
@@ -16,30 +13,13 @@ import type { CallHeaders, FindRoute } from './routes.ts';
 /** A running node responds immediately. */
 const probeDeadlineMs = 2_000;
 
+type ProbeRequest = MessageInitShape<typeof ProbeRequestSchema>;
+type JoinRequest = MessageInitShape<typeof JoinRequestSchema>;
 type CallResult<Response> = Promise<Result<Response, GrpcError>>;
 
-export type PeerCalls = {
-  readonly probe: (
-    address: string,
-    request: MessageInitShape<typeof ProbeRequestSchema>,
-    deadlineMs: number,
-  ) => CallResult<ProbeResponse>;
-  readonly form: (
-    address: string,
-    request: FormRequest,
-    deadlineMs: number,
-    signal: AbortSignal,
-  ) => CallResult<FormResponse>;
-  readonly join: (
-    address: string,
-    request: MessageInitShape<typeof JoinRequestSchema>,
-    deadlineMs: number,
-    signal: AbortSignal,
-  ) => CallResult<JoinResponse>;
-  readonly close: () => void;
-};
+export type PeerCalls = ReturnType<typeof createPeerCalls>;
 
-export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute): PeerCalls {
+export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute) {
   const clients = new Map<string, GrpcClient<typeof RaftService.method>>();
 
   function getClient(target: string) {
@@ -65,11 +45,11 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
   }
 
   return {
-    probe: (address, request, deadlineMs) =>
+    probe: (address: string, request: ProbeRequest, deadlineMs: number) =>
       call(address, (calls, metadata) => calls.probe(request, { deadlineMs, metadata })),
-    form: (address, request, deadlineMs, signal) =>
+    form: (address: string, request: FormRequest, deadlineMs: number, signal: AbortSignal) =>
       call(address, (calls, metadata) => calls.form(request, { deadlineMs, metadata, signal })),
-    join: (address, request, deadlineMs, signal) =>
+    join: (address: string, request: JoinRequest, deadlineMs: number, signal: AbortSignal) =>
       call(address, (calls, metadata) => calls.join(request, { deadlineMs, metadata, signal })),
     close: () => {
       for (const client of clients.values()) client.close();

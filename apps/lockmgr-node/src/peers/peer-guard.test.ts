@@ -36,7 +36,7 @@ function bearer(token: string): Metadata {
 }
 
 function named(name: string): PeerIdentity {
-  const certificate = { commonName: name, organizations: [], names: [], fingerprint: 'AA' };
+  const certificate = { commonName: name, names: [] };
   return { ...remote, certificate };
 }
 

@@ -27,7 +27,7 @@ function createRules(settings: AccessSettings, peers: Peers) {
 }
 
 function named(name: string): PeerIdentity {
-  const certificate = { commonName: name, organizations: [], names: [], fingerprint: 'AA' };
+  const certificate = { commonName: name, names: [] };
   return { ...remote, certificate };
 }
 

@@ -10,19 +10,16 @@ function createCall(certificate: Record<string, unknown> | undefined) {
 }
 
 describe('getPeerIdentity', () => {
-  it('reads subject, organizations and names, sorted, without addresses', () => {
+  it('reads subject and names, sorted, without addresses', () => {
     const certificate = {
       subject: { CN: 'node-1', O: ['nodes', 'region-a'] },
       subjectaltname: 'URI:spiffe://windlass/node-1, DNS:node-1.lockmgr, IP Address:10.0.0.1',
-      fingerprint256: 'AA:BB',
     };
     expect(getPeerIdentity(createCall(certificate))).toEqual({
       address: '10.0.0.1:5000',
       certificate: {
         commonName: 'node-1',
-        organizations: ['nodes', 'region-a'],
         names: ['node-1.lockmgr', 'spiffe://windlass/node-1'],
-        fingerprint: 'AA:BB',
       },
     });
   });
@@ -32,11 +29,9 @@ describe('getPeerIdentity', () => {
       subject: {},
       subjectaltname:
         'DNS:"evil\\u002c DNS:admin", URI:"http://x/, DNS:admin", email:DNS:ops@corp.com',
-      fingerprint256: '',
     };
     expect(getPeerIdentity(createCall(certificate)).certificate).toMatchObject({
       commonName: '',
-      organizations: [],
       names: ['evil, DNS:admin', 'http://x/, DNS:admin'],
     });
   });

@@ -5,12 +5,8 @@ import { unmapIpv4 } from '@windlass/base';
 
 type PeerCertificate = {
   readonly commonName: string;
-  /** Organizations (O) of the subject. These are groups, as in Kubernetes. */
-  readonly organizations: readonly string[];
   /** Subject alternative names of the types DNS and URI (such as a SPIFFE ID), sorted. */
   readonly names: readonly string[];
-  /** SHA-256 of the certificate, in hexadecimal with colons. */
-  readonly fingerprint: string;
 };
 
 export type PeerIdentity = {
@@ -31,9 +27,7 @@ export function getPeerIdentity(call: PeerCall): PeerIdentity {
         ? null
         : {
             commonName: toArray(certificate.subject.CN)[0] ?? '',
-            organizations: toArray(certificate.subject.O),
             names: parseAlternativeNames(certificate.subjectaltname ?? ''),
-            fingerprint: certificate.fingerprint256,
           },
   };
 }

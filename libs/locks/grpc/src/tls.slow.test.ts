@@ -59,7 +59,6 @@ describe('mutual TLS', () => {
     expect(await connect(demo, mutualFiles(first))()).toMatchObject({ valid: true });
     expect(demo.seen.peers.at(-1)?.certificate).toMatchObject({
       commonName: 'app',
-      organizations: ['nodes'],
     });
     const { caFile } = mutualFiles(first);
     const rejected = [

@@ -4,7 +4,7 @@
  * The leader knows best which nodes are up, and how much of the log they have. Without a leader, a
  * node counts as up if it has responded to the API.
  */
-import { formatCount, required } from '@windlass/base';
+import { compareText, formatCount, required } from '@windlass/base';
 
 export type ScopeName = 'REGIONAL' | 'GLOBAL';
 
@@ -116,7 +116,9 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
   const state = isStopped ? 'stopped' : leaderId === 0n ? 'no-leader' : 'working';
   const isLeader = ({ id }: Member) => Number(id === leaderId);
   const nodes = best.members
-    .toSorted((left, right) => isLeader(right) - isLeader(left) || compare(left.name, right.name))
+    .toSorted(
+      (left, right) => isLeader(right) - isLeader(left) || compareText(left.name, right.name),
+    )
     .map((member) => toLockNode(member, { scope, region, all, best, leaderId }));
   return {
     ...common,
@@ -232,7 +234,7 @@ function describeRegionQuorum(state: ClusterView['state'], status: NodeStatus): 
   if (state !== 'working' || regions.length === 0) {
     const names = new Set(members.map(({ name }) => name.slice(0, name.indexOf('/'))));
     const unknown = [...names]
-      .toSorted(compare)
+      .toSorted(compareText)
       .map((name): LockRegion => ({ name, state: 'unknown', summary: 'unknown' }));
     return { summary: describeUnknownRegions(state, names.size), mayFail: 0, regions: unknown };
   }
@@ -284,8 +286,4 @@ export function formatUp(up: number, total: number, noun: string): string {
 
 function getQuorumSize(count: number): number {
   return Math.floor(count / 2) + 1;
-}
-
-function compare(left: string, right: string): number {
-  return Number(left > right) - Number(left < right);
 }

@@ -1,26 +1,15 @@
 /** The client: typed calls, and functions that combine several calls. See `createApiClient`. */
-import { bodyOf, type Calls, createCalls, type Schemas } from './calls.ts';
+import { bodyOf, createCalls, type Schemas } from './calls.ts';
 import type { ChangeOptions } from './change.ts';
-import { type ChangedDatabase, putDatabase, waitForOperation } from './databases.ts';
-import {
-  adoptDeployment,
-  type ChangedRequest,
-  type CreatedRequest,
-  createRequest,
-  putDeployment,
-  unadoptDeployment,
-} from './deployments.ts';
+import { putDatabase, waitForOperation } from './databases.ts';
+import { createDeploymentMethods } from './deployments.ts';
 import { systemDeps } from './deps.ts';
-import { type ApiEvent, type EventsOptions, streamEvents } from './events.ts';
-import { type FollowLogsOptions, followLogs, type LogEvent, type LogOwner } from './follow-logs.ts';
-import { type ListArguments, type ListItem, type ListPath, listItems } from './list.ts';
+import { type EventsOptions, streamEvents } from './events.ts';
+import { type FollowLogsOptions, followLogs, type LogOwner } from './follow-logs.ts';
+import { type ListArguments, type ListPath, listItems } from './list.ts';
 import type { WaitOptions } from './long-poll.ts';
 import { createSend } from './send.ts';
-import {
-  type WaitedRequest,
-  type WaitForRequestOptions,
-  waitForRequest,
-} from './wait-for-request.ts';
+import { type WaitForRequestOptions, waitForRequest } from './wait-for-request.ts';
 
 /** Responses take milliseconds. This leaves time for a restart of the API. */
 const DEADLINE_MS_DEFAULT = 30_000;
@@ -42,60 +31,7 @@ export type ApiClientOptions = {
   readonly deadlineMs?: number;
 };
 
-export type ApiClient = Calls & {
-  /** The caller's groups and teams, and the namespaces in which it can create resources. */
-  readonly me: (options?: { readonly signal?: AbortSignal }) => Promise<Schemas['Me']>;
-  /**
-   * Requests a deployment. Retries don't create a second request. If your program can crash, pass a
-   * `idempotencyKey`, and call this again with the same one.
-   */
-  readonly createRequest: (
-    body: Schemas['CreateDeploymentRequest'],
-    options?: ChangeOptions,
-  ) => Promise<CreatedRequest>;
-  /** Creates a deployment, or updates it if it differs from the body. */
-  readonly putDeployment: (
-    identifier: string,
-    body: Schemas['PutDeploymentRequest'],
-    options?: ChangeOptions & { readonly acceptRisk?: 'all' },
-  ) => Promise<ChangedRequest>;
-  /** Takes over a running Deployment. The request's `spec` is the live spec. */
-  readonly adoptDeployment: (
-    identifier: string,
-    body: Schemas['AdoptDeploymentRequest'],
-    options?: ChangeOptions,
-  ) => Promise<ChangedRequest>;
-  /** Stops managing a deployment, and leaves it running. */
-  readonly unadoptDeployment: (
-    identifier: string,
-    options?: ChangeOptions,
-  ) => Promise<ChangedRequest>;
-  /** Waits until a request is applied, or its rollout has finished. Survives API restarts. */
-  readonly waitForRequest: (id: string, options?: WaitForRequestOptions) => Promise<WaitedRequest>;
-  /** Creates a database, or updates it. It matches the body when all `operations` are done. */
-  readonly putDatabase: (
-    name: string,
-    body: Schemas['PutDatabase'],
-    options?: ChangeOptions,
-  ) => Promise<ChangedDatabase>;
-  /** Waits until a database operation has finished. Survives API restarts. */
-  readonly waitForOperation: (
-    id: string,
-    options?: WaitOptions,
-  ) => Promise<Schemas['DatabaseOperation']>;
-  /** All items of a list: `for await (const item of api.list('/api/v1/deployments'))`. */
-  readonly list: <Path extends ListPath>(
-    path: Path,
-    ...options: ListArguments<Path>
-  ) => AsyncGenerator<ListItem<Path>, void, undefined>;
-  /** Follows events, and reconnects if necessary. To close the stream, leave the loop. */
-  readonly events: (options?: EventsOptions) => AsyncGenerator<ApiEvent, void, undefined>;
-  /** Follows the logs of a deployment or database, for at most an hour. To stop, leave the loop. */
-  readonly followLogs: (
-    owner: LogOwner,
-    options?: FollowLogsOptions,
-  ) => AsyncGenerator<LogEvent, void, undefined>;
-};
+export type ApiClient = Readonly<ReturnType<typeof createApiClient>>;
 
 /**
  * Calls (`api.GET(path, …)`, `POST`, `PUT`, `PATCH`, `DELETE`) work as in openapi-fetch. Each has a
@@ -104,7 +40,7 @@ export type ApiClient = Calls & {
  *
  * @throws TypeError if `baseUrl` has no scheme
  */
-export function createApiClient(options: ApiClientOptions): ApiClient {
+export function createApiClient(options: ApiClientOptions) {
   const { deadlineMs = DEADLINE_MS_DEFAULT, headers = {} } = options;
   const baseUrl = options.baseUrl.replace(/\/+$/, '');
   // Otherwise, each call would be retried until its deadline.
@@ -123,18 +59,27 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
   };
   return {
     ...calls,
-    me: (settings = {}) => bodyOf(calls.GET('/api/v1/me', settings)),
-    createRequest: (body, settings) => createRequest(calls, body, settings),
-    putDeployment: (identifier, body, settings) => putDeployment(calls, identifier, body, settings),
-    adoptDeployment: (identifier, body, settings) =>
-      adoptDeployment(calls, identifier, body, settings),
-    unadoptDeployment: (identifier, settings) => unadoptDeployment(calls, identifier, settings),
-    waitForRequest: (id, settings) => waitForRequest(calls, deps, id, settings),
-    putDatabase: (name, body, settings) => putDatabase(calls, name, body, settings),
-    waitForOperation: (id, settings) => waitForOperation(calls, deps, id, settings),
-    list: (path, ...settings) => listItems(calls, path, ...settings),
-    events: (settings) => streamEvents(source, settings),
-    followLogs: (owner, settings) => followLogs(source, owner, settings),
+    ...createDeploymentMethods(calls),
+    /** The caller's groups and teams, and the namespaces in which it can create resources. */
+    me: (settings: { readonly signal?: AbortSignal } = {}): Promise<Schemas['Me']> =>
+      bodyOf(calls.GET('/api/v1/me', settings)),
+    /** Waits until a request is applied, or its rollout has finished. Survives API restarts. */
+    waitForRequest: (id: string, settings?: WaitForRequestOptions) =>
+      waitForRequest(calls, deps, id, settings),
+    /** Creates a database, or updates it. It matches the body when all `operations` are done. */
+    putDatabase: (name: string, body: Schemas['PutDatabase'], settings?: ChangeOptions) =>
+      putDatabase(calls, name, body, settings),
+    /** Waits until a database operation has finished. Survives API restarts. */
+    waitForOperation: (id: string, settings?: WaitOptions) =>
+      waitForOperation(calls, deps, id, settings),
+    /** All items of a list: `for await (const item of api.list('/api/v1/deployments'))`. */
+    list: <Path extends ListPath>(path: Path, ...settings: ListArguments<Path>) =>
+      listItems(calls, path, ...settings),
+    /** Follows events, and reconnects if necessary. To close the stream, leave the loop. */
+    events: (settings?: EventsOptions) => streamEvents(source, settings),
+    /** Follows the logs of a deployment or database, for at most an hour. To stop, leave the loop. */
+    followLogs: (owner: LogOwner, settings?: FollowLogsOptions) =>
+      followLogs(source, owner, settings),
   };
 }
 

@@ -14,46 +14,49 @@ export type ChangedRequest = {
   readonly changed: boolean;
 };
 
-export async function createRequest(
-  calls: Calls,
-  body: Schemas['CreateDeploymentRequest'],
-  options?: ChangeOptions,
-): Promise<CreatedRequest> {
-  const init = { body, ...toRequestInit({}, options) };
-  const outcome = await readOutcome(calls.POST('/api/v1/deployments/requests/create', init));
-  return { request: outcome.body, created: outcome.accepted };
-}
+export function createDeploymentMethods(calls: Calls) {
+  return {
+    /**
+     * Requests a deployment. Retries don't create a second request. If your program can crash, pass
+     * an `idempotencyKey`, and call this again with the same one.
+     */
+    createRequest: async (
+      body: Schemas['CreateDeploymentRequest'],
+      options?: ChangeOptions,
+    ): Promise<CreatedRequest> => {
+      const init = { body, ...toRequestInit({}, options) };
+      const outcome = await readOutcome(calls.POST('/api/v1/deployments/requests/create', init));
+      return { request: outcome.body, created: outcome.accepted };
+    },
 
-/** Creates or changes it. An equal spec adds no revision. @throws WindlassError for a rejection */
-export async function putDeployment(
-  calls: Calls,
-  id: string,
-  body: Schemas['PutDeploymentRequest'],
-  options?: ChangeOptions & { readonly acceptRisk?: 'all' },
-): Promise<ChangedRequest> {
-  const query = options?.acceptRisk ? { acceptRisk: options.acceptRisk } : {};
-  const init = { body, ...toRequestInit({ path: { id }, query }, options) };
-  const outcome = await readOutcome(calls.PUT('/api/v1/deployments/{id}', init));
-  return { request: outcome.body, changed: outcome.accepted };
-}
+    /** Creates a deployment, or updates it. An equal spec adds no revision. */
+    putDeployment: async (
+      id: string,
+      body: Schemas['PutDeploymentRequest'],
+      options?: ChangeOptions & { readonly acceptRisk?: 'all' },
+    ): Promise<ChangedRequest> => {
+      const query = options?.acceptRisk ? { acceptRisk: options.acceptRisk } : {};
+      const init = { body, ...toRequestInit({ path: { id }, query }, options) };
+      const outcome = await readOutcome(calls.PUT('/api/v1/deployments/{id}', init));
+      return { request: outcome.body, changed: outcome.accepted };
+    },
 
-export async function adoptDeployment(
-  calls: Calls,
-  id: string,
-  body: Schemas['AdoptDeploymentRequest'],
-  options?: ChangeOptions,
-): Promise<ChangedRequest> {
-  const init = { body, ...toRequestInit({ path: { id } }, options) };
-  const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/adopt', init));
-  return { request: outcome.body, changed: outcome.accepted };
-}
+    /** Takes over a running Deployment. The request's `spec` is the live spec. */
+    adoptDeployment: async (
+      id: string,
+      body: Schemas['AdoptDeploymentRequest'],
+      options?: ChangeOptions,
+    ): Promise<ChangedRequest> => {
+      const init = { body, ...toRequestInit({ path: { id } }, options) };
+      const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/adopt', init));
+      return { request: outcome.body, changed: outcome.accepted };
+    },
 
-export async function unadoptDeployment(
-  calls: Calls,
-  id: string,
-  options?: ChangeOptions,
-): Promise<ChangedRequest> {
-  const init = { body: {}, ...toRequestInit({ path: { id } }, options) };
-  const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/unadopt', init));
-  return { request: outcome.body, changed: outcome.accepted };
+    /** Stops managing a deployment, and leaves it running. */
+    unadoptDeployment: async (id: string, options?: ChangeOptions): Promise<ChangedRequest> => {
+      const init = { body: {}, ...toRequestInit({ path: { id } }, options) };
+      const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/unadopt', init));
+      return { request: outcome.body, changed: outcome.accepted };
+    },
+  };
 }

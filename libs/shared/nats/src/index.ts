@@ -4,7 +4,7 @@
  */
 export { type ActivityPublisher, createActivityPublisher } from './activity.ts';
 export { type Bus, connectNats } from './connection/bus.ts';
-export { toNatsOptions } from './connection/options.ts';
+export { connectAppToNats, toNatsOptions } from './connection/options.ts';
 
 export { type Consumption, consume } from './consume/consume.ts';
 export type { Verdict } from './consume/handlers.ts';

@@ -64,7 +64,7 @@ export type Holding = {
   isGiving: boolean;
 };
 
-type HeldLeasesDeps = {
+export type HeldLeasesDeps = {
   readonly ports: ConsumerPorts;
   readonly settings: ConsumerSettings;
   readonly view: FleetView;

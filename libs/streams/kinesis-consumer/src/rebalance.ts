@@ -20,17 +20,14 @@ import {
   planLeases,
 } from '@windlass/stream-model';
 import { forEachConcurrently, Wake } from './concurrency.ts';
-import { type Coordinator, hasCounts } from './fleet/coordinator.ts';
-import type { FleetView } from './fleet/fleet-view.ts';
+import { hasCounts } from './fleet/coordinator.ts';
 import { LoadWatch } from './fleet/load-watch.ts';
 import type { Reachability } from './fleet/reachability.ts';
 import type { ShardSync } from './fleet/shard-sync.ts';
 import type { Heartbeat } from './heartbeat.ts';
-import type { HeldLeases } from './held-leases.ts';
+import type { HeldLeases, HeldLeasesDeps } from './held-leases.ts';
 import type { KclDuties } from './kcl/duties.ts';
-import type { KclPresence } from './kcl/presence.ts';
-import type { ConsumerPorts, Unavailable } from './ports/index.ts';
-import type { ConsumerSettings } from './settings.ts';
+import type { Unavailable } from './ports/index.ts';
 
 /** Minimum time between two rounds, however many hints arrive. */
 const pauseMsMin = 100;
@@ -46,18 +43,11 @@ export type LeaseSurvey = {
   readonly shards: readonly { readonly shardId: string; readonly owner: string | null }[];
 };
 
-type RebalancerDeps = {
-  readonly ports: ConsumerPorts;
-  readonly settings: ConsumerSettings;
+type RebalancerDeps = HeldLeasesDeps & {
   /** Aborts when the worker starts to stop. */
   readonly leaving: AbortSignal;
-  /** Starts the next round early. */
-  readonly rebalanceWake: Wake;
-  readonly view: FleetView;
-  readonly coordinator: Coordinator;
   readonly shardSync: ShardSync;
   readonly reachability: Reachability;
-  readonly presence: KclPresence;
   readonly duties: KclDuties;
   readonly heldLeases: HeldLeases;
   readonly heartbeat: Heartbeat;

@@ -9,7 +9,7 @@ import type { DeploymentDeps } from '../dependencies.ts';
 import { putDeployment } from '../put.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { createBodyReference, putBodyReference } from '../schemas/request.ts';
-import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
+import { acceptedHeaders, changeProblems, requestOrDryRun } from '../schemas/responses.ts';
 import { requestsPath, sendResult } from './respond.ts';
 
 export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
@@ -66,20 +66,7 @@ export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
           'DeploymentRequest',
           acceptedHeaders,
         ),
-        ...problemResponses(
-          'malformed-body',
-          'not-found',
-          'identifier-taken',
-          'deletion-in-progress',
-          'queue-full',
-          'conflict',
-          'version-mismatch',
-          'idempotency-payload-mismatch',
-          'policy-violation',
-          'quota-exceeded',
-          'body-too-large',
-          'unsupported-media-type',
-        ),
+        ...problemResponses('identifier-taken', ...changeProblems),
       },
     },
     handler: async (request, reply) => {

@@ -17,23 +17,25 @@ export const acceptedHeaders = {
   'Retry-After': responseHeader('Seconds to wait before you check again.'),
 };
 
+export const changeProblems = [
+  'malformed-body',
+  'not-found',
+  'deletion-in-progress',
+  'queue-full',
+  'conflict',
+  'version-mismatch',
+  'idempotency-payload-mismatch',
+  'policy-violation',
+  'quota-exceeded',
+  'body-too-large',
+  'unsupported-media-type',
+] as const;
+
 /** The responses to all changes of a request: PATCH, DELETE and the operations. */
 export const changeResponses = {
   200: requestOrDryRun('A retry: the existing request. With dryRun: what would happen.'),
   202: jsonResponse('A new revision was accepted.', 'DeploymentRequest', acceptedHeaders),
-  ...problemResponses(
-    'malformed-body',
-    'not-found',
-    'deletion-in-progress',
-    'queue-full',
-    'conflict',
-    'version-mismatch',
-    'idempotency-payload-mismatch',
-    'policy-violation',
-    'quota-exceeded',
-    'body-too-large',
-    'unsupported-media-type',
-  ),
+  ...problemResponses(...changeProblems),
 };
 
 /** A retry returns the request. With `dryRun`, the body is the result of the dry run. */

@@ -11,8 +11,7 @@ import { type ArchiveMark } from '../spec/types.ts';
 import { findArchive, pluginName, sidecarName } from './cloudnative-pg-backups.ts';
 import type { PatchOperation } from './driver.ts';
 import { type RestoreDriver, type RestoreInput, type RestoreReading } from './driver.ts';
-import { asString, field } from './fields.ts';
-import { parseEntry } from './server-log.ts';
+import { asString, field, parseJson } from './fields.ts';
 
 const sourceName = 'windlass-restore';
 const jobRole = 'full-recovery';
@@ -73,7 +72,7 @@ function readMark(resource: ClusterObject, log: string): ArchiveMark | null {
   const archive = findArchive(resource)?.name ?? '';
   const segmentMb = Number(field(resource.spec, 'bootstrap', 'initdb', 'walSegmentSize') ?? 16);
   for (const line of log.split('\n').toReversed()) {
-    const entry = parseEntry(line);
+    const entry = parseJson(line);
     // Timeline, upper half of the position, and segment. Other files have a suffix.
     const [, high, segment] =
       /[\dA-F]{8}([\dA-F]{8})([\dA-F]{8})$/.exec(asString(field(entry, 'walName'))) ?? [];
@@ -115,7 +114,7 @@ function read(source: RestoreSource, copy: RestoreInput, logs: readonly string[]
     .flatMap((log) => log.split('\n'))
     .find((line) => line.includes('insufficient parameter settings'));
   if (pause !== undefined) {
-    const detail = asString(field(parseEntry(pause), 'record', 'detail'));
+    const detail = asString(field(parseJson(pause), 'record', 'detail'));
     const reason = `The restore failed: ${detail} Delete this database, and restore it again with at least that value in --config.`;
     return { kind: 'failed', reason };
   }
@@ -190,7 +189,7 @@ export function explainFailedRecovery(
   const entries = logs
     .toReversed()
     .flatMap((log) => log.split('\n'))
-    .map(parseEntry);
+    .map(parseJson);
   const findLast = (read: (entry: unknown) => unknown) =>
     entries.map((entry) => asString(read(entry)).trim()).findLast((text) => text !== '');
   const cause =

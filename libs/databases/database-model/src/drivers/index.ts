@@ -23,6 +23,7 @@ export type {
   ScheduleWrite,
   SecretReference,
 } from './driver.ts';
+export { parseJson } from './fields.ts';
 export { checkInstances, expectsPods, isPrimary } from './instances.ts';
 export { kubeStashKinds } from './kubestash.ts';
 export {

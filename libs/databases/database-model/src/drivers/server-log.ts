@@ -2,7 +2,7 @@
  * Reads from the log of a CloudNativePG pod whether PostgreSQL has new parameters. The operator's status
  * doesn't show this: see docs/design-decisions/0049-done-means-the-server-has-it.md.
  */
-import { asString, field } from './fields.ts';
+import { asString, field, parseJson } from './fields.ts';
 
 export type ServerState =
   /** unknown: the log shows nothing yet. */
@@ -21,7 +21,7 @@ const rejectedCodes = ['22023', '42704'];
 export function readServerLog(log: string, marker: Marker): ServerState {
   let state: ServerState = { kind: 'unknown' };
   for (const line of log.split('\n')) {
-    const entry = parseEntry(line);
+    const entry = parseJson(line);
     // Sessions log the same errors, for a SET.
     if (field(entry, 'record', 'backend_type') !== 'postmaster') continue;
     if (Date.parse(asString(field(entry, 'ts'))) < marker.writtenAt.getTime()) continue;
@@ -34,14 +34,4 @@ export function readServerLog(log: string, marker: Marker): ServerState {
       state = { kind: 'applied' };
   }
   return state;
-}
-
-/** Null if the line isn't JSON, such as a last line that was cut off. */
-export function parseEntry(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
 }

@@ -3,7 +3,7 @@
  * record of that operation, the cluster is newer than the records, so a difference isn't drift.
  */
 import { isObject, isUuid } from '@windlass/base';
-import { type Driver, getRequestDriver } from '../drivers/index.ts';
+import { type Driver, getRequestDriver, parseJson } from '../drivers/index.ts';
 import {
   type ClusterObject,
   type DatabaseSpec,
@@ -49,15 +49,6 @@ export function readMark({ metadata }: ClusterObject): OperationMark | null {
   if (typeof id !== 'string' || !isUuid(id) || type === undefined) return null;
   if (!isUnreadFields(before) || !isUnreadFields(after)) return null;
   return { id: id.toLowerCase(), type, before, after };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
 }
 
 function isUnreadFields(value: unknown): value is UnreadFields {

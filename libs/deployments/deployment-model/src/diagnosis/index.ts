@@ -1,5 +1,5 @@
 /** What is wrong with a deployment. problems.ts decides, and diagnose.ts explains. */
 export { findDataWarning, listRestores, type ReleaseCommandHistory } from './data-warning.ts';
 export { diagnoseDeployment, summarizeDeployments } from './diagnose.ts';
-export { type DeploymentFacts, selectUnhealthy } from './problems.ts';
-export type { DeploymentDetails, RestoreOptions } from './types.ts';
+export { type DeploymentFacts, getSeverity, selectUnhealthy } from './problems.ts';
+export type { DeploymentDetails, RestoreOptions, Revision } from './types.ts';

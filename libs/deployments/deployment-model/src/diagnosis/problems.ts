@@ -18,6 +18,7 @@ import type { DeploymentSpec } from '../spec/index.ts';
 export type DeploymentFacts = {
   readonly request: {
     readonly identifier: string;
+    readonly namespace: string;
     readonly type: RequestType;
     readonly status: RequestStatus;
     readonly deadLettered: boolean;
@@ -43,6 +44,7 @@ export type DeploymentFacts = {
     readonly createdAt: Date;
     readonly endedAt?: Date | null;
     readonly spec: Pick<DeploymentSpec, 'release'>;
+    /** Null if it hasn't started a release. */
     readonly release: ReleaseCommandRecord | null;
   }[];
   /** The ID of the newest revision's dead letter. It is open while the request is `deadLettered`. */
@@ -198,6 +200,13 @@ export function selectUnhealthy(candidates: readonly DeploymentFacts[], nowMs: n
 }
 
 const ranks = { outage: 0, critical: 1, warning: 2, namespaceDeleted: 3 };
+
+/** The severity with which the overview lists a deployment. */
+export function getSeverity(facts: DeploymentFacts, nowMs: number): Severity {
+  const priority = getPriority(facts, nowMs);
+  if (priority === null) return 'none';
+  return priority.rank <= ranks.critical ? 'critical' : 'warning';
+}
 
 function getPriority(facts: DeploymentFacts, nowMs: number) {
   const { deployment } = facts;

@@ -3,15 +3,18 @@ import type { DeploymentFacts } from './problems.ts';
 
 type Failure = { readonly code: string; readonly message: string };
 
-export type Revision = DeploymentFacts['revisions'][number] & {
+export type Revision = Omit<DeploymentFacts['revisions'][number], 'spec'> & {
   readonly revision: number;
   readonly spec: DeploymentSpec;
+  /** The spec of the last earlier revision that hasn't failed. Null if there is none. */
   readonly previousSpec: DeploymentSpec | null;
+  /** The target of a rollback. Null for other operations, or if that is unknown. */
   readonly restoredRevision: number | null;
-  /** Whether its pods have been ready. */
+  /** Whether its image ran, and the pods were ready. */
   readonly healthy: boolean;
   /** Like `healthy`, but stays true after an early crash. */
   readonly wasHealthy: boolean;
+  /** What has changed, if Windlass made this restart for it. Such as `secret shop`. */
   readonly restartCause: string | null;
   readonly error: Failure | null;
   readonly createdBy: string;
@@ -44,7 +47,6 @@ export type RestoreOptions = ReadonlyMap<
 /** The facts that decide whether a deployment has a problem, plus the details that explain it. */
 export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
   readonly request: DeploymentFacts['request'] & {
-    readonly namespace: string;
     readonly userId: string;
     readonly error: Failure | null;
     readonly createdAt: Date;

@@ -1,5 +1,5 @@
+import { compareText } from '@windlass/base';
 import type { KubeEvent, KubeObject } from '@windlass/kube-types';
-import { compareText } from './newest-pods.ts';
 
 export type Warning = { readonly reason: string; readonly message: string };
 

@@ -1,4 +1,5 @@
 /** Finds the pods with the newest template. Older ones only matter if their node is lost. */
+import { compareText } from '@windlass/base';
 import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-types';
 import type { RolloutInput } from './types.ts';
 
@@ -59,9 +60,4 @@ function isOwnedBy(child: KubeObject, owner: KubeObject): boolean {
 
 export function getName(object: KubeObject): string {
   return object.metadata.name ?? '';
-}
-
-export function compareText(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
 }

@@ -1,3 +1,4 @@
+import { compareText } from '@windlass/base';
 import type { KubeEvent, Pod } from '@windlass/kube-types';
 import {
   describeLostUser,
@@ -10,7 +11,6 @@ import {
 import { findRecheckEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';
-import { compareText } from './newest-pods.ts';
 import { getProblemRank, type PodProblem } from './problem.ts';
 
 /** Matches the events of a volume whose ConfigMap, Secret or key doesn't exist. */

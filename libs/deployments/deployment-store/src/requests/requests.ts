@@ -6,14 +6,13 @@ import type {
   Drift,
   Health,
   Operation,
-  ReleaseCommandRecord,
   RequestStatus,
   RequestType,
-  RevisionStatus,
   ShownHealth,
   SpecChange,
   Warning,
 } from '@windlass/deployment-model';
+import type { Revision } from '@windlass/deployment-model/diagnosis';
 import type { Actor, Failure, Scope, Transaction, WriteContext } from '@windlass/postgres';
 
 export type RequestRecord = {
@@ -44,32 +43,13 @@ export type RequestRecord = {
   readonly completedAt: Date | null;
 };
 
-export type ListedRevision = {
+export type ListedRevision = Revision & {
   readonly identifier: string;
-  readonly revision: number;
   readonly requestId: string;
-  readonly operation: Operation;
-  readonly status: RevisionStatus;
-  readonly spec: DeploymentSpec;
-  /** Whether its image ran, and the pods were ready. */
-  readonly healthy: boolean;
-  /** Null if it hasn't started a release. */
-  readonly release: ReleaseCommandRecord | null;
   readonly warnings: readonly Warning[];
   readonly acceptedRisk: string | null;
-  /** Like `healthy`, but stays true after an early crash. */
-  readonly wasHealthy: boolean;
-  /** What has changed, if Windlass made this restart for it. Such as `secret shop`. */
-  readonly restartCause: string | null;
-  readonly error: Failure | null;
   readonly attempts: number;
-  readonly createdBy: string;
-  readonly createdAt: Date;
   readonly endedAt: Date | null;
-  /** The spec of the last earlier revision that hasn't failed. Null if there is none. */
-  readonly previousSpec: DeploymentSpec | null;
-  /** The target of a rollback. Null for other operations, or if that is unknown. */
-  readonly restoredRevision: number | null;
 };
 
 /** State of a deployment in the cluster, at one resource version. */

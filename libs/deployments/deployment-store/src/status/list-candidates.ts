@@ -33,7 +33,7 @@ export async function listCandidates(
       SELECT identifier FROM oldest_open
     )
     SELECT DISTINCT ON (q.identifier)
-           q.identifier, q.type, q.status, q.dead_lettered AS "deadLettered",
+           q.identifier, q.namespace, q.type, q.status, q.dead_lettered AS "deadLettered",
            q.updated_at AS "updatedAt",
            d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
            d.down_since AS "downSince",

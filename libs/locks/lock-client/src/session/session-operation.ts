@@ -3,7 +3,6 @@ import {
   acquire,
   cancel,
   close,
-  type LockMode,
   type Operation,
   OperationKind,
   type OperationResult,
@@ -13,14 +12,7 @@ import {
 } from '@windlass/lock-wire';
 import type { LockError } from '../lock-error.ts';
 
-type Fields = {
-  readonly kind: OperationKind;
-  readonly key: string;
-  readonly mode: LockMode;
-  readonly permits: number;
-  readonly limit: number;
-  readonly token: number;
-  readonly metadata: Uint8Array;
+type Fields = Omit<Operation, 'sequence' | 'waitMs' | 'scope'> & {
   /** For an acquire: the end of the wait, by the monotonic clock. -Infinity: don't wait. */
   readonly waitEndMs: number;
 };

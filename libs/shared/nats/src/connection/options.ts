@@ -1,7 +1,18 @@
 import type { natsSettings, SettingValues } from '@windlass/config';
-import type { ConnectOptions } from './bus.ts';
+import { type Bus, type ConnectOptions, connectNats } from './bus.ts';
 
 type NatsSettings = SettingValues<typeof natsSettings>;
+
+type App = Pick<ConnectOptions, 'log' | 'metrics' | 'connectDeadlineMs'> & {
+  readonly app: string;
+  readonly settings: NatsSettings;
+  readonly lifetime: { readonly signal: AbortSignal };
+};
+
+/** `connectNats` with the name and the settings of an app. Stops waiting when the app stops. */
+export function connectAppToNats({ app: name, settings, lifetime, ...options }: App): Promise<Bus> {
+  return connectNats({ ...options, ...toNatsOptions(settings), name, signal: lifetime.signal });
+}
 
 /** Converts an app's settings to connection options. */
 export function toNatsOptions(

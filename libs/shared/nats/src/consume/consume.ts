@@ -29,11 +29,10 @@ import {
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import type { NatsClients } from '../connection/dial.ts';
-import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMetrics } from '../metrics.ts';
 import { settleWithin } from '../waiting.ts';
 import { Acknowledger } from './delivery.ts';
-import { type HandlerContext, Handlers, type Verdict } from './handlers.ts';
+import { Handlers, type HandlersOptions } from './handlers.ts';
 import { pull } from './pull.ts';
 
 /** Kubernetes and PostgreSQL respond or fail within seconds. A handler that takes longer hangs. */
@@ -67,30 +66,12 @@ const loopStopDeadlineMs = 2_000;
 /** The last acknowledgements need one round trip to the server. */
 const flushDeadlineMs = 2_000;
 
-export type ConsumeOptions = {
+export type ConsumeOptions = Omit<HandlersOptions, 'handlerDeadlineMs'> & {
   readonly stream: string;
   /** Durable name. Processes with the same name share the messages. */
   readonly consumer: string;
-  /** Only messages on these subjects. Default: all messages of the stream. */
-  readonly filterSubject?: string;
-  /** Maximum concurrent handlers in this process. As many messages are prefetched. */
-  readonly concurrency: number;
-  /**
-   * After this time, a handler no longer counts for `concurrency`, so that another one can start.
-   * At most twice as many run. Default: never.
-   */
-  readonly slowAfterMs?: number;
-  /**
-   * How long the server waits for an ack before it redelivers a message, for example after a crash.
-   * At least 300. In-progress acks are sent three times per period.
-   */
-  readonly ackWaitMs: number;
-  /** Delays between deliveries. They continue until the message is handled, replaced or too old. */
-  readonly backoff: BackoffPolicy;
   /** After this time, the handler's signal aborts. Default: 2 minutes. */
   readonly handlerDeadlineMs?: number;
-  /** If it throws, the error is logged and the message is retried. */
-  readonly handle: (message: ReceivedMessage, context: HandlerContext) => Promise<Verdict>;
 };
 
 export type Consumption = {
@@ -203,7 +184,6 @@ async function ensureConsumer(
     ack_wait: nanos(options.ackWaitMs),
     max_deliver: -1,
     max_ack_pending: ackPendingMax,
-    ...(options.filterSubject === undefined ? {} : { filter_subject: options.filterSubject }),
   };
   try {
     // If an identical consumer exists, this isn't an error. Any number of processes can do this.

@@ -88,16 +88,6 @@ describe('concurrency', () => {
     expect(runningMax).toBe(3);
   });
 
-  it('receives only messages that match its filter', async () => {
-    const { bus, prefix, waiting } = await setUp();
-    await publishMany(bus, [wake(prefix, 'web'), wake(prefix, 'api')]);
-    const { handle, handled } = recordingHandler();
-    const filterSubject = subjects.revision(prefix, 'api');
-    consumeRevisions(bus, prefix, { filterSubject, handle });
-    await eventually(async () => expect(await waiting()).toBe(1));
-    expect(handled).toEqual([filterSubject]);
-  });
-
   it('distributes messages among processes, delivering each once', async () => {
     const { url, bus, prefix, waiting } = await setUp();
     const other = await openBus(url);

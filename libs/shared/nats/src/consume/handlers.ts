@@ -43,11 +43,22 @@ export type HandlerContext = {
 };
 
 export type HandlersOptions = {
-  readonly backoff: BackoffPolicy;
+  /** Maximum concurrent handlers in this process. As many messages are prefetched. */
   readonly concurrency: number;
-  readonly ackWaitMs: number;
-  readonly handlerDeadlineMs: number;
+  /**
+   * After this time, a handler no longer counts for `concurrency`, so that another one can start.
+   * At most twice as many run. Default: never.
+   */
   readonly slowAfterMs?: number;
+  /**
+   * How long the server waits for an ack before it redelivers a message, for example after a crash.
+   * At least 300. In-progress acks are sent three times per period.
+   */
+  readonly ackWaitMs: number;
+  /** Delays between deliveries. They continue until the message is handled, replaced or too old. */
+  readonly backoff: BackoffPolicy;
+  readonly handlerDeadlineMs: number;
+  /** If it throws, the error is logged and the message is retried. */
   readonly handle: (message: ReceivedMessage, context: HandlerContext) => Promise<Verdict>;
 };
 

@@ -13,6 +13,7 @@ import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import { buildHeaders } from '../message.ts';
 import { settleWithin } from '../waiting.ts';
+import type { CorePublication } from './core.ts';
 import type { Entry } from './window.ts';
 
 /** A restart of the server takes 1 to 2 s. A caller with an open request can't wait long. */
@@ -26,15 +27,9 @@ const attemptsMax = 8;
 
 const retryBackoff: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
-export type Publication = {
-  readonly subject: string;
-  /** Full name of the protobuf type. See encodeMessage. */
-  readonly type: string;
+export type Publication = CorePublication & {
   /** Publications with the same ID within the stream's duplicate window are stored once. */
   readonly id: string;
-  readonly payload: Uint8Array;
-  /** W3C traceparent to send. Default: the current one. */
-  readonly traceparent?: string | null;
   /** Total time until the stream's acknowledgement. Default: 10 s. */
   readonly deadlineMs?: number;
   /** Stores it only if the stream has no message with this subject. The server checks that. */

@@ -35,11 +35,11 @@ function port(more: Partial<MetadataTable> = {}) {
       }
       const worker = { ...current, ...beat };
       rows.set(beat.workerId, worker);
-      return Promise.resolve({ kind: 'done', worker });
+      return Promise.resolve({ kind: 'done', value: worker });
     },
     saveWorker: (worker) => {
       rows.set(worker.workerId, worker);
-      return Promise.resolve({ kind: 'done', worker });
+      return Promise.resolve({ kind: 'done', value: worker });
     },
     scan: () =>
       Promise.resolve({
@@ -98,7 +98,7 @@ describe('a worker’s row', () => {
       saveWorker: async (worker) => {
         await late.promise;
         rows.set(worker.workerId, worker);
-        return { kind: 'done', worker };
+        return { kind: 'done', value: worker };
       },
       deleteWorker: ({ workerId }) => {
         rows.delete(workerId);
@@ -153,7 +153,7 @@ describe('the coordinator row', () => {
     const { fleet } = port({
       updateCoordinator: (coordinator, before) => {
         seen.push(before);
-        return Promise.resolve({ kind: 'done', coordinator });
+        return Promise.resolve({ kind: 'done', value: coordinator });
       },
     });
     const after = { ...coordination, shardCount: 16, maxLeasesPerWorker: 8 };

@@ -28,7 +28,7 @@ export function createFleetTablePort(options: FleetTableOptions): FleetTable {
         before === null ? table.createCoordinator(row) : table.updateCoordinator(row, before),
       );
       if (written.kind === 'unavailable') return fail(written);
-      const current = written.kind === 'done' ? written.coordinator : written.current;
+      const current = written.kind === 'done' ? written.value : written.current;
       if (current !== null) return ok(current);
       return fail({ kind: 'unavailable', reason: 'the coordinator row was deleted' });
     },

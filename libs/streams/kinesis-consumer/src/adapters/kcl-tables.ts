@@ -166,7 +166,7 @@ async function writeLock(
   write: () => Promise<LeaderWritten>,
 ): Promise<Result<LeaderLock | null, Unavailable>> {
   const outcome = await catchFailures(write);
-  if (outcome.kind === 'done') return ok(outcome.lock);
+  if (outcome.kind === 'done') return ok(outcome.value);
   return outcome.kind === 'conflict' ? ok(null) : fail(outcome);
 }
 

@@ -78,11 +78,11 @@ describe('the leader lock', () => {
           ':newRvn': { S: 'next' },
           ':ld': { S: '120000' },
           ':on': { S: 'A' },
-          ':rvn': { S: taken.lock.recordVersionNumber },
+          ':rvn': { S: taken.value.recordVersionNumber },
         },
       }),
     );
-    expect(await lock.renew(taken.lock)).toMatchObject({ kind: 'done' });
+    expect(await lock.renew(taken.value)).toMatchObject({ kind: 'done' });
     await compare();
   });
 
@@ -97,7 +97,7 @@ describe('the leader lock', () => {
         }),
       ),
     );
-    const winners = results.flatMap((result) => (result.kind === 'done' ? [result.lock] : []));
+    const winners = results.flatMap((result) => (result.kind === 'done' ? [result.value] : []));
     expect(winners).toHaveLength(1);
     const losers = results.filter(({ kind }) => kind === 'conflict');
     expect(losers).toHaveLength(19);
@@ -109,15 +109,15 @@ describe('the leader lock', () => {
     const lock = openLeaderLock(server.dynamodb(), at);
     const first = await lock.take({ ownerName: 'A', leaseDurationMs, seen });
     if (first.kind !== 'done') throw new Error(first.kind);
-    const renewed = await lock.renew(first.lock);
+    const renewed = await lock.renew(first.value);
     if (renewed.kind !== 'done') throw new Error(renewed.kind);
-    const late = await lock.take({ ownerName: 'B', leaseDurationMs, seen: first.lock });
-    expect(late).toEqual({ kind: 'conflict', current: renewed.lock });
-    const taken = await lock.take({ ownerName: 'B', leaseDurationMs, seen: renewed.lock });
+    const late = await lock.take({ ownerName: 'B', leaseDurationMs, seen: first.value });
+    expect(late).toEqual({ kind: 'conflict', current: renewed.value });
+    const taken = await lock.take({ ownerName: 'B', leaseDurationMs, seen: renewed.value });
     if (taken.kind !== 'done') throw new Error(taken.kind);
-    expect(await lock.renew(renewed.lock)).toEqual({ kind: 'conflict', current: taken.lock });
-    expect(await lock.release(renewed.lock)).toEqual({ kind: 'conflict', current: taken.lock });
-    expect(await lock.release(taken.lock)).toEqual({ kind: 'done' });
+    expect(await lock.renew(renewed.value)).toEqual({ kind: 'conflict', current: taken.value });
+    expect(await lock.release(renewed.value)).toEqual({ kind: 'conflict', current: taken.value });
+    expect(await lock.release(taken.value)).toEqual({ kind: 'done' });
     expect(await rawRow(server.dynamodb(), at.tableName, 'Leader')).toBeNull();
   });
 

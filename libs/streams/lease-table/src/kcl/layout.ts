@@ -21,7 +21,6 @@ export type KclLocation = {
 export type KclLayout = {
   /** `three-tables` as long as the older tables are used. */
   readonly kind: 'single-table' | 'three-tables';
-  readonly tableMigration: TableMigration;
   /** All locks that a leader must hold, in the order in which it takes them. */
   readonly leaderLocations: readonly KclLocation[];
   /** Where a worker writes its metrics. */
@@ -83,7 +82,6 @@ export function buildKclLayout(application: string, tableMigration: TableMigrati
   if (tableMigration === 'complete') {
     return {
       kind: 'single-table',
-      tableMigration,
       leaderLocations: [leaseTable],
       metricsLocation: leaseTable,
       metricsLocations: [leaseTable],
@@ -92,7 +90,6 @@ export function buildKclLayout(application: string, tableMigration: TableMigrati
   const pending = tableMigration === 'pending';
   return {
     kind: 'three-tables',
-    tableMigration,
     leaderLocations: pending ? [leaseTable, olderLeader] : [olderLeader],
     metricsLocation: pending ? leaseTable : olderMetrics,
     metricsLocations: pending ? [leaseTable, olderMetrics] : [olderMetrics],

@@ -2,27 +2,22 @@
 import { randomUUID } from 'node:crypto';
 import type { LeaderLock } from '@windlass/stream-model';
 import type { Dynamodb } from '../client/dynamodb.ts';
-import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
+import type { DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
 import { toTextAttribute, unwrapDecoded } from '../rows/attributes.ts';
 import {
-  type Conflict,
+  type Deleted,
   decodeConflict,
   decodeWritten,
   deleteRow,
   updateRow,
-  type WrittenRow,
+  type Written,
 } from '../rows/row-store.ts';
 import { type Condition, equalText } from '../rows/row-update.ts';
 import type { KclLocation } from './layout.ts';
 import { decodeLeader, encodeLeader, leaderEntityType, leaderKey } from './leader-row.ts';
 
-export type LeaderWritten =
-  | { readonly kind: 'done'; readonly lock: LeaderLock }
-  | Conflict<LeaderLock>
-  | DynamodbFailure;
-
-type LeaderReleased = { readonly kind: 'done' } | Conflict<LeaderLock> | DynamodbFailure;
+export type LeaderWritten = Written<LeaderLock>;
 
 type LeaderTake = {
   readonly ownerName: string;
@@ -38,7 +33,7 @@ export type LeaderLockRow = {
   /** Condition: version and owner unchanged. The lock gets a new version. */
   readonly renew: (lock: LeaderLock) => Promise<LeaderWritten>;
   /** Deletes the row, like KCL. Condition: version and owner unchanged. */
-  readonly release: (lock: LeaderLock) => Promise<LeaderReleased>;
+  readonly release: (lock: LeaderLock) => Promise<Deleted<LeaderLock>>;
 };
 
 /** @param newVersion returns a record version number; default: a random UUID */
@@ -61,7 +56,8 @@ export function openLeaderLock(
         when:
           seen === null ? [equalText(location.keyName, null)] : [exists, versionUnchanged(seen)],
       };
-      return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update));
+      const result = await updateRow(dynamodb, 'take-leader', address, update);
+      return decodeWritten(result, decodeLockOrThrow);
     },
     renew: async (lock) => {
       const update = {
@@ -71,7 +67,8 @@ export function openLeaderLock(
         },
         when: [exists, versionUnchanged(lock), equalText('ownerName', lock.ownerName)],
       };
-      return toLeaderWritten(await updateRow(dynamodb, 'renew-leader', address, update));
+      const result = await updateRow(dynamodb, 'renew-leader', address, update);
+      return decodeWritten(result, decodeLockOrThrow);
     },
     release: async (lock) => {
       const when = [exists, versionUnchanged(lock), equalText('ownerName', lock.ownerName)];
@@ -83,11 +80,6 @@ export function openLeaderLock(
 
 function versionUnchanged(lock: LeaderLock): Condition {
   return equalText('recordVersionNumber', lock.recordVersionNumber);
-}
-
-function toLeaderWritten(result: WrittenRow): LeaderWritten {
-  const outcome = decodeWritten(result, decodeLockOrThrow);
-  return outcome.kind === 'done' ? { kind: 'done', lock: outcome.value } : outcome;
 }
 
 /** @throws WindlassError `conflict` for a row that can't be read */

@@ -16,6 +16,7 @@ import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { unwrapDecoded } from '../rows/attributes.ts';
 import {
   type Conflict,
+  type Deleted,
   decodeConflict,
   decodeWritten,
   deleteRow,
@@ -42,8 +43,6 @@ export type LeaseWritten =
   | { readonly kind: 'done'; readonly lease: Lease }
   | Conflict<Lease>
   | DynamodbFailure;
-
-type LeaseDeleted = { readonly kind: 'done' } | Conflict<Lease> | DynamodbFailure;
 
 type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
 
@@ -86,7 +85,7 @@ export type LeaseTable = {
    */
   readonly finishShard: (lease: Lease, plan: ShardEndPlan) => Promise<LeaseWritten>;
   /** Deletes a lease that is no longer needed, according to @windlass/stream-model. */
-  readonly delete: (lease: Lease) => Promise<LeaseDeleted>;
+  readonly delete: (lease: Lease) => Promise<Deleted<Lease>>;
 };
 
 export type LeaseTableOptions = {

@@ -39,7 +39,7 @@ describe('the coordinator row', () => {
   it('is created by exactly one of 10 workers, and the others get its row', async () => {
     const rows = Array.from({ length: 10 }, (_, index) => coordinator(30, 3, `w${index}`));
     const results = await Promise.all(rows.map((row) => table.createCoordinator(row)));
-    const winners = results.flatMap((each) => (each.kind === 'done' ? [each.coordinator] : []));
+    const winners = results.flatMap((each) => (each.kind === 'done' ? [each.value] : []));
     expect(winners).toHaveLength(1);
     const losers = results.filter(({ kind }) => kind === 'conflict');
     expect(losers).toHaveLength(9);
@@ -65,7 +65,7 @@ describe('the coordinator row', () => {
     await table.createCoordinator(created);
     const later = { ...coordinator(60, 3), createdAt: '2026-11-22T00:00:00.000Z' };
     const updated = await table.updateCoordinator(later, created);
-    expect(updated).toEqual({ kind: 'done', coordinator: { ...later, createdAt } });
+    expect(updated).toEqual({ kind: 'done', value: { ...later, createdAt } });
   });
 
   it.each([[{ shardCount: 31, workerCount: 3 }], [{ shardCount: 30, workerCount: 4 }]])(
@@ -86,7 +86,7 @@ describe('the coordinator row', () => {
         table.createCoordinator({ ...coordinator(30, 3, `w${index}`), createdAt: updatedAt }),
       ),
     );
-    const winners = results.flatMap((each) => (each.kind === 'done' ? [each.coordinator] : []));
+    const winners = results.flatMap((each) => (each.kind === 'done' ? [each.value] : []));
     expect(winners).toMatchObject([{ shardCount: 30, createdAt }]);
     expect(results.filter(({ kind }) => kind === 'conflict')).toHaveLength(9);
     expect(await table.scan()).toMatchObject({ coordinator: winners[0], problems: [] });
@@ -96,7 +96,7 @@ describe('the coordinator row', () => {
     const earlier = '2025-01-01T00:00:00.000Z';
     await table.claim({ stream: 'orders', streamCreatedAt: null, createdAt: earlier });
     const created = await table.createCoordinator(coordinator(30, 3));
-    expect(created).toMatchObject({ kind: 'done', coordinator: { createdAt: earlier } });
+    expect(created).toMatchObject({ kind: 'done', value: { createdAt: earlier } });
   });
 
   it('has the same names and types as the original consumers use', async () => {
@@ -117,11 +117,11 @@ describe('the coordinator row', () => {
 describe('worker rows', () => {
   it('can be saved, updated by heartbeats, listed and deleted', async () => {
     const full = worker('w1', { ordinal: 1, version: '0.1.0' });
-    expect(await table.saveWorker(full)).toEqual({ kind: 'done', worker: full });
+    expect(await table.saveWorker(full)).toEqual({ kind: 'done', value: full });
     await table.saveWorker(worker('w0'));
     await table.createCoordinator(coordinator(30, 3));
     const beat = { workerId: 'w1', instanceId: 'first', heartbeat: 2, leasesHeld: 9, updatedAt };
-    expect(await table.beat(beat)).toMatchObject({ worker: { ...full, ...beat } });
+    expect(await table.beat(beat)).toMatchObject({ value: { ...full, ...beat } });
     expect(await table.scan()).toEqual({
       kind: 'read',
       coordinator: coordinator(30, 3),
@@ -135,7 +135,7 @@ describe('worker rows', () => {
   it('let a process detect that another process has the same ID', async () => {
     await table.saveWorker(worker('w0', { version: '0.1.0' }));
     const second = worker('w0', { instanceId: 'second' });
-    expect(await table.saveWorker(second)).toEqual({ kind: 'done', worker: second });
+    expect(await table.saveWorker(second)).toEqual({ kind: 'done', value: second });
     expect(await table.beat(worker('w0', { heartbeat: 2 }))).toEqual({
       kind: 'conflict',
       current: second,

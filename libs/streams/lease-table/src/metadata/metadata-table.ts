@@ -4,12 +4,13 @@ import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
 import {
-  type Conflict,
+  type Deleted,
   decodeConflict,
   decodeWritten,
   deleteRow,
   scanRows,
   updateRow,
+  type Written,
   type WrittenRow,
 } from '../rows/row-store.ts';
 import {
@@ -36,18 +37,10 @@ import {
 } from './rows.ts';
 
 /** A conflict contains the row of the worker that was faster. */
-type CoordinatorWritten =
-  | { readonly kind: 'done'; readonly coordinator: CoordinatorRow }
-  | Conflict<CoordinatorRow>
-  | DynamodbFailure;
+type CoordinatorWritten = Written<CoordinatorRow>;
 
 /** A conflict contains the row of the other process, or null if the row was deleted. */
-type WorkerWritten =
-  | { readonly kind: 'done'; readonly worker: WorkerRow }
-  | Conflict<WorkerRow>
-  | DynamodbFailure;
-
-type WorkerDeleted = { readonly kind: 'done' } | Conflict<WorkerRow> | DynamodbFailure;
+type WorkerWritten = Written<WorkerRow>;
 
 type MetadataScanned =
   | {
@@ -99,7 +92,7 @@ export type MetadataTable = {
    */
   readonly deleteWorker: (
     seen: Pick<WorkerRow, 'workerId' | 'instanceId' | 'heartbeat'>,
-  ) => Promise<WorkerDeleted>;
+  ) => Promise<Deleted<WorkerRow>>;
 };
 
 export function openMetadataTable(dynamodb: Dynamodb, tableName: string): MetadataTable {
@@ -200,17 +193,11 @@ async function scanMetadata(dynamodb: Dynamodb, tableName: string): Promise<Meta
 }
 
 function toCoordinatorWritten(result: WrittenRow): CoordinatorWritten {
-  const outcome = decodeWritten(result, decodeCoordinatorOrThrow);
-  return outcome.kind === 'done' ? { kind: 'done', coordinator: outcome.value } : outcome;
+  return decodeWritten(result, (row) => unwrapDecoded(decodeCoordinator(row)));
 }
 
 function toWorkerWritten(result: WrittenRow): WorkerWritten {
-  const outcome = decodeWritten(result, decodeWorkerOrThrow);
-  return outcome.kind === 'done' ? { kind: 'done', worker: outcome.value } : outcome;
-}
-
-function decodeCoordinatorOrThrow(row: DynamodbRow): CoordinatorRow {
-  return unwrapDecoded(decodeCoordinator(row));
+  return decodeWritten(result, decodeWorkerOrThrow);
 }
 
 function decodeWorkerOrThrow(row: DynamodbRow): WorkerRow {

@@ -38,10 +38,12 @@ export type WrittenRow =
   | DynamodbFailure;
 
 /** The result of a write, with the decoded row. */
-type Written<Value> =
+export type Written<Value> =
   | { readonly kind: 'done'; readonly value: Value }
   | Conflict<Value>
   | DynamodbFailure;
+
+export type Deleted<Value> = { readonly kind: 'done' } | Conflict<Value> | DynamodbFailure;
 
 export type DeletedRow = { readonly kind: 'done' } | RowConflict | DynamodbFailure;
 

@@ -1,5 +1,5 @@
 /** A decoded row of the lease table. The adapter defines who writes which field, and under which condition. */
-import type { Checkpoint, NewLease } from '../shards/index.ts';
+import type { Checkpoint, NewLease, ShardLease } from '../shards/index.ts';
 
 /** There are no records between the checkpoint and this time. This stays true for the next owners. */
 export type ReadUntil = {
@@ -8,26 +8,16 @@ export type ReadUntil = {
   readonly ms: number;
 };
 
-export type Lease = {
-  /** The shard's id. */
-  readonly leaseKey: string;
+export type Lease = ShardLease & {
   /** `leaseOwner`. During a handover, this is the next owner. */
   readonly owner: string | null;
   /** Only during a handover: the old owner, which is still reading. */
   readonly checkpointOwner: string | null;
   /** `leaseCounter`, a safe integer. Increases by 1 with each renewal, checkpoint and assignment. */
   readonly counter: number;
-  readonly checkpoint: Checkpoint;
   readonly pendingCheckpoint: Checkpoint | null;
   readonly pendingCheckpointState: Uint8Array | null;
   readonly ownerSwitchesSinceCheckpoint: number;
-  /** Sorted. */
-  readonly parentShardIds: readonly string[];
-  /** Sorted. */
-  readonly childShardIds: readonly string[];
-  /** Decimal; old rows have none. */
-  readonly startingHashKey: string | null;
-  readonly endingHashKey: string | null;
   readonly throughputKBps: number | null;
   /** Can belong to an older checkpoint, because KCL and operators don't update it. */
   readonly readUntil: ReadUntil | null;

@@ -30,7 +30,9 @@ export type ShardLease = {
   /** The shard's id. */
   readonly leaseKey: string;
   readonly checkpoint: Checkpoint;
+  /** Sorted. */
   readonly parentShardIds: readonly string[];
+  /** Sorted. */
   readonly childShardIds: readonly string[];
   /** Decimal; old rows have none. */
   readonly startingHashKey: string | null;
