@@ -283,3 +283,23 @@ spec:
           annotations:
             summary: "{{ $value | humanizePercentage }} of {{ $labels.method }} requests get a 5xx response."
             runbook_url: https://windlass.example.com/runbooks/server-errors
+        - alert: WindlassResourceCritical
+          expr: (group by (cluster, region, job, kind, name, namespace, team) (windlass_problem{severity="critical"}) and group by (cluster, region, job, kind, name, namespace, team) (last_over_time(windlass_problem{severity="critical"}[15m] offset 2m))) or (group by (cluster, region, job, kind, name, namespace, team) (ALERTS{alertname="WindlassResourceCritical"}) and on (cluster, region, job) (group by (cluster, region, namespace, job) (last_over_time(windlass_problems[1d])) unless group by (cluster, region, namespace, job) (windlass_problems)))
+          for: 0s
+          keep_firing_for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: The {{ $labels.kind }} {{ $labels.name }} has a critical problem.
+            runbook_url: https://windlass.example.com/runbooks/resource-problem
+            console_url: https://windlass.example.com/console/{{ $labels.kind }}s/{{ $labels.name }}
+        - alert: WindlassResourceWarning
+          expr: (group by (cluster, region, job, kind, name, namespace, team) (windlass_problem{severity="warning"}) and group by (cluster, region, job, kind, name, namespace, team) (last_over_time(windlass_problem{severity="warning"}[15m] offset 10m))) or (group by (cluster, region, job, kind, name, namespace, team) (ALERTS{alertname="WindlassResourceWarning"}) and on (cluster, region, job) (group by (cluster, region, namespace, job) (last_over_time(windlass_problems[1d])) unless group by (cluster, region, namespace, job) (windlass_problems)))
+          for: 0s
+          keep_firing_for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The {{ $labels.kind }} {{ $labels.name }} needs attention.
+            runbook_url: https://windlass.example.com/runbooks/resource-problem
+            console_url: https://windlass.example.com/console/{{ $labels.kind }}s/{{ $labels.name }}

@@ -127,6 +127,16 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
     expect((await render(chart, { set })).length).toBeGreaterThan(0);
   });
 
+  it.each(['exec', 'portForward'])('get rbac.%s only in listed namespaces', async (value) => {
+    const set = [`rbac.${value}=true`];
+    const all = listPermissions(await render(chart, { set }));
+    expect(all.filter((each) => /pods\/(exec|portforward)/.test(each))).toEqual(
+      ['create', 'get'].map((verb) => `default ${verb} pods/${value.toLowerCase()} `),
+    );
+    const { stderr } = await tryRender(chart, { set: [...set, 'rbac.namespaces={*}'] });
+    expect(stderr).toContain(`rbac.${value} would open every pod`);
+  });
+
   it('reach the API through the Ingress, but not its metrics and health checks', async () => {
     const hosts = 'ingress.enabled=true,ingress.hosts={windlass.example.com,*.example.org}';
     const set = [hosts, 'settings.ALLOWED_HOSTS={windlass-api,proxy}'];
@@ -140,17 +150,90 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
         '/api/v1/ping',
         '/swagger/static/swagger-ui.css',
         '/console/deployments/web',
+        '/cli.tgz',
         '/openapi.json',
         '/runbooks/quota',
         '/schema.json',
       ];
       expect(forUsers.filter((path) => !isPublished(path))).toEqual([]);
-      const internal = ['/metrics', '/health', '/ready', '/info', '/actuator/info'];
+      const internal = [
+        '/metrics',
+        '/metrics/problems',
+        '/health',
+        '/ready',
+        '/info',
+        '/actuator/info',
+      ];
       expect(internal.filter(isPublished)).toEqual([]);
     }
     expect(getEnvironment(getContainer(only(manifests, 'Deployment')))['ALLOWED_HOSTS']).toBe(
       'localhost,windlass.example.com,*.example.org,windlass-api,proxy',
     );
+  });
+
+  it('reach the same hosts and paths through an HTTPRoute', async () => {
+    const hosts = 'ingress.enabled=true,ingress.hosts={a.test}';
+    const set = [hosts, 'ingress.parentRefs[0].name=public,ingress.parentRefs[0].port=443'];
+    const [rule] = only(await render(chart, { set: [hosts] }), 'Ingress').spec?.rules ?? [];
+    const manifests = await render(chart, { set });
+    expect(manifests.map(({ kind }) => kind)).not.toContain('Ingress');
+    expect(only(manifests, 'HTTPRoute').spec).toEqual({
+      parentRefs: [{ name: 'public', port: 443 }],
+      hostnames: ['a.test'],
+      rules: [
+        {
+          matches: rule?.http?.paths.map(({ path, pathType }) => ({
+            path: { type: pathType === 'Exact' ? 'Exact' : 'PathPrefix', value: path },
+          })),
+          backendRefs: [{ name: only(manifests, 'Service').metadata.name, port: 80 }],
+          timeouts: { request: '0s' },
+        },
+      ],
+    });
+    expect(getEnvironment(getContainer(only(manifests, 'Deployment')))).toMatchObject({
+      ALLOWED_HOSTS: 'localhost,a.test',
+      RESERVED_HOSTS: 'a.test',
+    });
+    const { stderr } = await tryRender(chart, { set: [...set, 'ingress.tls[0].secretName=tls'] });
+    expect(stderr).toContain('remove ingress.className and ingress.tls');
+  });
+});
+
+describe('Prometheus', () => {
+  const expectSharedToken = (manifests: readonly Manifest[], name: string, key: string) => {
+    const authorization = { credentials: { name, key } };
+    expect(only(manifests, 'ServiceMonitor').spec).toMatchObject({
+      endpoints: [
+        { path: '/metrics' },
+        { path: '/metrics/problems', honorLabels: true, authorization },
+      ],
+    });
+    const source = { secret: { name, items: [{ key, path: 'METRICS_TOKEN' }] } };
+    expect(JSON.stringify(manifests)).toContain(JSON.stringify(source));
+  };
+
+  it.each([
+    ['api', ''],
+    ['single-pod', ''],
+    ['platform', 'api.'],
+  ] as const)('gets a token from %s that no upgrade changes', async (chart, prefix) => {
+    const manifests = await render(chart, { set: [`${prefix}serviceMonitor.enabled=true`] });
+    const { metadata, data } = only(manifests, 'Secret');
+    const { name } = metadata;
+    expectSharedToken(manifests, name, 'token');
+    expect(data).toBeUndefined();
+    // The token must not have the permissions of the API.
+    expect(metadata).toMatchObject({ annotations: { 'kubernetes.io/service-account.name': name } });
+    const named = manifests.filter((each) => each.metadata.name === name);
+    expect(named.map(({ kind }) => kind)).toEqual(['ServiceAccount', 'Secret']);
+    expect(JSON.stringify(manifests.filter(({ roleRef }) => roleRef))).not.toContain(name);
+  });
+
+  it("gets the user's own token if there is one", async () => {
+    const own = 'secrets.METRICS_TOKEN.secret=own,secrets.METRICS_TOKEN.key=value';
+    const manifests = await render('api', { set: ['serviceMonitor.enabled=true', own] });
+    expectSharedToken(manifests, 'own', 'value');
+    expect(manifests.map(({ kind }) => kind)).not.toContain('Secret');
   });
 });
 

@@ -152,7 +152,8 @@ describe('users cannot read or change resources outside their scope', () => {
     const withId = routes.filter((each) => each.includes('{id}'));
     const probe = (user: string, route: string) =>
       probeRoute(user, route, resources, resources.names[getResourceKind(route)][0] ?? '');
-    const isRead = (route: string) => route.startsWith('GET ') && !route.endsWith('/credentials');
+    const isRead = (route: string) =>
+      route.startsWith('GET ') && !/\/(credentials|exec|tunnel)$/.test(route);
     for (const route of withId.filter(isRead)) {
       const { status } = await probe('root', route);
       expect(await probe('viewer', route)).toMatchObject({ route, status });

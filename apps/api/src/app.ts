@@ -29,6 +29,7 @@ import type { Bus } from '@windlass/nats';
 import type { Journal, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
+import { createRelay } from './access/relay.ts';
 import { createFailedLogins } from './audit/failed-logins.ts';
 import { createRejectionAudit } from './audit/rejections.ts';
 import { createAccess } from './common/auth/authenticate.ts';
@@ -173,9 +174,10 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const listened = new Promise((resolve) => server.server.once('listening', resolve));
   // Streams stay open indefinitely, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
-  const logStreams = createLogStreams({ heartbeatMs, stopping: lifetime.signal, nowMs, log });
+  const supervision = { heartbeatMs, stopping: lifetime.signal, nowMs, log };
   await addApi(server, {
-    ...buildRouteDeps(deps, { waits, logStreams, onCommitted }),
+    ...buildRouteDeps(deps, { waits, logStreams: createLogStreams(supervision), onCommitted }),
+    relay: createRelay(supervision),
     locks,
     streams,
     events,
@@ -192,6 +194,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
       listening: listened,
       canDeployTo: canDeployTo.bind(null, { ...deps, teams, rules }),
     }),
+    getMetricsToken: () => settings.metricsToken,
     console: toConsoleOptions(settings),
     teams,
     namespaces: { ...rules, defaultNamespace: settings.defaultNamespace },

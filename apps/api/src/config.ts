@@ -49,6 +49,12 @@ const accessSettings = {
     description:
       'Proxies that send this in X-Proxy-Secret are trusted, from any address, and with any host.',
   }),
+  metricsToken: setting.secret({
+    env: 'METRICS_TOKEN',
+    optional: true,
+    minLength: sharedSecretLengthMin,
+    description: 'Bearer token for `/metrics/problems`. Unset: nobody can read it.',
+  }),
   allowedHosts: setting.list({
     env: 'ALLOWED_HOSTS',
     needs: ['AUTH_MODE=header'],

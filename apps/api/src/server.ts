@@ -7,6 +7,8 @@ import { WindlassError } from '@windlass/errors';
 import type { Journal } from '@windlass/postgres';
 import type { FastifyInstance } from 'fastify';
 import { type FastifySchema } from 'fastify';
+import type { Relay } from './access/relay.ts';
+import { accessRoutes } from './access/routes.ts';
 import type { FailedLogins } from './audit/failed-logins.ts';
 import { auditRejections, type RejectionAudit } from './audit/rejections.ts';
 import { auditSchemas, listAuditRoute } from './audit/route.ts';
@@ -30,11 +32,13 @@ import { streamEventsRoute } from './events/route.ts';
 import type { LockDeps } from './locks/dependencies.ts';
 import { lockRoutes } from './locks/routes.ts';
 import { lockSchemas } from './locks/schemas.ts';
+import { serveProblemMetrics } from './overview/metrics.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
 import type { OverviewReader } from './overview/sources.ts';
 import { secretRoutes, secretSchemas } from './secrets/routes.ts';
 import type { SecretDeps } from './secrets/secrets.ts';
+import { serveCli } from './site/cli/route.ts';
 import { serveConsole } from './site/console/route.ts';
 import type { ConsoleOptions } from './site/console/settings.ts';
 import { openapiOptions } from './site/openapi/description.ts';
@@ -54,7 +58,9 @@ export type ApiServerOptions = {
   readonly locks: LockDeps;
   readonly streams: StreamDeps;
   readonly events: EventStreams;
+  readonly relay: Relay;
   readonly overview: OverviewReader;
+  readonly getMetricsToken: () => string | null;
   readonly journal: Journal;
   readonly nowMs: () => number;
   readonly access: Access;
@@ -87,6 +93,7 @@ const startPage = `Windlass API
 
 Paths relative to this URL:
 Console:           console/
+Command line:      cli.tgz
 Documentation:     swagger/index.html
 OpenAPI document:  openapi.json
 Schema of files:   schema.json
@@ -102,6 +109,8 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   await serveSwaggerUi(server);
   serveStartPage(server);
   serveRunbooks(server);
+  serveProblemMetrics(server, options);
+  serveCli(server);
   await serveConsole(server, options.console, options.access);
   loginRoute(server.withTypeProvider<TypeBoxTypeProvider>(), options.access.describeLogin);
   pingRoute(server.withTypeProvider<TypeBoxTypeProvider>(), options.nowMs);
@@ -130,6 +139,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   addGroup('secrets', [secretRoutes], options.secrets);
   addGroup('locks', [lockRoutes], locks);
   addGroup('overview', [overviewRoutes], overview);
+  accessRoutes(server, options);
   streamEventsRoute(server, options.events, deployments.requests);
   listAuditRoute(server, options.journal);
   getStreamsRoute(server, options.streams);

@@ -43,6 +43,8 @@ describe('the program', () => {
     ['scale web many', 'Use a whole number.'],
     ['restart web --timeout 5', 'such as 90s'],
     ['logs web --tail 0', 'Use at least 1.'],
+    ['exec web ls', 'put -- before the command'],
+    ['port-forward web 1:70000', 'up to 65535'],
     ['delete', 'either a name or --file'],
     ['apply -f a --rollback-on-failure --no-wait', 'cannot be used with'],
     ['status', 'No API is configured'],

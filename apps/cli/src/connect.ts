@@ -12,7 +12,7 @@ import type { Target } from './config.ts';
 import { Failure } from './failure.ts';
 import type { Io } from './io.ts';
 import { getAccessToken } from './login/saved.ts';
-import { createFetch, type Fetch } from './network.ts';
+import { createFetch, type Fetch, type Route } from './network.ts';
 
 /** A ping depends on no other system, so an API that takes longer counts as down. */
 const PING_DEADLINE_MS = 4_000;
@@ -20,26 +20,37 @@ const PING_DEADLINE_MS = 4_000;
 const CALL_DEADLINE_MS = 20_000;
 /** Enough to log in with a browser. */
 const TOKEN_DEADLINE_MS = 60_000;
+/** Leaves time for several attempts to renew the token of an open WebSocket. */
+const RENEWAL_MARGIN_MS = 30_000;
 
-export async function connect(target: Target, io: Io): Promise<ApiClient> {
+type Login = { readonly userId?: string; readonly getFreshToken?: () => Promise<string> };
+/** The client, and what a WebSocket needs to reach the same API as the same user. */
+export type Api = ApiClient & Route & Login;
+
+export async function connect(target: Target, io: Io): Promise<Api> {
   const { user, token, tokenCommand } = target.as;
   const { loginFile, jobAudience } = target;
   if (token ?? tokenCommand ?? loginFile ?? jobAudience) assertEncrypted(target.url, io);
-  const fetch = createFetch(target.proxy ?? null, io);
+  const route = { proxy: target.proxy ?? null, trust: {} };
+  const fetch = createFetch(route.proxy, io, route.trust);
   await ping(target.url, fetch);
   const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS, fetch };
+  const create = (login: Login & { token?: () => Promise<string> }): Api => ({
+    ...createApiClient({ ...options, ...login }),
+    ...route,
+    ...(login.token && { getFreshToken: login.token }),
+    ...login,
+  });
   if (token !== undefined) {
-    return createApiClient({ ...options, token: asHeader(token, 'The token') });
+    const header = asHeader(token, 'The token');
+    return create({ token: async () => header });
   }
-  if (loginFile) return createApiClient({ ...options, token: () => getAccessToken(loginFile, io) });
+  if (loginFile) return create({ token: () => getAccessToken(loginFile, io) });
   const renew = jobAudience
     ? async () => (await import('./login/github.ts')).fetchJobToken(jobAudience, io)
     : tokenCommand && (() => runTokenCommand(tokenCommand, io));
-  if (renew) {
-    return createApiClient({ ...options, ...withTokenRenewal(await renew(), renew, fetch) });
-  }
-  if (user === undefined) return createApiClient(options);
-  return createApiClient({ ...options, userId: asHeader(user, 'The user') });
+  if (renew) return create(withTokenRenewal(await renew(), renew, fetch));
+  return create(user === undefined ? {} : { userId: asHeader(user, 'The user') });
 }
 
 /** @throws Failure if others on the network could read a token for this URL */
@@ -95,6 +106,14 @@ export function withTokenRenewal(first: string, renew: () => Promise<string>, fe
   let hasWorked = false;
   return {
     token: () => token,
+    // An open WebSocket gets no 401, so it needs the next token before this one expires.
+    getFreshToken: async () => {
+      const newest = token;
+      const claims = Buffer.from((await newest).split('.')[1] ?? '', 'base64url').toString();
+      const leftMs = Number(/"exp":\s*(\d+)/.exec(claims)?.[1]) * 1_000 - Date.now();
+      if (leftMs < RENEWAL_MARGIN_MS && token === newest) token = renew().catch(() => newest);
+      return token;
+    },
     fetch: async (request: Request) => {
       const sent = request.headers.get('authorization');
       const again = request.clone();

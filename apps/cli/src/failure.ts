@@ -20,6 +20,8 @@ type FailureDetails = {
   readonly notes?: readonly string[];
   /** Set if the change was applied, but its pods don't work: the notes that say why. */
   readonly podCauses?: readonly string[] | null;
+  /** Those of further documents. */
+  readonly others?: readonly Failure[];
 };
 
 export class Failure extends Error {
@@ -27,6 +29,7 @@ export class Failure extends Error {
   readonly errors: readonly ProblemField[];
   readonly notes: readonly string[];
   readonly podCauses: readonly string[] | null;
+  readonly others: readonly Failure[];
 
   constructor(code: string, detail: string, details: FailureDetails = {}) {
     super(detail);
@@ -34,6 +37,7 @@ export class Failure extends Error {
     this.errors = details.errors ?? [];
     this.notes = details.notes ?? [];
     this.podCauses = details.podCauses ?? null;
+    this.others = details.others ?? [];
   }
 
   get exitCode(): ExitCode {
@@ -45,6 +49,14 @@ export class Failure extends Error {
   at(location: string): Failure {
     return new Failure(this.code, `${location}: ${this.message}`, this);
   }
+}
+
+/** Throws them as one, with the exit code of the first. */
+export function throwIfAny([first, ...rest]: readonly Failure[]): void {
+  if (first === undefined) return;
+  const { code, message, errors, notes, others } = first;
+  const later = rest.flatMap((each) => [each, ...each.others]);
+  throw new Failure(code, message, { errors, notes, others: [...others, ...later] });
 }
 
 export function isProblem(error: unknown, code: string): error is ApiProblem {

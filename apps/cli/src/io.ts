@@ -1,3 +1,6 @@
+import type { Readable, Writable } from 'node:stream';
+import type { ReadStream, WriteStream } from 'node:tty';
+
 /** A command's access to its process. main.ts provides it, and tests replace it. */
 export type Io = {
   readonly version: string;
@@ -5,6 +8,11 @@ export type Io = {
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   readonly readStdin: () => Promise<Uint8Array>;
+  /** Unfiltered bytes, for `exec`. Only terminals have the optional members. */
+  readonly streams: {
+    readonly stdin: Readable & Partial<Pick<ReadStream, 'setRawMode'>>;
+    readonly stdout: Writable & Partial<Pick<WriteStream, 'columns' | 'rows'>>;
+  };
   /** Whether stdout is a terminal. */
   readonly isTerminal: boolean;
   /** Prompts on stderr, and returns the user's input. Null without a terminal. */

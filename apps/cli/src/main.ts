@@ -54,6 +54,7 @@ const exitCode = await runProgram(process.argv.slice(2), {
   stdout: (text) => void stdout.write(text),
   stderr: (text) => void stderr.write(text),
   readStdin: async () => (await import('node:stream/consumers')).buffer(stdin),
+  streams: { stdin, stdout },
   isTerminal: stdout.isTTY,
   prompt: stdin.isTTY && stderr.isTTY ? prompt : null,
   beginChange: () => {

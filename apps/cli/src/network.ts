@@ -14,6 +14,9 @@ import { describeRejection, openRequest, openTunnel, toProxyLogin } from '@windl
 import type { Io } from './io.ts';
 
 export type Fetch = (request: Request) => Promise<Response>;
+/** Filled by the first request that needs the machine's certificate authorities. */
+type Trust = { secureContext?: tls.SecureContext };
+export type Route = { readonly proxy: URL | null; readonly trust: Trust };
 
 /** OpenSSL's codes for a certificate from an unknown authority. */
 const untrustedCodes = /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/;
@@ -21,8 +24,7 @@ const statusesWithoutBody = [204, 205, 304];
 const PROXY_LOGIN_REQUIRED = 407;
 
 /** Doesn't follow redirects. @param proxy null for direct connections */
-export function createFetch(proxy: URL | null, { env, version }: Io): Fetch {
-  const trust: { secureContext?: tls.SecureContext } = {};
+export function createFetch(proxy: URL | null, { env, version }: Io, trust: Trust = {}): Fetch {
   return async (request) => {
     const { method, signal } = request;
     const url = new URL(request.url);
@@ -62,12 +64,8 @@ type Options = Omit<RequestOptions, 'headers'> & {
 };
 
 async function openThrough(proxy: URL, url: URL, options: Options): Promise<ClientRequest> {
-  if (proxy.protocol.startsWith('socks')) {
-    const { SocksProxyAgent } = await import('socks-proxy-agent');
-    // As in kubectl, the proxy resolves the name.
-    const agent = new SocksProxyAgent(proxy.href.replace(/^socks5:/, 'socks5h:'));
-    return openRequest(url, { ...options, agent });
-  }
+  if (proxy.protocol.startsWith('socks'))
+    return openRequest(url, { ...options, ...(await viaSocks(proxy)) });
   if (url.protocol === 'http:') {
     const headers = { ...options.headers, ...toProxyLogin(proxy) };
     return openRequest(proxy, { ...options, path: url.href, headers });
@@ -76,7 +74,21 @@ async function openThrough(proxy: URL, url: URL, options: Options): Promise<Clie
   return openRequest(url, { ...options, ...connection, agent: false });
 }
 
-function toResponse(message: IncomingMessage): Response {
+async function viaSocks(proxy: URL) {
+  const { SocksProxyAgent } = await import('socks-proxy-agent');
+  // As in kubectl, the proxy resolves the name.
+  return { agent: new SocksProxyAgent(proxy.href.replace(/^socks5:/, 'socks5h:')) };
+}
+
+/** The options with which a WebSocket takes the same route as the requests before it. */
+export async function routeSocket({ proxy, trust }: Route, url: URL, signal: AbortSignal) {
+  if (proxy === null) return trust;
+  if (proxy.protocol.startsWith('socks')) return { ...trust, ...(await viaSocks(proxy)) };
+  const { socket } = await openTunnel(proxy, url, { ...trust, signal });
+  return url.protocol === 'http:' ? { createConnection: () => socket } : { ...trust, socket };
+}
+
+export function toResponse(message: IncomingMessage): Response {
   const { statusCode: status = 0, statusMessage: statusText = '' } = message;
   if (status === PROXY_LOGIN_REQUIRED) {
     message.destroy();

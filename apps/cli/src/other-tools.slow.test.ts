@@ -232,7 +232,7 @@ it('repairs a Service that points elsewhere, and reports forged files', async ()
 
 it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', async () => {
   const authority = await testAuthority('test');
-  const [own, other] = [await authority.issue('a'), await authority.issue('b')];
+  const [own, other] = [await authority.issue('tls.example.com'), await authority.issue('b')];
   const setPair = (key: string) =>
     run('secret set cert --from-env-file -', `tls.crt="${own.certificate}"\ntls.key="${key}"`);
   expect(await setPair(other.key)).toContain('must be the unencrypted key of the certificate');
@@ -252,10 +252,17 @@ it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', 
     return [metadata.annotations['cert-manager.io/cluster-issuer'], spec.tls[0].secretName];
   };
   expect(await applyWith({})).toEqual(['acme', 'tls-windlass-tls']);
+  const shows = (kind: string, text: RegExp) =>
+    eventually(async () => expect(await run(`get ${kind} tls`)).toMatch(text));
+  await shows('deployment', /^URL +https:.*\nDNS target +unknown.*\nCertificate +pending/m);
+  await shows('pods', /^0 .*CPU +MEMORY.*usage is unknown/s);
+  const status = { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } };
+  await send('PATCH', 'ingresses', 'tls/status', { status });
   expect(await apply('tls', exposed('tls', { tlsSecret: 'pull' }))).toMatch(
     /^1 .*with a certificate/s,
   );
   expect(await applyWith({ tlsSecret: 'cert' })).toEqual([undefined, 'cert']);
+  await shows('deployment', /192.0.2.1 \(A record\)\nCertificate +valid \(expiry: \d{4}-/);
   expect(await run('secret delete cert --yes')).toContain('is used by tls');
   expect(await applyWith({})).toEqual(['acme', 'tls-windlass-tls']);
 });

@@ -74,18 +74,27 @@ export function createOutput(io: Io, format: CommonOptions['output']) {
   }
 
   function fail(failure: Failure): void {
-    const { message, errors, notes } = failure;
-    note(`error: ${message}`);
-    for (const each of errors) note(`  ${`${each.field} ${each.message}`.trim()}`);
-    for (const each of notes) note(`  ${each}`);
+    for (const { message, errors, notes } of [failure, ...failure.others]) {
+      note(`error: ${message}`);
+      for (const each of errors) note(`  ${`${each.field} ${each.message}`.trim()}`);
+      for (const each of notes) note(`  ${each}`);
+    }
     if (isData) io.stdout(errorText(format, failure));
   }
 
   return { format, isData, render, print, printEach, note, fail };
 }
 
-export function errorText(format: DataFormat, { code, message, errors, notes }: Failure): string {
-  return dataText(format, { error: { code, detail: message, errors, notes } });
+const toErrorData = ({ code, message, errors, notes }: Failure) => ({
+  code,
+  detail: message,
+  errors,
+  notes,
+});
+
+export function errorText(format: DataFormat, failure: Failure): string {
+  const [error, ...otherErrors] = [failure, ...failure.others].map(toErrorData);
+  return dataText(format, { error, ...(otherErrors.length > 0 && { otherErrors }) });
 }
 
 function dataText(format: DataFormat, data: unknown): string {

@@ -9,6 +9,8 @@ import {
   testPostgres,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { exampleFile } from './testing/file-reference.ts';
+import { composeFile, foreignFields } from './testing/foreign-files.ts';
 import { startPod } from './testing/pod.ts';
 import { runWindlass } from './testing/run.ts';
 
@@ -22,7 +24,10 @@ beforeAll(async () => {
   const [database, nats, cluster] = servers;
   namespace = cluster.namespace;
   kube = cleanups.adopt(kubeRequester(cluster.kubeconfigPath), ({ close }) => close());
-  const annotations = { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': 'door.preflight.test' };
+  const annotations = {
+    'windlass.dev/users': 'ada',
+    'windlass.dev/hosts': 'door.preflight.test,*.file.test',
+  };
   await send('PATCH', '', {
     metadata: { labels: { 'windlass.dev/team': namespace }, annotations },
   });
@@ -57,6 +62,26 @@ async function send(method: string, path: string, body?: object) {
 
 const strategy = { type: 'Recreate' };
 const silent = /^0 (?!.*warning)/s;
+
+it('rejects all documents at once, applies none, and accepts the lines that it suggests', async () => {
+  const toFile = (fields: readonly string[]) =>
+    fields.map((each, index) => `deployment: d${index}\nimage: a:1\n${each}\n`).join('---\n');
+  const getLines = (text: string) => text.match(/(?<=^ {4}).*/gm)?.join('\n') ?? '';
+  const valid = 'deployment: valid\nimage: a:1\nenv: [{name: A, database: {name: db, key: url}}]';
+  const file = ['database: db\nengine: postgresql', valid, toFile(foreignFields)].join('\n---\n');
+  const [code, database, ...errors] = (await run('apply -f -', file)).split('error: ');
+  expect([code, errors.length]).toEqual(['2 ', foreignFields.length]);
+  expect(database).toContain('engine must be one of');
+  expect(await run('export valid')).toMatch(/^3 /);
+  await run('secret set your-secret A', 'value');
+  const fixed = [
+    toFile(errors.map(getLines)),
+    getLines(await run('apply -f -', composeFile)),
+    exampleFile.replace('shop.example.com', 'shop.file.test'),
+  ];
+  expect(fixed[0]).toContain('readinessProbe');
+  expect(await run('apply -f - --dry-run', fixed.join('\n---\n'))).toMatch(/^0 .*web-app/s);
+});
 
 it('refuses an outage in the dry run and in the worker, and overrides that for one revision', async () => {
   const web = (name: string) => [

@@ -1,8 +1,7 @@
 /** What every command gets. This module, and all that it imports, is loaded when a command runs. */
-import type { ApiClient } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import { chooseNamespace, readTarget } from './config.ts';
-import { connect, requireConfirmation } from './connect.ts';
+import { type Api, connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
@@ -11,7 +10,7 @@ import { inTermsOfCommand, type Terms } from './text/terms.ts';
 import { trackChanges } from './unconfirmed.ts';
 
 export type Session = {
-  readonly api: ApiClient;
+  readonly api: Api;
   readonly io: Io;
   readonly out: Output;
   readonly endpoint: Endpoint;

@@ -159,10 +159,19 @@ it.each([
   expect(api.calls).toHaveLength(code === 0 ? 6 : 4);
 });
 
+it('reports all documents and files that cannot be read', async () => {
+  const { env } = await standIn([]);
+  const file = 'apiVersion: v1\n---\ndeployment: a\n---\nb: [';
+  const { stdout, stderr } = await runWindlass('apply -f missing.yaml -f - -o json', env, file);
+  expect(stderr).toMatch(/missing.yaml.*document 1.* deployment: web\n.*document 3/s);
+  expect(JSON.parse(stdout).otherErrors).toHaveLength(2);
+});
+
 it('suggests --set if a rejected field still has a placeholder', async () => {
   const api = await standIn([found(), dryRun({ code: 'validation-failed', field: 'env[0].name' })]);
   const file = `{deployment: a, env: [{name: "\${KEY}", value: "\${HOME}"}]}`;
   const { stderr } = await runWindlass('apply -f -', api.env, file);
+  expect(stderr).toMatch(/^warning: .*add --set HOME=VALUE/);
   expect(stderr).toMatch(/add --set KEY=VALUE.\n$/);
 });
 
@@ -301,35 +310,26 @@ it('runs the tokenCommand once, and again when the token expires in a watch', as
 
 it.each([
   ['postgres', 'psql', 'PGPASSWORD', '-h 127.0.0.1 -p PORT -U u -d app'],
-  ['mysql', 'mysql', 'MYSQL_PWD', '--no-defaults -h 127.0.0.1 -P PORT -u u -D app'],
+  ['mysql', 'mysql', 'MYSQL_PWD', '--no-defaults -h 127.0.0.1 -P PORT -u u app'],
   ['redis', 'redis-cli', 'REDISCLI_AUTH', '-h 127.0.0.1 -p PORT'],
 ])(
   'gives the password of a reachable %s only to %s, in %s',
   async (engine, client, variable, login) => {
     const id = '01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e';
     const database = { name: 'orders.shop', namespace: 'shop', engine };
-    const connection = {
-      host: 'orders-rw.shop.invalid',
-      port: 5432,
-      database: 'app',
-      external: null,
-    };
-    const lookups: StubResponse[] = [
+    const { port } = new URL((await standIn([])).url);
+    const external = { host: '127.0.0.1', port: Number(port) };
+    const api = await standIn([
       [200, database],
-      [200, connection],
-    ];
-    const api = await standIn([...lookups, ...lookups, [200, { username: 'u', password: 'p w' }]]);
-    const { code, stderr } = await api.run(`db shell ${id}`);
-    expect([code, api.calls.length]).toEqual([4, 2]);
-    expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
-    expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
-    const script = `#!/bin/sh\necho "$${variable} $PGSSLMODE: $*" > "$0.log"; exit 7`;
+      [200, { host: 'orders-rw.shop.invalid', port: 5432, database: 'app', external }],
+      [200, { username: 'u', password: 'p w' }],
+    ]);
+    const script = `#!/bin/sh\necho "$${variable}: $*" > "$0.log"; exit 7`;
     writeFileSync(join(folder.path, client), script, { mode: 0o755 });
-    const { port } = new URL(api.url);
-    const line = `db shell ${id} --port ${port} -- -c x`;
+    const line = `db shell ${id} -- -c x`;
     expect((await runWindlass(line, { ...api.env, PATH: folder.path })).code).toBe(7);
     const log = readFileSync(join(folder.path, `${client}.log`), 'utf8');
-    expect(log).toBe(`p w disable: ${login.replace('PORT', port)} -c x\n`);
+    expect(log).toBe(`p w: ${login.replace('PORT', port)} -c x\n`);
   },
 );
 

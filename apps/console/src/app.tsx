@@ -1,4 +1,4 @@
-/** The layout and the routes. All pages except the overview are loaded lazily. */
+/** The layout and the routes. What the overview doesn't need is loaded lazily. */
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
 import { ErrorBoundary } from './components/error-boundary.tsx';
@@ -7,10 +7,12 @@ import { Shell } from './components/shell.tsx';
 import { PageLink } from './components/text.tsx';
 import { consolePath } from './data/api-url.ts';
 import { DialogHost } from './dialogs/host.tsx';
+import { CliPage } from './pages/cli.tsx';
 import { OverviewPage } from './pages/overview.tsx';
 
 const pages: Readonly<Record<string, ComponentType>> = {
   '/': OverviewPage,
+  '/cli': CliPage,
   '/deployments': lazy(() => import('./pages/deployments.tsx')),
   '/deployments/:name': lazy(() => import('./pages/deployment.tsx')),
   '/databases': lazy(() => import('./pages/databases.tsx')),

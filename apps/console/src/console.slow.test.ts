@@ -100,6 +100,7 @@ function firstVisit(): void {
       'Locks',
       'Streams',
       'Audit log',
+      'Command line',
     ]) {
       await link(page.getByRole('navigation'), name).click();
       await page.getByRole('heading', { name, level: 1 }).waitFor();

@@ -79,6 +79,8 @@ ingress:
   hosts: []
   # As in an Ingress: [{secretName: windlass-tls, hosts: [windlass.example.com]}]
   tls: []
+  # Creates an HTTPRoute instead: [{name: public, namespace: traefik, sectionName: websecure}]
+  parentRefs: []
 
 serviceAccount:
   create: true
@@ -92,6 +94,10 @@ rbac:
   databases: false
   # `windlass secret`. The API can then read and write all Secrets in `namespaces`, so list only those of your teams.
   secrets: false
+  # `windlass exec`. Covers all pods in `namespaces`.
+  exec: false
+  # Tunnels, such as `windlass db shell`. Covers all pods in `namespaces`.
+  portForward: false
   # Namespaces with the users' deployments and databases. ["*"]: all. []: none; create the RoleBindings yourself. List
   # them in the worker's chart too, and those without a team in settings.NAMESPACE_ALLOW_LIST.
   namespaces: [default]

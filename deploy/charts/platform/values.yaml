@@ -60,7 +60,7 @@ api:
     # Its default audience is windlass/NAMESPACE/RELEASE.
     JWT_ISSUERS:
       - { url: kubernetes }
-  rbac: { databases: true, secrets: true, namespaces: [] }
+  rbac: { databases: true, secrets: true, exec: true, portForward: true, namespaces: [] }
 worker:
   nameOverride: windlass-worker
   fullnameOverride: windlass-worker

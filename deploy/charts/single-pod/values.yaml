@@ -79,6 +79,8 @@ ingress:
   hosts: []
   # As in an Ingress: [{secretName: windlass-tls, hosts: [windlass.example.com]}]
   tls: []
+  # Creates an HTTPRoute instead: [{name: public, namespace: traefik, sectionName: websecure}]
+  parentRefs: []
 
 serviceAccount:
   create: true
@@ -93,6 +95,10 @@ rbac:
   databases: true
   # `windlass secret`, and `key: url` of KubeDB databases. The pods can then read and write all Secrets in `namespaces`.
   secrets: false
+  # `windlass exec`. Covers all pods in `namespaces`.
+  exec: false
+  # Tunnels, such as `windlass db shell`. Covers all pods in `namespaces`.
+  portForward: false
   # Namespaces with the users' deployments and databases. ["*"]: all. []: none; create the RoleBindings yourself. List
   # those without a team in settings.NAMESPACE_ALLOW_LIST too.
   namespaces: [default]

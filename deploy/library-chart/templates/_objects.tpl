@@ -41,6 +41,9 @@ proxies may forward requests for the hosts of the Ingress, and no team may use t
 {{- $_ := set . "audience" (default (include "windlass.audience" $) .audience) -}}
 {{- end -}}
 {{- $values := deepCopy .Values | merge (dict "settings" $settings "extraEnv" (prepend .Values.extraEnv $own)) -}}
+{{- if .Values.serviceMonitor.enabled -}}
+{{- $_ := set $values.secrets "METRICS_TOKEN" (include "windlass.metricsToken" . | fromJson) -}}
+{{- end -}}
 {{- include "windlass.deployment" (dict "Values" $values "Chart" .Chart "Release" .Release "Capabilities" .Capabilities) -}}
 {{- end -}}
 
@@ -164,45 +167,6 @@ spec:
         {{- include "windlass.securityContext" (list . .Values.containerSecurityContext) | nindent 8 }}
 {{- end -}}
 
-{{- define "windlass.ingress" -}}
-{{- if .Values.ingress.enabled -}}
-{{- if not .Values.ingress.hosts -}}
-{{- fail "ingress.enabled: set ingress.hosts" -}}
-{{- end -}}
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata:
-  {{- include "windlass.metadata" . | nindent 2 }}
-  {{- with .Values.ingress.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-spec:
-  {{- with .Values.ingress.className }}
-  ingressClassName: {{ . | quote }}
-  {{- end }}
-  rules:
-    {{- range .Values.ingress.hosts }}
-    - host: {{ . | quote }}
-      http:
-        paths:
-          {{- /* Only the paths that users need. Metrics and health checks are only for the cluster. */}}
-          {{- range $path, $type := dict "/" "Exact" "/api" "Prefix" "/console" "Prefix" "/openapi.json" "Exact" "/runbooks" "Prefix" "/schema.json" "Exact" "/swagger" "Prefix" }}
-          - path: {{ $path }}
-            pathType: {{ $type }}
-            backend:
-              service:
-                name: {{ include "windlass.fullname" $ | quote }}
-                port: {name: http}
-          {{- end }}
-    {{- end }}
-  {{- with .Values.ingress.tls }}
-  tls:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
-{{- end -}}
-{{- end -}}
-
 {{/* Uses maxUnavailable, because minAvailable with one replica would block the drain of a node forever. */}}
 {{- define "windlass.podDisruptionBudget" -}}
 {{- if .Values.podDisruptionBudget.enabled -}}
@@ -306,6 +270,20 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "windlass.serviceAccountName" . | quote }}
     namespace: {{ include "windlass.namespace" . | quote }}
+{{- end -}}
+
+{{/* Rules for shells and tunnels. A WebSocket starts as a GET, and also needs `create` since Kubernetes 1.35. */}}
+{{- define "windlass.accessRules" -}}
+{{- range $value := list "exec" "portForward" }}
+{{- if get $.Values.rbac $value }}
+{{- if has "*" $.Values.rbac.namespaces }}
+{{- fail (printf "rbac.%s would open every pod of the cluster to the API: set it to false, or replace \"*\" in rbac.namespaces with a list" $value) }}
+{{- end }}
+  - apiGroups: [""]
+    resources: [pods/{{ lower $value }}]
+    verbs: [get, create]
+{{- end }}
+{{- end }}
 {{- end -}}
 
 {{/* Binds the ClusterRole windlass.clusterName in each of rbac.namespaces. With `*`, in the whole cluster. */}}

@@ -1,6 +1,6 @@
 {{/*
 Common parts of the charts: names, labels, settings, and the pods of the apps. _objects.tpl has the other
-objects, and _globals.tpl the global values.
+objects, _api.tpl those that only the API has, and _globals.tpl the global values.
 */}}
 
 {{/*

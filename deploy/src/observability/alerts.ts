@@ -2,6 +2,7 @@
  * The table of all alerts. Both rule files in deploy/observability are generated from it: see the
  * README there. Read next: rules.ts, and ../testing/incidents.ts, which tests when each one fires.
  */
+import { resourceAlerts } from './resource-alerts.ts';
 
 /** The four systems of Windlass, and what they have in common. */
 export const areas = ['deployments', 'databases', 'locks', 'streams', 'windlass'] as const;
@@ -18,6 +19,8 @@ export type Alert = {
   readonly summary: string;
   /** A file of docs/runbooks, without `.md`. */
   readonly runbook: string;
+  /** A page of the console, as a Prometheus template. */
+  readonly consolePath?: string;
 };
 
 /**
@@ -357,6 +360,7 @@ const windlass: readonly Alert[] = [
       '{{ $value | humanizePercentage }} of {{ $labels.method }} requests get a 5xx response.',
     runbook: 'server-errors',
   },
+  ...resourceAlerts,
 ];
 
 export const alerts: Readonly<Record<Area, readonly Alert[]>> = {

@@ -5,7 +5,14 @@ import { run, succeed, temporaryFolder } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { repositoryDir } from '../testing/charts.ts';
 import { type Incident, incidents } from '../testing/incidents.ts';
-import { buildSeries, endSeconds, scrapeSeconds, startSeconds } from '../testing/time-series.ts';
+import {
+  buildSeries,
+  endSeconds,
+  lasting,
+  problem,
+  scrapeSeconds,
+  startSeconds,
+} from '../testing/time-series.ts';
 import { graphs } from './graphs.ts';
 
 const promtool = join(repositoryDir, 'tools/bin/promtool');
@@ -106,6 +113,33 @@ it('an alert has a summary, the labels of its release, and a runbook', async () 
     { interval, input_series: crowded, alert_rule_test: [unread] },
     { interval, input_series: [], alert_rule_test: [notScraped] },
   ];
+  expect(await runRuleTests(tests)).toBe('');
+});
+
+it('a resource has one alert with a link, which only resolves once it is known to be fine', async () => {
+  const resource = { kind: 'deployment', name: 'web.shop', namespace: 'shop', team: 'sales' };
+  const alert = {
+    exp_labels: { ...resource, severity: 'critical', cluster: 'east', job: 'api' },
+    exp_annotations: {
+      summary: 'The deployment web.shop has a critical problem.',
+      runbook_url: 'https://windlass.example.com/runbooks/resource-problem',
+      console_url: 'https://windlass.example.com/console/deployments/web.shop',
+    },
+  };
+  const withOutage = (processes: string, resolvedSeconds: number) => ({
+    name: `scrapes of ${processes} fail`,
+    interval,
+    input_series: buildSeries({
+      [`api ${problem('critical')}`]: lasting(180, 1),
+      [`${processes} windlass_problems`]: (seconds) => (seconds >= 180 && seconds < 840 ? null : 0),
+    }),
+    alert_rule_test: [150, resolvedSeconds - scrapeSeconds, resolvedSeconds].map((seconds) => ({
+      alertname: 'WindlassResourceCritical',
+      eval_time: `${startSeconds + seconds}s`,
+      exp_alerts: seconds < resolvedSeconds ? [alert] : [],
+    })),
+  });
+  const tests = [withOutage('api-0', 180 + 300), withOutage('api', 840 + 300)];
   expect(await runRuleTests(tests)).toBe('');
 });
 

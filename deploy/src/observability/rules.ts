@@ -19,13 +19,17 @@ export const prometheusRule = {
 };
 
 function toRule(alert: Alert) {
-  const { name, expr, keepFiringFor, severity, summary, runbook } = alert;
+  const { name, expr, keepFiringFor, severity, summary, runbook, consolePath } = alert;
   return {
     alert: name,
     expr,
     for: alert.for,
     ...(keepFiringFor === undefined ? {} : { keep_firing_for: keepFiringFor }),
     labels: { severity },
-    annotations: { summary, runbook_url: `${placeholderUrl}/runbooks/${runbook}` },
+    annotations: {
+      summary,
+      runbook_url: `${placeholderUrl}/runbooks/${runbook}`,
+      ...(consolePath && { console_url: `${placeholderUrl}/console/${consolePath}` }),
+    },
   };
 }

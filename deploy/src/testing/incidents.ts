@@ -1,5 +1,5 @@
 /** What goes wrong in the region `east`, and which alerts must fire. time-series.ts has the rest. */
-import { counting, type Faults, lasting, responses, slower } from './time-series.ts';
+import { counting, type Faults, lasting, problem, responses, slower } from './time-series.ts';
 
 export type Incident = {
   readonly what: string;
@@ -226,6 +226,13 @@ export const incidents: readonly Incident[] = [
     { 'lockmgr *': null },
     { 'one of two processes': { 'api-0 *': null }, 'a restart': { 'api *': lasting(120, null) } },
   ),
+  ...above('WindlassResourceCritical', 120, `api ${problem('critical')}`, 0),
+  ...above('WindlassResourceWarning', 600, `api ${problem('warning', 'database')}`, 0),
+  {
+    what: 'a crash loop that looks healthy most of the time',
+    faults: { [`api ${problem('critical')}`]: (seconds) => (seconds % 240 === 0 ? 1 : null) },
+    fires: { WindlassResourceCritical: 240 },
+  },
   ...allZero('WindlassPostgresDown', 60, 'api', 'windlass_postgres_readable'),
   ...allZero('WindlassNatsDown', 120, 'api', 'windlass_nats_connected'),
   ...above('WindlassChangesNotApplied', 120, stalled('revision'), 60),

@@ -24,7 +24,10 @@ export async function missingMetrics(
   const texts = await Promise.all(urls.map(async (url) => (await fetch(`${url}/metrics`)).text()));
   const lines = texts.flatMap((text) => text.split('\n'));
   const queries = areas.flatMap((area) => [
-    ...alerts[area].map(({ expr, summary }) => `${expr} ${summary}`),
+    // The API's overview.slow.test.ts checks /metrics/problems.
+    ...alerts[area]
+      .filter(({ expr }) => !expr.includes('windlass_problem'))
+      .map(({ expr, summary }) => `${expr} ${summary}`),
     ...graphs[area].flatMap((graph) =>
       Object.entries(graph.lines).map(([legend, expr]) => `${expr} ${legend}`),
     ),

@@ -32,10 +32,17 @@ export function responses(method: string, status: number, route = '/api/v1/deplo
   return `windlass_http_request_duration_seconds_count{method="${method}",route="${route}",status="${status}"}`;
 }
 
+export function problem(severity: string, kind = 'deployment') {
+  return `windlass_problem{kind="${kind}",name="web.shop",namespace="shop",team="sales",severity="${severity}"}`;
+}
+
 /** Each job has two instances. A pair has a value for each of them. */
 const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly [Value, Value]>>>> =
   {
     api: {
+      windlass_problems: 0,
+      [problem('critical')]: null,
+      [problem('warning', 'database')]: null,
       windlass_dead_letters_open: 0,
       windlass_database_operations_overdue: 0,
       windlass_database_archives_failing: 0,
@@ -115,7 +122,9 @@ export function buildSeries(faults: Faults): readonly Series[] {
         const keys = [instance, job].flatMap((who) => [`${who} ${name}`, `${who} *`]);
         const key = keys.find((each) => each in faults) ?? '';
         unused.delete(key);
-        const labels = `namespace="windlass",job="${job}",app="${job}",instance="${instance}"`;
+        // As with `honor_labels`.
+        const namespace = name.includes('namespace=') ? '' : 'namespace="windlass",';
+        const labels = `${namespace}job="${job}",app="${job}",instance="${instance}"`;
         return [
           {
             series: withLabels(name, `cluster="east",${labels}`),

@@ -88,9 +88,13 @@ it('without a registry, packs charts that find their images, and sends nothing',
     `## ${version} - 2027-01-15\n\n### Locks\n\n- Faster, see locks.md.\n`,
   );
   const sha256sum = process.platform === 'darwin' ? ['shasum', '-a', '256'] : ['sha256sum'];
-  const observability = ['README.md', 'dashboard.json', 'prometheus-rule.yaml', 'rules.yaml'].map(
-    (file) => `observability/${file}`,
-  );
+  const observability = [
+    'README.md',
+    'alertmanager.yaml',
+    'dashboard.json',
+    'prometheus-rule.yaml',
+    'rules.yaml',
+  ].map((file) => `observability/${file}`);
   const files = ['CHANGELOG.md', ...charts.map(getFile), ...observability, 'schema.json'];
   expect(output('cat', 'SHA256SUMS')).toBe(output('env', ...sha256sum, ...files));
 });

@@ -52,10 +52,11 @@ export async function writeSboms({ root, apps, version, outDir }: SbomOptions): 
 /** `<name>@<version>` of each package with code in the program, sorted. */
 async function bundledPackages(root: string, app: string): Promise<readonly string[]> {
   const folder = app === 'migrations' ? 'libs/shared/postgres/src/migrate' : `apps/${app}/src`;
-  const hasConsole = app === 'api' || app === 'single-pod';
+  const hasApi = app === 'api' || app === 'single-pod';
+  const served = hasApi ? ['apps/console/src/main.tsx', 'apps/cli/src/main.ts'] : [];
   const { metafile } = await build({
     absWorkingDir: root,
-    entryPoints: [`${folder}/main.ts`, ...(hasConsole ? ['apps/console/src/main.tsx'] : [])],
+    entryPoints: [`${folder}/main.ts`, ...served],
     // Nothing is written, but several entry points need a folder.
     outdir: 'dist',
     bundle: true,

@@ -1,5 +1,5 @@
 /** Finds the database or operation in a path. Those outside the scope are a 404. */
-import { type Driver, getDriver } from '@windlass/database-model';
+import { type Driver, findForeignDriver, getDriver } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { type Caller, toScope } from '../common/http/caller.ts';
@@ -27,6 +27,12 @@ export async function requireSource(
   const database = await databases.getLastDatabase(toScope(caller), target, from);
   if (database === null) throw noDatabase(target);
   return database;
+}
+
+/** Operators set this label on everything that belongs to a resource. */
+export function toPodSelector(database: DatabaseRecord): string {
+  const selector = findForeignDriver(database)?.toSelector(database.resourceName);
+  return selector ?? `app.kubernetes.io/instance=${database.resourceName}`;
 }
 
 type RunningDatabase = { readonly database: DatabaseRecord; readonly driver: Driver };

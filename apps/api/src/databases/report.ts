@@ -17,6 +17,9 @@ import { problemsShownMax, problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { SystemReports } from '../common/use-cases/reports.ts';
 
+/** Databases that only lack a backup schedule. Far more than one cluster can run. */
+const unscheduledMax = 100_000;
+
 const changeStates = {
   queued: 'pending',
   running: 'pending',
@@ -30,6 +33,11 @@ const changeStates = {
 export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): SystemReports {
   return {
     report: (scope) => report(store, scope, nowMs()),
+    listProblems: async (scope) =>
+      (await store.listCandidates(scope, problemThresholds.failureMs, unscheduledMax)).candidates
+        .map((each) => ({ ...each, database: { ...each.database, unreadSince: null } }))
+        .map((each) => diagnose(each, nowMs()))
+        .filter(({ severity }) => severity !== 'none'),
     diagnose: async (scope, name) => {
       const database = await store.getDatabase(scope, name);
       if (database === null) return [];

@@ -90,11 +90,14 @@ export async function readPods(
   record: DeploymentRecord,
   signal?: AbortSignal,
 ): Promise<readonly ShownPod[]> {
-  const { pods, replicaSets, container } = await readDeploymentObjects(deps, record, signal);
+  return presentPods(await readDeploymentObjects(deps, record, signal), record.requestId);
+}
+
+export function presentPods({ pods, replicaSets, container }: DeploymentObjects, request: string) {
   return pods.map((pod) => {
     const owners = pod.metadata.ownerReferences ?? [];
     const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
-    const revision = set === undefined ? null : getPodRevision(set, record.requestId);
+    const revision = set === undefined ? null : getPodRevision(set, request);
     return presentPod(pod, pods, container, revision);
   });
 }

@@ -2,6 +2,7 @@
 import { describeRevision, summarizeRevision } from '@windlass/deployment-model';
 import {
   diagnoseDeployment,
+  getSeverity,
   selectUnhealthy,
   summarizeDeployments,
 } from '@windlass/deployment-model/diagnosis';
@@ -28,6 +29,12 @@ export function createDeploymentReports(deps: Deps): SystemReports {
   const { status, nowMs } = deps;
   return {
     report: (scope) => report(deps, scope),
+    listProblems: async (scope) =>
+      (await status.listCandidates(scope)).flatMap((facts) => {
+        const { identifier: name, namespace } = facts.request;
+        const severity = getSeverity(facts, nowMs());
+        return severity === 'none' ? [] : { kind: 'deployment', name, namespace, severity };
+      }),
     diagnose: async (scope, name) => {
       const [found] = await status.readStatuses(scope, [name]);
       if (found === undefined) return [];

@@ -90,9 +90,7 @@ export async function startRun(context: RunContext, key: string, body: RunBody) 
   const object = await planRun(context, name, body);
   await removeOldRuns(context, existing);
   const kube = requireKube(deps.kube);
-  // Only the program is audited. Arguments can contain passwords, as can a quoted command line.
-  const [program = 'a command'] = /^[\w./-]{1,100}$/.exec(body.command?.[0] ?? '') ?? [];
-  const detail = `Started ${body.job ? `job ${body.job}` : program} as ${name}`;
+  const detail = `Started ${body.job ? `job ${body.job}` : describeProgram(body.command)} as ${name}`;
   const entry = { ...toEntry(context, 'run.start', detail), data: { name, job: body.job ?? null } };
   try {
     await fromCluster(makeRoomForJob(kube, object, options));
@@ -112,6 +110,26 @@ export async function startRun(context: RunContext, key: string, body: RunBody) 
     if (raced === undefined) throw error;
     return toRetry(raced, body);
   }
+}
+
+/** Only the program is audited. Arguments can contain passwords, as can a quoted command line. */
+export function describeProgram(command?: readonly string[]): string {
+  return /^[\w./-]{1,100}$/.exec(command?.[0] ?? '')?.[0] ?? 'a command';
+}
+
+/** @throws `policy-violation` unless the caller could change the pod `present` into `pod` */
+export function admitPod(
+  { policy }: DeploymentDeps,
+  { caller, namespace, main }: { caller: Caller; namespace: string; main: string },
+  pod: Parameters<typeof checkPod>[0],
+  present = pod,
+): void {
+  const isTeam = buildNamespaceContext(caller, namespace).team?.isOpen === true;
+  // A command names no further Secrets or claims, so their owners don't matter.
+  const access = { namespace, isTeam, databaseOwners: new Map(), present: [present] };
+  const found = checkPod(pod, { ...access, main, isSpec: true }, policy);
+  const problems = found.map((each) => violationProblem({ ...each, field: formatPath(each.path) }));
+  if (problems.length > 0) throw toPolicyError(problems);
 }
 
 /** @param recent starts in the audit trail. They count before their Jobs exist */
@@ -149,12 +167,7 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   // Judged as the same change of the Deployment's pod, so a run grants no more than a PATCH.
   const resources = chosen.resources && { resources: chosen.resources };
   const fields = { ...readPod(template, main), command: chosen.command, ...resources };
-  const isTeam = buildNamespaceContext(caller, namespace).team?.isOpen === true;
-  // A run names no further Secrets or claims, so their owners don't matter.
-  const access = { namespace, isTeam, databaseOwners: new Map(), present: [template] };
-  const found = checkPod(toPod(fields, main), { ...access, main, isSpec: true }, deps.policy);
-  const problems = found.map((each) => violationProblem({ ...each, field: formatPath(each.path) }));
-  if (problems.length > 0) throw toPolicyError(problems);
+  admitPod(deps, { caller, namespace, main }, toPod(fields, main), template);
   const job = { ...chosen, requestId, type: 'run', main, selector } as const;
   const owner = { name: live.metadata.name ?? '', uid: live.metadata.uid ?? '' };
   const metadata = {

@@ -3,7 +3,7 @@
  * these tests compare the overview with the diagnoses of all rows.
  */
 import { namespaceDeletedReason, newUuid } from '@windlass/base';
-import { DatabaseHealth, defaultSpec } from '@windlass/database-model';
+import { DatabaseHealth, defaultSpec, Operator } from '@windlass/database-model';
 import { diagnoseDatabase } from '@windlass/database-model/diagnosis';
 import { createDatabaseStore } from '@windlass/database-store';
 import { Health, scheduleStates } from '@windlass/deployment-model';
@@ -12,6 +12,8 @@ import { createDeploymentStores } from '@windlass/deployment-store';
 import { problemThresholds } from '@windlass/diagnosis';
 import { openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createDatabaseReports } from '../databases/report.ts';
+import { createDeploymentReports } from '../deployments/report.ts';
 
 const scope = { userId: null };
 const nowMs = Date.now();
@@ -29,6 +31,10 @@ afterAll(() => database.close());
 
 function cross<Left, Right>(left: readonly Left[], right: readonly Right[]): [Left, Right][] {
   return left.flatMap((one) => right.map((other): [Left, Right] => [one, other]));
+}
+
+function toSeverities(problems: readonly { name: string; severity: string }[]) {
+  return Object.fromEntries(problems.map(({ name, severity }) => [name, severity]));
 }
 
 async function insert(table: string, rows: readonly object[]): Promise<void> {
@@ -149,7 +155,7 @@ it('misses no deployment with a problem', async () => {
       })),
   );
 
-  const { status } = createDeploymentStores(database.postgres);
+  const { status, requests } = createDeploymentStores(database.postgres);
   const all = await status.readStatuses(
     scope,
     cases.map(({ key }) => key.identifier),
@@ -165,6 +171,13 @@ it('misses no deployment with a problem', async () => {
   expect(all).toHaveLength(cases.length);
   expect(expected.length).toBeGreaterThan(100);
   expect(selected.toSorted()).toEqual(expected.toSorted());
+
+  const deps = { status, requests, kube: null, readRestoreOptions: async () => new Map() };
+  const listed = await createDeploymentReports({ ...deps, nowMs: () => nowMs }).listProblems(scope);
+  const diagnoses = all
+    .filter(({ request }) => expected.includes(request.identifier))
+    .map((each) => diagnoseDeployment({ ...each, pods: null }, nowMs));
+  expect(toSeverities(listed)).toEqual(toSeverities(diagnoses));
 });
 
 it('misses no database with a problem', async () => {
@@ -275,4 +288,16 @@ it('misses no database with a problem', async () => {
   expect(all).toHaveLength(cases.length);
   expect(expected.length).toBeGreaterThan(100);
   expect(listUnhealthy(candidates).toSorted()).toEqual(expected.toSorted());
+
+  const { listProblems } = createDatabaseReports(store, () => nowMs);
+  const severities = toSeverities(await listProblems(scope));
+  expect(Object.keys(severities).toSorted()).toEqual(expected.toSorted());
+  // The problems remain while the cluster can't be read.
+  await database.postgres.pool.query(
+    "UPDATE databases SET operator = $1, resource_version = 1, read_at = now() - interval '1 hour'",
+    [Operator.KubeDb],
+  );
+  const reading = { engine: 'postgres', operator: Operator.KubeDb, read_at: ago(60), valid_ms: 1 };
+  await insert('cluster_readings', [reading]);
+  expect(toSeverities(await listProblems(scope))).toEqual(severities);
 });

@@ -9,9 +9,11 @@ import {
   showDeployment,
 } from '../testing/worker-stand-in.ts';
 
+const env = { METRICS_TOKEN: 'a-token-for-prometheus' };
+
 let api: TestApi;
 beforeAll(async () => {
-  api = await startTestApi();
+  api = await startTestApi({ env });
   await api.setTeams([{ namespace: 'shop', team: 'shop', users: ['owner', 'member'] }]);
   await showDeployment(api, await deploy('fine', 'shop/fine:1'));
   await showDeployment(api, await deploy('checkout', 'shop/co:1.9.2'));
@@ -169,6 +171,26 @@ it.each([
   }
 });
 
+function scrape(from: TestApi, token = env.METRICS_TOKEN) {
+  return from.call(null, 'GET', '/metrics/problems', {
+    headers: { authorization: `Bearer ${token}` },
+  });
+}
+
+it('exports the problems as a gauge, but only with the token', async () => {
+  await eventually(async () =>
+    expect((await scrape(api)).body.match(/^\w.*/gm).toSorted()).toEqual([
+      'windlass_problems 3',
+      'windlass_problem{kind="database",name="checkout",namespace="shop",team="shop",severity="warning"} 1',
+      'windlass_problem{kind="deployment",name="checkout",namespace="shop",team="shop",severity="critical"} 1',
+      'windlass_problem{kind="deployment",name="rejected",namespace="shop",team="shop",severity="warning"} 1',
+    ]),
+  );
+  expect((await scrape(api, 'another-token')).status).toBe(401);
+  expect((await api.call('root', 'GET', '/metrics/problems')).status).toBe(401);
+  expect(await api.metrics.text()).not.toContain('checkout');
+});
+
 it('explains other names from the overview too, such as the reconciler', async () => {
   const { body } = await api.call('owner', 'GET', '/api/v1/why/reconciler');
   expect(body.items).toMatchObject([{ state: 'no-leader' }]);
@@ -179,16 +201,20 @@ it('lists a NATS outage first', async () => {
   try {
     const [first] = (await fetchOverview('owner', alone)).problems;
     expect(first).toMatchObject({ name: 'NATS', next: [{ path: '/runbooks/nats' }] });
+    // This API has no token.
+    expect((await scrape(alone, '')).status).toBe(401);
   } finally {
     await alone.stop();
   }
 });
 
 it('stays ready if it loses its tables, and names PostgreSQL in its 503', async () => {
-  const own = await startTestApi({ nats: null });
+  const own = await startTestApi({ env, nats: null });
   try {
     await eventually(async () => (await own.call(null, 'GET', '/ready')).status === 200);
+    await eventually(async () => expect((await scrape(own)).body).toContain('problems 0\n'));
     await queryOnce(own.databaseUrl, 'DROP TABLE _prisma_migrations, deployments CASCADE');
+    expect((await scrape(own)).status).toBe(503);
     expect(await own.call(null, 'GET', '/ready')).toMatchObject({
       status: 200,
       body: { dependencies: { postgres: 'unavailable' } },

@@ -22,7 +22,7 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
 import type { FilteredScope, Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { type SystemReports } from '../common/use-cases/reports.ts';
+import type { Problem, SystemReports } from '../common/use-cases/reports.ts';
 import { findNamespace } from '../locks/access.ts';
 import type { LockDeps } from '../locks/dependencies.ts';
 import type { StreamDeps } from '../streams/monitor.ts';
@@ -57,6 +57,8 @@ export type OverviewReader = {
     name: string,
     waitMs: number,
   ) => Promise<{ items: Diagnosis[]; note: string | null }>;
+  /** The problems of all deployments and databases. */
+  readonly listProblems: (waitMs: number) => Promise<Reading<Problem[]>>;
   readonly connectedSystems: () => Exclude<PartName, 'windlass'>[];
 };
 
@@ -78,6 +80,10 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     windlass: createTimedReader((scope) => readControlPlane(sources, readQueues, scope), sources),
   };
   const readChanges = createTimedReader((scope) => readRecentChanges(sources, scope), sources);
+  const listProblems = createTimedReader(async (scope) => {
+    const lists = [sources.deployments, sources.databases].map((each) => each.listProblems(scope));
+    return (await Promise.all(lists)).flat();
+  }, sources).bind(null, everything);
   const inspectNats = createTimedReader(sources.inspectNats, sources);
   const pingKubernetes = createTimedReader(sources.pingKubernetes, sources);
   const connectedSystems: OverviewReader['connectedSystems'] = () => [
@@ -112,7 +118,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     const readings = { parts: new Map(parts), changes, pings, warnings };
     return assembleOverview({ ...readings, bundledServers: sources.bundledServers }, nowMs());
   };
-  return { overview, why: (...args) => why(sources, overview, ...args), connectedSystems };
+  return { overview, why: why.bind(null, sources, overview), listProblems, connectedSystems };
 }
 
 /** These facts are the same for all callers, so they share a read in progress. */

@@ -57,7 +57,8 @@ export function callRoute(
   { id = '', key, headers = {}, ...target }: Target & CallOptions,
 ) {
   const [method = '', path = ''] = route.split(' ');
-  return api.call(user, method, path.replace('{id}', id).replace('{name}', 'a-run'), {
+  const query = path.endsWith('/deployments/{id}/tunnel') ? '?port=80' : '';
+  return api.call(user, method, path.replace('{id}', id).replace('{name}', 'a-run') + query, {
     body: buildBodies(target)[route],
     headers: key === undefined ? headers : { ...headers, 'x-request-id': key },
   });

@@ -9,10 +9,16 @@ import { formatIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { type Document, databaseBody, deploymentBody, formatDocument } from '../text/documents.ts';
+import {
+  type Document,
+  databaseBody,
+  deploymentBody,
+  findPlaceholders,
+  formatDocument,
+} from '../text/documents.ts';
 import { finishOperation, warnIfArchiveEnds } from './databases.ts';
 import { checkFirst, createDryRun } from './dry-run.ts';
-import { mapDocuments, resolveDocuments } from './files.ts';
+import { mapDocuments, resolveDocuments, tryEach, withPlace } from './files.ts';
 import { suggestRestart } from './image.ts';
 import { fetchDatabase } from './names.ts';
 import { type Change, finish } from './rollout.ts';
@@ -29,9 +35,10 @@ const READY_INTERVAL_MS = 1_000;
 
 export async function apply(session: Session, read: readonly Document[], options: ApplyOptions) {
   const { out } = session;
+  for (const { name, body } of read) session.warn(name, findPlaceholders(body));
   const documents = await resolveDocuments(session, read);
   const dryRun = createDryRun(session);
-  if (options.dryRun) return out.printEach(mapDocuments(session, documents, dryRun));
+  if (options.dryRun) return out.printEach(tryEach(documents, withPlace(session, dryRun)));
   await checkFirst(session, documents, options, dryRun);
   await out.printEach(applyEach(session, documents, options));
 }

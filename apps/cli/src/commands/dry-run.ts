@@ -16,7 +16,7 @@ import {
 import { formatFields } from '../text/lines.ts';
 import { warnIfArchiveEnds } from './databases.ts';
 import { assertValid, dryRunView } from './deployments.ts';
-import { mapDocuments } from './files.ts';
+import { tryEach, withPlace } from './files.ts';
 import { fetchRequest } from './names.ts';
 import type { WaitOptions } from './wait.ts';
 
@@ -34,7 +34,7 @@ type Earlier = {
 
 const DRY_RUN = { dryRun: 'server' } as const;
 
-/** Finds a problem in the last document before the first one is changed. */
+/** Finds the problems of all documents before the first one is changed. */
 export async function checkFirst(
   session: Session,
   documents: readonly Document[],
@@ -47,7 +47,7 @@ export async function checkFirst(
       if (toFailure(error, null).code !== 'permission-missing') throw error;
     });
   try {
-    for await (const _result of mapDocuments(session, documents, check));
+    for await (const _result of tryEach(documents, withPlace(session, check)));
   } catch (error) {
     if (!(error instanceof Failure) || error.exitCode !== ExitCode.TryAgain) throw error;
     // Dry runs need the cluster, but changes are accepted without it.
@@ -72,6 +72,8 @@ export function createDryRun(session: Session): (document: Document) => Promise<
 
 async function dryRunDatabase(session: Session, document: Document, earlier: Earlier) {
   const { name } = document;
+  // If it is rejected, its deployments must not also report that it is missing.
+  earlier.newDatabases.add(name);
   const init = {
     params: { path: { id: name }, query: DRY_RUN },
     body: databaseBody(document.body),
@@ -81,7 +83,7 @@ async function dryRunDatabase(session: Session, document: Document, earlier: Ear
   assertValid(dryRun);
   await warnIfArchiveEnds(session, name, init.body);
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
-  if (isNew) earlier.newDatabases.add(name);
+  if (!isNew) earlier.newDatabases.delete(name);
   const changes = [
     ...dryRun.operations.map(
       ({ type, change }) => `${type}: ${formatFields(type === 'create' ? document.body : change)}`,

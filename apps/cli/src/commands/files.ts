@@ -2,9 +2,11 @@
 import { lstat, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isUuid, shortName, splitIdentifier } from '@windlass/base';
-import { Failure, getRootMessage, toFailure } from '../failure.ts';
+import { ExitCode } from '@windlass/errors';
+import { Failure, getRootMessage, throwIfAny, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { type Document, orderDocuments, parseDocuments } from '../text/documents.ts';
+import { suggestFields } from '../text/mistakes.ts';
 import { readContents } from './file-contents.ts';
 import { type FileRoot, resolveInRoot } from './file-root.ts';
 import { formatFile, readText } from './input.ts';
@@ -29,16 +31,16 @@ export async function readFiles(
     return values.get(key);
   };
   const root = { ...options, env: session.io.env };
-  const read: Document[] = [];
   const files = (await Promise.all(options.file.map(listFiles))).flat();
-  for (const file of files) {
+  const readFile = async (file: string) => {
     await checkLink(file, root);
     const found = parseDocuments(formatFile(file), await readText(session, file), getValue);
     if (found.length === 0 && files.length > 1)
       session.out.note(`warning: ${formatFile(file)} contains no documents.`);
-    for (const each of found)
-      read.push(command === 'apply' ? await readContents(each, dirname(file), root) : each);
-  }
+    if (command === 'delete') return found;
+    return Array.fromAsync(tryEach(found, (each) => readContents(each, dirname(file), root)));
+  };
+  const read = (await Array.fromAsync(tryEach(files, readFile))).flat();
   const errors = [...unused].map((key) => ({
     field: `--set ${key}`,
     message: `is not used: no value in ${files.join(', ')} contains \${${key}}`,
@@ -76,9 +78,7 @@ export async function resolveDocuments(session: Session, documents: readonly Doc
     const isPlain = namespace !== null && !name.includes('.');
     return { ...each, name, body: isPlain ? { namespace, ...each.body } : each.body };
   };
-  const resolved: Document[] = [];
-  for await (const each of mapDocuments(session, documents, resolve)) resolved.push(each);
-  return orderDocuments(resolved);
+  return orderDocuments(await Array.fromAsync(tryEach(documents, withPlace(session, resolve))));
 }
 
 async function resolveDocument(session: Session, { kind, name, body }: Document) {
@@ -99,20 +99,39 @@ async function resolveDocument(session: Session, { kind, name, body }: Document)
 
 /** Runs the action for one document after the other. The first error ends it, and names its place. */
 export async function* mapDocuments<Result>(
-  { advice }: Session,
+  session: Session,
   documents: readonly Document[],
   action: (document: Document) => Promise<Result>,
 ): AsyncIterable<Result> {
-  for (const each of documents) {
-    yield await action(each).catch((error: unknown) => {
-      const failure = suggestSet(toFailure(error, advice), each);
-      throw failure.at(`${each.location} (${each.kind} ${shortName(each.name)})`);
-    });
-  }
+  for (const each of documents) yield await withPlace(session, action)(each);
 }
 
-/** The API only says what a field must be, and not that it still has a `${KEY}`. */
-function suggestSet(failure: Failure, { body }: Document): Failure {
+/** For actions that change nothing: continues after a rejection, and throws all at the end. */
+export async function* tryEach<In, Out>(items: readonly In[], action: (item: In) => Promise<Out>) {
+  const failures: Failure[] = [];
+  for (const each of items) {
+    try {
+      yield await action(each);
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      failures.push(error);
+      // The others would fail in the same way.
+      if (error.exitCode === ExitCode.TryAgain || /^un(auth|expected)/.test(error.code)) break;
+    }
+  }
+  throwIfAny(failures);
+}
+
+export function withPlace<Out>({ advice }: Session, action: (each: Document) => Promise<Out>) {
+  return (each: Document) =>
+    action(each).catch((error: unknown) => {
+      const failure = addHints(toFailure(error, advice), each);
+      throw failure.at(`${each.location} (${each.kind} ${shortName(each.name)})`);
+    });
+}
+
+/** The API only says what a field must be, and not how to write it, or that it has a `${KEY}`. */
+function addHints(failure: Failure, { kind, body }: Document): Failure {
   const hints = failure.errors.flatMap(({ field }) => {
     const steps = field.match(/[^.[\]]+/g) ?? [];
     const value = steps.reduce((parent: unknown, step) => Reflect.get(Object(parent), step), body);
@@ -120,5 +139,7 @@ function suggestSet(failure: Failure, { body }: Document): Failure {
     return key === undefined ? [] : `To replace \${${key}}, add --set ${key}=VALUE.`;
   });
   const { code, message, errors, notes, podCauses } = failure;
-  return new Failure(code, message, { errors, podCauses, notes: [...notes, ...new Set(hints)] });
+  const lines = kind === 'deployment' && code === 'validation-failed' ? suggestFields(body) : [];
+  const all = [...notes, ...lines, ...new Set(hints)];
+  return new Failure(code, message, { errors, podCauses, notes: all });
 }

@@ -145,7 +145,10 @@ const readers: Readonly<Record<KindName, Reader>> = {
     if (name !== '') {
       const call = api.GET('/api/v1/deployments/{id}', withId(name));
       const deployment = await bodyOf(call);
-      return one(tables.deployments, deployment, deploymentDetails(deployment));
+      const path = '/api/v1/deployments/{id}/ingress';
+      const ingress = deployment.url ? await bodyOf(api.GET(path, withId(name))) : null;
+      const lines = [...ingressLines(deployment.url, ingress), ...driftLines(deployment)];
+      return { ...one(tables.deployments, deployment, lines), data: { ...deployment, ingress } };
     }
     const health = parseHealths(deploymentHealths, rest.health);
     const query = defined({ ...PAGE, namespace, team, user, search, health });
@@ -176,8 +179,9 @@ const readers: Readonly<Record<KindName, Reader>> = {
   },
   pods: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);
-    const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/pods`, withId(name)));
-    return toListView(tables.pods, items);
+    const params = { path: { id: name }, query: { usage: true } };
+    const { items, note } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/pods`, { params }));
+    return { ...(await toListView(tables.pods, items)), ...(note && { note }) };
   },
   events: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);
@@ -275,11 +279,20 @@ const readers: Readonly<Record<KindName, Reader>> = {
   },
 };
 
-function deploymentDetails({ url, outsideChanges }: Schemas['Deployment']): string[] {
-  return [
-    ...(url === null ? [] : [url]),
-    ...outsideChanges.map(({ manager, fields }) => `${manager} changed ${fields.join(', ')}`),
-  ];
+function ingressLines(url: string | null, ingress: Schemas['IngressStatus'] | null): string[] {
+  if (ingress === null) return [];
+  const { state, expiresAt, message } = ingress.certificate;
+  const records = ingress.dnsRecords.map(({ type, value }) => `${value} (${type} record)`);
+  const expiry = expiresAt ? ` (expiry: ${expiresAt.slice(0, 10)})` : '';
+  return aligned([
+    ['URL', url],
+    ['DNS target', records.join(', ') || `unknown. ${ingress.note}`],
+    ['Certificate', `${state.replace('-', ' ')}${expiry}${message ? `. ${message}` : ''}`],
+  ]);
+}
+
+function driftLines({ outsideChanges }: Schemas['Deployment']): string[] {
+  return outsideChanges.map(({ manager, fields }) => `${manager} changed ${fields.join(', ')}`);
 }
 
 function recoveryWindowLines(list: Schemas['BackupList']): readonly Line[] {

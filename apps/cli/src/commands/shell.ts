@@ -1,17 +1,18 @@
-/** `db shell`: runs the engine's own client with the credentials of a database. */
+/** `db shell` and `db port-forward`: connect the engine's own clients to a database. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
 import { bodyOf } from '@windlass/api-client';
-import { formatAddress, formatIdentifier } from '@windlass/base';
+import { formatIdentifier } from '@windlass/base';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { commandLine } from '../text/next-steps.ts';
+import { commandLine, quote } from '../text/next-steps.ts';
 import { resolveName, withId } from './names.ts';
+import { keepOpen, startTunnel } from './tunnel.ts';
 
-export type ShellOptions = { readonly port?: number };
+export type ShellOptions = { readonly client?: string };
 
 type Address = { readonly host: string; readonly port: number };
 
@@ -25,19 +26,14 @@ const clients = {
   mysql: {
     command: ['mysql', '--no-defaults'],
     variable: 'MYSQL_PWD',
-    options: ['-h', '-P', '-u', '-D'],
+    // mysqldump has no option for the database.
+    options: ['-h', '-P', '-u', ''],
   },
   redis: { command: ['redis-cli'], variable: 'REDISCLI_AUTH', options: ['-h', '-p'] },
 } as const;
 
-/** Returns the client's exit code. */
-export async function shell(
-  session: Session,
-  text: string,
-  args: readonly string[],
-  options: ShellOptions,
-) {
-  const { api, endpoint, io } = session;
+async function findDatabase(session: Session, text: string) {
+  const { api, endpoint } = session;
   const id = await resolveName(session, 'database', text);
   const { name, engine, namespace, healthStatus } = await bodyOf(
     api.GET('/api/v1/databases/{id}', withId(id)),
@@ -49,53 +45,56 @@ export async function shell(
   const connection = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(id)));
   const { host, port, external, database } = connection;
   // psql would read a name with `=` or a URL as connection options.
-  if (![host, port, namespace, database ?? ''].every((each) => /^[\w.-]*$/.test(String(each))))
+  if (![host, port, namespace, database ?? ''].every((each) => /^(?!-)[\w.-]*$/.test(String(each))))
     throw new Failure(
       'conflict',
       'The host or the name of this database has unexpected characters.',
     );
-  const known = external === null ? [{ host, port }] : [external, { host, port }];
-  const addresses =
-    options.port === undefined ? known : [{ host: '127.0.0.1', port: options.port }];
-  const address = await findReachable(addresses);
-  if (address === null) {
-    const tried = addresses.map((each) => formatAddress(each.host, each.port)).join(' or ');
-    // The engine's own port may belong to a server on this machine, which must not get the password.
-    const local = options.port ?? port + 10_000;
-    const notes = [
-      'Forward a port from its cluster, and connect through it in another terminal:',
-      `kubectl port-forward -n ${namespace} service/${host.replace(/\..*/, '')} ${local}:${port}`,
-      commandLine(endpoint, 'db', 'shell', { name }, '--port', local),
-    ];
-    const detail = `Unable to connect to database ${formatIdentifier(name)} at ${tried}.`;
-    throw new Failure('unreachable', detail, { notes });
-  }
+  const { command, variable, options } = clients[engine];
   // Reading the credentials is audited, so it comes last.
-  const { username, password } = await bodyOf(
-    api.GET('/api/v1/databases/{id}/credentials', withId(id)),
-  );
-  const { command, variable, options: names } = clients[engine];
-  const values = [address.host, address.port, username, database];
-  const login = names.flatMap((option, index) => [option, String(values[index])]);
-  // Other users can see arguments, but not the environment. The PG variables would override the host.
-  const env = { ...io.env, PGHOSTADDR: undefined, PGSERVICE: undefined, [variable]: password };
-  // PostgreSQL resets a TLS connection when it ends, which stops kubectl. The tunnel is encrypted.
-  const tls = options.port === undefined ? {} : { PGSSLMODE: io.env['PGSSLMODE'] ?? 'disable' };
-  return runClient([...command, ...login, ...args], { ...env, ...tls });
+  const logIn = async (address: Address, program: string = command[0]) => {
+    const login = await bodyOf(api.GET('/api/v1/databases/{id}/credentials', withId(id)));
+    const values = [address.host, address.port, login.username, database];
+    const args = options.flatMap((option, index) => [option || [], String(values[index])].flat());
+    return { words: [program, ...command.slice(1), ...args], env: { [variable]: login.password } };
+  };
+  return { name, port, external, logIn, path: `databases/${encodeURIComponent(id)}/tunnel` };
 }
 
-async function findReachable(addresses: readonly Address[]): Promise<Address | null> {
-  for (const address of addresses) {
-    const socket = connect(address);
-    const signal = AbortSignal.timeout(CONNECT_DEADLINE_MS);
-    const isOpen = await once(socket, 'connect', { signal }).then(
-      () => true,
-      () => false,
-    );
-    socket.destroy();
-    if (isOpen) return address;
+/** Returns the client's exit code. */
+export async function shell(session: Session, text: string, args: string[], options: ShellOptions) {
+  const { external, logIn, path } = await findDatabase(session, text);
+  const isDirect = external !== null && (await isReachable(external));
+  const address = isDirect ? { ...external, stop: null } : await startTunnel(session, path, 0);
+  try {
+    const { words, env } = await logIn(address, options.client);
+    // Other users can see arguments, but not the environment. The PG variables would override the host.
+    const inherited = { ...session.io.env, PGHOSTADDR: undefined, PGSERVICE: undefined };
+    return await runClient([...words, ...args], { ...inherited, ...env });
+  } finally {
+    address.stop?.();
   }
-  return null;
+}
+
+export async function forwardDatabase(session: Session, text: string, local?: number) {
+  const { name, port, logIn, path } = await findDatabase(session, text);
+  // The engine's own port may belong to a server on this machine.
+  const tunnel = await startTunnel(session, path, local ?? port + 10_000);
+  try {
+    return await keepOpen(session, tunnel, `database ${formatIdentifier(name)}`, [
+      `  connect:  ${(await logIn(tunnel)).words.map(quote).join(' ')}`,
+      `  password: ${commandLine(session.endpoint, 'get', 'credentials', { name })}`,
+    ]);
+  } finally {
+    tunnel.stop();
+  }
+}
+
+function isReachable(address: Address): Promise<boolean> {
+  const socket = connect(address);
+  return once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_DEADLINE_MS) })
+    .then(Boolean, () => false)
+    .finally(() => socket.destroy());
 }
 
 async function runClient([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv) {

@@ -7,6 +7,7 @@ import type { RestoreFields } from '../commands/restore.ts';
 import type { ShellOptions } from '../commands/shell.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { CommonOptions } from '../io.ts';
+import { parsePort } from './access.ts';
 import {
   define,
   defineChange,
@@ -79,12 +80,6 @@ function parseParameter(text: string, before: object | undefined): object {
   return { ...before, [name]: value };
 }
 
-function parsePort(text: string): number {
-  const port = parseCount(text);
-  if (port >= 1 && port <= 65_535) return port;
-  throw new InvalidArgumentError('Use a port from 1 to 65535.');
-}
-
 /** An age becomes a time. The API checks the form of a time. */
 function parseTime(text: string): string {
   if (/^\d{4}-/.test(text)) return text;
@@ -120,13 +115,18 @@ export function addDatabases(program: Command, run: Run): void {
   define(
     db,
     'shell <name> [args...]',
-    'Open psql, mysql or redis-cli with the credentials of a database\nThe client must be installed, and gets the arguments after `--`. If the database is unreachable, the error shows how to forward a port. Access is audited.',
+    'Open psql, mysql or redis-cli with the credentials of a database\nThe client must be installed, and gets the arguments after `--`. Access is audited.',
     'db shell orders',
-    "db shell orders --port 15432 -- -c 'select 1'",
+    'db shell orders --client pg_dump -- -Fc -f orders.dump',
   )
-    .option('--port <port>', 'connect through this port on localhost', parsePort)
+    .option('--client <program>', 'run another client, such as pg_dump or pg_restore')
     .action((name: string, args: string[], options: ShellOptions) =>
       run(shell, (cmd, session) => cmd.shell(session, name, args, options)),
+    );
+  define(db, 'port-forward <name>', 'Forward a local port to a database', 'db port-forward orders')
+    .argument('[local]', "local port (default: the engine's plus 10000; 0: any)", parsePort)
+    .action((name: string, local?: number) =>
+      run(shell, (cmd, session) => cmd.forwardDatabase(session, name, local)),
     );
   for (const type of Object.keys(operations).filter(isType)) {
     const [help, example = '', ...takes] = operations[type];

@@ -8,6 +8,7 @@ import type { ReleaseOptions } from '../commands/locks.ts';
 import type { ContextOptions } from '../contexts.ts';
 import type { CommonOptions, Io } from '../io.ts';
 import { addLockRun } from '../lock-run/command.ts';
+import { addAccess } from './access.ts';
 import { addDatabases } from './databases.ts';
 import { define, parseCount, type Run, scopeOption, withCommonOptions } from './define.ts';
 import { addDeadLetters, addDeployCommands, addOperations } from './deployments.ts';
@@ -21,7 +22,7 @@ const locks = () => import('../commands/locks.ts');
 const USAGE = 2;
 
 /** These stop when nobody reads their output. All others must finish their work. */
-const readOnlyCommands = ['status', 'why', 'get', 'logs', 'whoami', 'export', 'list'];
+const readOnlyCommands = ['status', 'why', 'get', 'logs', 'whoami', 'export', 'list', 'exec'];
 
 const moreHelp = `
 Examples:
@@ -66,6 +67,7 @@ export function createProgram(
   addReadCommands(program.commandsGroup('Inspect:'), run);
   addDeployCommands(program.commandsGroup('Deploy:'), run);
   addOperations(program.commandsGroup('Manage deployments:'), run);
+  addAccess(program, run);
   addDatabases(program.commandsGroup('Other commands:'), run);
   addLogin(program, runAlone);
   addSecrets(program, run);

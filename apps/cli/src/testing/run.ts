@@ -1,4 +1,5 @@
 /** Runs `windlass` in this process, without a terminal. */
+import { PassThrough, Readable } from 'node:stream';
 import type { Io } from '../io.ts';
 import { runProgram } from '../program/program.ts';
 
@@ -26,6 +27,12 @@ export async function runWindlass(
       result.stderr += text;
     },
     readStdin: async () => Buffer.from(stdin),
+    streams: {
+      stdin: Readable.from([Buffer.from(stdin)]),
+      stdout: new PassThrough({ encoding: 'utf8' }).on('data', (text) => {
+        result.stdout += text;
+      }),
+    },
     isTerminal: false,
     prompt: null,
     beginChange: () => undefined,

@@ -1,5 +1,5 @@
 /** The tables of `windlass get`. In each table, the longest text goes in the last column. */
-import type { Schemas } from '@windlass/api-client';
+import { type Schemas, sumUsage } from '@windlass/api-client';
 import { formatAge, formatIdentifier, shortName } from '@windlass/base';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
 
@@ -162,6 +162,8 @@ export const pods: Table<Schemas['Pod']> = {
     READY: (it) => (it.ready ? 'yes' : 'no'),
     STATUS: (it) => (it.deletedAt === null ? (it.reason ?? it.phase) : 'Terminating'),
     RESTARTS: (it) => it.restarts,
+    CPU: (it) => sumUsage(it, 'cpu').text,
+    MEMORY: (it) => sumUsage(it, 'memory').text,
     REVISION: (it) => it.revision,
     NODE: (it) => it.node,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),

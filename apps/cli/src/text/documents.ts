@@ -5,7 +5,8 @@
 import type { Schemas } from '@windlass/api-client';
 import { formatIdentifier, isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
-import { Failure, getRootMessage } from '../failure.ts';
+import { Failure, getRootMessage, throwIfAny } from '../failure.ts';
+import { suggestDocuments } from './mistakes.ts';
 import { type GetValue, readDocuments } from './yaml-values.ts';
 
 export type Document = {
@@ -21,22 +22,25 @@ export function parseDocuments(
   text: string,
   getValue: GetValue = () => undefined,
 ): Document[] {
-  return parseAllDocuments(text, { merge: true, logLevel: 'error' }).flatMap((parsed, index) => {
+  const all = parseAllDocuments(text, { merge: true, logLevel: 'error' });
+  const results = all.flatMap((parsed, index) => {
     const location = `${file}, document ${index + 1}`;
     let found: ReturnType<typeof readDocuments>;
     try {
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
       found = readDocuments(parsed, getValue);
     } catch (error) {
-      throw new Failure('usage', `${location}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
+      return new Failure('usage', `${location}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
     }
     return found.items.map((item, place) =>
       toDocument(item, found.isList ? `${location}, item ${place + 1}` : location),
     );
   });
+  throwIfAny(results.filter((each) => each instanceof Failure));
+  return results.filter((each) => 'kind' in each);
 }
 
-function toDocument(value: unknown, location: string): Document {
+function toDocument(value: unknown, location: string): Document | Failure {
   const fields = isObject(value) ? Object.entries(value) : [];
   // A merge key can put other fields first.
   const first = fields.find(([key]) => key === 'deployment' || key === 'database') ?? fields[0];
@@ -44,10 +48,11 @@ function toDocument(value: unknown, location: string): Document {
   if (kind !== 'deployment' && kind !== 'database') {
     const found = kind === undefined ? '' : `, not "${kind}"`;
     const expected = '"deployment: NAME" or "database: NAME"';
-    throw new Failure('usage', `${location}: the first field must be ${expected}${found}.`);
+    const detail = `${location}: the first field must be ${expected}${found}.`;
+    return new Failure('usage', detail, { notes: suggestDocuments(value) });
   }
   if (typeof name !== 'string' || name === '') {
-    throw new Failure('usage', `${location}: ${kind} must be a non-empty string.`);
+    return new Failure('usage', `${location}: ${kind} must be a non-empty string.`);
   }
   return {
     kind,
@@ -72,6 +77,25 @@ export function listAddresses(ingress: unknown): string[] {
   const { host, aliases = [], path = '/' } = isObject(ingress) ? ingress : {};
   const hosts = [host, aliases].flat().filter((each) => typeof each === 'string');
   return hosts.map((each) => each + String(path).replace(/(?<=.)\/$/, ''));
+}
+
+const listObjects = (...lists: unknown[]) => lists.flat().filter(isObject);
+
+/** Files and commands are left out, because a shell may replace their `${NAME}`. */
+export function findPlaceholders(body: Document['body']): { message: string }[] {
+  const containers = listObjects(body, body['containers'], body['initContainers']);
+  const values = containers.flatMap(({ image, env, ingress }) => [
+    ['An image', image],
+    ['A host', listAddresses(ingress)],
+    ...listObjects(env).map(({ name, value }) => [`The variable ${String(name)}`, value]),
+  ]);
+  return values.flatMap(([place, value]) =>
+    [...JSON.stringify(value ?? '').matchAll(/\$\{([\w.-]+)(:[^}]*)?\}/g)].map(
+      ([all, key, rest]) => ({
+        message: `${String(place)} still contains ${all}. To replace it, ${rest ? `write \${${key}} and ` : ''}add --set ${key}=VALUE.`,
+      }),
+    ),
+  );
 }
 
 /** Databases first. Rejects documents that claim the same name or address, which no dry run notices. */

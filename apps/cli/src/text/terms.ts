@@ -33,6 +33,7 @@ export function inTermsOfCommand(failure: Failure, terms: Terms, options: Common
       message: reword(each.message),
     })),
     notes: failure.notes.map(reword),
+    others: failure.others.map((each) => inTermsOfCommand(each, terms, options)),
   });
 }
 

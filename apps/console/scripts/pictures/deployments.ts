@@ -148,6 +148,7 @@ export const spec: Schemas['DeploymentSpec'] = {
   autoscale: { min: 2, max: 10, cpu: 70 },
   resources: { requests: { cpu: '250m', memory: '256Mi' } },
   service: { ports: [{ port: 80 }] },
+  ingress: { host: 'shop.example.com', aliases: ['www.shop.example.com'], path: '/pay' },
   env: [
     { name: 'LOG_LEVEL', value: 'info' },
     { name: 'PAYMENT_KEY', secretKeyRef: { name: 'shop', key: 'payment-key' } },
@@ -270,6 +271,9 @@ export function dryRun(field: string, before: string | null, after: string): Sch
   return { ...rollback, changes: [{ field, before, after }] };
 }
 
+const noFailure = { restarts: 0, reason: null, message: null, exitCode: null };
+const container = { name: 'app', ready: true, state: 'running', ...noFailure };
+
 export const pods = ['7f9c6d-x2k4p', '5b8d44-9qwlm', '5b8d44-h7ttz', '5b8d44-r2d8c'].map(
   (suffix, index): Schemas['Pod'] => ({
     name: `checkout-${suffix}`,
@@ -277,7 +281,17 @@ export const pods = ['7f9c6d-x2k4p', '5b8d44-9qwlm', '5b8d44-h7ttz', '5b8d44-r2d
     image: index === 0 ? checkout.image : 'shop/checkout:1.9.2',
     node: 'node-1',
     podIp: null,
-    containers: [],
+    containers: [
+      {
+        ...container,
+        cpu: { used: index ? 95 + index * 31 : null, request: 250, limit: 500 },
+        memory: {
+          used: index ? (260 + index * 50) * 2 ** 20 : null,
+          request: 2 ** 28,
+          limit: 2 ** 29,
+        },
+      },
+    ],
     deletedAt: null,
     ...(index === 0
       ? {

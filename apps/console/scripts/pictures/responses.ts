@@ -41,6 +41,12 @@ const me: Schemas['Me'] = {
   defaultNamespace: 'default',
 };
 
+const ingress: Schemas['IngressStatus'] = {
+  dnsRecords: [{ type: 'A', value: '203.0.113.10' }],
+  note: null,
+  certificate: { state: 'valid', expiresAt: app.ago(-90_000), message: null },
+};
+
 export const defaultResponses: Responses = {
   '/me': me,
   '/overview': overview,
@@ -48,6 +54,7 @@ export const defaultResponses: Responses = {
   '/deployments/checkout': app.checkout,
   '/deployments/checkout/history': list(app.history),
   '/deployments/checkout/pods': list(app.pods),
+  '/deployments/checkout/ingress': ingress,
   '/deployments/checkout/events': list(app.events),
   '/deployments/checkout/runs': list(app.runs),
   '/deployments/checkout/export': { spec: app.spec, warnings: [] },
@@ -137,6 +144,7 @@ const longDiagnosis = { ...app.checkoutDiagnosis, name: longName };
 export const long: Responses = {
   '/deployments': list([longDeployment, ...app.deployments]),
   [`/deployments/${longName}`]: longDeployment,
+  [`/deployments/${longName}/ingress`]: ingress,
   [`/deployments/${longName}/runs`]: list(app.runs),
   [`/deployments/${longName}/history`]: list(app.history),
   [`/deployments/${longName}/pods`]: list(
@@ -151,6 +159,16 @@ export const long: Responses = {
       items: overview.changes.items.map((each) => ({ ...each, name: longName })),
     },
   },
+};
+
+export const healthy: Responses = {
+  '/deployments/checkout': { ...app.checkout, health: 'Healthy', outsideChanges: [] },
+  '/deployments/checkout/pods': list(
+    app.pods.slice(1).map((pod) => ({ ...pod, revision: 41, createdAt: app.ago(15) })),
+  ),
+  '/why/checkout': list([
+    { ...app.checkoutDiagnosis, severity: 'none', state: 'healthy', causes: [], next: [] },
+  ]),
 };
 
 export const paused: Responses = {

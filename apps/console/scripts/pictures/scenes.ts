@@ -8,6 +8,7 @@ import { logScenes } from './logs.ts';
 import { calmOverview } from './overview.ts';
 import {
   empty,
+  healthy,
   large,
   list,
   lockMember,
@@ -42,6 +43,7 @@ const deploymentScenes: Record<string, Scene> = {
     responses: { '/deployments': list(deployments.slice(0, 3), 'next') },
   },
   deployment: { path: checkout },
+  'deployment-healthy': { path: checkout, responses: healthy },
   'deployment-long': { path: `/deployments/${longName}`, responses: long },
   'deployment-missing': { path: checkout, responses: { '/why/checkout': list([]) } },
   'deployment-logs': { path: `${checkout}?tab=logs&previous=true` },

@@ -62,9 +62,9 @@ function quote(arg: string): string {
   return /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** @param props.args the arguments of `windlass`, without quotes */
-export function Command({ args }: { readonly args: readonly string[] }) {
-  const text = ['windlass', ...args.map(quote)].join(' ');
+/** @param props.args the arguments of the program, without quotes */
+export function Command(props: { readonly args: readonly string[]; readonly program?: string }) {
+  const text = [props.program ?? 'windlass', ...props.args.map(quote)].join(' ');
   // A line breaks between words, not at their hyphens.
   const parts = text.split(/(\S+)/);
   return (

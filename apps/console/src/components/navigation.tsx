@@ -9,6 +9,7 @@ import {
   IconNotes,
   IconRipple,
   IconSteeringWheel,
+  IconTerminal2,
 } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
 import { formatCount, formatNumber } from '@windlass/base';
@@ -27,6 +28,7 @@ const pages = [
   { label: 'Streams', path: '/streams', Icon: IconRipple },
   { label: 'Dead letters', path: '/dead-letters', Icon: IconMail },
   { label: 'Audit log', path: '/audit', Icon: IconNotes },
+  { label: 'Command line', path: '/cli', Icon: IconTerminal2 },
 ];
 
 export function listPages(me: Schemas['Me']) {

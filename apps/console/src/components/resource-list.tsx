@@ -8,7 +8,6 @@ import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
 import { useFilters } from '../data/url-params.ts';
-import { Command } from './copy.tsx';
 import { type Column, PagedTable } from './data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from './filters.tsx';
 import { Empty, Page, Section } from './page.tsx';
@@ -42,10 +41,10 @@ export function ResourceList<Item, Health extends string>(props: {
   readonly columns: readonly Column<Item>[];
   readonly getKey: (item: Item) => string;
   /** The first step, for the empty list. */
-  readonly createCommand: string;
+  readonly firstStep: ReactNode;
   readonly actions?: ReactNode;
 }) {
-  const { kind, healths, read, columns, getKey, createCommand } = props;
+  const { kind, healths, read, columns, getKey } = props;
   const [scope] = useScope();
   const filters = { ...scope, ...useFilters('search', 'health', 'user') };
   const health = healths.filter((each) => filters.health?.split(',').includes(each.toLowerCase()));
@@ -72,7 +71,7 @@ export function ResourceList<Item, Health extends string>(props: {
               Create the first one{props.actions && ' here, or'} from your terminal.
             </Text>
             {props.actions}
-            <Command args={createCommand.split(' ').slice(1)} />
+            {props.firstStep}
           </Empty>
         </Section>
       </Page>

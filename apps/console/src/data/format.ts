@@ -8,9 +8,10 @@ const states: readonly (readonly [Tone, readonly string[]])[] = [
     'critical',
     ['critical', 'degraded', 'unhealthy', 'missing', 'failed', 'deadline', 'lost', 'crashed'],
   ],
+  ['critical', ['expired', 'wrong-host']],
   ['warning', ['warning', 'unknown', 'behind', 'silent', 'unable', 'overdue']],
   ['progress', ['progressing', 'provisioning', 'pending', 'running', 'deleting']],
-  ['healthy', ['healthy', 'ready', 'succeeded', 'done', 'ok']],
+  ['healthy', ['healthy', 'ready', 'succeeded', 'done', 'ok', 'valid']],
 ];
 
 /** Idle and unlisted states are quiet. */

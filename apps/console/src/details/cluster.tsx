@@ -1,9 +1,9 @@
 /** The tabs for the pods, logs and events of a deployment or database. */
-import { Text } from '@mantine/core';
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Progress, Text } from '@mantine/core';
+import { bodyOf, type Schemas, sumUsage } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
 import { type Column, DataTable } from '../components/data-table.tsx';
-import { Loaded, Section } from '../components/page.tsx';
+import { Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { Age, Ago, PageLink } from '../components/text.tsx';
 import { getPodState } from '../data/pods.ts';
@@ -37,6 +37,21 @@ function renderPodStatus(pod: Schemas['Pod']) {
   );
 }
 
+/** From here on, a container is close to being throttled or killed. */
+const HIGH_PERCENT = 90;
+
+export function Usage({ used, limit, text }: ReturnType<typeof sumUsage>) {
+  const percent = used !== null && limit !== null && (100 * used) / limit;
+  if (percent === false) return text;
+  const color = `var(--${percent < HIGH_PERCENT ? 'progress' : 'warning'}-fill)`;
+  return (
+    <>
+      {text}
+      <Progress aria-hidden value={percent} color={color} size={4} my={3} />
+    </>
+  );
+}
+
 function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
   const logs = (pod: Schemas['Pod']) => {
     // A container that waits for its restart has no log of its own yet.
@@ -45,7 +60,7 @@ function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
       <>
         <PageLink to={`/${kind}s/${name}?tab=logs&pod=${pod.name}${previous}`}>{pod.name}</PageLink>
         <Text c="dimmed" fz={13}>
-          {pod.message}
+          {[pod.node, pod.message].filter(Boolean).join(' · ')}
         </Text>
       </>
     );
@@ -53,10 +68,11 @@ function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
   const columns: Column<Schemas['Pod']>[] = [
     { title: 'Name', phone: 'name', cell: logs },
     { title: 'Status', widthRem: 12, phone: 'state', cell: renderPodStatus },
+    { title: 'CPU', widthRem: 8.5, cell: (it) => <Usage {...sumUsage(it, 'cpu')} /> },
+    { title: 'Memory', widthRem: 9, cell: (it) => <Usage {...sumUsage(it, 'memory')} /> },
     { title: 'Revision', widthRem: 4.5, phone: 'hidden', cell: (it) => it.revision },
     { title: 'Restarts', widthRem: 4.5, phone: 'hidden', cell: (it) => it.restarts },
-    { title: 'Node', widthRem: 10, phone: 'hidden', cell: (it) => it.node },
-    { title: 'Age', widthRem: 5, phone: 'hidden', cell: (it) => <Age at={it.createdAt} /> },
+    { title: 'Age', widthRem: 3.5, phone: 'hidden', cell: (it) => <Age at={it.createdAt} /> },
   ];
   return columns.filter(({ title }) => kind === 'deployment' || title !== 'Revision');
 }
@@ -64,8 +80,9 @@ function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
 /** All components that use this hook share one request. */
 export function usePods({ kind, name }: Subject) {
   const { api } = useSession();
-  return usePoll([kind, name, 'pods'], (signal) =>
-    bodyOf(api.GET(`/api/v1/${kind}s/{id}/pods`, { params: { path: { id: name } }, signal })),
+  const params = { path: { id: name }, query: { usage: true } };
+  return usePoll([kind, name, 'pods', 'usage'], (signal) =>
+    bodyOf(api.GET(`/api/v1/${kind}s/{id}/pods`, { params, signal })),
   );
 }
 
@@ -74,14 +91,17 @@ export function Pods(subject: Subject) {
   const result = usePods(subject);
   return (
     <Loaded result={result}>
-      {({ items }) => (
-        <DataTable
-          label="Pods"
-          items={items.toSorted((a, b) => Number(a.ready) - Number(b.ready))}
-          columns={createPodColumns(subject)}
-          getKey={(it) => it.name}
-          empty="No pods found."
-        />
+      {({ items, note }) => (
+        <>
+          <DataTable
+            label="Pods"
+            items={items.toSorted((a, b) => Number(a.ready) - Number(b.ready))}
+            columns={createPodColumns(subject)}
+            getKey={(it) => it.name}
+            empty="No pods found."
+          />
+          {note && <Note>{note}</Note>}
+        </>
       )}
     </Loaded>
   );

@@ -1,6 +1,7 @@
 import { Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
+import { Command } from '../components/copy.tsx';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';
 import { StateBadge } from '../components/state.tsx';
@@ -65,7 +66,7 @@ export default function DatabasesPage() {
       read={(query, signal) => bodyOf(api.GET('/api/v1/databases', { params: { query }, signal }))}
       columns={[{ title: 'Name', phone: 'name', cell: renderName }, ...columns]}
       getKey={(it) => it.id}
-      createCommand="windlass db create orders --engine postgres"
+      firstStep={<Command args={['db', 'create', 'orders', '--engine', 'postgres']} />}
       actions={
         me.namespaces.length > 0 && (
           <DialogButton variant="filled" dialog={{ kind: 'create-database' }}>

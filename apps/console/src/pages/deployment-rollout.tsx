@@ -16,10 +16,15 @@ import { DialogLink, RowButton } from '../dialogs/openers.tsx';
 type Deployment = Schemas['Deployment'];
 type Revision = Schemas['Revision'];
 
+/** A longer list would push the revisions out of sight. */
+const LISTED_PODS_MAX = 6;
+
 export function Rollout({ of }: { readonly of: Deployment }) {
   const subject = { kind: 'deployment', name: of.identifier } as const;
   const result = usePods(subject);
-  const [listed, setListed] = useParameter('pods');
+  const [choice, setListed] = useParameter('pods');
+  const isCalm = of.health === 'Healthy' && of.replicas <= LISTED_PODS_MAX;
+  const listed = choice ? choice === 'true' : isCalm;
   const lines = toRolloutLines(of, result.data?.items ?? []);
   const columns: readonly Column<(typeof lines)[number]>[] = [
     {
@@ -33,7 +38,7 @@ export function Rollout({ of }: { readonly of: Deployment }) {
         </>
       ),
     },
-    { title: 'Image', widthRem: 13, phone: 'state', cell: (it) => <Image name={it.image} /> },
+    { title: 'Image', widthRem: 20, phone: 'state', cell: (it) => <Image name={it.image} /> },
     {
       title: 'Pods',
       phone: 'line',
@@ -43,10 +48,10 @@ export function Rollout({ of }: { readonly of: Deployment }) {
         </Box>
       ),
     },
-    { title: 'Status', widthRem: 16, cell: (it) => it.text },
+    { title: 'Status', widthRem: 18, cell: (it) => it.text },
   ];
   const toggle = (
-    <Anchor component="button" onClick={() => setListed(listed ? '' : 'true')}>
+    <Anchor component="button" onClick={() => setListed(`${!listed}`)}>
       {listed ? 'Group by revision' : 'List pods'}
     </Anchor>
   );
@@ -155,17 +160,17 @@ export function Revisions(props: {
     },
     {
       title: 'Result',
-      widthRem: 7.25,
+      widthRem: 8,
       phone: 'state',
       cell: (it) => <Result of={it} live={live} />,
     },
     { title: 'Change', phone: 'line', cell: (it) => <Change name={name} of={it} /> },
     {
       title: 'Author',
-      widthRem: 9.5,
+      widthRem: 13,
       cell: (it) => <Author name={it.createdBy} at={it.createdAt} />,
     },
-    { title: ACTIONS, widthRem: 10.25, cell: actions },
+    { title: ACTIONS, widthRem: 11, cell: actions },
   ];
   return (
     <Section title="Revisions">

@@ -1,11 +1,11 @@
-/** The page of one deployment: what is wrong first, then its pods, revisions and details. */
+/** The page of one deployment: what is wrong first, then its details, pods and revisions. */
 import { ActionIcon, Menu, Stack } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useRef } from 'react';
 import { IssueBanner } from '../components/diagnosis.tsx';
-import { Columns, Empty, Loaded, Loading, Page, Section } from '../components/page.tsx';
+import { Empty, Loaded, Loading, Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { PageLink } from '../components/text.tsx';
 import { nullIfMissing } from '../data/errors.ts';
@@ -124,11 +124,12 @@ function Tabs(props: {
   const subject = { kind: 'deployment', name: of.identifier } as const;
   const contents = {
     Summary: (
-      <Columns aside={<DeploymentFacts of={of} spec={spec} />}>
+      <Stack>
+        <DeploymentFacts of={of} spec={spec} />
         <Rollout of={of} />
         {revisions}
         <Drift of={of} />
-      </Columns>
+      </Stack>
     ),
     Logs: <Logs {...subject} />,
     Environment: <Environment of={of} spec={spec} canChange={canChange} />,

@@ -8,6 +8,7 @@ import { StateBadge } from '../components/state.tsx';
 import { Author, Image, PageLink } from '../components/text.tsx';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
+import { CliSteps } from './cli.tsx';
 
 const healths = [
   'Degraded',
@@ -87,7 +88,7 @@ export default function DeploymentsPage() {
       }
       columns={columns}
       getKey={(it) => it.identifier}
-      createCommand="windlass apply -f app.yaml"
+      firstStep={<CliSteps />}
       actions={
         me.namespaces.length > 0 && (
           <DialogButton variant="filled" dialog={{ kind: 'create-deployment' }}>

@@ -5,7 +5,6 @@ import { IconCircleCheck, IconHelpCircle } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
 import { formatCount, formatNumber, shortName, splitIdentifier } from '@windlass/base';
 import { ChangeSummary } from '../components/change-summary.tsx';
-import { Command } from '../components/copy.tsx';
 import { Problems, Sentence } from '../components/diagnosis.tsx';
 import { Columns, Empty, Loaded, Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
@@ -15,9 +14,9 @@ import { useOverview } from '../data/overview.ts';
 import { useScope } from '../data/scope.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { getPagePath } from '../data/steps.ts';
-import { useNamespace } from '../dialogs/namespace-select.tsx';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
+import { CliSteps } from './cli.tsx';
 
 type Overview = Schemas['Overview'];
 type Part = Overview['parts'][number];
@@ -160,7 +159,6 @@ function Issues({ summary, problems, problemCount, parts, changes }: Overview) {
 
 function FirstStep() {
   const { me } = useSession();
-  const [namespace] = useNamespace();
   if (me.namespaces.length === 0) {
     return (
       <Section>
@@ -179,10 +177,7 @@ function FirstStep() {
         <DialogButton variant="filled" dialog={{ kind: 'create-deployment' }}>
           New deployment
         </DialogButton>
-        <Text c="dimmed" mt="md">
-          Or use the command line:
-        </Text>
-        <Command args={['deploy', 'hello', '--image', 'nginx:1.27', '--create', '-n', namespace]} />
+        <CliSteps />
       </Empty>
     </Section>
   );

@@ -45,9 +45,13 @@ rules:
   - apiGroups: [""]
     resources: [pods, events]
     verbs: [list]
+  - apiGroups: [metrics.k8s.io]
+    resources: [pods]
+    verbs: [list]
   - apiGroups: [""]
     resources: [pods/log]
     verbs: [get]
+  {{- include "windlass.accessRules" . }}
   {{- if .Values.rbac.databases }}
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]

@@ -22,9 +22,13 @@ rules:
   - apiGroups: [""]
     resources: [pods, events]
     verbs: [list]
+  - apiGroups: [metrics.k8s.io]
+    resources: [pods]
+    verbs: [list]
   - apiGroups: [""]
     resources: [pods/log]
     verbs: [get]
+  {{- include "windlass.accessRules" . }}
   - apiGroups: [autoscaling]
     resources: [horizontalpodautoscalers]
     verbs: [get, list, create, patch, delete]

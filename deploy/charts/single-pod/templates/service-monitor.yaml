@@ -1,1 +1,1 @@
-{{ include "windlass.serviceMonitor" . }}
+{{ include "windlass.apiServiceMonitor" . }}

@@ -54,10 +54,10 @@ export function createPreflight(
   let neighbors: Surroundings['neighbors'] | undefined;
   const get = async ({ kind, name }: Reference) => {
     const object = await findObject(kube, resources[kind], { ...scope, name }).catch(ignoreDenial);
-    if (object !== undefined) return object && summarize(object);
+    if (object !== undefined) return object && toReferenced(object);
     // With `rbac.databases` alone, a worker may list Secrets, but not get them.
     const selected = { ...scope, fieldSelector: `metadata.name=${name}` };
-    return (await kube.listAll(resources[kind], selected)).items.map(summarize)[0] ?? null;
+    return (await kube.listAll(resources[kind], selected)).items.map(toReferenced)[0] ?? null;
   };
   const read = async ({ kind, name }: Reference) => {
     if (!known) return get({ kind, name });
@@ -89,7 +89,7 @@ export function createPreflight(
   };
 }
 
-function summarize(object: ConfigMap & PersistentVolumeClaim): Referenced {
+export function toReferenced(object: ConfigMap & PersistentVolumeClaim): Referenced {
   const { metadata, data = {}, binaryData, spec } = object;
   return {
     keys: Object.keys({ ...data, ...binaryData }),

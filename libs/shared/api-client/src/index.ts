@@ -14,7 +14,9 @@ export {
   ApiProblem,
   ApiUnreachable,
   type ProblemField,
+  readProblem,
   UNEXPECTED_ANSWER,
   UnreachableReason,
 } from './problem.ts';
+export { sumUsage } from './usage.ts';
 export type { WaitedRequest, WaitForRequestOptions } from './wait-for-request.ts';

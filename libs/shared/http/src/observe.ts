@@ -13,6 +13,7 @@ const probePaths: ReadonlySet<string> = new Set([
   '/actuator/info',
   '/ready',
   '/metrics',
+  '/metrics/problems',
   '/info',
 ]);
 
@@ -46,10 +47,13 @@ export function observeRequests(server: FastifyInstance, log: Log, metrics: Metr
         );
     inFlight.inc();
     reply.raw.once('close', () => {
-      const status = reply.raw.writableFinished ? reply.raw.statusCode : clientLeftStatus;
+      const { writableFinished, statusCode } = reply.raw;
+      const status = writableFinished || statusCode === 101 ? statusCode : clientLeftStatus;
       const durationMs = performance.now() - startedMs;
       inFlight.dec();
-      duration.observe({ method, route, status: String(status) }, durationMs / 1000);
+      // A WebSocket's duration is not a latency.
+      if (status !== 101)
+        duration.observe({ method, route, status: String(status) }, durationMs / 1000);
       span?.setAttribute('http.response.status_code', status);
       span?.end(status >= 500 ? new Error(`status ${status}`) : undefined);
       const event = isProbe ? log.debug : log.info;

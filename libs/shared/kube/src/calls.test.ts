@@ -8,7 +8,7 @@ import { required } from '@windlass/base';
 import { eventually, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { watchRequest } from './calls.ts';
-import { deployments, type KubeClient, namespaces } from './index.ts';
+import { deployments, type KubeClient, namespaces, podMetrics } from './index.ts';
 import { callSocketsMax } from './limits.ts';
 import { writeKubeconfig } from './testing/fault-proxy.ts';
 import { catchKubeError, openTestClient } from './testing/kube-fixture.ts';
@@ -68,6 +68,12 @@ it('frees each socket that has closed', async () => {
   for (let count = 0; count < 100; count += 1) await client.list(deployments, { namespace: null });
   expect(connections).toBe(100);
   await eventually(() => expect(countSockets() - before).toBeLessThan(50));
+});
+
+it('accepts a list without a version only from metrics-server', async () => {
+  response = { body: { metadata: {}, items: [web] } };
+  expect((await client.listAll(podMetrics, key)).items).toEqual([web]);
+  await expect(client.listAll(deployments, key)).rejects.toMatchObject({ name: 'KubeError' });
 });
 
 describe('the HTTP requests', () => {

@@ -146,7 +146,8 @@ export function listCall<Kind extends KubeObject>(
         : objects.listNamespacedCustomObject({ ...request, namespace }),
     isExpected: (list): list is ListResponse<Kind> =>
       has(list, 'metadata') &&
-      has(list.metadata, 'resourceVersion') &&
+      // Measurements aren't stored, so they have no version.
+      (has(list.metadata, 'resourceVersion') || resource.group === 'metrics.k8s.io') &&
       has(list, 'items') &&
       (list.items === null || Array.isArray(list.items)),
   };
@@ -324,7 +325,7 @@ function toLogPath(key: ObjectKey, options: FollowLogOptions, query: URLSearchPa
   return `${objectPath(pods, key.namespace, key.name)}/log?${query.toString()}`;
 }
 
-function toSubject(verb: string, resource: Resource, key: ObjectKey): CallSubject {
+export function toSubject(verb: string, resource: Resource, key: ObjectKey): CallSubject {
   const target = key.namespace === null ? key.name : `${key.namespace}/${key.name}`;
   return { verb, resource: resource.plural, kind: resource.kind, target };
 }

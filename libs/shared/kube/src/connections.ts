@@ -28,6 +28,8 @@ export type PoolName = keyof typeof poolOptions;
 export type Connections = {
   /** Replaces the pools if the certificates or the proxy have changed. */
   readonly configure: (tls: RequestOptions, proxyUrl: string | undefined) => void;
+  /** The TLS options and the proxy, for a connection outside the pools. */
+  readonly getRoute: () => { readonly connect: object; readonly proxyUrl: string };
   readonly getPool: (name: PoolName) => Dispatcher;
   /** Replaces the pool. Its idle sockets close now, and the busy ones after their requests. */
   readonly retire: (pool: Dispatcher) => void;
@@ -85,6 +87,7 @@ export function createConnections(): Connections {
       route = { fingerprint, connect, proxyUrl };
       for (const pool of pools.values()) retire(pool);
     },
+    getRoute: () => route,
     getPool: (name) => {
       const pool = pools.get(name) ?? createPool(name);
       pools.set(name, pool);

@@ -8,7 +8,7 @@ export { type CallOptions, connectKube, type KubeClient } from './kube-client.ts
 export { isDenied, KubeError } from './kube-error.ts';
 export { KubeconfigError, toKubeconfigSource } from './kubeconfig-source.ts';
 export { formatSelector } from './label-selector.ts';
-export { logBytesMax } from './limits.ts';
+export { logBytesMax, socketMessageBytesMax } from './limits.ts';
 export { type ListAndWatch, listAndWatch } from './list-and-watch.ts';
 export { fieldManager, listOutsideChanges, ownsField } from './managed-fields.ts';
 export type { JsonPatchOperation, KubeInput, KubeList } from './objects.ts';
@@ -25,6 +25,7 @@ export {
   namespaces,
   persistentVolumeClaims,
   podDisruptionBudgets,
+  podMetrics,
   pods,
   type Resource,
   replicaSets,
@@ -33,4 +34,5 @@ export {
   services,
   statefulSets,
 } from './resources.ts';
+export type { SocketRequest } from './socket.ts';
 export { toUserLabel } from './user-label.ts';

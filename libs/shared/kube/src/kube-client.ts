@@ -8,6 +8,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { type Clock, systemClock } from '@windlass/base';
 import type { KubeObject } from '@windlass/kube-types';
 import type { Log, Metrics } from '@windlass/telemetry';
+import type { WebSocket } from 'ws';
 import {
   applyCall,
   createCall,
@@ -35,6 +36,7 @@ import { readPage, readPages } from './list-pages.ts';
 import type { JsonPatchOperation, KubeInput, KubeList, KubeVersion } from './objects.ts';
 import { redact } from './redact.ts';
 import type { Resource } from './resources.ts';
+import type { SocketRequest } from './socket.ts';
 import type { Transport } from './transport.ts';
 
 export type CallOptions = {
@@ -109,6 +111,11 @@ export type KubeClient = {
     options: ObjectKey & FollowLogOptions & CallOptions & { readonly signal: AbortSignal },
   ) => Promise<AsyncIterable<string>>;
   /**
+   * Returns a paused socket, which the caller must close. Never ping it: if Kubernetes closes the
+   * connection with an unread ping, the rest of the output is lost.
+   */
+  readonly openSocket: (options: SocketRequest & CallOptions) => Promise<WebSocket>;
+  /**
    * Whether the cluster has this kind. Custom resources may be missing, and be installed later.
    * Throws if the kind exists, but we may not list it: in this namespace, or in all.
    */
@@ -153,6 +160,8 @@ export async function connectKube(options: KubeClientOptions): Promise<KubeClien
     ...createWriteMethods(transport),
     followPodLogs: async (call) =>
       decode(await transport.stream(followLogsRequest(call, call), toLimits(call))),
+    openSocket: async (call) =>
+      (await import('./socket.ts')).openSocket(credentials, call, toLimits(call)),
     close: credentials.connections.close,
     internals: { transport, metrics, log: options.log, clock: systemClock },
   };

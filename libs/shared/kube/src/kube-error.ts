@@ -140,9 +140,11 @@ export function isDenied(error: unknown): error is KubeError & { readonly status
 
 function withAdvice(message: string): string {
   if (!denial.test(message)) return message;
+  const [, subresource] = /resource "pods\/(exec|portforward)"/.exec(message) ?? [];
+  const value = subresource?.replace('forward', 'Forward') ?? 'databases';
   const advice = message.includes('resource "secrets"')
     ? 'set rbac.secrets=true in the charts of the API and the worker (or of the single pod), and list the namespace in rbac.namespaces'
-    : 'check rbac.databases and rbac.namespaces in its charts';
+    : `check rbac.${value} and rbac.namespaces in its charts`;
   return `${message}. An admin must grant Windlass this permission: ${advice}.`;
 }
 

@@ -76,3 +76,6 @@ export const retryMaxMs = 5_000;
 export const retryAfterMaxMs = 30_000;
 /** If more lists than this in a row are older than the known state, the history was rewritten. */
 export const staleListsMax = 5;
+
+/** One message of a WebSocket. Kubernetes sends at most 32 KiB at once, and Node reads 64 KiB. */
+export const socketMessageBytesMax = 128 * 1024;

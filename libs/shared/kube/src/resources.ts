@@ -38,6 +38,9 @@ export const statefulSets = defineResource<StatefulSet>(
 );
 export const replicaSets = defineResource<ReplicaSet>('apps', 'v1', 'replicasets', 'ReplicaSet');
 export const pods = defineResource<Pod>('', 'v1', 'pods', 'Pod');
+export const podMetrics = defineResource<
+  KubeObject & { containers?: { name: string; usage?: Record<string, string> }[] }
+>('metrics.k8s.io', 'v1beta1', 'pods', 'PodMetrics');
 export const services = defineResource<Service>('', 'v1', 'services', 'Service');
 export const ingresses = defineResource<Ingress>('networking.k8s.io', 'v1', 'ingresses', 'Ingress');
 export const jobs = defineResource<Job>('batch', 'v1', 'jobs', 'Job');

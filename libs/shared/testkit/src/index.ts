@@ -8,7 +8,14 @@
 export { type CommandOutcome, run, succeed } from './command.ts';
 export { documentedArguments, runExample, runTypescript, shellExamples } from './documentation.ts';
 export { eventually } from './eventually.ts';
-export { findChromium, findRedis, isMissing, isSkipped, lacksProc } from './installed-programs.ts';
+export {
+  findChromium,
+  findDebianPostgres,
+  findRedis,
+  isMissing,
+  isSkipped,
+  lacksProc,
+} from './installed-programs.ts';
 export { listLoopbackHosts, withIpv6Failure } from './ip-families.ts';
 export { movingName } from './moving-name.ts';
 export { installCommit, isCommit } from './other-commit.ts';

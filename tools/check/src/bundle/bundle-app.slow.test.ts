@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { bundleApp } from './bundle-app.ts';
+import { packCli } from './pack-cli.ts';
 import { smokeTestBundle } from './smoke-test.ts';
 
 const modules = resolve(import.meta.dirname, '../../../../node_modules');
@@ -84,6 +85,17 @@ describe('a bundle', { timeout: 200_000 }, () => {
     expect(outcome).toMatchObject({ ok: false, error: expect.stringContaining('fastify') });
   });
 });
+
+it('packs a command line that installs without a registry, and has the given version', async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'windlass-cli-test-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  await packCli(cwd, '0.2.0-rc.1');
+  const run = (program: string, args: string) =>
+    spawnSync(program, args.split(' '), { cwd, encoding: 'utf8', timeout: 90_000 });
+  const installed = run('npm', 'install --global --offline --prefix=. --cache=cache ./cli.tgz');
+  expect(installed).toMatchObject({ status: 0 });
+  expect(run('bin/windlass', '--version')).toMatchObject({ stdout: '0.2.0-rc.1\n' });
+}, 200_000);
 
 function makeApp(main: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'windlass-bundle-test-'));

@@ -7,18 +7,10 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
 import { type BuildFailure, build } from 'esbuild';
-import { copyConsole, copyDocuments } from './api-assets.ts';
-import { assetPackages, packageFolders } from './package-folders.ts';
+import { addCli, copyConsole, copyDocuments } from './api-assets.ts';
+import { assetPackages, banner, packageFolders } from './package-folders.ts';
 import { fileNameMaps, keepLinesOnly } from './source-maps.ts';
 import { readPackages, writeThirdParty } from './third-party.ts';
-
-/** CommonJS packages expect these variables. The last one is for package-folders.ts. */
-const banner = [
-  "import { createRequire as __createRequire } from 'node:module';",
-  'const require = __createRequire(import.meta.url);',
-  'const __filename = import.meta.filename;',
-  'const __dirname = import.meta.dirname;',
-].join('\n');
 
 /**
  * Writes `<app folder>/dist/main.js`. The error is esbuild's message.
@@ -67,6 +59,7 @@ export async function bundleApp(
       }
     }
     copyDocuments(inputs, dist);
+    await addCli(inputs, dist, buildInfo?.version);
     writeThirdParty(dist, packages);
     return ok(null);
   } catch (error) {

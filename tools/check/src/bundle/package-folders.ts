@@ -8,6 +8,14 @@ import { dirname } from 'node:path';
 import type { Plugin } from 'esbuild';
 import type { BundledPackage } from './third-party.ts';
 
+/** CommonJS packages expect these variables. The last one is for this plugin. */
+export const banner = [
+  "import { createRequire as __createRequire } from 'node:module';",
+  'const require = __createRequire(import.meta.url);',
+  'const __filename = import.meta.filename;',
+  'const __dirname = import.meta.dirname;',
+].join('\n');
+
 type AssetPackage = {
   readonly name: string;
   /** Files to copy next to the bundle, relative to the package. */

@@ -55,7 +55,7 @@ const startPollMs = 50;
 /** On an overloaded machine, Node takes half a minute to start. */
 const supervisorDeadlineMs = 60_000;
 /** The console builds in seconds, but takes far longer while Kubernetes is compiled. */
-const consoleBuildDeadlineMs = 300_000;
+const buildDeadlineMs = 300_000;
 
 /** The exit code that shells expect after Ctrl-C. */
 const exitInterrupted = 130;
@@ -68,7 +68,11 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
     print(`\nThe stack keeps running in the background. See ${see.join(' and ')}.`);
     process.exit(exitInterrupted);
   });
-  const [state] = await Promise.all([waitForStart(folder, settings), buildConsole()]);
+  const [state] = await Promise.all([
+    waitForStart(folder, settings),
+    build('console', 'apps/console/scripts/build.ts'),
+    build('package of the command line', 'tools/check/src/bundle/pack-cli.ts'),
+  ]);
   // stack.sh notes the time before it installs anything.
   const startedMs = Number(process.env['WINDLASS_STARTED_MS'] ?? performance.timeOrigin);
   const readyAfter = formatDuration(Date.now() - startedMs);
@@ -318,12 +322,12 @@ function startSupervisor(folder: StackFolder, plan: StackPlan): void {
   closeSync(log);
 }
 
-/** Only warns if it fails, because everything else works without the console. */
-async function buildConsole(): Promise<void> {
-  const options = { cwd: repositoryDir, timeout: consoleBuildDeadlineMs };
+/** Only warns if it fails, because everything else works without it. */
+async function build(name: string, script: string): Promise<void> {
+  const options = { cwd: repositoryDir, timeout: buildDeadlineMs };
   try {
-    await promisify(execFile)(process.execPath, ['apps/console/scripts/build.ts'], options);
+    await promisify(execFile)(process.execPath, [script], options);
   } catch (error) {
-    warn(`The console could not be built: ${errorMessage(error)}`);
+    warn(`The ${name} could not be built: ${errorMessage(error)}`);
   }
 }

@@ -3,7 +3,7 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { FailedLogins } from '../../audit/failed-logins.ts';
 import type { TeamDirectory } from '../../teams/directory.ts';
-import { type CallerTeams, getClientAddress, type Identity } from '../http/caller.ts';
+import { type Caller, type CallerTeams, getClientAddress, type Identity } from '../http/caller.ts';
 import type { Access } from './authenticate.ts';
 import { isOpenToViewers } from './roles.ts';
 import { isPullRequest } from './workload-tokens.ts';
@@ -19,17 +19,11 @@ export function guardRoutes(
     // A cache, such as that of a proxy, could otherwise serve a response to another user.
     reply.header('cache-control', 'no-store');
     const accept = (identity: Identity) => {
-      const role = identity.role === 'viewer' && !isOpenToViewers(request) ? 'user' : identity.role;
+      const role = getRole(identity, request);
       if (role !== identity.role) viewersAsUsers.add(request);
       const enter = (found: CallerTeams) => {
-        const lacksTeam = identity.needsTeam && role === 'user' && found.own.length === 0;
         // Also set for a denial, which the audit trail records.
-        request.caller = {
-          ...(lacksTeam && { denial: notInTeam(identity) }),
-          ...identity,
-          role,
-          teams: found,
-        };
+        request.caller = toCaller({ ...identity, role }, found);
         const { denial } = request.caller;
         if (denial === undefined) done();
         else reject(new WindlassError('forbidden', denial));
@@ -70,6 +64,30 @@ export function guardRoutes(
     if (identity instanceof Promise) identity.then(accept, reject);
     else accept(identity);
   });
+}
+
+function getRole({ role }: Identity, request: FastifyRequest) {
+  return role === 'viewer' && !isOpenToViewers(request) ? 'user' : role;
+}
+
+function toCaller(identity: Identity, teams: CallerTeams): Caller {
+  const lacksTeam = identity.needsTeam && identity.role === 'user' && teams.own.length === 0;
+  return { ...(lacksTeam && { denial: notInTeam(identity) }), ...identity, teams };
+}
+
+/** The caller of an open connection, as if its request had carried this token. */
+export async function renewCaller(
+  { access, teams }: { readonly access: Access; readonly teams: TeamDirectory },
+  request: FastifyRequest,
+  token: string,
+): Promise<Caller> {
+  if (access.challenge === null) throw new WindlassError('forbidden', 'This API uses no tokens.');
+  const headers = { value: { ...request.headers, authorization: `Bearer ${token}` } };
+  const identity = await access.authenticate(Object.create(request, { headers }));
+  const role = getRole(identity, request);
+  const caller = toCaller({ ...identity, role }, await teams.getTeams(identity));
+  if (caller.userId === request.caller.userId && caller.denial === undefined) return caller;
+  throw new WindlassError('forbidden', caller.denial ?? 'The token belongs to another user.');
 }
 
 function notInTeam({ userId, groups }: Identity): string {

@@ -35,11 +35,7 @@ export function createPeerClassifier(rules: TrustRules): ClassifyPeer {
   const ranges = rules.proxies.map(parseRange);
   const trustsLocal = ranges.length === 0 && rules.sharedSecret === null && rules.loopbackOnly;
   return (peerAddress, presentedSecret) => {
-    const secret = rules.sharedSecret;
-    // Digests have the same length, so the comparison takes constant time.
-    if (secret !== null && timingSafeEqual(digest(presentedSecret ?? ''), digest(secret))) {
-      return 'secret';
-    }
+    if (matchesSecret(presentedSecret, rules.sharedSecret)) return 'secret';
     if (isInside(peerAddress, ranges)) return 'address';
     return trustsLocal && isLoopback(peerAddress) ? 'local' : 'none';
   };
@@ -71,6 +67,11 @@ function isInside(peerAddress: string, ranges: readonly Range[]): boolean {
   // Dual-stack sockets report ::ffff:10.0.0.1. process() turns it into 10.0.0.1.
   const peer = ipaddr.process(peerAddress);
   return ranges.some(([range, bits]) => peer.kind() === range.kind() && peer.match(range, bits));
+}
+
+/** Digests have the same length, so the comparison takes constant time. */
+export function matchesSecret(presented: string | undefined, secret: string | null): boolean {
+  return secret !== null && timingSafeEqual(digest(presented ?? ''), digest(secret));
 }
 
 function digest(text: string): Buffer {

@@ -5,37 +5,34 @@
  * Nothing is buffered: logs are only read as fast as the client reads them.
  */
 import { PassThrough } from 'node:stream';
-import { pause, required } from '@windlass/base';
+import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { Scope } from '@windlass/postgres';
-import type { Log } from '@windlass/telemetry';
 import { heartbeatFrame } from '../../events/frames.ts';
-import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { createSlots } from '../http/slots.ts';
 import type { LogTarget } from './choose-logs.ts';
 import { followLog, type LogRead, logFailure } from './logs.ts';
+import {
+  type Grant,
+  type SuperviseOptions,
+  scheduleEnd,
+  sharedEndMessages,
+  watchAccess,
+} from './supervise.ts';
 
 /** Each stream has up to 10 connections to the cluster. */
 export const logStreamLimits = { max: 100, perUserMax: 5 } as const;
 /** Keeps a forgotten terminal from holding its slot, and gets long reads audited again. */
 export const followMaxMs = 3_600_000;
-/** How long a caller who has lost access still gets lines. Each check is one query. */
-export const accessCheckMs = 5_000;
 
 const endMessages = {
   finished: 'The log has ended.',
   'time-limit': 'A log can be followed for at most an hour.',
-  'token-expired': 'Your token has expired.',
-  'access-lost': 'The resource was deleted, or you no longer have access to it.',
-  unavailable: 'The server is shutting down or unavailable. Try again.',
+  ...sharedEndMessages,
 } as const;
 type EndReason = keyof typeof endMessages;
 
-export type Follow = {
-  readonly caller: Caller;
+export type Follow = Grant & {
   readonly read: LogRead;
-  /** Whether the deployment or database still exists in this scope. */
-  readonly isVisible: (scope: Scope) => Promise<boolean>;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
 };
@@ -49,16 +46,8 @@ export type LogStreams = {
   readonly open: (follow: Follow) => Promise<PassThrough>;
 };
 
-type LogStreamOptions = {
-  readonly heartbeatMs: number;
-  /** Aborts when the process stops. */
-  readonly stopping: AbortSignal;
-  readonly nowMs: () => number;
-  readonly log: Log;
-};
-
 /** `open` throws `rate-limited` if the user or the process has too many streams. */
-export function createLogStreams(options: LogStreamOptions): LogStreams {
+export function createLogStreams(options: SuperviseOptions): LogStreams {
   const slots = createSlots(logStreamLimits);
   return {
     open: async (follow) => {
@@ -75,7 +64,7 @@ export function createLogStreams(options: LogStreamOptions): LogStreams {
           error instanceof WindlassError && error.code === 'unavailable' ? error.detail : undefined,
         );
       };
-      scheduleEnd(output, caller, options);
+      scheduleEnd(follow, output, { ...options, durationMsMax: followMaxMs });
       const logs = read.targets.map((target) => ({
         target,
         opened: followLog(read, target, output.ended),
@@ -108,6 +97,7 @@ type Output = {
   readonly ended: AbortSignal;
   /** Resolves when the client is ready for more data. Does nothing once the stream has ended. */
   readonly send: (frames: string) => Promise<void>;
+  readonly sendHeartbeat: () => void;
   readonly end: (reason: EndReason, message?: string) => void;
 };
 
@@ -131,41 +121,15 @@ function createOutput(left: AbortSignal): Output {
     send: async (frames) => {
       if (stream.writable && !stream.write(frames)) await drained.promise;
     },
+    // Skipped if the client isn't reading, so that the idle timeout disconnects it.
+    sendHeartbeat: () => {
+      if (stream.writable && !stream.writableNeedDrain) stream.write(heartbeatFrame);
+    },
     end: (reason, message = endMessages[reason]) => {
       if (stream.writable) stream.end(eventFrame('end', { reason, message }));
       ending.abort();
     },
   };
-}
-
-/** Sends heartbeats until the time limit is reached, the token expires, or the process stops. */
-function scheduleEnd(output: Output, caller: Caller, options: LogStreamOptions): void {
-  const { stream } = output;
-  const tokenMs = (caller.expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
-  const limit = setTimeout(
-    () => output.end(tokenMs < followMaxMs ? 'token-expired' : 'time-limit'),
-    Math.max(0, Math.min(tokenMs, followMaxMs)),
-  );
-  // Skip the heartbeat if the client isn't reading, so that the idle timeout disconnects it.
-  const heartbeat = setInterval(() => {
-    if (stream.writable && !stream.writableNeedDrain) stream.write(heartbeatFrame);
-  }, options.heartbeatMs);
-  const stop = () => output.end('unavailable');
-  options.stopping.addEventListener('abort', stop);
-  output.ended.addEventListener('abort', () => {
-    clearTimeout(limit);
-    clearInterval(heartbeat);
-    options.stopping.removeEventListener('abort', stop);
-  });
-  if (options.stopping.aborted) stop();
-}
-
-async function watchAccess({ caller, isVisible }: Follow, output: Output): Promise<void> {
-  for (;;) {
-    await pause(accessCheckMs, output.ended);
-    if (output.ended.aborted) return;
-    if (!(await isVisible(getCurrentScope(caller)))) output.end('access-lost');
-  }
 }
 
 /** A log that fails only causes a warning, so that the other logs continue. */

@@ -9,7 +9,6 @@ import { testCaller } from '../../testing/teams.ts';
 import { chooseLogs, type LogChoice } from './choose-logs.ts';
 import { sendLogs } from './log-endpoint.ts';
 import {
-  accessCheckMs,
   createLogStreams,
   type Follow,
   followMaxMs,
@@ -18,6 +17,7 @@ import {
 } from './log-streams.ts';
 import { type LogRead, lineLengthMax, readLogs } from './logs.ts';
 import { presentPod } from './pods.ts';
+import { accessCheckMs } from './supervise.ts';
 
 const image = { image: 'web:1', imageID: '' };
 const waiting = (name: string, reason: string, restartCount = 0) => {

@@ -7,6 +7,17 @@ import {
   timestamp,
 } from '../http/schemas/primitives.ts';
 
+export const podsQuery = Type.Object(
+  { usage: Type.Optional(Type.Boolean({ description: 'Adds the CPU and memory of containers.' })) },
+  { additionalProperties: false },
+);
+
+const amounts = {
+  used: nullableInteger('The latest measurement; null: unknown.'),
+  request: nullableInteger('What is reserved; null: not set.'),
+  limit: nullableInteger('The most that it may use; null: not set.'),
+};
+
 const podSchema = Type.Object(
   {
     name: Type.String(),
@@ -35,6 +46,8 @@ const podSchema = Type.Object(
         reason: nullableText('Why it is in that state.'),
         message: nullableText('A human-readable description of the reason.'),
         exitCode: nullableInteger('Exit code of the last run; null: none.'),
+        cpu: Type.Optional(Type.Object(amounts, { description: 'In thousandths of a core.' })),
+        memory: Type.Optional(Type.Object(amounts, { description: 'In bytes.' })),
       }),
       { description: 'If the pod waits for an init container, that one comes first.' },
     ),
@@ -69,12 +82,14 @@ export type ClusterEvent = Static<typeof clusterEventSchema>;
 
 export const clusterSchemas = [
   podSchema,
-  createSinglePageSchema('PodList', 'Pod'),
+  createSinglePageSchema('PodList', 'Pod', {
+    note: Type.String({ description: 'Why the usage is unknown.' }),
+  }),
   clusterEventSchema,
   createSinglePageSchema('ClusterEventList', 'ClusterEvent'),
 ];
 
-export function createSinglePageSchema(id: string, itemName: string) {
+export function createSinglePageSchema(id: string, itemName: string, optional = {}) {
   return {
     $id: id,
     type: 'object',
@@ -82,6 +97,7 @@ export function createSinglePageSchema(id: string, itemName: string) {
     properties: {
       items: { type: 'array', items: { $ref: `${itemName}#` } },
       nextCursor: { type: 'null', description: 'Always null, because there is only one page.' },
+      ...optional,
     },
   };
 }

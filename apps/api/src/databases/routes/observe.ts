@@ -4,7 +4,6 @@ import {
   type ConnectionInfo,
   type Driver,
   type FinishedRequest,
-  findForeignDriver,
   groupFinishedRequests,
   isPrimary,
   planDatabase,
@@ -32,12 +31,14 @@ import {
   sendLogs,
 } from '../../common/cluster/log-endpoint.ts';
 import { listPods, presentPod } from '../../common/cluster/pods.ts';
+import { podsQuery } from '../../common/cluster/schemas.ts';
+import { addUsage } from '../../common/cluster/usage.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { toScope } from '../../common/http/caller.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { readBackups } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { requireRunning, requireSource } from '../find.ts';
+import { requireRunning, requireSource, toPodSelector } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
 
@@ -52,14 +53,8 @@ function describeRead(description: string, schemaName: string) {
   return { params: databaseParams, response };
 }
 
-/** Operators set this label on everything that belongs to a resource. */
 function listDatabasePods(kube: KubeClient, database: DatabaseRecord) {
-  const selector = findForeignDriver(database)?.toSelector(database.resourceName);
-  return listPods(
-    kube,
-    database.namespace,
-    selector ?? `app.kubernetes.io/instance=${database.resourceName}`,
-  );
+  return listPods(kube, database.namespace, toPodSelector(database));
 }
 
 /** The external address, if the database's Service has the type LoadBalancer. */
@@ -136,13 +131,16 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       operationId: 'listDatabasePods',
       summary: 'List the pods of a database',
       description: 'Read from the cluster, newest first.',
+      querystring: podsQuery,
       ...describeRead('The pods.', 'PodList'),
     },
     handler: async (request, reply) => {
       const { database } = await requireRunning(deps, request.caller, request.params.id);
       const pods = await listDatabasePods(requireKube(deps.kube), database);
       const items = pods.map((pod) => ({ ...presentPod(pod, pods), isPrimary: isPrimary(pod) }));
-      return reply.send({ items, nextCursor: null });
+      if (!request.query.usage) return reply.send({ items, nextCursor: null });
+      const list = await addUsage(requireKube(deps.kube), toPodSelector(database), pods, items);
+      return reply.send({ ...list, nextCursor: null });
     },
   });
 

@@ -2,6 +2,7 @@
 
 import { getJobContainer } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
+import { formatSelector } from '@windlass/kube';
 import { Type } from 'typebox';
 import { auditRead } from '../../audit/audit-read.ts';
 import { clusterRateLimit, requireKube } from '../../common/cluster/connection.ts';
@@ -12,13 +13,16 @@ import {
   logResponses,
   sendLogs,
 } from '../../common/cluster/log-endpoint.ts';
+import { podsQuery } from '../../common/cluster/schemas.ts';
+import { addUsage } from '../../common/cluster/usage.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { toScope } from '../../common/http/caller.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
-import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.ts';
+import { listClusterEvents, presentPods, readDeploymentObjects } from '../cluster.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { exportDeployment } from '../export.ts';
 import { requireDeployment } from '../find.ts';
+import { readIngressStatus } from '../ingress-status.ts';
 import { findRunContext, requireRun } from '../runs.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
 import { runNameSchema } from '../schemas/run.ts';
@@ -38,14 +42,38 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       summary: 'List the pods of a deployment',
       description: 'Read from the cluster, newest first.',
       params: deploymentParams,
+      querystring: podsQuery,
       response: {
         200: jsonResponse('The pods.', 'PodList'),
         ...problemResponses('not-found', 'conflict'),
       },
     },
-    handler: async ({ caller, params }, reply) => {
+    handler: async ({ caller, params, query }, reply) => {
       const record = await requireDeployment(deps.requests, toScope(caller), params.id);
-      return reply.send({ items: [...(await readPods(deps, record))], nextCursor: null });
+      const objects = await readDeploymentObjects(deps, record);
+      const items = presentPods(objects, record.requestId);
+      if (!query.usage || !objects.deployment) return reply.send({ items, nextCursor: null });
+      const selector = formatSelector(objects.deployment.spec?.selector);
+      const list = await addUsage(requireKube(deps.kube), selector, objects.pods, items);
+      return reply.send({ ...list, nextCursor: null });
+    },
+  });
+
+  server.get('/api/v1/deployments/:id/ingress', {
+    config: { action: 'deployment.ingress', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'getDeploymentIngress',
+      summary: 'Get the DNS target and the certificate of a deployment',
+      description: "Read from the cluster. What can't be read is reported as unknown.",
+      params: deploymentParams,
+      response: {
+        200: jsonResponse('The state of its Ingress.', 'IngressStatus'),
+        ...problemResponses('not-found'),
+      },
+    },
+    handler: async ({ caller, params }) => {
+      const record = await requireDeployment(deps.requests, toScope(caller), params.id);
+      return readIngressStatus(deps.kube, record);
     },
   });
 

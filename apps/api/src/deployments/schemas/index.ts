@@ -1,5 +1,6 @@
 /** The named schemas that the endpoints of deployments refer to. */
 import { clusterSchemas } from '../../common/cluster/schemas.ts';
+import { ingressStatusSchema } from '../ingress-status.ts';
 import { adoptBodySchema, unknownObjectListSchema } from './adoption.ts';
 import { deadLetterSchemas } from './dead-letter.ts';
 import { deploymentSchemas } from './deployment.ts';
@@ -16,6 +17,7 @@ export const schemasOfDeployments = [
   unknownObjectListSchema,
   ...deploymentSchemas,
   ...clusterSchemas,
+  ingressStatusSchema,
   dryRunSchema,
   ...deadLetterSchemas,
   ...podSchemas,

@@ -74,12 +74,12 @@ function frame(): void {
 
   it('keeps the keyboard in the drawer of a phone, and returns it', async () => {
     const page = await open('', 'nobody', phone);
-    await sees(page, /Deploy your first app.*windlass deploy hello/s);
+    await sees(page, /Deploy your first app.*\/cli\.tgz.*--user\s+nobody.*deployment: hello/s);
     await byKeyboard(button(page, 'Menu'));
     const drawer = page.getByRole('dialog');
     await drawer.locator(':focus').waitFor();
     await page.keyboard.press('Shift+Tab');
-    expect(await drawer.locator(':focus').innerText()).toBe('Audit log');
+    expect(await drawer.locator(':focus').innerText()).toBe('Command line');
     await page.keyboard.press('Escape');
     await page.locator('[aria-label=Menu]:focus').waitFor();
   });

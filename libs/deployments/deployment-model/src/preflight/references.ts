@@ -68,6 +68,7 @@ export function checkReferences(
   const { spec, identity } = change;
   // cert-manager creates it for the Ingress, and the pods may mount it too.
   const issued = spec.ingress && `${shortName(identity.identifier)}-windlass-tls`;
+  const hosts = listAddresses(spec.ingress).map(({ host }) => host);
   const references = listReferences(spec, next, around.databases);
   const findings = references.flatMap(({ kind, name, keys = [], use }): Finding[] => {
     const field = `${kind}/${name}`;
@@ -79,7 +80,7 @@ export function checkReferences(
     if (isCreated && other)
       return report(`is created empty, although the deployment ${other} mounts it`);
     if (object === undefined || isCreated || name === issued) return [];
-    if (use === 'certificate') return report(findCertificateProblem(object, spec, around.nowMs));
+    if (use === 'certificate') return report(checkCertificate(object, hosts, around.nowMs).problem);
     if (use === 'pull') {
       const hasLogin = object?.keys.some((key) => key.startsWith('.docker'));
       const state = object ? 'has no registry login' : "doesn't exist";
@@ -103,14 +104,21 @@ export function checkReferences(
   return [...new Map([...findings, ...databases].map((each) => [each.message, each])).values()];
 }
 
-function findCertificateProblem(object: Referenced | null, spec: DeploymentSpec, nowMs: number) {
-  const { certificate } = object ?? {};
-  const effect = 'so HTTPS requests to the Ingress fail';
+const fail = (state: 'missing' | 'expired' | 'wrong-host', cause: string) => ({
+  state,
+  problem: `${cause}, so HTTPS requests to the Ingress fail`,
+});
+
+/** `problem` follows the name of the Secret. */
+export function checkCertificate(secret: Referenced | null, hosts: string[], nowMs: number) {
+  const { certificate } = secret ?? {};
   if (!certificate)
-    return `${object ? 'has no certificate with a key' : "doesn't exist"}, ${effect}`;
-  if (certificate.validToDate.getTime() < nowMs) return `has an expired certificate, ${effect}`;
-  const other = listAddresses(spec.ingress).find(({ host }) => !certificate.checkHost(host));
-  return other ? `has no certificate for ${other.host}, ${effect}` : null;
+    return fail('missing', secret ? 'has no certificate with a key' : "doesn't exist");
+  if (certificate.validToDate.getTime() < nowMs)
+    return fail('expired', 'has an expired certificate');
+  const other = hosts.find((host) => !certificate.checkHost(host));
+  if (other) return fail('wrong-host', `has no certificate for ${other}`);
+  return { state: 'valid', problem: null } as const;
 }
 
 function findNeighbor(claim: string, own: Deployment, { neighbors }: Surroundings) {

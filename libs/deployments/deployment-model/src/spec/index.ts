@@ -55,6 +55,7 @@ export { hasSamePodFields, isEquivalent, isSameSpec, toNormalForm } from './same
 export {
   type IngressSettings,
   ingressUrl,
+  issuerAnnotation,
   listAddresses,
   toIngress,
   toMetadata,

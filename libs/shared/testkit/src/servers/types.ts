@@ -131,6 +131,8 @@ export type KubernetesOptions = ServerOptions & {
    * long. Default: 200.
    */
   readonly podStepMs?: number;
+  /** More objects for KWOK. **Never for the local stack:** an `Exec` runs commands on this machine. */
+  readonly kwokObjects?: readonly object[];
 };
 
 export type RunningKubernetes = {

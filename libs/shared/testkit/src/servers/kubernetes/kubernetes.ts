@@ -113,6 +113,7 @@ async function prepare(options: KubernetesOptions): Promise<ControlPlane> {
   writeKwokConfig(kwokConfigFile, {
     stagesDir: locateServers().stagesDir(),
     podStepMs: options.podStepMs ?? podStepMsDefault,
+    objects: options.kwokObjects ?? [],
     podLogFile: join(options.dataDir, 'pod.log'),
   });
   return {

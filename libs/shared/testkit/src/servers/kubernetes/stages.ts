@@ -31,6 +31,7 @@ export type StagesOptions = {
   readonly podStepMs: number;
   /** The log of every container, in the format of container runtimes (CRI). */
   readonly podLogFile: string;
+  readonly objects?: readonly object[];
 };
 
 /** Writes KWOK's configuration: its stages and the log of the containers. */
@@ -56,7 +57,7 @@ export function writeKwokConfig(file: string, options: StagesOptions): void {
     ...kwokStages(options),
     ...ownStages(),
     ...buildJobStages(options.podStepMs),
-    JSON.stringify(logs),
+    ...[logs, ...(options.objects ?? [])].map((each) => JSON.stringify(each)),
   ];
   writeFileSync(file, documents.map((text) => `${text.trim()}\n`).join('---\n'));
 }

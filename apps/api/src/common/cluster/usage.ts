@@ -1,0 +1,53 @@
+/** Adds the CPU and memory of containers to a list of pods, from metrics-server. */
+import { parseQuantityNanos } from '@windlass/base';
+import { type KubeClient, KubeError, type Pod as KubePod, podMetrics } from '@windlass/kube';
+import type { Pod } from './schemas.ts';
+
+/** The pods matter more than their usage, so they don't wait long for it. */
+const deadlineMs = 1_000;
+const nanosPerUnit = { cpu: 1e6, memory: 1e9 };
+const causes: Readonly<Record<number, string>> = {
+  403: "Windlass isn't allowed to list pods.metrics.k8s.io",
+  404: 'the cluster has no metrics-server',
+};
+
+/** @param shown one for each of `pods`, in the same order */
+export async function addUsage(
+  kube: KubeClient,
+  labelSelector: string,
+  pods: readonly KubePod[],
+  shown: readonly Pod[],
+) {
+  const namespace = pods[0]?.metadata.namespace;
+  if (namespace === undefined) return { items: [] };
+  // A missed `deadlineMs` would also retire the connections that all other calls use.
+  const signal = AbortSignal.timeout(deadlineMs);
+  const list = await kube.listAll(podMetrics, { namespace, labelSelector, signal }).catch(explain);
+  const measured = new Map(list.items.map((each) => [each.metadata.name, each.containers]));
+  const items = shown.map((pod, index) => {
+    const { containers = [], initContainers = [] } = pods[index]?.spec ?? {};
+    const extend = (container: Pod['containers'][number]) => {
+      const isSame = ({ name }: { name: string }) => name === container.name;
+      const { requests, limits } = [...containers, ...initContainers].find(isSame)?.resources ?? {};
+      const read = (resource: 'cpu' | 'memory') => ({
+        used: toAmount(resource, measured.get(pod.name)?.find(isSame)?.usage),
+        request: toAmount(resource, requests),
+        limit: toAmount(resource, limits),
+      });
+      return { ...container, cpu: read('cpu'), memory: read('memory') };
+    };
+    return { ...pod, containers: pod.containers.map(extend) };
+  });
+  return { items, ...('note' in list && { note: list.note }) };
+}
+
+function explain(error: unknown) {
+  if (!(error instanceof KubeError)) throw error;
+  const cause = causes[error.status] ?? "metrics-server isn't responding";
+  return { items: [], note: `CPU and memory usage is unknown, because ${cause}.` };
+}
+
+function toAmount(resource: 'cpu' | 'memory', quantities?: Readonly<Record<string, string>>) {
+  const nanos = parseQuantityNanos(quantities?.[resource] ?? '');
+  return nanos === null ? null : Math.ceil(Number(nanos) / nanosPerUnit[resource]);
+}

@@ -1,0 +1,52 @@
+import { managerName } from '@windlass/base';
+import type { DeploymentRecord } from '@windlass/deployment-store';
+import { type KubeClient, KubeError, type Resource } from '@windlass/kube';
+import { testAuthority } from '@windlass/testkit';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { readIngressStatus } from './ingress-status.ts';
+
+const { certificate, key } = await (await testAuthority('ca')).issue('a', ['a.test']);
+const pair: object = { 'tls.crt': btoa(certificate), 'tls.key': btoa(key) };
+
+function read({ hosts = ['a.test'], data = pair, addresses = [{}], uid = 'u', failing = '' }) {
+  const ingress = {
+    metadata: {
+      labels: { 'app.kubernetes.io/managed-by': managerName },
+      ownerReferences: [{ controller: true, uid }],
+    },
+    spec: { tls: [{ hosts, secretName: 'cert' }] },
+    status: { loadBalancer: { ingress: addresses } },
+  };
+  const error = new KubeError({ status: 503, operation: 'get', reason: '', message: '' });
+  const get = async ({ kind }: Resource) => {
+    if (kind === failing) throw error;
+    return kind === 'Ingress' ? ingress : { metadata: {}, data };
+  };
+  const record = { namespace: 'shop', identifier: 'web', uid: 'u' } as DeploymentRecord;
+  return readIngressStatus({ get } as unknown as KubeClient, record);
+}
+
+it.each([
+  ['valid', {}],
+  ['wrong-host', { hosts: ['a.test', 'b.test'] }],
+  ['missing', { data: {} }],
+  ['unknown', { failing: 'Secret' }],
+  ['unknown', { failing: 'Ingress' }],
+  ['unknown', { uid: 'another' }],
+])('reports the certificate as %s with %j', async (state, given) => {
+  expect((await read(given)).certificate.state).toBe(state);
+});
+
+it('reports the certificate as expired after its expiry', async () => {
+  const { expiresAt } = (await read({})).certificate;
+  onTestFinished(() => void vi.useRealTimers());
+  vi.setSystemTime(Date.parse(expiresAt ?? '') + 1);
+  expect((await read({})).certificate).toMatchObject({ state: 'expired', expiresAt });
+});
+
+it.each([
+  ['A,AAAA', [{ ip: '192.0.2.1' }, { ip: '2001:db8::1' }]],
+  ['CNAME', [{ ip: '192.0.2.1' }, { hostname: 'lb.test' }]],
+])('asks for the DNS records %s', async (types, addresses) => {
+  expect((await read({ addresses })).dnsRecords.map(({ type }) => type).join()).toBe(types);
+});
