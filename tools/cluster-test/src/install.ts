@@ -70,6 +70,11 @@ function wrapHelm(byRelease: HelmArguments): string {
   return `helm() { case "\${3-}" in ${cases.join(' ')} esac; ${plain} command helm "$@"; }`;
 }
 
+/** Helm's arguments for the bundled servers of the platform chart. */
+export const serverImages = (['postgres', 'nats'] as const).flatMap((name) =>
+  images[name] ? `--set=${name}.image=${images[name]}` : [],
+);
+
 const manifests = {
   postgres: 'postgres/postgres.yaml',
   nats: 'nats/nats.yaml',

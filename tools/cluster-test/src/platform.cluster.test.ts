@@ -13,8 +13,8 @@ import {
   podTimeout,
   testLabel,
 } from './cluster.ts';
-import { runDocumented } from './install.ts';
-import { buildImage, cleanUp, podman, pullBase } from './podman.ts';
+import { runDocumented, serverImages } from './install.ts';
+import { provideShopImage } from './podman.ts';
 import { images, root, settings } from './settings.ts';
 
 const own = ['-n', 'windlass'];
@@ -28,9 +28,6 @@ const env = {
   WINDLASS_URL: undefined,
   WINDLASS_TOKEN: undefined,
 };
-const serverImages = (['postgres', 'nats'] as const).flatMap((name) =>
-  images[name] ? `--set=${name}.image=${images[name]}` : [],
-);
 /** The paragraphs of NOTES.txt. */
 let steps: readonly string[] = [];
 let forwarding = new AbortController();
@@ -56,7 +53,8 @@ it("leads to a team member's first deployment with the commands of NOTES.txt", a
     if (step.includes('port-forward')) startForwarding();
     // The notes say that a new team takes a moment.
     else if (step.includes('token ada')) await logIn('ada', /teams +shop/);
-    else await shell(step);
+    // A test must not install anything globally.
+    else if (!step.includes('npm install')) await shell(step);
     if (step.includes('kind: Namespace')) await kubectl('label', 'namespace/shop', `${testLabel}=`);
   }
   expect(await shell('windlass whoami')).toContain('windlass-admin (admin)');
@@ -115,7 +113,7 @@ it('says which operator a database needs', async () => {
 
 it('lets the member deploy the shop', async () => {
   removeOperator = await installOperator();
-  await pushShop();
+  await copyShop();
   await kubectl('annotate', 'namespace/shop', 'windlass.dev/hosts=shop.example.com');
   await shell('echo sesame | windlass secret set shop API_KEY -n shop');
   const apply =
@@ -246,15 +244,11 @@ async function readRecords(): Promise<readonly string[]> {
   ];
 }
 
-async function pushShop(): Promise<void> {
-  const [shop, repository] = [join(folder.path, 'shop'), `${settings.registry}/shop`];
-  cpSync(join(root, 'examples/shop'), shop, { recursive: true });
-  const file = join(shop, 'shop.yaml');
+async function copyShop(): Promise<void> {
+  cpSync(join(root, 'examples/shop'), join(folder.path, 'shop'), { recursive: true });
+  const file = join(folder.path, 'shop/shop.yaml');
+  const repository = await provideShopImage();
   writeFileSync(file, readFileSync(file, 'utf8').replace('ghcr.io/acme/shop', repository));
-  await pullBase();
-  const image = await buildImage(join(shop, 'Dockerfile'), shop);
-  await podman('push', `--tls-verify=${!settings.isPlainHttp}`, image, `${repository}:1.0`);
-  await cleanUp();
 }
 
 function runInShop(script: string): Promise<string> {

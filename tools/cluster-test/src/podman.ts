@@ -48,6 +48,17 @@ export async function buildImage(dockerfile: string, context = '.'): Promise<str
   return required(/[0-9a-f]+$/.exec(log.trim())?.[0], 'the ID of the image');
 }
 
+/** Returns the repository that has examples/shop with the tag 1.0. */
+export async function provideShopImage(): Promise<string> {
+  if (images.shop !== undefined) return images.shop.replace(/:1\.0$/, '');
+  const repository = `${settings.registry}/shop`;
+  await pullBase();
+  const image = await buildImage('examples/shop/Dockerfile', 'examples/shop');
+  await podman('push', `--tls-verify=${!settings.isPlainHttp}`, image, `${repository}:1.0`);
+  await cleanUp();
+  return repository;
+}
+
 /** Starts a container as the charts do: without privileges, and with read-only files. */
 export function runContainer(...args: readonly string[]): Promise<string> {
   const limits = ['--read-only', '--cap-drop=all', '--security-opt=no-new-privileges'];

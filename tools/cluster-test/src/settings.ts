@@ -20,6 +20,8 @@ export const settings = {
   keep: env.KEEP === '1',
   /** A shell command that gets `off` or `on`, and the name of a node. Empty: there is none. */
   nodePower: env.NODE_POWER ?? '',
+  /** A file, folder or URL with the definitions of the Gateway API. Empty: it isn't tested. */
+  gatewayCrds: env.GATEWAY_CRDS ?? '',
   /** As in `make release`, a registry on this machine needs no TLS. */
   isPlainHttp: /^(?:localhost|127\.0\.0\.1)(?:[:/]|$)/.test(registry),
 };
@@ -38,5 +40,11 @@ export const images = {
   barman: env.BARMAN_IMAGE || undefined,
   barmanSidecar: env.BARMAN_SIDECAR_IMAGE || undefined,
   rclone: env.RCLONE_IMAGE || 'rclone/rclone:1',
+  traefik: env.TRAEFIK_IMAGE || 'traefik:v3.7.1',
+  prometheus: env.PROMETHEUS_IMAGE || 'prom/prometheus:v2.42.0',
+  alertmanager: env.ALERTMANAGER_IMAGE || 'prom/alertmanager:v0.25.0',
+  metricsServer: env.METRICS_SERVER_IMAGE || 'registry.k8s.io/metrics-server/metrics-server:v0.9.0',
+  /** With the tag 1.0. Undefined: podman builds examples/shop. */
+  shop: env.SHOP_IMAGE || undefined,
   cnpgCatalog: env.CNPG_CATALOG_IMAGE || 'ghcr.io/cloudnative-pg/postgresql:18-system-trixie',
 };
