@@ -23,7 +23,10 @@ beforeAll(async () => {
   const [database, nats, cluster] = servers;
   namespace = cluster.namespace;
   kube = cleanups.adopt(kubeRequester(cluster.kubeconfigPath), ({ close }) => close());
-  const annotations = { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': '*.example.com' };
+  const annotations = {
+    'windlass.dev/users': 'ada',
+    'windlass.dev/hosts': '*.example.com,tls.tools.test',
+  };
   await kube.send('PATCH', `/api/v1/namespaces/${namespace}`, {
     metadata: { labels: { 'windlass.dev/team': namespace }, annotations },
   });
@@ -232,11 +235,15 @@ it('repairs a Service that points elsewhere, and reports forged files', async ()
 
 it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', async () => {
   const authority = await testAuthority('test');
-  const [own, other] = [await authority.issue('tls.example.com'), await authority.issue('b')];
-  const setPair = (key: string) =>
-    run('secret set cert --from-env-file -', `tls.crt="${own.certificate}"\ntls.key="${key}"`);
+  // The teams of other test files share *.example.com, so it allows no certificate.
+  const host = 'tls.tools.test';
+  const [own, other] = [await authority.issue(host), await authority.issue('b')];
+  const setPair = (key: string, name = 'cert') =>
+    run(`secret set ${name} --from-env-file -`, `tls.crt="${own.certificate}"\ntls.key="${key}"`);
   expect(await setPair(other.key)).toContain('must be the unencrypted key of the certificate');
-  await setPair(own.key);
+  await run('secret set opaque A', 'value');
+  expect(await setPair(other.key, 'opaque')).toContain('must be the unencrypted key');
+  expect(await setPair(own.key)).toMatch(/^0 /);
   await run('secret set pull --registry ci@example.com', 'password');
   expect(await run('secret list')).toMatch(/kubernetes.io\/tls.*kubernetes.io\/dockerconfigjson/s);
   expect(await run('secret set cert --registry ci@example.com', 'password')).toContain(
@@ -247,7 +254,7 @@ it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', 
   );
 
   const applyWith = async (more: object) => {
-    await apply('tls', exposed('tls', more));
+    await apply('tls', exposed('tls', { host, ...more }));
     const { metadata, spec } = await send('GET', 'ingresses', 'tls');
     return [metadata.annotations['cert-manager.io/cluster-issuer'], spec.tls[0].secretName];
   };

@@ -5,7 +5,8 @@ import { testAuthority } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { readIngressStatus } from './ingress-status.ts';
 
-const { certificate, key } = await (await testAuthority('ca')).issue('a', ['a.test']);
+const authority = await testAuthority('ca');
+const { certificate, key } = await authority.issue('a', ['a.test']);
 const pair: object = { 'tls.crt': btoa(certificate), 'tls.key': btoa(key) };
 
 function read({ hosts = ['a.test'], data = pair, addresses = [{}], uid = 'u', failing = '' }) {
@@ -35,6 +36,11 @@ it.each([
   ['unknown', { uid: 'another' }],
 ])('reports the certificate as %s with %j', async (state, given) => {
   expect((await read(given)).certificate.state).toBe(state);
+});
+
+it("doesn't report a certificate with another one's key as valid", async () => {
+  const data = { ...pair, 'tls.key': btoa((await authority.issue('b')).key) };
+  expect((await read({ data })).certificate.state).toBe('missing');
 });
 
 it('reports the certificate as expired after its expiry', async () => {

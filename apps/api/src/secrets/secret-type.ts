@@ -35,8 +35,10 @@ export function chooseType(
       pullKey,
       "must be a Docker config with credentials in auths. A credential helper can't be used",
     );
+  // Ingress controllers also serve the pair in a Secret of another type.
+  const setsPair = certificate && key && (changes.has('tls.crt') || changes.has('tls.key'));
   if (
-    type === tlsType &&
+    (type === tlsType || setsPair) &&
     !holds(() => new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
   )
     throw invalid(

@@ -1,5 +1,5 @@
 /** Reads what the preflight check of deployment-model needs, and runs it. */
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import {
   databaseNames,
   listReferences,
@@ -95,13 +95,15 @@ export function toReferenced(object: ConfigMap & PersistentVolumeClaim): Referen
     keys: Object.keys({ ...data, ...binaryData }),
     isDeleting: metadata.deletionTimestamp !== undefined,
     accessModes: spec?.accessModes,
-    certificate: data['tls.key'] ? parseCertificate(data['tls.crt']) : undefined,
+    certificate: parsePair(data['tls.crt'], data['tls.key']),
   };
 }
 
-function parseCertificate(base64 = ''): X509Certificate | undefined {
+/** Undefined unless the key belongs to the certificate. Both are PEM, in base64. */
+function parsePair(certificate = '', key = ''): X509Certificate | undefined {
   try {
-    return new X509Certificate(atob(base64));
+    const parsed = new X509Certificate(atob(certificate));
+    return parsed.checkPrivateKey(createPrivateKey(atob(key))) ? parsed : undefined;
   } catch {
     return undefined;
   }

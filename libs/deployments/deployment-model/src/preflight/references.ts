@@ -113,7 +113,10 @@ const fail = (state: 'missing' | 'expired' | 'wrong-host', cause: string) => ({
 export function checkCertificate(secret: Referenced | null, hosts: string[], nowMs: number) {
   const { certificate } = secret ?? {};
   if (!certificate)
-    return fail('missing', secret ? 'has no certificate with a key' : "doesn't exist");
+    return fail(
+      'missing',
+      secret ? 'has no certificate in tls.crt with its key in tls.key' : "doesn't exist",
+    );
   if (certificate.validToDate.getTime() < nowMs)
     return fail('expired', 'has an expired certificate');
   const other = hosts.find((host) => !certificate.checkHost(host));
