@@ -109,7 +109,9 @@ describe.concurrent('windlass', () => {
     expect(await windlass('get deployments')).toMatch(/web .* healthy +nginx:1.28 +2\/2 +3 +admin/);
     expect(await windlass('get revision web 3')).toContain('image  nginx:1.27 -> nginx:1.28');
     expect(await windlass('logs web --all-pods')).toMatch(/^web-\S+ KWOK/m);
-    expect(await failing('rollback web')).toMatch(/^0 (?!.*warning).*rolled back/s);
+    expect(await failing('rollback web')).toMatch(
+      /^0 (?!.*warning)(?=.*pods of revision \d).*rolled back/s,
+    );
     expect(await failing('rollback web')).toMatch(/^0 .*warning: The spec is unchanged/s);
     expect(await windlass('pause web')).toBe('deployment web paused\n');
     expect(await windlass('resume web')).toContain('resumed');

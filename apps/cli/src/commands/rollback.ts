@@ -29,8 +29,8 @@ export async function rollback(
   const planned = await (options.dryRun
     ? dryRun(null)
     : dryRun(AbortSignal.timeout(CHECK_DEADLINE_MS)).catch(() => null));
-  const warning = planned && 'valid' in planned && planned.rollbackTarget?.warning;
-  if (warning) out.note(`warning: ${warning}`);
+  const target = planned && 'valid' in planned ? planned.rollbackTarget : undefined;
+  if (target?.warning) out.note(`warning: ${target.warning}`);
   printDataWarning(session, planned ?? {});
   if (planned && 'valid' in planned) {
     assertValid({ problems: planned.problems.filter(({ code }) => code === 'unsafe-change') });
@@ -58,6 +58,7 @@ export async function rollback(
     out.note(
       `warning: The spec is unchanged: ${own.spec.image} stays, and only changes made with kubectl are undone. To roll back further, specify an earlier revision.`,
     );
-  }
+  } else if (own && target && revision === undefined)
+    out.note(`Returning to the pods of revision ${target.revision}, with ${own.spec.image}.`);
   await report(session, response, options);
 }

@@ -81,6 +81,8 @@ async function carry(session: Session, path: string, local: Socket): Promise<voi
     if (channel === 0) await new Promise((resolve) => local.write(content, resolve));
     // PostgreSQL ends every TLS connection like this.
     else if (/reset by peer|broken pipe/.test(String(content))) return;
+    else if (content.includes('connection refused'))
+      throw toPodFailure('Nothing listens on this port in the pod.');
     else throw toPodFailure(String(content));
   }
 }

@@ -1,5 +1,5 @@
 /** `windlass exec` and `windlass port-forward`. */
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ExecOptions } from '../commands/exec.ts';
 import type { Ports } from '../commands/tunnel.ts';
 import { define, parseCount, type Run } from './define.ts';
@@ -28,6 +28,8 @@ export function addAccess(program: Command, run: Run): void {
   )
     .option('--pod <name>', POD)
     .option('-i, --stdin', 'pass a file or pipe to the command')
+    // Only for the habit of typing -it.
+    .addOption(new Option('-t, --tty').hideHelp())
     .action((name: string, words: string[], options: ExecOptions, command: Command) => {
       if (words.length > 0 && !program.args.slice(0, -words.length).includes('--'))
         command.error('error: put -- before the command');

@@ -30,7 +30,9 @@ export function parseDocuments(
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
       found = readDocuments(parsed, getValue);
     } catch (error) {
-      return new Failure('usage', `${location}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
+      const cause = getRootMessage(error);
+      const notes = /flow.*\$\{/s.test(cause) ? [`Put quotes around a value with \${NAME}.`] : [];
+      return new Failure('usage', `${location}: ${cause.replace(/:?\n.*/s, '')}`, { notes });
     }
     return found.items.map((item, place) =>
       toDocument(item, found.isList ? `${location}, item ${place + 1}` : location),

@@ -22,6 +22,19 @@ it('suggests nothing for valid fields', () => {
   expect(suggestFields(read('env: []\nports: [{name: a, containerPort: 1}]'))).toEqual([]);
 });
 
+it('repeats no passwords', () => {
+  const env = ['A=postgres://u:pw@db:5432/x', 'B=mysql://u:pw@db.test/x', 'DB_PASSWORD=pw'];
+  const lines = suggestFields({ env }).join();
+  expect(lines).toMatch(/database: { name: db,.*key: B .*key: DB_PASSWORD/);
+  expect(lines).not.toContain('pw');
+});
+
+it('asks for quotes around a placeholder in braces', () => {
+  expect(() => read(`env: [{name: A, value: \${A}}]`)).toThrow(
+    expect.objectContaining({ notes: [expect.stringContaining('quotes')] }),
+  );
+});
+
 it('copes with any type of value', () => {
   for (const key of foreignFields.flatMap((text) => Object.keys(read(text))))
     for (const value of [1, '', true, [], {}, [null], ['a', {}], [[]]])

@@ -55,7 +55,16 @@ const toPairs = (it: unknown) => (isObject(it) ? Object.entries(it) : [toText(it
 
 function toEnv(given: unknown) {
   const pairs = [given].flat().flatMap<readonly unknown[]>(toPairs);
-  return { env: pairs.map(([name, value]) => ({ name, value: toText(value ?? '') })) };
+  return { env: pairs.map(([name, value]) => toVariable(toText(name), toText(value ?? ''))) };
+}
+
+/** Keeps passwords out of the spec, and out of a pipeline's log. */
+function toVariable(name: string, value: string) {
+  const [, database] =
+    /^(?:postgres|mysql|redis)\w*:\/\/(?:.*@)?([\w-]+)(?:[:/][^@]*)?$/.exec(value) ?? [];
+  if (database) return { name, database: { name: database, key: 'url' } };
+  const isSecret = /PASS|SECRET|TOKEN|KEY$/i.test(name) || /:\/\/.*@/.test(value);
+  return isSecret ? { name, secretKeyRef: { name: 'your-secret', key: name } } : { name, value };
 }
 
 function toVolumes(value: unknown) {
