@@ -28,10 +28,14 @@ export type PolicyContext = NamespaceContext &
  */
 export function checkPolicy(
   spec: DeploymentSpec,
-  context: PolicyContext,
+  given: PolicyContext,
   policy: SafetyPolicy,
 ): readonly Violation[] {
-  const { present, pods, team } = context;
+  const { present, pods, team } = given;
+  const canStay = present.length > 0 && team?.isOpen !== false;
+  const denied = canStay ? [] : checkNamespace(given, policy);
+  // A stranger must not learn which databases the namespace has.
+  const context = denied.length > 0 ? { ...given, databaseOwners: new Map() } : given;
   const check = (pod: PodTemplate, had: readonly Fields[], isSpec: boolean) => {
     const podContext = {
       ...context,
@@ -50,9 +54,8 @@ export function checkPolicy(
   const ofSpec = check(rendered, present, true);
   const ofPods = () =>
     pods?.predicted.map((pod) => check(pod, [pods.running], false)).find((all) => all.length > 0);
-  const canStay = present.length > 0 && team?.isOpen !== false;
   return [
-    ...(canStay ? [] : checkNamespace(context, policy)),
+    ...denied,
     ...(ofSpec.length === 0 ? (ofPods() ?? []) : ofSpec),
     ...checkConfigMaps(spec, rendered),
     ...checkServiceAccount(spec, context),
