@@ -57,8 +57,8 @@ export function createApiClient(options: ApiClientOptions) {
     deadlineMs,
     headers: async () => ({ ...headers, ...(await credentials()) }),
   };
-  return {
-    ...calls,
+  // Unlike a spread, this keeps the type `Calls` whole, which the published declarations need.
+  return Object.assign({}, calls, {
     ...createDeploymentMethods(calls),
     /** The caller's groups and teams, and the namespaces in which it can create resources. */
     me: (settings: { readonly signal?: AbortSignal } = {}): Promise<Schemas['Me']> =>
@@ -80,7 +80,7 @@ export function createApiClient(options: ApiClientOptions) {
     /** Follows the logs of a deployment or database, for at most an hour. To stop, leave the loop. */
     followLogs: (owner: LogOwner, settings?: FollowLogsOptions) =>
       followLogs(source, owner, settings),
-  };
+  });
 }
 
 async function getCredentialHeaders(options: ApiClientOptions): Promise<Record<string, string>> {
