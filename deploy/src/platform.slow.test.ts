@@ -33,7 +33,7 @@ it('gives each app the same permissions as its own chart does', async () => {
   );
   const both = ['rbac.databases=true', 'rbac.secrets=true'];
   const values = {
-    api: both,
+    api: [...both, 'rbac.exec=true', 'rbac.portForward=true'],
     worker: both,
     watcher: both.slice(0, 1),
     reconciler: [],
