@@ -23,10 +23,10 @@ const readyDeadlineMs = 120_000;
 const killMarginMs = 2_000;
 
 /**
- * The stand-in for Kinesis needs about 5 ms of CPU per request. If 30 shards were read 5 times a
- * second, as Kinesis allows, that would use up a core.
+ * The stand-in for Kinesis needs 5 to 10 ms of CPU per request. Reading the README's 240 idle
+ * shards every 3 seconds uses up a core, and the stand-in can then stop responding for minutes.
  */
-const throttledReads = { READS_PER_SECOND_MAX: '2', IDLE_READ_MS: '3000' };
+const throttledReads = { READS_PER_SECOND_MAX: '2', IDLE_READ_MS: '8000' };
 
 export type StreamsContext = {
   readonly folder: StackFolder;
