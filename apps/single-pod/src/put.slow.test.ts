@@ -20,7 +20,7 @@ type Json = any;
 const longWait = { deadlineMs: 90_000 };
 /** Short, so that a new worker soon takes over from a killed one. */
 const quickTakeover = {
-  WORKER_CLAIM_LEASE_MS: '2s',
+  WORKER_LEASE_MS: '2s',
 };
 const web = { image: 'nginx:1.27', replicas: 1 };
 const mirrored = { ...web, labels: { mirrored: 'yes' } };

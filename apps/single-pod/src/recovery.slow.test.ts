@@ -25,7 +25,7 @@ const longWait = { deadlineMs: 90_000 };
 const settings = {
   ADMIN_USERS: 'admin',
   STATUS_SYNC_INTERVAL: '1',
-  WORKER_CLAIM_LEASE_MS: '2s',
+  WORKER_LEASE_MS: '2s',
 };
 const driver = getDriver('postgres', 'kubedb');
 const old = { image: 'nginx:1' };

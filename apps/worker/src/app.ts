@@ -9,7 +9,7 @@
  *     namespaces       → copyTeams → PostgreSQL
  *     a restore        → runRecoveryLoop → PostgreSQL
  *
- * You can run any number of workers: claims in PostgreSQL keep them from doing the same work twice.
+ * You can run any number of workers: leases in PostgreSQL keep them from doing the same work twice.
  * Read next: revisions/handle-wake.ts, revisions/attempt-revision.ts, sync/handle-sync.ts,
  * databases/advance-database.ts.
  */
@@ -71,7 +71,7 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'natsSubjectPrefix'
     | 'revisionConcurrency'
     | 'attemptsMax'
-    | 'claimLeaseMs'
+    | 'leaseMs'
     | 'shutdownGraceMs'
     | 'operationWorkers'
     | 'statusSyncIntervalSeconds'
@@ -225,21 +225,21 @@ function consumeRevisions(
           log,
           metrics,
           workerId,
-          claimLeaseMs: settings.claimLeaseMs,
+          leaseMs: settings.leaseMs,
           attemptsMax: settings.attemptsMax,
           backoff: deps.timing.backoff,
           wake: queue.wake,
           wakeActivity,
-          attemptRevision: (claim, isLeased) => {
-            attempting(claim.namespace);
-            const holdsClaim = async () =>
-              isLeased() || revisions.renewClaim(claim, settings.claimLeaseMs);
+          attemptRevision: (lease, isLeased) => {
+            attempting(lease.namespace);
+            const holdsLease = async () =>
+              isLeased() || revisions.renewLease(lease, settings.leaseMs);
             const sync = { ...syncDeps, signal };
             const deps: AttemptDeps = {
               ...sources,
               kube,
               signal,
-              holdsClaim,
+              holdsLease,
               ingressSettings: {
                 ingressClass: settings.ingressClass,
                 certificateIssuer: settings.certificateIssuer,
@@ -249,16 +249,16 @@ function consumeRevisions(
               revisions,
               teams,
               findSpec: revisions.findSpec,
-              recordFound: (object) => recordFound(sync, claim, object),
-              saveDrift: (...found) => saveDrift({ ...settings, ...sync }, claim, ...found),
-              catchUp: (object) => catchUp(sync, claim, object, claim),
+              recordFound: (object) => recordFound(sync, lease, object),
+              saveDrift: (...found) => saveDrift({ ...settings, ...sync }, lease, ...found),
+              catchUp: (object) => catchUp(sync, lease, object, lease),
               isUnknown: async (object) =>
-                (await compareWithRecords(sync, claim, object)).kind === 'unknown',
-              mayBeFromBackup: () => recovery.predatesEpoch(claim.createdAt),
+                (await compareWithRecords(sync, lease, object)).kind === 'unknown',
+              mayBeFromBackup: () => recovery.predatesEpoch(lease.createdAt),
             };
-            return attemptRevision(deps, claim);
+            return attemptRevision(deps, lease);
           },
-          recordWritten: (claim, object) => recordWritten({ ...syncDeps, signal }, claim, object),
+          recordWritten: (lease, object) => recordWritten({ ...syncDeps, signal }, lease, object),
         },
         identifier,
       ),

@@ -38,13 +38,13 @@ export const settings = defineSettings(
       max: 100,
       description: 'Attempts to apply a revision before it is dead-lettered.',
     }),
-    claimLeaseMs: setting.durationMs({
-      env: 'WORKER_CLAIM_LEASE_MS',
+    leaseMs: setting.durationMs({
+      env: 'WORKER_LEASE_MS',
       default: 30_000,
       min: 1_000,
       max: 600_000,
       description:
-        'How long a worker keeps a claimed revision without renewing the claim. After a crash, another worker then takes it.',
+        'How long a lease on a revision lasts unless it is renewed. After a crash, another worker then takes over.',
     }),
     operationWorkers: setting.integer({
       env: 'NUM_OPERATION_WORKERS',

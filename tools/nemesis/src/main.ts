@@ -181,7 +181,7 @@ async function runOnStack(
     for (const line of violationLines(violations, folder.logs)) print(line);
     const rows = [
       ...(await workload.summary()),
-      { name: 'claims lost to another worker', value: String(crashes.claimsLost()) },
+      { name: 'leases lost to another worker', value: String(crashes.leasesLost()) },
     ];
     for (const line of summaryLines(result, rows)) print(line);
     print(`To reproduce this run: ${formatCommand(options)}`);

@@ -275,7 +275,7 @@ it('the next steps resolve the problems', async () => {
   expect(listNames(problems)).toEqual(['deployment checkout', 'windlass reconciler']);
 });
 
-it('reports the changes that no worker claims, but not those that wait for a retry', async () => {
+it('reports the changes that no worker leases, but not those that wait for a retry', async () => {
   await api.call('owner', 'PUT', '/api/v1/deployments/fine', {
     body: { namespace: 'shop', image: 'shop/fine:2' },
   });
@@ -293,7 +293,7 @@ it('reports the changes that no worker claims, but not those that wait for a ret
   ).toMatch(/^2 changes have been waiting for up to /);
   expect(
     await summaryAfter(`
-      UPDATE revisions SET claims = 1, not_before = now() + interval '1 h' WHERE status = 'OPEN';
+      UPDATE revisions SET leases = 1, not_before = now() + interval '1 h' WHERE status = 'OPEN';
       UPDATE database_operations SET recheck_at = now() + interval '1 h'`),
   ).toBeUndefined();
 });

@@ -6,7 +6,7 @@ import type { DatabaseStore } from '@windlass/database-store';
 import { readPod } from '@windlass/deployment-model';
 import type { DeploymentStores, ObservedDeployment } from '@windlass/deployment-store';
 
-const claimDefaults = {
+const leaseDefaults = {
   workerId: 'test',
   leaseMs: 60_000,
   attemptsMax: 5,
@@ -17,17 +17,17 @@ export type RevisionResult =
   | { readonly kind: 'success' }
   | { readonly kind: 'failure'; readonly code?: string; readonly deadLetter?: boolean };
 
-/** Claims the oldest open revision of a deployment, and finishes it. */
+/** Leases the oldest open revision of a deployment, and finishes it. */
 export async function finishOldestRevision(
   stores: DeploymentStores,
   identifier: string,
   result: RevisionResult = { kind: 'success' },
 ): Promise<void> {
-  const claimed = await stores.revisions.claimRevision({ identifier, ...claimDefaults });
-  if (claimed.kind !== 'claimed') throw new Error(`${identifier}: the claim is ${claimed.kind}`);
-  const claim = claimed.revision;
+  const leased = await stores.revisions.leaseRevision({ identifier, ...leaseDefaults });
+  if (leased.kind !== 'leased') throw new Error(`${identifier}: the lease is ${leased.kind}`);
+  const lease = leased.revision;
   await stores.revisions.finishRevision({
-    claim,
+    lease,
     outcome:
       result.kind === 'success'
         ? { kind: 'success' }
@@ -47,7 +47,7 @@ export async function finishOldestOperation(
 ): Promise<void> {
   const key = (await databases.findDue()).find((due) => due.startsWith(`${resourceName}.`));
   if (key === undefined) throw new Error(`${resourceName}: no operation is due`);
-  const leased = await databases.leaseDatabase(key, claimDefaults.leaseMs);
+  const leased = await databases.leaseDatabase(key, leaseDefaults.leaseMs);
   if (leased.kind !== 'leased') throw new Error(`${resourceName}: the lease is ${leased.kind}`);
   const { database, operation } = leased.lease;
   const deleted = operation?.removesData ? 'gone' : 'deleted';

@@ -9,7 +9,7 @@ import { labelNames, shortName, toNameArguments } from '@windlass/base';
 import { type Driver, getDriver, toUrl } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { listUrlSecrets } from '@windlass/deployment-model';
-import type { ClaimedRevision } from '@windlass/deployment-store';
+import type { LeasedRevision } from '@windlass/deployment-store';
 import { fieldManager, findObject, secrets } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode } from '../revisions/outcome.ts';
 import type { Cluster } from './observe.ts';
@@ -23,7 +23,7 @@ export type UrlSecretDeps = Cluster & {
 /** Returns null if the revision can continue. @throws KubeError */
 export async function writeUrlSecrets(
   deps: UrlSecretDeps,
-  { namespace, spec }: ClaimedRevision,
+  { namespace, spec }: LeasedRevision,
 ): Promise<AttemptOutcome | null> {
   for (const [secretName, name] of listUrlSecrets(spec)) {
     const database = await deps.databases.resolveDatabase({ userId: null }, name, namespace);

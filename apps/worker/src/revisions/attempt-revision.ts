@@ -3,8 +3,8 @@
  * planned by deployment-model. It is safe to repeat after a crash at any point, because the state
  * in the cluster shows how far the last attempt got.
  *
- * Two checks protect against a worker that was paused between its claim and its write. It confirms
- * the claim between reading and writing, and each write contains the resource version that was
+ * Two checks protect against a worker that was paused between its lease and its write. It confirms
+ * the lease between reading and writing, and each write contains the resource version that was
  * read.
  */
 
@@ -26,9 +26,9 @@ import {
   type Warning,
 } from '@windlass/deployment-model';
 import {
-  type ClaimedRevision,
   createPreflight,
   type DeploymentState,
+  type LeasedRevision,
   type PreflightSources,
   readDeploymentState,
   sendPlanned,
@@ -49,7 +49,7 @@ import {
 import type { TeamStore } from '@windlass/postgres';
 import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
 import { checkRecords, type RecordChecks } from './check-records.ts';
-import { deleteVolumeClaims, type VolumeClaimDeps } from './delete-claims.ts';
+import { deleteVolumeClaims, type VolumeClaimDeps } from './delete-volume-claims.ts';
 import {
   type AttemptOutcome,
   FailureCode,
@@ -96,11 +96,11 @@ const emptyState: DeploymentState = {
 
 export async function attemptRevision(
   deps: AttemptDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
 ): Promise<AttemptOutcome> {
-  const isRemoval = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
-  if (!isRemoval && addsBackupSecret(claim, deps.backupSecret)) return rejectBackupSecret(deps);
-  const [problem] = isRemoval ? [] : dependencyProblems(claim.spec);
+  const isRemoval = lease.operation === 'DELETE' || lease.operation === 'UNADOPT';
+  if (!isRemoval && addsBackupSecret(lease, deps.backupSecret)) return rejectBackupSecret(deps);
+  const [problem] = isRemoval ? [] : dependencyProblems(lease.spec);
   if (problem !== undefined) {
     const message = `This change depends on an earlier one that failed: ${problem.field} ${problem.message}.`;
     return toPermanent(FailureCode.EarlierChangeFailed, message);
@@ -108,17 +108,17 @@ export async function attemptRevision(
   for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
     try {
       const plan = async () =>
-        (isRemoval ? null : await writeUrlSecrets(deps, claim)) ?? readAndPlan(deps, claim, reread);
-      const unreleased = needsReleaseCommand(claim)
-        ? await runReleaseCommand(deps, claim, plan)
+        (isRemoval ? null : await writeUrlSecrets(deps, lease)) ?? readAndPlan(deps, lease, reread);
+      const unreleased = needsReleaseCommand(lease)
+        ? await runReleaseCommand(deps, lease, plan)
         : null;
       const planned = unreleased ?? (await plan());
       if (planned.kind !== 'planned') return planned;
       const outcome = await send(deps, planned);
-      const isGone = claim.operation === 'DELETE' || (isRemoval && !planned.state.deployment);
+      const isGone = lease.operation === 'DELETE' || (isRemoval && !planned.state.deployment);
       if (!isGone || outcome.kind !== 'done') return outcome;
-      const removed = await removeLeftovers(deps, claim);
-      return removed.kind === 'done' ? await deleteVolumeClaims(deps, claim) : removed;
+      const removed = await removeLeftovers(deps, lease);
+      return removed.kind === 'done' ? await deleteVolumeClaims(deps, lease) : removed;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
       const kind = classifyKubeError(error);
@@ -142,7 +142,7 @@ function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
  * so this only checks what the change sets. If nothing was applied yet, that is the whole spec.
  */
 function addsBackupSecret(
-  { applied, namespace, patch, spec }: ClaimedRevision,
+  { applied, namespace, patch, spec }: LeasedRevision,
   backupSecret: string | null,
 ): boolean {
   const changed = applied === null ? spec : (patch ?? spec);
@@ -151,7 +151,7 @@ function addsBackupSecret(
 
 /** Adoptions and rollbacks take whole pod templates from the cluster, so the change doesn't show their Secrets. */
 function takesOverBackupSecret(
-  { namespace, operation }: ClaimedRevision,
+  { namespace, operation }: LeasedRevision,
   { deployment, formerTemplate }: DeploymentState,
   backupSecret: string | null,
 ): boolean {
@@ -168,7 +168,7 @@ function takesOverBackupSecret(
  */
 async function checkLostHost(
   { teams }: AttemptDeps,
-  { namespace, spec }: ClaimedRevision,
+  { namespace, spec }: LeasedRevision,
   { dependents }: DeploymentState,
   calls: readonly PlannedCall[],
 ): Promise<AttemptOutcome | null> {
@@ -191,7 +191,7 @@ async function checkLostHost(
 /** With a misspelt name, the controller would serve its default certificate. Needs `rbac.secrets`. */
 async function checkCertificate(
   { kube, signal }: AttemptDeps,
-  { namespace, operation, spec, applied }: ClaimedRevision,
+  { namespace, operation, spec, applied }: LeasedRevision,
 ): Promise<AttemptOutcome | null> {
   const name = spec.ingress?.tlsSecret;
   const isNew =
@@ -213,46 +213,46 @@ async function checkCertificate(
 
 async function readAndPlan(
   deps: AttemptDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   reread: number,
 ): Promise<AttemptOutcome | Planned> {
   const { kube, signal } = deps;
-  const { operation, spec } = claim;
+  const { operation, spec } = lease;
   const namespaces = operation === 'ROLLBACK' ? await deps.teams.listNamespaces() : [];
   const isTeam = namespaces.some(
-    ({ namespace, team }) => namespace === claim.namespace && team !== null,
+    ({ namespace, team }) => namespace === lease.namespace && team !== null,
   );
   const change = {
-    ...claim,
-    identity: toIdentity(claim),
+    ...lease,
+    identity: toIdentity(lease),
     isTeam,
     ingressSettings: deps.ingressSettings,
   };
-  const isFirstAttempt = claim.attempt === 1 && reread === 0;
+  const isFirstAttempt = lease.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const found =
     isFirstAttempt && operation === 'CREATE' && !dependentRows.some(({ field }) => spec[field])
       ? emptyState
       : await readDeploymentState(kube, change, { signal });
-  const stopped = await checkRecords(deps, claim, found, isFirstAttempt);
+  const stopped = await checkRecords(deps, lease, found, isFirstAttempt);
   if (stopped !== null) return stopped;
   const shown = findUnexpectedRevision(change, found);
-  const unexpectedSpec = shown === null ? null : await deps.findSpec(claim.identifier, shown);
+  const unexpectedSpec = shown === null ? null : await deps.findSpec(lease.identifier, shown);
   const state = unexpectedSpec === null ? found : { ...found, unexpectedSpec };
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
-  if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
+  if (takesOverBackupSecret(lease, state, deps.backupSecret)) return rejectBackupSecret(deps);
   const rejected =
-    (await checkLostHost(deps, claim, state, plan.calls)) ?? (await checkCertificate(deps, claim));
+    (await checkLostHost(deps, lease, state, plan.calls)) ?? (await checkCertificate(deps, lease));
   if (rejected !== null) return rejected;
   const planned = { change, state, calls: plan.calls };
-  const check = createPreflight(deps, { namespace: claim.namespace, signal });
+  const check = createPreflight(deps, { namespace: lease.namespace, signal });
   const sendsSpec = !['DELETE', 'ADOPT', 'UNADOPT'].includes(operation);
   const { refusals = [], warnings = [], lasting = [] } = sendsSpec ? await check(planned) : {};
   if (refusals[0]) return toPermanent(refusals[0].code, refusals.map((it) => it.message).join(' '));
-  if (warnings.length > 0) await deps.revisions.addWarnings(claim, warnings);
+  if (warnings.length > 0) await deps.revisions.addWarnings(lease, warnings);
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
-  if (!(await deps.holdsClaim())) return nothingToDo;
+  if (!(await deps.holdsLease())) return nothingToDo;
   return { kind: 'planned', ...planned, lasting };
 }
 

@@ -5,12 +5,12 @@
 
 import { isManaged } from '@windlass/base';
 import { isFromOtherInstallation, readOwnership } from '@windlass/deployment-model';
-import type { ClaimedRevision, DeploymentState } from '@windlass/deployment-store';
+import type { DeploymentState, LeasedRevision } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode, nothingToDo, toPermanent } from './outcome.ts';
 
 export type RecordChecks = {
-  /** Finishes the claimed revision, and records the live spec instead. False without the claim. */
+  /** Finishes the leased revision, and records the live spec instead. False without the lease. */
   readonly catchUp: (object: Deployment) => Promise<boolean>;
   /** Whether there is no record of the request that wrote the object. */
   readonly isUnknown: (object: Deployment) => Promise<boolean>;
@@ -25,11 +25,11 @@ export type RecordChecks = {
  */
 export async function checkRecords(
   checks: RecordChecks,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   { deployment: live, isRevisionOurs }: DeploymentState,
   isUnwritten: boolean,
 ): Promise<AttemptOutcome | null> {
-  const { operation, applied, installation } = claim;
+  const { operation, applied, installation } = lease;
   const isRemoval = operation === 'DELETE' || operation === 'UNADOPT';
   const isGone = live === null || !isManaged(live.metadata);
   if (isGone && !isRemoval && applied !== null && (await checks.mayBeFromBackup())) {
@@ -38,12 +38,12 @@ export async function checkRecords(
       'The Deployment was deleted or unadopted, and this change was accepted before PostgreSQL was restored or restarted. If you still need the change, send it again.',
     );
   }
-  if (live === null || !isRevisionOurs || isFromOtherInstallation(live.metadata, claim))
+  if (live === null || !isRevisionOurs || isFromOtherInstallation(live.metadata, lease))
     return null;
   const { requestId, revision } = readOwnership(live.metadata);
-  if (requestId === claim.request) {
-    const isReused = revision === claim.revision && isUnwritten && applied !== null;
-    if (revision <= claim.revision && !isReused) return null;
+  if (requestId === lease.request) {
+    const isReused = revision === lease.revision && isUnwritten && applied !== null;
+    if (revision <= lease.revision && !isReused) return null;
     if (!(await checks.catchUp(live))) return nothingToDo;
     return toPermanent(
       FailureCode.RecordsOutdated,
@@ -54,6 +54,6 @@ export async function checkRecords(
   if (isRemoval) return nothingToDo;
   return toPermanent(
     FailureCode.ForeignObject,
-    `The Deployment ${claim.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run \`windlass takeover ${installation}\`.`,
+    `The Deployment ${lease.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run \`windlass takeover ${installation}\`.`,
   );
 }

@@ -1,11 +1,11 @@
-import type { ClaimedRevision, ClaimOutcome } from '@windlass/deployment-store';
+import type { LeasedRevision, LeaseOutcome } from '@windlass/deployment-store';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, vi } from 'vitest';
 import { createWorkerMetrics } from '../metrics.ts';
 import { type HandleWakeDeps, handleWake } from './handle-wake.ts';
 
-/** The sixth claim: three attempts, and two workers that crashed while dead-lettering it. */
-const revision: ClaimedRevision = {
+/** The sixth lease: three attempts, and two workers that crashed while dead-lettering it. */
+const revision: LeasedRevision = {
   identifier: 'web',
   namespace: 'default',
   userId: 'ada',
@@ -28,15 +28,15 @@ const notCalled = () => Promise.reject(new Error('not called'));
 
 const deps: HandleWakeDeps = {
   revisions: {
-    claimRevision: notCalled,
+    leaseRevision: notCalled,
     finishRevision: notCalled,
     requeueRevision: notCalled,
-    renewClaim: notCalled,
+    renewLease: notCalled,
   },
   log: createLog({ app: 'test', level: 'error', format: 'json', destination: { write() {} } }),
   metrics: createWorkerMetrics(createMetrics('test')),
   workerId: 'w',
-  claimLeaseMs: 1_000,
+  leaseMs: 1_000,
   attemptsMax: 3,
   backoff: { initialMs: 1, maxMs: 1 },
   attemptRevision: notCalled,
@@ -47,24 +47,24 @@ const deps: HandleWakeDeps = {
 
 it('returns the attempt while a release runs, and records when to check it again', async () => {
   const requeueRevision = vi.fn<HandleWakeDeps['revisions']['requeueRevision']>(async () => true);
-  const claimRevision = async (): Promise<ClaimOutcome> => ({
-    kind: 'claimed',
+  const leaseRevision = async (): Promise<LeaseOutcome> => ({
+    kind: 'leased',
     revision: { ...revision, attempt: 900 },
   });
   const waiting: HandleWakeDeps = {
     ...deps,
-    revisions: { ...deps.revisions, claimRevision, requeueRevision },
+    revisions: { ...deps.revisions, leaseRevision, requeueRevision },
     attemptRevision: async () => ({ kind: 'waiting' }),
   };
   await handleWake(waiting, 'web');
   expect(requeueRevision).toHaveBeenCalledWith(expect.anything(), null, 1_500, false);
 });
 
-it('counts attempts in the dead letter, not claims', async () => {
+it('counts attempts in the dead letter, not leases', async () => {
   const lastError = { code: 'kubernetes-unavailable', message: 'connection refused' };
-  const exhausted: ClaimOutcome = { kind: 'exhausted', revision, attempts: 3, lastError };
-  const claimRevision = vi.fn<HandleWakeDeps['revisions']['claimRevision']>();
-  claimRevision.mockResolvedValueOnce(exhausted).mockResolvedValueOnce({ kind: 'idle' });
+  const exhausted: LeaseOutcome = { kind: 'exhausted', revision, attempts: 3, lastError };
+  const leaseRevision = vi.fn<HandleWakeDeps['revisions']['leaseRevision']>();
+  leaseRevision.mockResolvedValueOnce(exhausted).mockResolvedValueOnce({ kind: 'idle' });
   const endRevision = vi.fn<HandleWakeDeps['revisions']['finishRevision']>(async () => ({
     kind: 'finished',
     more: false,
@@ -72,7 +72,7 @@ it('counts attempts in the dead letter, not claims', async () => {
   await handleWake(
     {
       ...deps,
-      revisions: { ...deps.revisions, claimRevision, finishRevision: endRevision },
+      revisions: { ...deps.revisions, leaseRevision, finishRevision: endRevision },
     },
     'web',
   );

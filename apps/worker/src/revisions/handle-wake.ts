@@ -1,20 +1,20 @@
 /**
- * Handles a wake-up for a deployment: claims the oldest open revision, applies it, finishes it, and
+ * Handles a wake-up for a deployment: leases the oldest open revision, applies it, finishes it, and
  * continues with the next one.
  *
- *     wake → claim ─┬─ idle, claimed by another worker, or not due ──→ ack
+ *     wake → lease ─┬─ idle, leased by another worker, or not due ──→ ack
  *                   ├─ exhausted ──────────────→ dead letter ─┐
- *                   └─ claimed → attempt ─┬─ done ──→ finish ─┼─→ claim the next one, or ack
+ *                   └─ leased → attempt ─┬─ done ──→ finish ─┼─→ lease the next one, or ack
  *                                         ├─ permanent → fail ┘
  *                                         └─ transient, or waiting → record the due time → ack
  *
- * When that time has come, or a claim has expired, the sweeper wakes a worker again.
+ * When that time has come, or a lease has expired, the sweeper wakes a worker again.
  */
 import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@windlass/base';
 import type {
-  ClaimedRevision,
-  ClaimOutcome,
   FinishInput,
+  LeasedRevision,
+  LeaseOutcome,
   RevisionQueue,
 } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube';
@@ -26,23 +26,23 @@ import { type AttemptOutcome, FailureCode } from './outcome.ts';
 export type HandleWakeDeps = {
   readonly revisions: Pick<
     RevisionQueue,
-    'claimRevision' | 'renewClaim' | 'finishRevision' | 'requeueRevision'
+    'leaseRevision' | 'renewLease' | 'finishRevision' | 'requeueRevision'
   >;
   readonly log: Log;
   readonly metrics: WorkerMetrics;
   readonly workerId: string;
-  readonly claimLeaseMs: number;
+  readonly leaseMs: number;
   readonly attemptsMax: number;
   readonly backoff: BackoffPolicy;
-  /** `isLeased` returns true while the claim is certainly still valid. */
+  /** `isLeased` returns true while the lease is certainly still valid. */
   readonly attemptRevision: (
-    claim: ClaimedRevision,
+    lease: LeasedRevision,
     isLeased: () => boolean,
   ) => Promise<AttemptOutcome>;
   /** Adds a message for the deployment at the tail of the queue. */
   readonly wake: (identifier: string) => Promise<void>;
   /** Updates the row of a written object. Never rejects, because the watcher also reports it. */
-  readonly recordWritten: (claim: ClaimedRevision, object: Deployment) => Promise<void>;
+  readonly recordWritten: (lease: LeasedRevision, object: Deployment) => Promise<void>;
   /** Wakes the readers of the activity feed. */
   readonly wakeActivity: (identifier: string) => void;
 };
@@ -58,23 +58,23 @@ const recheckMs = 1_500;
 /** Limits Retry-After, because an API server could send a delay of days. */
 const retryAfterMaxMs = 30_000;
 
-/** The claim is renewed this many times per lease. */
+/** A lease is renewed this many times within its duration. */
 const renewalsPerLease = 3;
 
 export async function handleWake(deps: HandleWakeDeps, identifier: string): Promise<void> {
   for (let done = 0; done < revisionsPerWakeMax; done += 1) {
-    const isLeased = watchLease(deps.claimLeaseMs);
-    const claimed = await deps.revisions.claimRevision({
+    const isLeased = watchLease(deps.leaseMs);
+    const leased = await deps.revisions.leaseRevision({
       identifier,
       workerId: deps.workerId,
-      leaseMs: deps.claimLeaseMs,
+      leaseMs: deps.leaseMs,
       attemptsMax: deps.attemptsMax,
       givenUpAfterMs,
     });
-    if (claimed.kind === 'idle' || claimed.kind === 'waiting') return;
-    const hasMore = await (claimed.kind === 'exhausted'
-      ? giveUp(deps, claimed)
-      : runAttempt(deps, claimed.revision, isLeased));
+    if (leased.kind === 'idle' || leased.kind === 'waiting') return;
+    const hasMore = await (leased.kind === 'exhausted'
+      ? giveUp(deps, leased)
+      : runAttempt(deps, leased.revision, isLeased));
     if (!hasMore) return;
   }
   await deps.wake(identifier);
@@ -83,13 +83,13 @@ export async function handleWake(deps: HandleWakeDeps, identifier: string): Prom
 /** @returns whether another revision may be due now */
 async function runAttempt(
   deps: HandleWakeDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   isLeased: () => boolean,
 ): Promise<boolean> {
-  const { identifier, revision, operation, attempt } = claim;
-  const outcome = await runWithTraceparent(chooseTraceparent(claim), () =>
+  const { identifier, revision, operation, attempt } = lease;
+  const outcome = await runWithTraceparent(chooseTraceparent(lease), () =>
     withSpan('revision.attempt', { identifier, revision, operation }, () =>
-      withClaimRenewal(deps, claim, () => deps.attemptRevision(claim, isLeased)),
+      withLeaseRenewal(deps, lease, () => deps.attemptRevision(lease, isLeased)),
     ),
   );
   deps.metrics.attempts.inc({ operation, outcome: outcome.kind });
@@ -98,26 +98,26 @@ async function runAttempt(
     case 'done': {
       deps.log.info('revision_done', fields);
       const [hasMore] = await Promise.all([
-        finishRevision(deps, claim, { kind: 'success' }),
-        outcome.written === null ? undefined : deps.recordWritten(claim, outcome.written),
+        finishRevision(deps, lease, { kind: 'success' }),
+        outcome.written === null ? undefined : deps.recordWritten(lease, outcome.written),
       ]);
       return hasMore;
     }
     case 'permanent': {
       const { error } = outcome;
       deps.log.warn('revision_failed', { ...fields, ...error });
-      return finishRevision(deps, claim, { kind: 'failure', error, isDeadLetter: false });
+      return finishRevision(deps, lease, { kind: 'failure', error, isDeadLetter: false });
     }
     case 'waiting':
-      if (!(await deps.revisions.requeueRevision(claim, null, recheckMs, false)))
-        logLostClaim(deps, claim);
+      if (!(await deps.revisions.requeueRevision(lease, null, recheckMs, false)))
+        logLostLease(deps, lease);
       return false;
     case 'transient': {
       const { error, counts } = outcome;
-      const delayMs = computeRetryDelayMs(claim, outcome, deps.backoff);
+      const delayMs = computeRetryDelayMs(lease, outcome, deps.backoff);
       deps.log.warn('revision_attempt_failed', { ...fields, ...error, delay_ms: delayMs });
-      const isOurs = await deps.revisions.requeueRevision(claim, error, delayMs, counts);
-      if (!isOurs) logLostClaim(deps, claim);
+      const isOurs = await deps.revisions.requeueRevision(lease, error, delayMs, counts);
+      if (!isOurs) logLostLease(deps, lease);
       return false;
     }
     default:
@@ -127,7 +127,7 @@ async function runAttempt(
 
 /** Delays after an outage are shorter than after a failure, so that work resumes soon. */
 function computeRetryDelayMs(
-  { attempt }: ClaimedRevision,
+  { attempt }: LeasedRevision,
   { retryAfterMs, counts }: Extract<AttemptOutcome, { readonly kind: 'transient' }>,
   backoff: BackoffPolicy,
 ): number {
@@ -140,7 +140,7 @@ function computeRetryDelayMs(
  * The work belongs to the trace of the request. The message that woke the worker may have another
  * trace, because it can come from another revision or from the sweeper.
  */
-function chooseTraceparent({ traceparent }: ClaimedRevision): string | null {
+function chooseTraceparent({ traceparent }: LeasedRevision): string | null {
   const current = currentTraceparent();
   if (traceparent === null) return current;
   return current !== null && getTraceId(current) === getTraceId(traceparent)
@@ -155,51 +155,51 @@ function getTraceId(traceparent: string): string {
 
 function giveUp(
   deps: HandleWakeDeps,
-  { revision: claim, attempts, lastError }: Extract<ClaimOutcome, { readonly kind: 'exhausted' }>,
+  { revision: lease, attempts, lastError }: Extract<LeaseOutcome, { readonly kind: 'exhausted' }>,
 ): Promise<boolean> {
   const error: Failure = {
     code: lastError?.code ?? FailureCode.AttemptsExhausted,
     message: `The change failed after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
-  const { identifier, revision } = claim;
+  const { identifier, revision } = lease;
   deps.log.error('revision_dead_lettered', { identifier, revision, attempts, ...error });
-  return finishRevision(deps, claim, { kind: 'failure', error, isDeadLetter: true });
+  return finishRevision(deps, lease, { kind: 'failure', error, isDeadLetter: true });
 }
 
 async function finishRevision(
   deps: HandleWakeDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   outcome: FinishInput['outcome'],
 ): Promise<boolean> {
-  const finished = await deps.revisions.finishRevision({ claim, outcome });
+  const finished = await deps.revisions.finishRevision({ lease, outcome });
   if (finished.kind === 'lost') {
-    logLostClaim(deps, claim);
+    logLostLease(deps, lease);
     return true;
   }
   deps.metrics.revisionSeconds.observe(
-    { operation: claim.operation, outcome: outcome.kind },
-    (Date.now() - claim.createdAt.getTime()) / 1_000,
+    { operation: lease.operation, outcome: outcome.kind },
+    (Date.now() - lease.createdAt.getTime()) / 1_000,
   );
-  deps.wakeActivity(claim.identifier);
+  deps.wakeActivity(lease.identifier);
   return finished.more;
 }
 
-/** This worker was paused for longer than its lease, and another one has claimed the revision. */
-function logLostClaim({ log }: HandleWakeDeps, { identifier, revision }: ClaimedRevision): void {
-  log.warn('claim_lost', { identifier, revision });
+/** This worker was paused for longer than its lease, and another one has leased the revision. */
+function logLostLease({ log }: HandleWakeDeps, { identifier, revision }: LeasedRevision): void {
+  log.warn('lease_lost', { identifier, revision });
 }
 
-/** Renews the claim during the attempt. Finishing the revision shows whether the claim was lost. */
-async function withClaimRenewal<Value>(
+/** Renews the lease during the attempt. Finishing the revision shows whether the lease was lost. */
+async function withLeaseRenewal<Value>(
   deps: HandleWakeDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   run: () => Promise<Value>,
 ): Promise<Value> {
   const timer = setInterval(() => {
-    deps.revisions.renewClaim(claim, deps.claimLeaseMs).catch((error: unknown) => {
-      deps.log.warn('claim_renewal_failed', { identifier: claim.identifier, error });
+    deps.revisions.renewLease(lease, deps.leaseMs).catch((error: unknown) => {
+      deps.log.warn('lease_renewal_failed', { identifier: lease.identifier, error });
     });
-  }, deps.claimLeaseMs / renewalsPerLease);
+  }, deps.leaseMs / renewalsPerLease);
   try {
     return await run();
   } finally {
@@ -211,7 +211,7 @@ async function withClaimRenewal<Value>(
 const safeShare = 0.8;
 
 /**
- * Tracks how long a claim is certainly valid, without a query. Call it before claiming.
+ * Tracks how long a lease is certainly valid, without a query. Call it before leasing.
  *
  * @returns whether the lease is still valid. Uses the clock that has advanced further: the
  *   monotonic one stops while a machine is suspended, and the wall clock can be set.

@@ -3,7 +3,7 @@ import { required } from '@windlass/base';
 import { type DeploymentSpec, formatJobSelector } from '@windlass/deployment-model';
 import {
   addReplay,
-  type ClaimedRevision,
+  type LeasedRevision,
   lockDeadLetter,
   type RequestRecord,
 } from '@windlass/deployment-store';
@@ -26,7 +26,7 @@ import { actor, type WorkerFixture, workerFixture } from '../testing/worker-fixt
 let fixture: WorkerFixture;
 /** Runs before the worker creates an object. The key is the start of `resource/name`. */
 const beforeCreate = new Map<string, (object: KubeObject) => unknown>();
-const claims = new Map<string, ClaimedRevision>();
+const leases = new Map<string, LeasedRevision>();
 const started: string[] = [];
 const interruptions = new Set<string>();
 
@@ -55,13 +55,13 @@ beforeAll(async () => {
     kube: { ...kube, create, mergePatch },
     revisions: {
       ...revisions,
-      recordReleaseCommand: (claim, record) =>
-        interrupt(JSON.stringify(record), revisions.recordReleaseCommand(claim, record)),
-      readReleaseCommand: async (claim) => {
-        claims.set(claim.identifier, claim);
-        const state = await revisions.readReleaseCommand(claim);
+      recordReleaseCommand: (lease, record) =>
+        interrupt(JSON.stringify(record), revisions.recordReleaseCommand(lease, record)),
+      readReleaseCommand: async (lease) => {
+        leases.set(lease.identifier, lease);
+        const state = await revisions.readReleaseCommand(lease);
         // Skips the grace period of a pod that can't start.
-        return claim.identifier === 'podless' ? { ...state, nowMs: state.nowMs + 60_000 } : state;
+        return lease.identifier === 'podless' ? { ...state, nowMs: state.nowMs + 60_000 } : state;
       },
     },
   });
@@ -264,7 +264,7 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
     const paused = pauseBeforeJob('late');
     const request = await fixture.create('late', { release });
     const resume = await paused;
-    await fixture.revisions.renewClaim(required(claims.get('late'), 'the claim'), 1);
+    await fixture.revisions.renewLease(required(leases.get('late'), 'the lease'), 1);
     // A paused process loses its message too. Here, only one handler is paused.
     const { streams } = await fixture.bus.jetstream.jetstreamManager();
     await streams.purge(streamName(fixture.prefix, StreamKind.Revisions), {

@@ -1,5 +1,5 @@
 import { type DeploymentSpec, toDeployment } from '@windlass/deployment-model';
-import type { ClaimedRevision } from '@windlass/deployment-store';
+import type { LeasedRevision } from '@windlass/deployment-store';
 import { deployments, horizontalPodAutoscalers, type KubeClient, services } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -238,11 +238,11 @@ describe('a revision', () => {
     // Load balancers have such a finalizer until the cloud has removed them.
     await held(['example.com/load-balancer']);
     await kube.delete(services, key);
-    const claim = buildClaim(fixture, request.id, 'leaving', request.revision + 1, 'nginx:new');
+    const lease = buildLease(fixture, request.id, 'leaving', request.revision + 1, 'nginx:new');
     const retry = () =>
       attemptAs(kube, () => true, {
-        ...claim,
-        spec: { ...claim.spec, service: { ports: [{ port: 81 }] } },
+        ...lease,
+        spec: { ...lease.spec, service: { ports: [{ port: 81 }] } },
       });
     expect(await retry()).toMatchObject({
       kind: 'transient',
@@ -299,15 +299,15 @@ describe('a revision', () => {
 it('rejects the Secret that encrypts the backups, whatever the API allows', async () => {
   const request = await fixture.create('curious');
   await fixture.finished(request);
-  const update = buildClaim(fixture, request.id, 'curious', request.revision + 1, 'nginx:1.28');
+  const update = buildLease(fixture, request.id, 'curious', request.revision + 1, 'nginx:1.28');
   const env = [{ name: 'KEY', secretKeyRef: { name: 'backups', key: 'RESTIC_PASSWORD' } }];
   const reading = { ...update, spec: { ...update.spec, env }, patch: { env } };
   const outcome = await attemptAs(fixture.kube, () => true, reading);
   expect(outcome).toMatchObject({ kind: 'permanent', error: { code: 'policy-violation' } });
   const envFrom = [{ secretRef: { name: 'backups' } }];
   for (const patch of [{ envFrom }, { initContainers: [{ name: 'i', image: 'a', envFrom }] }]) {
-    const claim = { ...update, spec: { ...update.spec, ...patch }, patch };
-    expect(await attemptAs(fixture.kube, () => true, claim)).toEqual(outcome);
+    const lease = { ...update, spec: { ...update.spec, ...patch }, patch };
+    expect(await attemptAs(fixture.kube, () => true, lease)).toEqual(outcome);
   }
   const live = await fixture.find('curious');
   expect(live?.spec?.template?.spec?.containers[0]).not.toHaveProperty('env');
@@ -325,11 +325,11 @@ it('rejects the Secret that encrypts the backups, whatever the API allows', asyn
 it('rejects a change that mounts a volume added by a failed change', async () => {
   const request = await fixture.create('dangling');
   await fixture.finished(request);
-  const update = buildClaim(fixture, request.id, 'dangling', request.revision + 1, 'nginx:1.27');
+  const update = buildLease(fixture, request.id, 'dangling', request.revision + 1, 'nginx:1.27');
   const volumeMounts = [{ name: 'host', mountPath: '/host' }];
   const patch = { initContainers: [{ name: 'i', image: 'a', volumeMounts }] };
-  const claim = { ...update, spec: { ...update.spec, ...patch }, patch };
-  const outcome = await attemptAs(fixture.kube, () => true, claim);
+  const lease = { ...update, spec: { ...update.spec, ...patch }, patch };
+  const outcome = await attemptAs(fixture.kube, () => true, lease);
   expect(outcome).toMatchObject({ kind: 'permanent', error: { code: 'earlier-change-failed' } });
 });
 
@@ -337,7 +337,7 @@ describe('an older revision never overwrites a newer one', () => {
   it('when its worker was paused before reading, and kubectl has restored an older one since', async () => {
     const request = await fixture.create('paused');
     await fixture.finished(request);
-    const late = buildClaim(fixture, request.id, 'paused', request.revision + 1, 'nginx:late');
+    const late = buildLease(fixture, request.id, 'paused', request.revision + 1, 'nginx:late');
     expect(await attemptAs(fixture.kube, () => false, late)).toEqual({
       kind: 'done',
       written: null,
@@ -349,19 +349,19 @@ describe('an older revision never overwrites a newer one', () => {
   it('when its worker reads the object before the newer write, and writes after it', async () => {
     const request = await fixture.create('between');
     await fixture.finished(request);
-    const claim = buildClaim(fixture, request.id, 'between', request.revision + 1, 'nginx:old');
-    const newest = buildClaim(fixture, request.id, 'between', request.revision + 2, 'nginx:new');
+    const lease = buildLease(fixture, request.id, 'between', request.revision + 1, 'nginx:old');
+    const newest = buildLease(fixture, request.id, 'between', request.revision + 2, 'nginx:new');
     let isPaused = false;
     const kube = {
       ...fixture.kube,
-      // Pauses the worker between confirming its claim and writing.
+      // Pauses the worker between confirming its lease and writing.
       mergePatch: (async (...call: Parameters<KubeClient['mergePatch']>) => {
         if (!isPaused) await attemptAs(fixture.kube, () => true, newest);
         isPaused = true;
         return fixture.kube.mergePatch(...call);
       }) as KubeClient['mergePatch'],
     };
-    const outcome = await attemptAs(kube, () => !isPaused, claim);
+    const outcome = await attemptAs(kube, () => !isPaused, lease);
     expect(outcome).toEqual({ kind: 'done', written: null });
     const live = await fixture.find('between');
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:new');
@@ -375,7 +375,7 @@ describe('an older revision never overwrites a newer one', () => {
     await attemptAs(
       fixture.kube,
       () => true,
-      buildClaim(fixture, request.id, 'undead', request.revision, 'nginx:old'),
+      buildLease(fixture, request.id, 'undead', request.revision, 'nginx:old'),
     );
     expect(await fixture.find('undead')).not.toBeNull();
     await fixture.wakeSync('undead');
@@ -442,17 +442,17 @@ describe('the worker', () => {
   });
 });
 
-/** @param holdsClaim false for a worker that was paused for longer than its lease */
+/** @param holdsLease false for a worker that was paused for longer than its lease */
 function attemptAs(
   kube: KubeClient,
-  holdsClaim: () => boolean,
-  claim: ClaimedRevision,
+  holdsLease: () => boolean,
+  lease: LeasedRevision,
 ): Promise<AttemptOutcome> {
   const signal = AbortSignal.timeout(45_000);
   const deps = {
     kube,
     signal,
-    holdsClaim: async () => holdsClaim(),
+    holdsLease: async () => holdsLease(),
     recordFound: async () => undefined,
     findSpec: async () => null,
     catchUp: async () => false,
@@ -460,23 +460,23 @@ function attemptAs(
     mayBeFromBackup: async () => false,
     saveDrift: async () => undefined,
     ingressSettings: { ingressClass: null, certificateIssuer: null },
-    backupSecret: `${claim.namespace}/backups`,
+    backupSecret: `${lease.namespace}/backups`,
     databases: fixture.databases,
     revisions: fixture.revisions,
     teams: fixture.teams,
     readDatabases: async () => new Map(),
     findHealthySpec: async () => null,
   };
-  return attemptRevision(deps, claim);
+  return attemptRevision(deps, lease);
 }
 
-function buildClaim(
+function buildLease(
   { namespace }: WorkerFixture,
   request: string,
   identifier: string,
   revision: number,
   image: string,
-): ClaimedRevision {
+): LeasedRevision {
   return {
     identifier,
     namespace,

@@ -19,9 +19,9 @@ import {
   type Warning,
 } from '@windlass/deployment-model';
 import {
-  type ClaimedRevision,
   type DeploymentState,
   expireJob,
+  type LeasedRevision,
   makeRoomForJob,
   type RevisionQueue,
   readJobs,
@@ -63,26 +63,26 @@ const keptMax = 3;
 /** Null once the release has succeeded. @param plan reads the cluster, and plans the whole change */
 export async function runReleaseCommand(
   deps: ReleaseCommandDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   plan: () => Promise<AttemptOutcome | Planned>,
 ): Promise<AttemptOutcome | null> {
   const { kube, revisions, signal } = deps;
-  const { namespace, request: requestId, createdAt } = claim;
+  const { namespace, request: requestId, createdAt } = lease;
   // After a restore of PostgreSQL, another change can get the same revision, but not the same time.
   const suffix = hash('sha256', `${requestId} ${createdAt.getTime()}`).slice(0, 8);
   for (let steps = 0; steps < stepsMax; steps += 1) {
-    const state = await revisions.readReleaseCommand(claim);
-    const name = state.record?.job ?? toReleaseCommandName(claim, suffix);
+    const state = await revisions.readReleaseCommand(lease);
+    const name = state.record?.job ?? toReleaseCommandName(lease, suffix);
     const [found] = await readJobs(kube, { namespace, requestId, name }, state.nowMs, { signal });
     const step = nextReleaseCommandStep(state, found);
     if (step.kind === 'done') return null;
     if (step.kind === 'fail') return { kind: 'permanent', error: step.error };
     if (step.kind === 'start') {
-      const stopped = await start(deps, claim, { ...state, name, job: found?.job }, plan);
+      const stopped = await start(deps, lease, { ...state, name, job: found?.job }, plan);
       if (stopped !== null) return stopped;
     }
     if (step.kind === 'delete') await remove(deps, jobs, step.job.metadata);
-    if ('record' in step && !(await revisions.recordReleaseCommand(claim, step.record)))
+    if ('record' in step && !(await revisions.recordReleaseCommand(lease, step.record)))
       return nothingToDo;
     if ('patch' in step)
       await kube.mergePatch(jobs, { namespace, name }, step.patch, { fieldManager, signal });
@@ -94,14 +94,14 @@ export async function runReleaseCommand(
 /** Records the start, creates the Job unless it exists, and records its UID. Null if that is done. */
 async function start(
   deps: ReleaseCommandDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   { record, name, job, nowMs }: ReleaseCommandState & { name: string; job: Job | undefined },
   plan: () => Promise<AttemptOutcome | Planned>,
 ): Promise<AttemptOutcome | null> {
   const { kube, revisions, signal } = deps;
-  const { namespace } = claim;
+  const { namespace } = lease;
   const startedMs = Date.parse(job?.metadata.creationTimestamp ?? '') || nowMs;
-  const started = record ?? toReleaseCommandRecord(name, claim.spec, startedMs);
+  const started = record ?? toReleaseCommandRecord(name, lease.spec, startedMs);
   if (job === undefined) {
     const planned = await plan();
     if (planned.kind !== 'planned') return planned;
@@ -113,15 +113,15 @@ async function start(
     for (const call of calls) await sendPlanned(kube, call, target, { signal, dryRun: true });
     await makeRoomForJob(kube, desired.value, { signal });
     // By name, because a restore of PostgreSQL can lose the request of a release that still runs.
-    const matchLabels = { ...selectorLabels(claim), [jobLabelNames.type]: 'release' };
+    const matchLabels = { ...selectorLabels(lease), [jobLabelNames.type]: 'release' };
     const labelSelector = formatSelector({ matchLabels });
     const { items } = await kube.listAll(jobs, { namespace, labelSelector, signal });
-    const blocked = await awaitOthers(deps, claim, items, nowMs);
+    const blocked = await awaitOthers(deps, lease, items, nowMs);
     if (blocked !== null) return blocked;
-    if (!(await revisions.recordReleaseCommand(claim, started))) return nothingToDo;
+    if (!(await revisions.recordReleaseCommand(lease, started))) return nothingToDo;
     // A paused worker could still resume the Job of an earlier revision.
     for (const { metadata, spec } of items) {
-      const isOwn = metadata.labels?.[jobLabelNames.request] === claim.request;
+      const isOwn = metadata.labels?.[jobLabelNames.request] === lease.request;
       if (isOwn && spec?.suspend) await remove(deps, jobs, metadata);
     }
     for (const old of items) await finalize(deps, old);
@@ -133,9 +133,9 @@ async function start(
     job = await kube.create(jobs, desired.value, { fieldManager, signal });
   }
   const { uid = '' } = job.metadata;
-  if (await revisions.recordReleaseCommand(claim, { ...started, uid })) return null;
-  // The claim is lost. Remove the Job, unless the new holder uses it, or still can.
-  const now = await revisions.readReleaseCommand(claim);
+  if (await revisions.recordReleaseCommand(lease, { ...started, uid })) return null;
+  // The lease is lost. Remove the Job, unless the new holder uses it, or still can.
+  const now = await revisions.readReleaseCommand(lease);
   const isUsed = now.record?.uid ? now.record.uid === uid : now.isOpen;
   if (!isUsed && job.spec?.suspend) await remove(deps, jobs, { namespace, name, uid });
   return nothingToDo;
@@ -144,13 +144,13 @@ async function start(
 /** Null if none of these Jobs is active, and no release pod of the deployment. */
 async function awaitOthers(
   { kube, signal }: ReleaseCommandDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   others: readonly Job[],
   nowMs: number,
 ): Promise<AttemptOutcome | null> {
-  const labelSelector = formatJobSelector(claim.request, 'release');
-  const { items } = await kube.listAll(pods, { namespace: claim.namespace, labelSelector, signal });
-  const name = findActiveReleaseCommand({ jobs: others, pods: items }, containerName(claim), nowMs);
+  const labelSelector = formatJobSelector(lease.request, 'release');
+  const { items } = await kube.listAll(pods, { namespace: lease.namespace, labelSelector, signal });
+  const name = findActiveReleaseCommand({ jobs: others, pods: items }, containerName(lease), nowMs);
   if (name === undefined) return null;
   const message = `Waiting for the earlier release ${name} to end.`;
   const error = { code: FailureCode.ReleaseRunning, message };
@@ -163,9 +163,9 @@ async function awaitOthers(
  */
 export async function removeLeftovers(
   deps: ReleaseCommandDeps,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
 ): Promise<AttemptOutcome> {
-  const { namespace, request, usedFields } = claim;
+  const { namespace, request, usedFields } = lease;
   const labelSelector = `${jobLabelNames.request}=${request}`;
   for (const field of usedFields) {
     const resource = field === 'release' ? jobs : configMaps;
@@ -182,7 +182,7 @@ export async function removeLeftovers(
     }
   }
   if (!usedFields.includes('release')) return nothingToDo;
-  return (await awaitOthers(deps, claim, [], Date.now())) ?? nothingToDo;
+  return (await awaitOthers(deps, lease, [], Date.now())) ?? nothingToDo;
 }
 
 /** A Job still has our finalizer if its revision was dead-lettered while the command ran. */

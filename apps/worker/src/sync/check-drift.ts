@@ -11,8 +11,8 @@ import {
   type Warning,
 } from '@windlass/deployment-model';
 import {
-  type ClaimedRevision,
   createPreflight,
+  type LeasedRevision,
   listNamespace,
   type PreflightSources,
   toIdentity,
@@ -23,7 +23,7 @@ import type { SyncDeps } from './handle-sync.ts';
 
 type DriftDeps = SyncDeps & { readonly ignoreMissingMetrics: boolean };
 type CheckDeps = DriftDeps & PreflightSources & { readonly known: Map<string, Referenced | null> };
-type Checked = Parameters<typeof toIdentity>[0] & Pick<ClaimedRevision, 'spec' | 'uid'>;
+type Checked = Parameters<typeof toIdentity>[0] & Pick<LeasedRevision, 'spec' | 'uid'>;
 
 /** The cache also keeps outdated versions, so it is emptied at this size. */
 const knownMax = 20_000;
@@ -65,7 +65,7 @@ async function checkNamespace(deps: CheckDeps, namespace: string): Promise<void>
     );
     await saveDrift(deps, each, objects, lasting);
     await checkCronJobs(deps, each, objects, runs?.get(each.request));
-    // Thousands of comparisons must not keep claims from being renewed.
+    // Thousands of comparisons must not keep leases from being renewed.
     await setImmediate();
   }
 }

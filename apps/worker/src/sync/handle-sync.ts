@@ -175,13 +175,13 @@ export async function catchUp(
   { kube, store, log, signal, wakeActivity }: SyncDeps,
   target: DeploymentName,
   object: Deployment,
-  claim: NewerObject['claim'],
+  lease: NewerObject['lease'],
 ): Promise<boolean> {
   const { identifier } = target;
   const { requestId, revision } = readOwnership(object.metadata);
   const spec = await readRunningSpec(kube, target, object, { signal });
   const running = { spec, uid: object.metadata.uid ?? '', podHash: computePodHash(object) };
-  if (!(await store.catchUp({ identifier, requestId, revision, claim, ...running }))) return false;
+  if (!(await store.catchUp({ identifier, requestId, revision, lease, ...running }))) return false;
   log.warn('records_caught_up', { identifier, revision });
   wakeActivity(identifier);
   return true;

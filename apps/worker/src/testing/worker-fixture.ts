@@ -95,7 +95,7 @@ export const testSettings = {
   certificateIssuer: null,
   ignoreMissingMetrics: true,
   attemptsMax: 4,
-  claimLeaseMs: 60_000,
+  leaseMs: 60_000,
   shutdownGraceMs: 20_000,
   operationWorkers: 3,
   otherInstallations: [],

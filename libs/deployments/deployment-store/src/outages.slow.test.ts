@@ -9,7 +9,7 @@ import {
   startPostgres,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type AllStores, accepting, allStores, claiming, scaling } from './testing/test-store.ts';
+import { type AllStores, accepting, allStores, leasing, scaling } from './testing/test-store.ts';
 
 /** These tests restart servers, which takes seconds each on a busy machine. */
 describe('the store during outages of PostgreSQL', { timeout: 240_000 }, () => {
@@ -40,9 +40,9 @@ describe('the store during outages of PostgreSQL', { timeout: 240_000 }, () => {
           const outcome = await store.acceptRequest(accepting(identifier));
           if (outcome.kind === 'accepted') promised.add(identifier);
           await store.changeRequest(scaling(identifier, 2));
-          const claimed = await store.claimRevision(claiming(identifier));
-          if (claimed.kind !== 'claimed') continue;
-          await store.finishRevision({ claim: claimed.revision, outcome: { kind: 'success' } });
+          const leased = await store.leaseRevision(leasing(identifier));
+          if (leased.kind !== 'leased') continue;
+          await store.finishRevision({ lease: leased.revision, outcome: { kind: 'success' } });
         } catch (error) {
           failures.push(error);
         }

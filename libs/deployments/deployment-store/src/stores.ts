@@ -49,11 +49,11 @@ import {
   readTime,
   restartSecretUsers,
 } from './requests/secret-users.ts';
-import { createClaimRevision } from './revisions/claim-revision.ts';
 import { createFinishRevision } from './revisions/finish-revision.ts';
+import { createLeaseRevision } from './revisions/lease-revision.ts';
 import { findDue, findNamespace, findSpec, readStalledRevisions } from './revisions/read-queue.ts';
 import { readReleaseCommand, recordReleaseCommand } from './revisions/releases.ts';
-import { addWarnings, postpone, renewClaim, requeueRevision } from './revisions/update-claim.ts';
+import { addWarnings, postpone, renewLease, requeueRevision } from './revisions/update-lease.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
 import { listCandidates } from './status/list-candidates.ts';
 import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
@@ -102,11 +102,11 @@ export function createDeploymentStores(postgres: Postgres) {
       restart: restartSecretUsers,
     }),
     revisions: {
-      claimRevision: withErrorConversion(createClaimRevision(postgres)),
+      leaseRevision: withErrorConversion(createLeaseRevision(postgres)),
       listSpecs: withErrorConversion(listSpecs.bind(null, postgres.prisma)),
       finishRevision: withErrorConversion(createFinishRevision(postgres)),
       ...bindAll(postgres, {
-        renewClaim,
+        renewLease,
         addWarnings,
         findHealthySpec,
         requeueRevision,

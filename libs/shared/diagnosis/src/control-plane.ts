@@ -11,7 +11,7 @@ import {
 } from './diagnosis.ts';
 
 type ControlPlaneFacts = {
-  /** Revisions and operations that are due, but that no worker has claimed. */
+  /** Revisions and operations that are due, but that no worker has leased. */
   readonly stalled: readonly { readonly count: number; readonly oldestMs: number }[];
   /** The elected leader among the reconcilers. */
   readonly leader: { readonly instanceId: string | null; readonly leasedUntil: Date | null };

@@ -16,7 +16,7 @@ type Target = {
   readonly freeze: number;
   readonly down: number;
   readonly freezeMs: Span;
-  /** Frozen while it is busy, until its claims have expired. It wakes up during a write. */
+  /** Frozen while it is busy, until its leases have expired. It wakes up during a write. */
   readonly isLate: boolean;
   readonly isOutage: boolean;
   /** The signal for a graceful stop. On SIGTERM, PostgreSQL waits for its clients. */
@@ -25,7 +25,7 @@ type Target = {
 
 const seconds = (min: number, max: number): Span => ({ min: min * 1_000, max: max * 1_000 });
 
-/** Longer than a worker's claim on a revision (30 s), so that it writes after losing the claim. */
+/** Longer than a worker's lease on a revision (30 s), so that it writes after losing the lease. */
 const pastLeaseMs = seconds(32, 40);
 const brief = seconds(2, 8);
 

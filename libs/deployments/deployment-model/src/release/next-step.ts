@@ -4,7 +4,7 @@
  *     start → resume → wait → record ─┬─ succeeded → end its sidecars → done
  *                                     └─ failed → stop it, if it is active → wait → fail
  *
- * `start` creates the Job suspended, and then records its UID, which needs the claim. Only that Job is
+ * `start` creates the Job suspended, and then records its UID, which needs the lease. Only that Job is
  * ever resumed. So if a paused worker creates a Job late, it never runs.
  */
 

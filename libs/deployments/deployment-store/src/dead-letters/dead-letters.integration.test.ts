@@ -5,8 +5,8 @@ import {
   accept,
   change,
   changing,
-  claim,
   finish,
+  lease,
   nth,
   openTestStore,
   scaling,
@@ -99,7 +99,7 @@ describe('dead letters', () => {
     const letter = await getDeadLetter('replay-delete');
     const outcome = await db.store.replayDeadLetter(mine, letter.id, alice);
     expect(outcome).toMatchObject({ kind: 'replayed', request: { type: 'DELETE' } });
-    expect(await claim(db.store, 'replay-delete')).toMatchObject({ operation: 'DELETE' });
+    expect(await lease(db.store, 'replay-delete')).toMatchObject({ operation: 'DELETE' });
   });
 
   it('are superseded by a newer revision, even while it is open', async () => {

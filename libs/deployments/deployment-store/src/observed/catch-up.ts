@@ -6,7 +6,7 @@
 import { isDeleted, Operation, RequestType, restoreDatabases } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { catchUpActions, type Queryable, retryRaces } from '@windlass/postgres/sql';
-import { claimAddresses } from '../requests/addresses.ts';
+import { reserveAddresses } from '../requests/addresses.ts';
 import { replaceAdopted } from '../requests/adopted.ts';
 import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision } from '../requests/open-revision.ts';
@@ -14,32 +14,32 @@ import type { NewerObject } from './observed.ts';
 import { system } from './reopen-revision.ts';
 
 /**
- * Saves the live state as a new revision. False if the records are current, or the claim is lost.
+ * Saves the live state as a new revision. False if the records are current, or the lease is lost.
  */
 export function catchUp({ prisma }: Postgres, newer: NewerObject): Promise<boolean> {
   return retryRaces(() => prisma.$transaction((client) => recordNewer(client, newer)));
 }
 
 async function recordNewer(client: Queryable, newer: NewerObject): Promise<boolean> {
-  const { identifier, revision, claim, uid, podHash } = newer;
+  const { identifier, revision, lease, uid, podHash } = newer;
   const everything = { userId: null };
   const locked = await lockRequest(client, everything, { identifier });
   if (locked?.record.id !== newer.requestId) return false;
   const { record } = locked;
   const { spec: base, adopted } = locked.current;
   const isBehind =
-    claim === null
+    lease === null
       ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')
-      : await holdsClaim(client, identifier, claim);
+      : await holdsLease(client, identifier, lease);
   if (!isBehind) return false;
   const spec = restoreDatabases(newer.spec, base);
   // The Ingress already exists, so ignore it if the records assign its address to another
   // deployment.
-  await claimAddresses(client, everything, record.id, spec);
+  await reserveAddresses(client, everything, record.id, spec);
   await client.$executeRaw`
     WITH failed AS (
       UPDATE revisions
-         SET status = 'FAILURE', ended_at = now(), claimed_by = NULL, claimed_until = NULL,
+         SET status = 'FAILURE', ended_at = now(), leased_by = NULL, leased_until = NULL,
              not_before = NULL, error_code = 'records-outdated',
              error_message = 'Windlass was restored from a backup, and the cluster is newer. ' ||
                'The live state was kept. If this change is missing there, send it again.'
@@ -76,11 +76,11 @@ async function recordNewer(client: Queryable, newer: NewerObject): Promise<boole
  * Revisions are applied in order, so a later revision in the cluster means that PostgreSQL has lost
  * it.
  */
-async function holdsClaim(
+async function holdsLease(
   client: Queryable,
   identifier: string,
-  { revision, attempt }: NonNullable<NewerObject['claim']>,
+  { revision, attempt }: NonNullable<NewerObject['lease']>,
 ): Promise<boolean> {
-  const where = { identifier, revision, claims: attempt, status: 'OPEN' };
+  const where = { identifier, revision, leases: attempt, status: 'OPEN' };
   return (await client.revision.count({ where })) > 0;
 }

@@ -8,13 +8,13 @@ import {
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { sql, toSanitizedJson } from '@windlass/postgres/sql';
-import type { ClaimedRevision } from '../revisions/revisions.ts';
+import type { LeasedRevision } from '../revisions/revisions.ts';
 import { changedData } from './deployment-row.ts';
 
-type Checked = Pick<ClaimedRevision, 'identifier' | 'request' | 'revision'>;
+type Checked = Pick<LeasedRevision, 'identifier' | 'request' | 'revision'>;
 /** `revision` is the newest one, and `spec` is the one that was applied last. */
 export type DriftCandidate = Checked &
-  Pick<ClaimedRevision, 'namespace' | 'userId' | 'adopted' | 'installation' | 'uid'> & {
+  Pick<LeasedRevision, 'namespace' | 'userId' | 'adopted' | 'installation' | 'uid'> & {
     readonly spec: DeploymentSpec;
     readonly appliedRevision: number;
     readonly drift: readonly Drift[];
@@ -51,7 +51,7 @@ export function listDriftCandidates({ prisma }: Postgres, namespace: string) {
       FROM ${candidates} AND d.namespace = ${namespace}`;
 }
 
-/** True if it has changed. The result is dropped if a worker has claimed a later revision since. */
+/** True if it has changed. The result is dropped if a worker has leased a later revision since. */
 export async function recordDrift(
   { prisma }: Postgres,
   { identifier, request, revision }: Checked,
@@ -69,7 +69,7 @@ export async function recordDrift(
        WHERE identifier = ${identifier} AND request_id = ${request} AND NOT tombstone
          AND (drift <> ${json} OR warnings <> ${warned})
          AND NOT EXISTS (SELECT FROM revisions r
-                          WHERE r.identifier = ${identifier} AND r.revision > ${revision} AND r.claims > 0)
+                          WHERE r.identifier = ${identifier} AND r.revision > ${revision} AND r.leases > 0)
       RETURNING *
     )
     INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)

@@ -9,7 +9,7 @@ export const firstRecheckSeconds = 2;
 const recheckSecondsMax = 300;
 
 /**
- * Claiming a deployment postpones its next recheck. If the caller fails, another worker takes it
+ * Taking a deployment postpones its next recheck. If the caller fails, another worker takes it
  * then.
  */
 export function takeDueRechecks(

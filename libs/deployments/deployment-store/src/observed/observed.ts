@@ -54,6 +54,6 @@ export type RevisionComparison =
 export type NewerObject = Pick<ObservedDeployment, 'identifier' | 'requestId' | 'revision'> &
   Pick<Adopted, 'uid' | 'podHash'> & {
     readonly spec: DeploymentSpec;
-    /** The claim of the worker that was about to change the object. Null if it was only read. */
-    readonly claim: { readonly revision: number; readonly attempt: number } | null;
+    /** The lease of the worker that was about to change the object. Null if it was only read. */
+    readonly lease: { readonly revision: number; readonly attempt: number } | null;
   };

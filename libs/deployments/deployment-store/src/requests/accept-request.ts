@@ -26,7 +26,7 @@ import {
   sql,
   toStrictJson,
 } from '@windlass/postgres/sql';
-import { claimAddresses } from './addresses.ts';
+import { reserveAddresses } from './addresses.ts';
 import { selectManaging } from './adopted.ts';
 import { explainRejection, firstOperation } from './explain-rejection.ts';
 import { quotaWithin } from './quotas.ts';
@@ -96,7 +96,7 @@ function acceptAlone({ prisma }: Postgres, { input, json }: Item): Promise<Accep
   return prisma.$transaction(async (client) => {
     const error = await input.check?.(client);
     if (error) throw error;
-    const taken = await claimAddresses(client, input.scope, input.id, input.spec);
+    const taken = await reserveAddresses(client, input.scope, input.id, input.spec);
     // Also for a rejection: `explainRejection` needs the user's row.
     await lockUsers(client, [input.actor.userId]);
     if (taken !== null) return null;

@@ -63,7 +63,7 @@ it.each(['new', 'used-before'])(
   },
 );
 
-it('claims aliases like the host, in any order', async () => {
+it('reserves aliases like the host, in any order', async () => {
   const withAlias = (host: string, alias: string) => ({
     spec: { ...at(host).spec, ingress: { host, aliases: [alias] } },
   });

@@ -1,8 +1,8 @@
 /**
  * Ensures that only one deployment at a time uses an Ingress host and path.
  *
- * A row of `ingress_addresses` names the request that claimed the address last. Claims are never
- * released: the next claim checks whether that request still uses the address. So requests without
+ * A row of `ingress_addresses` names the request that reserved the address last. Reservations are never
+ * removed: the next reservation checks whether that request still uses the address. So requests without
  * an Ingress never touch the table.
  */
 import { type DeploymentSpec, type IngressSpec, listAddresses } from '@windlass/deployment-model';
@@ -14,7 +14,7 @@ import type { AddressTaken } from './requests.ts';
  * Null if the request now has its addresses, or needs none. They stay locked, so add the revision
  * in the same transaction. Call this after locking the request, and before locking the user.
  */
-export async function claimAddresses(
+export async function reserveAddresses(
   transaction: Queryable,
   scope: Scope,
   requestId: string,

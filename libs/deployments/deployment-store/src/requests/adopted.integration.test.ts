@@ -5,8 +5,8 @@ import {
   allStores,
   change,
   changing,
-  claim,
   finish,
+  lease,
   openTestStore,
   reopen,
   type TestStore,
@@ -120,6 +120,6 @@ it('counts nothing as applied after a second adoption has failed', async () => {
 
   const planned = await db.store.changeRequest(changing(identifier, { isDryRun: true }));
   await change(db.store, changing(identifier, { operation: 'DELETE' }));
-  const claimed = await claim(db.store, identifier);
-  expect([planned, claimed]).toMatchObject([{ applied: null }, { adopted, applied: null }]);
+  const leased = await lease(db.store, identifier);
+  expect([planned, leased]).toMatchObject([{ applied: null }, { adopted, applied: null }]);
 });

@@ -12,8 +12,8 @@ import {
   accepting,
   change,
   changing,
-  claiming,
   finish,
+  leasing,
   nth,
   openTestStore,
   reopen,
@@ -208,8 +208,8 @@ describe('changeRequest', () => {
     const waiting = await change(db.store, scaling('rebased', 5));
     expect(waiting.spec).toEqual({ image: 'bad', args: ['-x'], replicas: 5 });
     await finish(db.store, 'rebased', 'failure');
-    expect(await db.store.claimRevision(claiming('rebased'))).toMatchObject({
-      kind: 'claimed',
+    expect(await db.store.leaseRevision(leasing('rebased'))).toMatchObject({
+      kind: 'leased',
       revision: {
         spec: { image: 'good', replicas: 5 },
         patch: { replicas: 5 },

@@ -15,7 +15,7 @@ import {
   type SpecChange,
 } from '@windlass/deployment-model';
 import { fromJson, lockUsers, type Model, type Queryable } from '@windlass/postgres/sql';
-import { checkAddresses, claimAddresses } from './addresses.ts';
+import { checkAddresses, reserveAddresses } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
@@ -125,7 +125,7 @@ export async function addRevision(
   const { operation, key, payloadHash } = input;
   const type = operationType(operation, record.type);
   if (type !== RequestType.Delete) {
-    const check = input.isDryRun ? checkAddresses : claimAddresses;
+    const check = input.isDryRun ? checkAddresses : reserveAddresses;
     const rejection =
       (await check(tx, input.scope, record.id, change.spec)) ??
       (await checkQuota(tx, locked, input, change.spec));

@@ -36,7 +36,7 @@ export function toRequestRecord(stored: Model.RequestRow): RequestRecord {
 
 export type ListedRevisionRow = Omit<
   Model.Revision,
-  'patch' | 'claims' | 'claimedBy' | 'claimedUntil' | 'notBefore' | 'traceparent'
+  'patch' | 'leases' | 'leasedBy' | 'leasedUntil' | 'notBefore' | 'traceparent'
 > &
   Pick<ListedRevision, 'restoredRevision' | 'previousSpec' | 'wasHealthy'> & {
     readonly restartPatch: object | null;

@@ -1,5 +1,5 @@
 /**
- * Finishes a claimed revision, all or nothing. Writes the revision, its dead letter and activity.
+ * Finishes a leased revision, all or nothing. Writes the revision, its dead letter and activity.
  * Updates the request if this is its newest revision, and the identifier and the deployment after a
  * deletion. Concurrent calls share one statement.
  *
@@ -53,9 +53,9 @@ function finishFailed(prisma: Postgres['prisma'], item: FinishInput): Promise<Fi
   return prisma.$transaction(async (client) => {
     // Takes the locks in the same order as a change.
     await client.$executeRaw`
-      SELECT id FROM deployment_requests WHERE id = ${item.claim.request} FOR NO KEY UPDATE`;
+      SELECT id FROM deployment_requests WHERE id = ${item.lease.request} FOR NO KEY UPDATE`;
     const [outcome = { kind: 'lost' }] = await finishTogether(client, [item]);
-    if (outcome.kind === 'finished') await rebaseOpen(client, item.claim);
+    if (outcome.kind === 'finished') await rebaseOpen(client, item.lease);
     return outcome;
   });
 }
@@ -72,13 +72,13 @@ async function finishTogether(
   });
 }
 
-function toInputRow({ claim, outcome }: FinishInput, ordinal: number) {
+function toInputRow({ lease, outcome }: FinishInput, ordinal: number) {
   const error = outcome.kind === 'failure' ? outcome.error : null;
   return {
     ordinal,
-    identifier: claim.identifier,
-    revision: claim.revision,
-    claims: claim.attempt,
+    identifier: lease.identifier,
+    revision: lease.revision,
+    leases: lease.attempt,
     status: outcome.kind === 'success' ? 'SUCCESS' : 'FAILURE',
     error_code: error?.code ?? null,
     error_message: error === null ? null : truncateMessage(error.message),
@@ -96,18 +96,18 @@ type FinishedRow = { readonly ordinal: number; readonly more: boolean };
 const finishRevisions = (rows: readonly FinishInput[]) => sql`
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset(${toSanitizedJson(rows.map(toInputRow))}::jsonb) AS i(
-    ordinal integer, identifier text, revision bigint, claims integer, status text,
+    ordinal integer, identifier text, revision bigint, leases integer, status text,
     error_code text, error_message text, letter_id uuid)
   ORDER BY identifier
   ${limitItems(rows.length)}
 ), finished AS (
   UPDATE revisions r
-     SET status = i.status, ended_at = now(), claimed_by = NULL, claimed_until = NULL,
+     SET status = i.status, ended_at = now(), leased_by = NULL, leased_until = NULL,
          not_before = NULL, error_code = i.error_code, error_message = i.error_message
     FROM input i
    -- Without coalesce, the planner reads all open revisions: in its statistics, there are none.
    WHERE r.identifier = i.identifier AND r.revision = i.revision AND coalesce(r.status) = 'OPEN'
-     AND r.claims = i.claims AND r.claimed_by IS NOT NULL
+     AND r.leases = i.leases AND r.leased_by IS NOT NULL
   RETURNING i.*, r.request_id, r.operation, r.attempts
 ), completed AS (
   UPDATE deployment_requests q

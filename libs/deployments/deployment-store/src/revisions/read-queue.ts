@@ -1,4 +1,4 @@
-/** Reads the queue of revisions without claiming one. */
+/** Reads the queue of revisions without leasing one. */
 
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
@@ -6,22 +6,22 @@ import { fromJson, type Model, sql } from '@windlass/postgres/sql';
 
 /**
  * The oldest open revision of each deployment. It is due when the one before it has finished, and
- * its claim or the delay of its retry has expired. Postponing its first attempt doesn't change
+ * its lease or the delay of its retry has expired. Postponing its first attempt doesn't change
  * `due_at`, so that the wait stays visible. OFFSET makes PostgreSQL compute it only once.
  */
 const dueRevisions = sql`
   SELECT * FROM (
     SELECT o.identifier, o.not_before,
-           greatest(o.created_at, o.claimed_until, CASE WHEN o.claims > 0 THEN o.not_before END,
+           greatest(o.created_at, o.leased_until, CASE WHEN o.leases > 0 THEN o.not_before END,
                     (SELECT ended_at FROM revisions
                       WHERE identifier = o.identifier AND revision = o.revision - 1)) AS due_at
       FROM (SELECT DISTINCT ON (identifier)
-                   identifier, revision, created_at, claims, claimed_until, not_before
+                   identifier, revision, created_at, leases, leased_until, not_before
               FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision) o
     OFFSET 0) oldest
    WHERE due_at <= now()`;
 
-/** All deployments with a revision that can be claimed now, the longest waiting first. */
+/** All deployments with a revision that can be leased now, the longest waiting first. */
 export async function findDue({ hotPath }: Postgres): Promise<readonly string[]> {
   const rows = await hotPath.$queryRaw<Pick<Model.Revision, 'identifier'>[]>`
     SELECT identifier FROM (${dueRevisions}) due
@@ -30,7 +30,7 @@ export async function findDue({ hotPath }: Postgres): Promise<readonly string[]>
   return rows.map(({ identifier }) => identifier);
 }
 
-/** Revisions of all users that are due, but that no worker has claimed. One per deployment. */
+/** Revisions of all users that are due, but that no worker has leased. One per deployment. */
 export async function readStalledRevisions({ hotPath }: Postgres) {
   const [row] = await hotPath.$queryRaw<[{ count: number; oldestMs: number }]>`
     SELECT count(*)::int AS count,
@@ -39,7 +39,7 @@ export async function readStalledRevisions({ hotPath }: Postgres) {
   return row;
 }
 
-/** Finds the namespace of a deployment without claiming a revision. */
+/** Finds the namespace of a deployment without leasing a revision. */
 export async function findNamespace(
   { prisma }: Postgres,
   identifier: string,

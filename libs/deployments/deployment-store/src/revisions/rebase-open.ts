@@ -6,12 +6,12 @@ import {
   rebaseSpec,
 } from '@windlass/deployment-model';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
-import type { ClaimedRevision } from './revisions.ts';
+import type { LeasedRevision } from './revisions.ts';
 
 /** Removes the failed change from the request's open revisions. Needs the request's lock. */
 export async function rebaseOpen(
   client: Queryable,
-  { identifier, request }: ClaimedRevision,
+  { identifier, request }: LeasedRevision,
 ): Promise<void> {
   // The last applied revision, the open ones, and a dead letter that may have been applied.
   const rows = await client.$queryRaw<Row[]>`
@@ -62,4 +62,4 @@ export async function rebaseOpen(
 }
 
 type Row = Pick<Model.Revision, 'revision' | 'status'> &
-  Pick<ClaimedRevision, 'operation' | 'spec' | 'patch'>;
+  Pick<LeasedRevision, 'operation' | 'spec' | 'patch'>;

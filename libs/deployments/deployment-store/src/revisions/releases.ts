@@ -3,11 +3,11 @@ import { required } from '@windlass/base';
 import type { ReleaseCommandRecord, ReleaseCommandState } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { toSanitizedJson } from '@windlass/postgres/sql';
-import type { ClaimedRevision } from './revisions.ts';
+import type { LeasedRevision } from './revisions.ts';
 
 export async function readReleaseCommand(
   { prisma }: Postgres,
-  { identifier, revision }: ClaimedRevision,
+  { identifier, revision }: LeasedRevision,
 ) {
   type Row = ReleaseCommandState & { readonly isOpen: boolean };
   const [row] = await prisma.$queryRaw<Row[]>`
@@ -23,14 +23,14 @@ export async function readReleaseCommand(
   return required(row, 'the revision');
 }
 
-/** False if the claim is lost. */
+/** False if the lease is lost. */
 export async function recordReleaseCommand(
   { prisma }: Postgres,
-  { identifier, revision, attempt }: ClaimedRevision,
+  { identifier, revision, attempt }: LeasedRevision,
   record: ReleaseCommandRecord,
 ): Promise<boolean> {
   const { count } = await prisma.revision.updateMany({
-    where: { identifier, revision, claims: attempt, status: 'OPEN', claimedBy: { not: null } },
+    where: { identifier, revision, leases: attempt, status: 'OPEN', leasedBy: { not: null } },
     data: { release: JSON.parse(toSanitizedJson(record)) },
   });
   return count > 0;

@@ -1,12 +1,12 @@
 /**
- * The workers' queue. A worker claims the oldest open revision of a deployment, renews the claim
- * while it works, and then finishes the revision, or releases it for a retry.
+ * The workers' queue. A worker leases the oldest open revision of a deployment, renews the lease
+ * while it works, and then finishes the revision, or requeues it for a retry.
  */
 import type { Adopted, DeploymentSpec, Operation } from '@windlass/deployment-model';
 import type { Failure } from '@windlass/postgres';
 import type { AppliedRevision } from '../requests/requests.ts';
 
-export type ClaimInput = {
+export type LeaseInput = {
   readonly identifier: string;
   readonly workerId: string;
   readonly leaseMs: number;
@@ -16,7 +16,7 @@ export type ClaimInput = {
 };
 
 /** An open revision that one worker holds until its lease expires. */
-export type ClaimedRevision = {
+export type LeasedRevision = {
   readonly identifier: string;
   readonly namespace: string;
   readonly adopted: Adopted | null;
@@ -36,29 +36,29 @@ export type ClaimedRevision = {
   readonly uid: string | null;
   /** UUID of this installation, created with its database. Written to the objects it creates. */
   readonly installation: string;
-  /** Number of this claim, from 1, and its fencing token. A later claim has a higher number. */
+  /** Number of this lease, from 1, and its fencing token. A later lease has a higher number. */
   readonly attempt: number;
   readonly createdAt: Date;
   readonly traceparent: string | null;
 };
 
-export type ClaimOutcome =
-  | { readonly kind: 'claimed'; readonly revision: ClaimedRevision }
+export type LeaseOutcome =
+  | { readonly kind: 'leased'; readonly revision: LeasedRevision }
   /** No open revision. */
   | { readonly kind: 'idle' }
-  /** Another worker has the claim, or the revision waits for a retry. */
+  /** Another worker has the lease, or the revision waits for a retry. */
   | { readonly kind: 'waiting' }
-  /** All attempts are used up, so it must become a dead letter. The worker holds the claim. */
+  /** All attempts are used up, so it must become a dead letter. The worker holds the lease. */
   | {
       readonly kind: 'exhausted';
-      readonly revision: ClaimedRevision;
-      /** Claims that only write the dead letter don't count as attempts. */
+      readonly revision: LeasedRevision;
+      /** Leases that only write the dead letter don't count as attempts. */
       readonly attempts: number;
       readonly lastError: Failure | null;
     };
 
 export type FinishInput = {
-  readonly claim: ClaimedRevision;
+  readonly lease: LeasedRevision;
   readonly outcome:
     | { readonly kind: 'success' }
     | {
@@ -69,7 +69,7 @@ export type FinishInput = {
       };
 };
 
-/** more: the identifier has another open revision. lost: another worker has the claim now. */
+/** more: the identifier has another open revision. lost: another worker has the lease now. */
 export type FinishOutcome =
   | { readonly kind: 'finished'; readonly more: boolean }
   | { readonly kind: 'lost' };

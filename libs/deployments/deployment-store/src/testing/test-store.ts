@@ -21,7 +21,7 @@ import type {
   RequestRecord,
   RequestTarget,
 } from '../requests/requests.ts';
-import type { ClaimedRevision, ClaimInput } from '../revisions/revisions.ts';
+import type { LeasedRevision, LeaseInput } from '../revisions/revisions.ts';
 import { createDeploymentStores } from '../stores.ts';
 
 const noQuota = { deploymentsMax: 0, replicasMax: 0 } as const;
@@ -158,31 +158,31 @@ export async function change(store: AllStores, input: TestChange): Promise<Reque
   return outcome.request;
 }
 
-export function claiming(identifier: string, workerId = 'worker') {
+export function leasing(identifier: string, workerId = 'worker') {
   return { identifier, workerId, leaseMs: 30_000, attemptsMax: 3, givenUpAfterMs: 3_600_000 };
 }
 
-export async function claim(
+export async function lease(
   store: AllStores,
   identifier: string,
-  more: Partial<ClaimInput> = {},
-): Promise<ClaimedRevision> {
-  const outcome = await store.claimRevision({ ...claiming(identifier), ...more });
-  if (outcome.kind !== 'claimed') throw new Error(`not claimed: ${JSON.stringify(outcome)}`);
+  more: Partial<LeaseInput> = {},
+): Promise<LeasedRevision> {
+  const outcome = await store.leaseRevision({ ...leasing(identifier), ...more });
+  if (outcome.kind !== 'leased') throw new Error(`not leased: ${JSON.stringify(outcome)}`);
   return outcome.revision;
 }
 
 export const broken = { code: 'forbidden', message: 'no' } as const;
 
-/** Claims and finishes the oldest open revision. */
+/** Leases and finishes the oldest open revision. */
 export async function finish(
   store: AllStores,
   identifier: string,
   how: 'success' | 'failure' | 'dead' = 'success',
 ): Promise<void> {
-  const revision = await claim(store, identifier);
+  const revision = await lease(store, identifier);
   const finished = await store.finishRevision({
-    claim: revision,
+    lease: revision,
     outcome:
       how === 'success'
         ? { kind: 'success' }

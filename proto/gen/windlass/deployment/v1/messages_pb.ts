@@ -22,7 +22,7 @@ export const file_windlass_deployment_v1_messages: GenFile = /*@__PURE__*/
 
 /**
  * RevisionWake signals that a deployment has an open revision. Sent by the API after a commit, and
- * by workers. The worker then claims the oldest open revision in PostgreSQL.
+ * by workers. The worker then leases the oldest open revision in PostgreSQL.
  *
  * @generated from message windlass.deployment.v1.RevisionWake
  */

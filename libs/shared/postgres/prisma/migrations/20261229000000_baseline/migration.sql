@@ -65,9 +65,9 @@ CREATE TABLE revisions (
     CHECK (status IN ('OPEN', 'SUCCESS', 'FAILURE')),
   spec          jsonb          NOT NULL,
   attempts      integer        NOT NULL DEFAULT 0,
-  claims        integer        NOT NULL DEFAULT 0,
-  claimed_by    text,
-  claimed_until timestamptz,
+  leases        integer        NOT NULL DEFAULT 0,
+  leased_by     text,
+  leased_until  timestamptz,
   not_before    timestamptz,
   error_code    text,
   error_message text,
@@ -82,8 +82,8 @@ CREATE TABLE revisions (
   warnings      jsonb          NOT NULL DEFAULT '[]',
   PRIMARY KEY (identifier, revision),
   CONSTRAINT revisions_ended_check CHECK ((status = 'OPEN') = (ended_at IS NULL)),
-  CONSTRAINT revisions_attempts_check CHECK (attempts >= 0 AND claims >= attempts),
-  CONSTRAINT revisions_claim_check CHECK ((claimed_by IS NULL) = (claimed_until IS NULL)),
+  CONSTRAINT revisions_attempts_check CHECK (attempts >= 0 AND leases >= attempts),
+  CONSTRAINT revisions_lease_check CHECK ((leased_by IS NULL) = (leased_until IS NULL)),
   CONSTRAINT revisions_error_check CHECK ((error_code IS NULL) = (error_message IS NULL))
 ) WITH (fillfactor = 80);
 CREATE INDEX revisions_open_idx ON revisions (identifier, revision) WHERE status = 'OPEN';
@@ -372,7 +372,7 @@ CREATE TABLE team_list (
 );
 INSERT INTO team_list DEFAULT VALUES;
 
--- The request that claimed the host and path of an ingress last. It may no longer use them.
+-- The request that reserved the host and path of an ingress last. It may no longer use them.
 CREATE TABLE ingress_addresses (
   address    text PRIMARY KEY,
   request_id uuid NOT NULL

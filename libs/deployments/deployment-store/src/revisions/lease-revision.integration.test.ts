@@ -8,9 +8,9 @@ import {
   broken,
   change,
   changing,
-  claim,
-  claiming,
   finish,
+  lease,
+  leasing,
   nth,
   observing,
   openTestStore,
@@ -19,7 +19,7 @@ import {
   type TestStore,
 } from '../testing/test-store.ts';
 import { readStalledRevisions } from './read-queue.ts';
-import type { ClaimedRevision } from './revisions.ts';
+import type { LeasedRevision } from './revisions.ts';
 
 let db: TestStore;
 beforeAll(async () => {
@@ -30,19 +30,19 @@ afterAll(() => db.close());
 const success = { kind: 'success' } as const;
 const expire = (identifier: string) =>
   db.rows(
-    `UPDATE revisions SET claimed_until = now() - interval '1 s'
-      WHERE identifier = $1 AND claimed_until IS NOT NULL`,
+    `UPDATE revisions SET leased_until = now() - interval '1 s'
+      WHERE identifier = $1 AND leased_until IS NOT NULL`,
     [identifier],
   );
 
-describe('claimRevision', () => {
+describe('leaseRevision', () => {
   it('returns the oldest open revision, with all data for the worker', async () => {
     const traceparent = `00-${'3'.repeat(32)}-${'4'.repeat(16)}-01`;
     const created = await accept(db.store, 'oldest', { traceparent, namespace: 'shop' });
     await change(db.store, scaling('oldest', 4));
-    const outcome = await db.store.claimRevision(claiming('oldest'));
+    const outcome = await db.store.leaseRevision(leasing('oldest'));
     expect(outcome).toEqual({
-      kind: 'claimed',
+      kind: 'leased',
       revision: {
         patch: null,
         applied: null,
@@ -66,10 +66,10 @@ describe('claimRevision', () => {
   });
 
   it('is idle if no revision is open', async () => {
-    expect(await db.store.claimRevision(claiming('unknown'))).toEqual({ kind: 'idle' });
+    expect(await db.store.leaseRevision(leasing('unknown'))).toEqual({ kind: 'idle' });
     await accept(db.store, 'done');
     await finish(db.store, 'done');
-    expect(await db.store.claimRevision(claiming('done'))).toEqual({ kind: 'idle' });
+    expect(await db.store.leaseRevision(leasing('done'))).toEqual({ kind: 'idle' });
   });
 
   it('gives a revision to one of eight workers in four processes', async () => {
@@ -79,79 +79,79 @@ describe('claimRevision', () => {
       await accept(db.store, identifier);
       const outcomes = await Promise.all(
         Array.from({ length: 8 }, (_, worker) =>
-          nth(stores, worker).claimRevision(claiming(identifier, `worker-${worker}`)),
+          nth(stores, worker).leaseRevision(leasing(identifier, `worker-${worker}`)),
         ),
       );
       const kinds = outcomes.map((outcome) => outcome.kind);
-      expect(kinds.filter((kind) => kind === 'claimed')).toHaveLength(1);
+      expect(kinds.filter((kind) => kind === 'leased')).toHaveLength(1);
       expect(kinds.filter((kind) => kind === 'waiting')).toHaveLength(7);
       expect(
-        await db.rows(`SELECT claims, attempts FROM revisions WHERE identifier = $1`, [identifier]),
-      ).toEqual([{ claims: 1, attempts: 1 }]);
+        await db.rows(`SELECT leases, attempts FROM revisions WHERE identifier = $1`, [identifier]),
+      ).toEqual([{ leases: 1, attempts: 1 }]);
     }
   });
 
   it('makes a newer revision wait for the older one', async () => {
     await accept(db.store, 'order');
     await change(db.store, scaling('order', 2));
-    const first = await claim(db.store, 'order');
-    expect(await db.store.claimRevision(claiming('order'))).toMatchObject({ kind: 'waiting' });
-    expect(await db.store.finishRevision({ claim: first, outcome: success })).toEqual({
+    const first = await lease(db.store, 'order');
+    expect(await db.store.leaseRevision(leasing('order'))).toMatchObject({ kind: 'waiting' });
+    expect(await db.store.finishRevision({ lease: first, outcome: success })).toEqual({
       kind: 'finished',
       more: true,
     });
-    const second = await claim(db.store, 'order');
+    const second = await lease(db.store, 'order');
     expect(second).toMatchObject({ revision: 2, operation: 'SCALE' });
-    expect(await db.store.finishRevision({ claim: second, outcome: success })).toEqual({
+    expect(await db.store.finishRevision({ lease: second, outcome: success })).toEqual({
       kind: 'finished',
       more: false,
     });
   });
 
-  it('gives the revision to another worker when the lease has expired, and the first claim is lost', async () => {
+  it('gives the revision to another worker when the lease has expired, and the first worker loses it', async () => {
     await accept(db.store, 'lease');
-    const first = await claim(db.store, 'lease', { leaseMs: 50 });
-    const second = await eventually(() => claim(db.store, 'lease', { workerId: 'second' }));
+    const first = await lease(db.store, 'lease', { leaseMs: 50 });
+    const second = await eventually(() => lease(db.store, 'lease', { workerId: 'second' }));
     expect(second.attempt).toBe(2);
-    expect(await db.store.renewClaim(first, 1_000)).toBe(false);
+    expect(await db.store.renewLease(first, 1_000)).toBe(false);
     expect(await db.store.requeueRevision(first, broken, 0, true)).toBe(false);
-    expect(await db.store.finishRevision({ claim: first, outcome: success })).toEqual({
+    expect(await db.store.finishRevision({ lease: first, outcome: success })).toEqual({
       kind: 'lost',
     });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-lease');
     expect(request).toMatchObject({ status: 'CREATED', attempts: 2 });
-    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe(
+    expect((await db.store.finishRevision({ lease: second, outcome: success })).kind).toBe(
       'finished',
     );
-    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('lost');
+    expect((await db.store.finishRevision({ lease: second, outcome: success })).kind).toBe('lost');
   });
 
-  it('keeps a claim that is renewed', async () => {
+  it('keeps a lease that is renewed', async () => {
     await accept(db.store, 'renewed');
-    const held = await claim(db.store, 'renewed', { leaseMs: 1 });
-    expect(await db.store.renewClaim(held, 60_000)).toBe(true);
-    expect(await db.store.claimRevision(claiming('renewed'))).toEqual({ kind: 'waiting' });
+    const held = await lease(db.store, 'renewed', { leaseMs: 1 });
+    expect(await db.store.renewLease(held, 60_000)).toBe(true);
+    expect(await db.store.leaseRevision(leasing('renewed'))).toEqual({ kind: 'waiting' });
   });
 
   it('waits after a released attempt, and does not show its error in the request', async () => {
     await accept(db.store, 'rest');
-    const first = await claim(db.store, 'rest');
+    const first = await lease(db.store, 'rest');
     expect(await db.store.requeueRevision(first, broken, 60_000, true)).toBe(true);
     expect(await db.store.requeueRevision(first, broken, 60_000, true)).toBe(false);
-    expect(await db.store.renewClaim(first, 1_000)).toBe(false);
-    expect(await db.store.claimRevision(claiming('rest'))).toMatchObject({ kind: 'waiting' });
+    expect(await db.store.renewLease(first, 1_000)).toBe(false);
+    expect(await db.store.leaseRevision(leasing('rest'))).toMatchObject({ kind: 'waiting' });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-rest');
     expect(request).toMatchObject({ status: 'CREATED', error: null, attempts: 1 });
     const { items } = await db.store.listRevisions({ userId: 'alice' }, 'rest', firstPage);
     expect(items).toMatchObject([{ status: 'OPEN', error: broken }]);
     await db.rows(`UPDATE revisions SET not_before = now() WHERE identifier = 'rest'`);
-    expect((await claim(db.store, 'rest')).attempt).toBe(2);
+    expect((await lease(db.store, 'rest')).attempt).toBe(2);
   });
 
   it('does not count attempts without a response, and gives up by age', async () => {
     await accept(db.store, 'outage');
     for (let attempt = 1; attempt <= 5; attempt += 1) {
-      const held = await claim(db.store, 'outage');
+      const held = await lease(db.store, 'outage');
       await db.store.requeueRevision(held, broken, 0, false);
     }
     const { items } = await db.store.listRevisions({ userId: 'alice' }, 'outage', firstPage);
@@ -159,7 +159,7 @@ describe('claimRevision', () => {
     await db.rows(
       `UPDATE revisions SET created_at = now() - interval '2 h' WHERE identifier = 'outage'`,
     );
-    expect(await db.store.claimRevision(claiming('outage'))).toMatchObject({ kind: 'exhausted' });
+    expect(await db.store.leaseRevision(leasing('outage'))).toMatchObject({ kind: 'exhausted' });
   });
 
   it('attempts a revision at least once, however long no worker was running', async () => {
@@ -169,24 +169,24 @@ describe('claimRevision', () => {
       `UPDATE revisions SET created_at = now() - interval '3 days' WHERE identifier = 'late'`,
     );
     await finish(db.store, 'late');
-    expect(await claim(db.store, 'late')).toMatchObject({ revision: 2, attempt: 1 });
+    expect(await lease(db.store, 'late')).toMatchObject({ revision: 2, attempt: 1 });
   });
 
   it('is exhausted once all attempts are used up, for one worker at a time', async () => {
     await accept(db.store, 'exhausted');
     for (let attempt = 1; attempt <= 3; attempt += 1) {
-      const held = await claim(db.store, 'exhausted');
+      const held = await lease(db.store, 'exhausted');
       expect(held.attempt).toBe(attempt);
       await db.store.requeueRevision(held, broken, 0, true);
     }
     const outcomes = await Promise.all(
-      Array.from({ length: 4 }, () => db.store.claimRevision(claiming('exhausted'))),
+      Array.from({ length: 4 }, () => db.store.leaseRevision(leasing('exhausted'))),
     );
     const exhausted = outcomes.filter(({ kind }) => kind === 'exhausted');
     expect(exhausted).toMatchObject([{ revision: { attempt: 4 }, attempts: 3, lastError: broken }]);
     expect(outcomes.filter(({ kind }) => kind === 'waiting')).toHaveLength(3);
     await expire('exhausted');
-    const again = await db.store.claimRevision(claiming('exhausted'));
+    const again = await db.store.leaseRevision(leasing('exhausted'));
     expect(again).toMatchObject({ kind: 'exhausted', revision: { attempt: 5 }, attempts: 3 });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-exhausted');
     expect(request?.attempts).toBe(3);
@@ -194,25 +194,25 @@ describe('claimRevision', () => {
 
   it('decides each item of a mixed batch separately', async () => {
     await Promise.all(['batch-a', 'batch-b', 'batch-c'].map((each) => accept(db.store, each)));
-    await claim(db.store, 'batch-b');
+    await lease(db.store, 'batch-b');
     const outcomes = await Promise.all(
       ['batch-a', 'batch-b', 'batch-none', 'batch-c', 'batch-c'].map((each) =>
-        db.store.claimRevision(claiming(each)),
+        db.store.leaseRevision(leasing(each)),
       ),
     );
     expect(outcomes.map(({ kind }) => kind)).toEqual([
-      'claimed',
+      'leased',
       'waiting',
       'idle',
-      'claimed',
+      'leased',
       'waiting',
     ]);
   });
 });
 
-const finishClaim = (revision: ClaimedRevision, how: 'success' | 'failure' | 'dead') =>
+const finishAs = (revision: LeasedRevision, how: 'success' | 'failure' | 'dead') =>
   db.store.finishRevision({
-    claim: revision,
+    lease: revision,
     outcome:
       how === 'success'
         ? success
@@ -227,7 +227,7 @@ describe('finishRevision', () => {
   it('shows the result of the newest revision in the request', async () => {
     for (const how of ['success', 'failure', 'dead'] as const) {
       const created = await accept(db.store, `end-${how}`);
-      const finished = await finishClaim(await claim(db.store, `end-${how}`), how);
+      const finished = await finishAs(await lease(db.store, `end-${how}`), how);
       expect(finished).toEqual({ kind: 'finished', more: false });
       const request = await db.store.getRequest({ userId: 'alice' }, created.id);
       expect(request).toMatchObject({
@@ -250,7 +250,7 @@ describe('finishRevision', () => {
   it('leaves the request CREATED when an older revision finishes, and reports this', async () => {
     const created = await accept(db.store, 'older');
     await change(db.store, scaling('older', 2));
-    expect(await finishClaim(await claim(db.store, 'older'), 'dead')).toEqual({
+    expect(await finishAs(await lease(db.store, 'older'), 'dead')).toEqual({
       kind: 'finished',
       more: true,
     });
@@ -269,9 +269,9 @@ describe('finishRevision', () => {
     for (let round = 0; round < 15; round += 1) {
       const identifier = `more-${round}`;
       await accept(db.store, identifier);
-      const held = await claim(db.store, identifier);
+      const held = await lease(db.store, identifier);
       const [finished, changed] = await Promise.all([
-        db.store.finishRevision({ claim: held, outcome: success }),
+        db.store.finishRevision({ lease: held, outcome: success }),
         change(another, scaling(identifier, 2)),
       ]);
       const request = await db.store.getRequest({ userId: 'alice' }, changed.id);
@@ -281,18 +281,18 @@ describe('finishRevision', () => {
     }
   });
 
-  it('finishes many concurrently, but only those whose claim is valid', async () => {
+  it('finishes many concurrently, but only those whose lease is valid', async () => {
     const names = Array.from({ length: 20 }, (_, index) => `many-${index}`);
-    const claims = await Promise.all(
+    const leases = await Promise.all(
       names.map(async (each) => {
         await accept(db.store, each);
-        return claim(db.store, each);
+        return lease(db.store, each);
       }),
     );
     const outcomes = await Promise.all(
-      claims.map((each, index) =>
+      leases.map((each, index) =>
         db.store.finishRevision({
-          claim: index % 2 === 0 ? each : { ...each, attempt: 9 },
+          lease: index % 2 === 0 ? each : { ...each, attempt: 9 },
           outcome: success,
         }),
       ),
@@ -330,11 +330,11 @@ describe('finishRevision', () => {
 
   it('replaces characters that cannot be stored in messages of the cluster, and limits their length', async () => {
     await accept(db.store, 'message');
-    const held = await claim(db.store, 'message');
+    const held = await lease(db.store, 'message');
     const message = `nul \0 and \ud800 ${'x'.repeat(10_000)}`;
     const error = { code: 'broken', message };
     await db.store.finishRevision({
-      claim: held,
+      lease: held,
       outcome: { kind: 'failure', error, isDeadLetter: false },
     });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-message');
@@ -352,12 +352,12 @@ describe('findDue', () => {
       `UPDATE revisions SET created_at = now() - interval '${hours} h' WHERE identifier = '${identifier}'`,
     );
 
-  it('finds what can be claimed now, the longest waiting first', async () => {
+  it('finds what can be leased now, the longest waiting first', async () => {
     const names = ['due-1', 'due-2', 'due-held', 'due-resting', 'due-done'];
     for (const each of names) await accept(db.store, each);
-    await claim(db.store, 'due-held');
+    await lease(db.store, 'due-held');
     await change(db.store, scaling('due-held', 3));
-    await db.store.requeueRevision(await claim(db.store, 'due-resting'), broken, 60_000, true);
+    await db.store.requeueRevision(await lease(db.store, 'due-resting'), broken, 60_000, true);
     await finish(db.store, 'due-done');
     await age('due-2', 2);
     await age('due-1', 1);
@@ -426,9 +426,9 @@ describe('reopenRevision', () => {
       await finish(db.store, identifier);
     }
     expect(await reopen(db.store, 'default', 'back', 1)).toBe(true);
-    const revision = await claim(db.store, 'back');
+    const revision = await lease(db.store, 'back');
     expect(revision).toMatchObject({ operation: 'DELETE', revision: 3 });
-    await db.store.finishRevision({ claim: revision, outcome: success });
+    await db.store.finishRevision({ lease: revision, outcome: success });
     const released = await db.rows(
       `SELECT 1 FROM identifiers WHERE identifier = 'back' AND released_at IS NOT NULL`,
     );

@@ -1,30 +1,30 @@
-/** Renews a claim while its worker needs longer than a lease, or releases it for a retry. */
+/** Renews a lease while its worker needs more time, or gives the lease up for a retry. */
 
 import type { Warning } from '@windlass/deployment-model';
 import type { Failure, Postgres } from '@windlass/postgres';
 import { sql, toInterval, toSanitizedJson, truncateMessage } from '@windlass/postgres/sql';
-import type { ClaimedRevision } from './revisions.ts';
+import type { LeasedRevision } from './revisions.ts';
 
-/** Extends the lease. False if the claim is lost. */
-export async function renewClaim(
+/** Extends the lease. False if the lease is lost. */
+export async function renewLease(
   { prisma }: Postgres,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   leaseMs: number,
 ): Promise<boolean> {
   const count = await prisma.$executeRaw`
     UPDATE revisions
-       SET claimed_until = now() + ${toInterval(leaseMs)}
-     WHERE ${isClaimed(claim)}`;
+       SET leased_until = now() + ${toInterval(leaseMs)}
+     WHERE ${isLeased(lease)}`;
   return count > 0;
 }
 
 /**
  * Opens the revision again with this delay, after a transient error or to wait. `counts`: whether it
- * counts as an attempt. False if the claim is lost.
+ * counts as an attempt. False if the lease is lost.
  */
 export async function requeueRevision(
   { prisma }: Postgres,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   error: Failure | null,
   delayMs: number,
   counts: boolean,
@@ -34,24 +34,24 @@ export async function requeueRevision(
   );
   const count = await prisma.$executeRaw`
     UPDATE revisions
-       SET claimed_by = NULL, claimed_until = NULL, attempts = attempts - ${counts ? 0 : 1},
+       SET leased_by = NULL, leased_until = NULL, attempts = attempts - ${counts ? 0 : 1},
            not_before = now() + ${toInterval(delayMs)},
            error_code = ${failure}::jsonb ->> 'code', error_message = ${failure}::jsonb ->> 'message'
-     WHERE ${isClaimed(claim)}`;
+     WHERE ${isLeased(lease)}`;
   return count > 0;
 }
 
 /** Keeps those of earlier attempts, whose writes may have removed the cause. */
 export async function addWarnings(
   { prisma }: Postgres,
-  claim: ClaimedRevision,
+  lease: LeasedRevision,
   all: readonly Warning[],
 ) {
   await prisma.$executeRaw`
     UPDATE revisions SET warnings = warnings || (
       SELECT coalesce(jsonb_agg(w), '[]') FROM jsonb_array_elements(${toSanitizedJson(all)}::jsonb) w
        WHERE NOT warnings @> jsonb_build_array(w))
-     WHERE ${isClaimed(claim)}`;
+     WHERE ${isLeased(lease)}`;
 }
 
 /** Delays a deployment's next attempt, unless it is running or already delayed. */
@@ -65,9 +65,9 @@ export async function postpone(
      WHERE identifier = ${identifier} AND status = 'OPEN'
        AND revision = (SELECT min(revision) FROM revisions
                         WHERE identifier = ${identifier} AND status = 'OPEN')
-       AND coalesce(greatest(claimed_until, not_before) <= now(), true)`;
+       AND coalesce(greatest(leased_until, not_before) <= now(), true)`;
 }
 
-const isClaimed = ({ identifier, revision, attempt }: ClaimedRevision) => sql`
-  identifier = ${identifier} AND revision = ${revision} AND claims = ${attempt}
-  AND status = 'OPEN' AND claimed_by IS NOT NULL`;
+const isLeased = ({ identifier, revision, attempt }: LeasedRevision) => sql`
+  identifier = ${identifier} AND revision = ${revision} AND leases = ${attempt}
+  AND status = 'OPEN' AND leased_by IS NOT NULL`;

@@ -1,19 +1,19 @@
 import { Obstacle } from '@windlass/deployment-model';
-import { type ClaimedRevision, type RevisionQueue, readClaims } from '@windlass/deployment-store';
+import { type LeasedRevision, type RevisionQueue, readClaims } from '@windlass/deployment-store';
 import { deployments, isDenied, persistentVolumeClaims } from '@windlass/kube';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome } from './outcome.ts';
 import type { ReleaseCommandDeps } from './run-release.ts';
 
 export type VolumeClaimDeps = Pick<ReleaseCommandDeps, 'kube' | 'signal'> & {
   readonly revisions: Pick<RevisionQueue, 'listSpecs' | 'addWarnings'>;
-  /** Confirms that this worker still has the claim of the revision. */
-  readonly holdsClaim: () => Promise<boolean>;
+  /** Confirms that this worker still holds the lease on the revision. */
+  readonly holdsLease: () => Promise<boolean>;
 };
 
 /** Ends a deletion with `data=delete`. Waits, so that the next deployment gets new volume claims. */
 export async function deleteVolumeClaims(
-  { kube, signal, revisions, holdsClaim }: VolumeClaimDeps,
-  revision: ClaimedRevision,
+  { kube, signal, revisions, holdsLease }: VolumeClaimDeps,
+  revision: LeasedRevision,
 ): Promise<AttemptOutcome> {
   const { deletesClaims: names }: { deletesClaims?: string[] } = revision.patch ?? {};
   if (!names?.length) return nothingToDo;
@@ -26,7 +26,7 @@ export async function deleteVolumeClaims(
     const claims = await readClaims({ ...revisions, kube }, { ...revision, names }, scope, items);
     for (const { name, uid, usedBy } of claims) {
       if (usedBy[0]) await warn(`The volume claim ${name} was not deleted: ${usedBy[0]} uses it.`);
-      if (usedBy[0] || !(await holdsClaim())) continue;
+      if (usedBy[0] || !(await holdsLease())) continue;
       const options = { signal, preconditions: { uid } };
       if (await kube.delete(persistentVolumeClaims, { ...scope, name }, options)) left.push(name);
     }

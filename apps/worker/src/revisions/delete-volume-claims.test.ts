@@ -1,7 +1,7 @@
-import type { ClaimedRevision } from '@windlass/deployment-store';
+import type { LeasedRevision } from '@windlass/deployment-store';
 import { KubeError } from '@windlass/kube';
 import { expect, it, vi } from 'vitest';
-import { deleteVolumeClaims, type VolumeClaimDeps } from './delete-claims.ts';
+import { deleteVolumeClaims, type VolumeClaimDeps } from './delete-volume-claims.ts';
 
 const spec = { volumes: [{ name: 'a', persistentVolumeClaim: { claimName: 'data' } }] };
 const managed = { 'app.kubernetes.io/managed-by': 'windlass' };
@@ -52,11 +52,11 @@ it.each<[string, boolean, Record<string, unknown>]>([
   const addWarnings =
     vi.fn<(claim: unknown, warnings: readonly { message: string }[]) => Promise<void>>();
   const revisions = { addWarnings, listSpecs: async () => world['specs'] ?? [] };
-  const deps = { kube, revisions, holdsClaim: async () => !world['isLost'] };
+  const deps = { kube, revisions, holdsLease: async () => !world['isLost'] };
   const revision = { identifier: 'web', patch: { deletesClaims: ['data', 'foreign'] } };
   const { kind } = await deleteVolumeClaims(
     deps as unknown as VolumeClaimDeps,
-    revision as ClaimedRevision,
+    revision as LeasedRevision,
   );
   expect([kind, deleted]).toEqual(deletes ? ['transient', ['data']] : ['done', []]);
   expect(addWarnings).toHaveBeenCalledTimes(deletes || world['isLost'] ? 0 : 1);

@@ -15,59 +15,59 @@ import {
 } from '@windlass/postgres/sql';
 import { isAdoptedLater } from '../requests/adopted.ts';
 import { toFailure } from '../requests/records.ts';
-import type { ClaimedRevision, ClaimInput, ClaimOutcome } from './revisions.ts';
+import type { LeasedRevision, LeaseInput, LeaseOutcome } from './revisions.ts';
 
-/** `raced`: another transaction changed the revision between reading and claiming it. */
-type Claim = ClaimOutcome | { readonly kind: 'raced' };
+/** `raced`: another transaction changed the revision between reading and leasing it. */
+type Lease = LeaseOutcome | { readonly kind: 'raced' };
 
 /** Another worker made progress each time. After this many lost races, the rest is left to it. */
 const roundsMax = 3;
 
-export function createClaimRevision(postgres: Postgres) {
-  const batcher = createStatementBatcher<ClaimInput, Claim>({
-    name: 'claim',
+export function createLeaseRevision(postgres: Postgres) {
+  const batcher = createStatementBatcher<LeaseInput, Lease>({
+    name: 'lease',
     metrics: postgres.metrics,
     isBackground: true,
-    run: (items) => claimItems(postgres, items),
+    run: (items) => leaseItems(postgres, items),
   });
-  return async (input: ClaimInput): Promise<ClaimOutcome> => {
+  return async (input: LeaseInput): Promise<LeaseOutcome> => {
     for (let round = 1; round <= roundsMax; round += 1) {
-      const claim = await batcher.add(input);
-      if (claim.kind !== 'raced') return claim;
+      const lease = await batcher.add(input);
+      if (lease.kind !== 'raced') return lease;
     }
     return { kind: 'waiting' };
   };
 }
 
-async function claimItems(
+async function leaseItems(
   { hotPath }: Postgres,
-  items: readonly ClaimInput[],
-): Promise<readonly Claim[]> {
+  items: readonly LeaseInput[],
+): Promise<readonly Lease[]> {
   const firstIndex = new Map<string, number>();
   for (const [index, { identifier }] of items.entries()) {
     if (!firstIndex.has(identifier)) firstIndex.set(identifier, index);
   }
   const firsts = items.filter(({ identifier }, index) => firstIndex.get(identifier) === index);
-  const rows = await hotPath.$queryRaw<ClaimRow[]>(claimOldest(firsts));
+  const rows = await hotPath.$queryRaw<LeaseRow[]>(leaseOldest(firsts));
   const byIdentifier = new Map(rows.map((row) => [row.identifier, row]));
   return items.map(({ identifier }, index) => {
     if (firstIndex.get(identifier) !== index) return { kind: 'raced' };
-    return toClaim(required(byIdentifier.get(identifier), identifier));
+    return toLease(required(byIdentifier.get(identifier), identifier));
   });
 }
 
-function toClaim(row: ClaimRow): Claim {
+function toLease(row: LeaseRow): Lease {
   switch (row.kind) {
     case 'idle':
     case 'raced':
     case 'waiting':
       return { kind: row.kind };
-    case 'claimed':
-      return { kind: 'claimed', revision: toClaimedRevision(row) };
+    case 'leased':
+      return { kind: 'leased', revision: toLeasedRevision(row) };
     case 'exhausted':
       return {
         kind: 'exhausted',
-        revision: toClaimedRevision(row),
+        revision: toLeasedRevision(row),
         attempts: required(row.attempts, 'attempts'),
         lastError: toFailure(row.errorCode, row.errorMessage),
       };
@@ -76,7 +76,7 @@ function toClaim(row: ClaimRow): Claim {
   }
 }
 
-function toClaimedRevision(row: ClaimRow): ClaimedRevision {
+function toLeasedRevision(row: LeaseRow): LeasedRevision {
   return {
     identifier: row.identifier,
     namespace: required(row.namespace, 'namespace'),
@@ -95,19 +95,19 @@ function toClaimedRevision(row: ClaimRow): ClaimedRevision {
     uid: row.uid,
     adopted: row.adopted,
     installation: row.installation,
-    attempt: required(row.claims, 'claims'),
+    attempt: required(row.leases, 'leases'),
     createdAt: required(row.createdAt, 'time'),
     traceparent: row.traceparent,
   };
 }
 
-type ClaimRow = Pick<ClaimedRevision, 'identifier' | 'patch' | 'uid' | 'adopted' | 'installation'> &
+type LeaseRow = Pick<LeasedRevision, 'identifier' | 'patch' | 'uid' | 'adopted' | 'installation'> &
   OuterJoined<
     Pick<
       Model.Revision,
       | 'revision'
       | 'requestId'
-      | 'claims'
+      | 'leases'
       | 'acceptedRisk'
       | 'attempts'
       | 'errorCode'
@@ -116,52 +116,52 @@ type ClaimRow = Pick<ClaimedRevision, 'identifier' | 'patch' | 'uid' | 'adopted'
       | 'traceparent'
     > &
       Pick<Model.DeploymentRequest, 'namespace' | 'userId'> &
-      Pick<ClaimedRevision, 'operation' | 'spec'>
+      Pick<LeasedRevision, 'operation' | 'spec'>
   > & {
-    readonly kind: Claim['kind'];
-    readonly usedFields: ClaimedRevision['usedFields'];
+    readonly kind: Lease['kind'];
+    readonly usedFields: LeasedRevision['usedFields'];
     readonly appliedRevision: bigint | null;
     readonly appliedSpec: DeploymentSpec | null;
   };
 
 /**
- * `claims` counts all claims, and is the fencing token of the newest one. `attempts` counts only
- * attempts, up to `attemptsMax`. A revision that was never claimed has only waited for a worker, so
- * it never expires. A claim only succeeds if `claims` and the status are unchanged, so the data
+ * `leases` counts all leases, and is the fencing token of the newest one. `attempts` counts only
+ * attempts, up to `attemptsMax`. A revision that was never leased has only waited for a worker, so
+ * it never expires. A lease only succeeds if `leases` and the status are unchanged, so the data
  * that was read before is still valid.
  */
-const claimOldest = (rows: readonly ClaimInput[]) => sql`
+const leaseOldest = (rows: readonly LeaseInput[]) => sql`
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset(${JSON.stringify(rows)}::jsonb) AS i(
     identifier text, "workerId" text, "leaseMs" double precision, "attemptsMax" integer,
     "givenUpAfterMs" double precision)
   ${limitItems(rows.length)}
 ), oldest AS MATERIALIZED (
-  SELECT i.*, o.revision, o.claims,
+  SELECT i.*, o.revision, o.leases,
          o.attempts >= i."attemptsMax"
-           OR (o.claims > 0 AND
+           OR (o.leases > 0 AND
                o.created_at < now() - i."givenUpAfterMs" * interval '1 millisecond') AS exhausted,
-         coalesce(greatest(o.claimed_until, o.not_before) > now(), false) AS waiting
+         coalesce(greatest(o.leased_until, o.not_before) > now(), false) AS waiting
     FROM input i
     LEFT JOIN LATERAL (
-      SELECT r.revision, r.claims, r.attempts, r.claimed_until, r.not_before, r.created_at
+      SELECT r.revision, r.leases, r.attempts, r.leased_until, r.not_before, r.created_at
         FROM revisions r
        WHERE r.identifier = i.identifier AND r.status = 'OPEN'
        ORDER BY r.revision
        LIMIT 1
     ) o ON true
-), claimed AS (
+), leased AS (
   UPDATE revisions r
-     SET claims = r.claims + 1,
+     SET leases = r.leases + 1,
          attempts = r.attempts + CASE WHEN o.exhausted THEN 0 ELSE 1 END,
-         claimed_by = o."workerId",
-         claimed_until = now() + o."leaseMs" * interval '1 millisecond',
+         leased_by = o."workerId",
+         leased_until = now() + o."leaseMs" * interval '1 millisecond',
          not_before = NULL
     FROM oldest o
    WHERE r.identifier = o.identifier AND r.revision = o.revision
      -- Without coalesce, the planner reads all open revisions: in its statistics, there are none.
-     AND coalesce(r.status) = 'OPEN' AND r.claims = o.claims AND NOT o.waiting
-     AND coalesce(r.claimed_until <= now(), true) AND coalesce(r.not_before <= now(), true)
+     AND coalesce(r.status) = 'OPEN' AND r.leases = o.leases AND NOT o.waiting
+     AND coalesce(r.leased_until <= now(), true) AND coalesce(r.not_before <= now(), true)
   RETURNING r.*
 )
 SELECT o.identifier,
@@ -169,9 +169,9 @@ SELECT o.identifier,
             WHEN o.waiting THEN 'waiting'
             WHEN c.revision IS NULL THEN 'raced'
             WHEN o.exhausted THEN 'exhausted'
-            ELSE 'claimed' END AS kind,
+            ELSE 'leased' END AS kind,
        c.revision, c.request_id AS "requestId", c.accepted_risk AS "acceptedRisk",
-       q.namespace, q.user_id AS "userId", c.operation, c.spec, c.patch, c.claims,
+       q.namespace, q.user_id AS "userId", c.operation, c.spec, c.patch, c.leases,
        a.revision AS "appliedRevision", a.spec AS "appliedSpec", d.uid,
        (SELECT x.adopted FROM identifiers x WHERE x.identifier = c.identifier) AS adopted,
        ARRAY(SELECT DISTINCT field FROM revisions r, unnest(ARRAY['release', 'files']) field
@@ -181,7 +181,7 @@ SELECT o.identifier,
        c.attempts, c.error_code AS "errorCode", c.error_message AS "errorMessage",
        c.created_at AS "createdAt", c.traceparent
   FROM oldest o
-  LEFT JOIN claimed c ON c.identifier = o.identifier
+  LEFT JOIN leased c ON c.identifier = o.identifier
   LEFT JOIN deployment_requests q ON q.id = c.request_id
   LEFT JOIN LATERAL (
     SELECT r.revision, r.spec
