@@ -20,8 +20,8 @@ describe('watchCrashes', () => {
     appendFileSync(join(folder, 'api.log'), quiet + crash);
     writeFileSync(join(folder, 'worker-2.log'), crash);
     const found = watch.check();
-    appendFileSync(join(folder, 'worker.log'), '{"level":"warn","msg":"lease_lost"}\n');
-    expect(watch.leasesLost()).toBe(1);
+    appendFileSync(join(folder, 'worker.log'), '{"level":"warn","msg":"revision_lease_lost"}\n');
+    expect(watch.revisionLeasesLost()).toBe(1);
     expect(found.map(({ rule, subject }) => `${rule} ${subject}`)).toEqual([
       'crashed api',
       'crashed worker-2',

@@ -11,7 +11,7 @@ export type CrashWatch = {
   /** The crashes since the watch began. */
   readonly check: () => readonly Violation[];
   /** How often a worker tried to finish or return a revision that another worker had taken. */
-  readonly leasesLost: () => number;
+  readonly revisionLeasesLost: () => number;
 };
 
 /** The supervisor truncates a log at 32 MiB. */
@@ -24,8 +24,11 @@ export function watchCrashes(logFolder: string, apps: readonly string[]): CrashW
   const added = (path: string) => readFrom(path, starts.get(path) ?? 0).text;
   return {
     check: () => files.flatMap(({ app, path }) => crashesIn(app, added(path))),
-    leasesLost: () =>
-      files.reduce((sum, { path }) => sum + added(path).split('"msg":"lease_lost"').length - 1, 0),
+    revisionLeasesLost: () =>
+      files.reduce(
+        (sum, { path }) => sum + added(path).split('"msg":"revision_lease_lost"').length - 1,
+        0,
+      ),
   };
 }
 

@@ -181,7 +181,10 @@ async function runOnStack(
     for (const line of violationLines(violations, folder.logs)) print(line);
     const rows = [
       ...(await workload.summary()),
-      { name: 'leases lost to another worker', value: String(crashes.leasesLost()) },
+      {
+        name: 'revision leases lost to another worker',
+        value: String(crashes.revisionLeasesLost()),
+      },
     ];
     for (const line of summaryLines(result, rows)) print(line);
     print(`To reproduce this run: ${formatCommand(options)}`);

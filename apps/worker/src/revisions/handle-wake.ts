@@ -186,7 +186,7 @@ async function finishRevision(
 
 /** This worker was paused for longer than its lease, and another one has leased the revision. */
 function logLostLease({ log }: HandleWakeDeps, { identifier, revision }: LeasedRevision): void {
-  log.warn('lease_lost', { identifier, revision });
+  log.warn('revision_lease_lost', { identifier, revision });
 }
 
 /** Renews the lease during the attempt. Finishing the revision shows whether the lease was lost. */
@@ -197,7 +197,7 @@ async function withLeaseRenewal<Value>(
 ): Promise<Value> {
   const timer = setInterval(() => {
     deps.revisions.renewLease(lease, deps.leaseMs).catch((error: unknown) => {
-      deps.log.warn('lease_renewal_failed', { identifier: lease.identifier, error });
+      deps.log.warn('revision_lease_renewal_failed', { identifier: lease.identifier, error });
     });
   }, deps.leaseMs / renewalsPerLease);
   try {
