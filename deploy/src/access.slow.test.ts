@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { IngressPath } from '@windlass/kube-types';
+import type { IngressPath } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { appCharts, parseManifests, render, repositoryDir, tryRender } from './testing/charts.ts';
 import { getContainer, getEnvironment, type Manifest, only } from './testing/manifest.ts';

@@ -1,5 +1,6 @@
 import { defaultSpec } from '@windlass/database-model';
-import { KubeError, type KubeObject } from '@windlass/kube';
+import { KubeError } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import { createClusterReader } from './read-cluster.ts';
 

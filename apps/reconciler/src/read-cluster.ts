@@ -1,5 +1,5 @@
 /** Reads the state of all databases from the cluster. */
-import { labelNames, managerName } from '@windlass/base';
+
 import {
   type Driver,
   drivers,
@@ -12,13 +12,8 @@ import {
   toResourceKey,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
-import {
-  findObject,
-  type KubeClient,
-  KubeError,
-  type KubeList,
-  type KubeObject,
-} from '@windlass/kube';
+import { findObject, type KubeClient, KubeError, type KubeList } from '@windlass/kube';
+import { type KubeObject, labelNames, managerName } from '@windlass/kube-model';
 
 export type ObservedResource = {
   readonly reading: Reading;

@@ -6,15 +6,9 @@
  */
 
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
-import {
-  formatDuration,
-  labelNames,
-  managerName,
-  newUuid,
-  pause,
-  systemRandom,
-} from '@windlass/base';
+import { formatDuration, newUuid, pause, systemRandom } from '@windlass/base';
 import { deployments, listAndWatch, type ObjectChange } from '@windlass/kube';
+import { labelNames, managerName } from '@windlass/kube-model';
 import { superviseLoop } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, respondToPings, subjects } from '@windlass/nats';
 import { DeploymentWakeSchema, RelistWakeSchema } from '@windlass/proto/deployment/v1';

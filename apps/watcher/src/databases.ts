@@ -4,7 +4,7 @@
  * after their installation.
  */
 
-import { labelNames, managerName, pause, systemRandom } from '@windlass/base';
+import { pause, systemRandom } from '@windlass/base';
 import {
   drivers,
   type ObjectKind,
@@ -12,6 +12,7 @@ import {
   toResourceKey,
 } from '@windlass/database-model';
 import { isDenied, listAndWatch } from '@windlass/kube';
+import { labelNames, managerName } from '@windlass/kube-model';
 import { superviseLoop } from '@windlass/lifecycle';
 import { createWorkQueues } from '@windlass/nats';
 import { createAnnouncer } from './announcer.ts';

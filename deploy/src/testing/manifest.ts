@@ -13,7 +13,7 @@ import type {
   RoleBinding,
   StatefulSet,
   WithFields,
-} from '@windlass/kube-types';
+} from '@windlass/kube-model';
 
 /** An object of any kind. */
 export type Manifest = Required<KubeObject> &

@@ -4,11 +4,10 @@ import {
   findObject,
   type JsonPatchOperation,
   type KubeClient,
-  type KubeObject,
-  type Pod,
   pods,
   type Resource,
 } from '@windlass/kube';
+import type { KubeObject, Pod } from '@windlass/kube-model';
 import { type Cluster, clusters, fieldManager, isBucketUnreachable, timestamp } from './cluster.ts';
 import { asContainers } from './pod-status.ts';
 

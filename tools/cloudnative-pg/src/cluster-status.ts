@@ -1,5 +1,6 @@
 /** Calculates what instance managers write into a cluster's status. No I/O. */
-import type { JsonPatchOperation, ObjectCondition } from '@windlass/kube';
+import type { JsonPatchOperation } from '@windlass/kube';
+import type { ObjectCondition } from '@windlass/kube-model';
 import {
   type Cluster,
   getParameters,

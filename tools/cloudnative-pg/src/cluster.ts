@@ -1,5 +1,6 @@
 /** The operator's `Cluster` resource, with the fields that the stand-in reads. */
-import type { KubeObject, ObjectCondition, Resource } from '@windlass/kube';
+import type { Resource } from '@windlass/kube';
+import type { KubeObject, ObjectCondition } from '@windlass/kube-model';
 
 export type Parameters = Readonly<Record<string, string>>;
 

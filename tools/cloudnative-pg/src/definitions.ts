@@ -2,7 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pause } from '@windlass/base';
-import type { CustomResourceDefinition, KubeClient, KubeInput, Resource } from '@windlass/kube';
+import type { KubeClient, KubeInput, Resource } from '@windlass/kube';
+import type { CustomResourceDefinition } from '@windlass/kube-model';
 import { parse, parseAllDocuments } from 'yaml';
 import { fieldManager } from './cluster.ts';
 

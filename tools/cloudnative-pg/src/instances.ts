@@ -7,11 +7,11 @@ import {
   findObject,
   type KubeClient,
   listAndWatch,
-  type Pod,
   pods,
   type Resource,
   secrets,
 } from '@windlass/kube';
+import type { Pod } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import { createWorkQueue } from '@windlass/tool-kubedb-stand-in';
 import {

@@ -1,5 +1,6 @@
 /** The status of a running pod, as a kubelet would write it. No I/O. */
-import type { Container, JsonPatchOperation, Pod } from '@windlass/kube';
+import type { JsonPatchOperation } from '@windlass/kube';
+import type { Container, Pod } from '@windlass/kube-model';
 
 /** @param now RFC 3339, in whole seconds */
 export function runningPod(pod: Pod, address: string, now: string): JsonPatchOperation[] {

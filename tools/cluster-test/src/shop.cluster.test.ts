@@ -1,7 +1,7 @@
 /** Takes examples/shop through its guide, with CloudNativePG. The tests build on each other. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Pod } from '@windlass/kube';
+import type { Pod } from '@windlass/kube-model';
 import { eventually, temporaryFolder } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { apply, kubectl } from './cluster.ts';

@@ -2,9 +2,10 @@
  * A stand-in for KubeStash. It makes backups on demand and on a schedule, and restores them into
  * new databases. If a database has a real server, its backup is a copy of the server's files.
  */
-import { nextRun, pause } from '@windlass/base';
+import { pause } from '@windlass/base';
 import { kubeStashKinds } from '@windlass/database-model';
-import { findObject, type KubeObject, listAndWatch, type Resource } from '@windlass/kube';
+import { findObject, listAndWatch, type Resource } from '@windlass/kube';
+import { type KubeObject, nextRun } from '@windlass/kube-model';
 import { fieldManager } from './definitions.ts';
 import { kubeDbDrivers } from './drivers.ts';
 import type { StandInOptions } from './options.ts';

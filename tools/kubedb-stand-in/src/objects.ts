@@ -1,6 +1,7 @@
 /** The objects that KubeDB creates for a database. Pure. */
 import type { ObjectKind } from '@windlass/database-model';
-import type { KubeInput, KubeObject } from '@windlass/kube';
+import type { KubeInput } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 
 /** The text of each configuration file. */
 export type ConfigFiles = Readonly<Record<string, string>>;

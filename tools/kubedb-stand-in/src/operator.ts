@@ -18,7 +18,6 @@ import {
   type KubeClient,
   KubeError,
   type KubeList,
-  type KubeObject,
   listAndWatch,
   type ObjectChange,
   persistentVolumeClaims,
@@ -27,6 +26,7 @@ import {
   services,
   statefulSets,
 } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { startBackups } from './backups.ts';
 import { ensure, fieldManager } from './definitions.ts';
 import { type KubeDbDriver, kubeDbDrivers } from './drivers.ts';

@@ -1,5 +1,6 @@
 /** Chooses the next OpsRequest, and calculates how it changes the resource. Pure. */
-import type { JsonPatchOperation, KubeObject } from '@windlass/kube';
+import type { JsonPatchOperation } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import type { KubeDbDriver } from './drivers.ts';
 import type { ConfigFiles, DatabaseObject } from './objects.ts';
 

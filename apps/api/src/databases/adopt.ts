@@ -1,6 +1,6 @@
 /** Adopts a resource that already runs: its current state becomes the spec of a new database. */
 
-import { isManaged, labelNames, shortName } from '@windlass/base';
+import { shortName } from '@windlass/base';
 import {
   type ClusterObject,
   checkChange,
@@ -14,6 +14,7 @@ import { createByPut, findCreationRetry, type NewDatabase } from '@windlass/data
 import { findManagingTool, toolTitles } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import { toUserLabel } from '@windlass/kube';
+import { isManaged, labelNames } from '@windlass/kube-model';
 import { requireRole } from '../common/auth/roles.ts';
 import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';

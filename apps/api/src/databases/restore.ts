@@ -20,7 +20,8 @@ import {
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { type KubeClient, type KubeObject, logBytesMax } from '@windlass/kube';
+import { type KubeClient, logBytesMax } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
 import { listPods } from '../common/cluster/pods.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';

@@ -1,7 +1,8 @@
 /** With `from`, the user claims that a tool no longer manages a Deployment. This verifies it. */
-import { isManaged, labelNames } from '@windlass/base';
+
 import { findManagingTool, Tool, toolTitles } from '@windlass/deployment-model';
-import { type Deployment, type KubeClient, KubeError, secrets } from '@windlass/kube';
+import { type KubeClient, KubeError, secrets } from '@windlass/kube';
+import { type Deployment, isManaged, labelNames } from '@windlass/kube-model';
 import { clusterDeadlineMs } from '../common/cluster/connection.ts';
 
 /** Anyone can set the annotation, and its value goes into a label selector and a header. */

@@ -1,4 +1,5 @@
-import { type KubeClient, KubeError, type KubeObject, secrets } from '@windlass/kube';
+import { type KubeClient, KubeError, secrets } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import { createSlots } from '../common/http/slots.ts';
 import { dryRun, limitedDryRun } from './cluster-dry-run.ts';

@@ -37,10 +37,10 @@ import {
   isDenied,
   type KubeClient,
   KubeError,
-  type KubeObject,
   secrets,
   toUserLabel,
 } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
 import type { Slots } from '../common/http/slots.ts';
 import type { DryRun } from './schemas/dry-run.ts';

@@ -1,9 +1,10 @@
 /** Dry runs, pods, events and logs, against a real API server with KWOK nodes. */
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { required, userLabelValue } from '@windlass/base';
+import { required } from '@windlass/base';
 import { toDeployment } from '@windlass/deployment-model';
 import { deployments, events, pods } from '@windlass/kube';
+import { userLabelValue } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';

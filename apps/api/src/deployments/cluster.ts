@@ -6,15 +6,8 @@ import {
   readOwnership,
 } from '@windlass/deployment-model';
 import { type DeploymentRecord, listReplicaSets } from '@windlass/deployment-store';
-import {
-  type Deployment,
-  deployments,
-  formatSelector,
-  type KubeClient,
-  type KubeObject,
-  type Pod,
-  type ReplicaSet,
-} from '@windlass/kube';
+import { deployments, formatSelector, type KubeClient } from '@windlass/kube';
+import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-model';
 import {
   clusterDeadlineMs,
   fromCluster,

@@ -1,6 +1,6 @@
-import { managerName } from '@windlass/base';
 import type { DeploymentRecord } from '@windlass/deployment-store';
 import { type KubeClient, KubeError, type Resource } from '@windlass/kube';
+import { managerName } from '@windlass/kube-model';
 import { testAuthority } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { readIngressStatus } from './ingress-status.ts';

@@ -3,14 +3,8 @@ import { isIPv6 } from 'node:net';
 import { shortName } from '@windlass/base';
 import { checkCertificate, createdFor, issuerAnnotation } from '@windlass/deployment-model';
 import { type DeploymentRecord, toReferenced } from '@windlass/deployment-store';
-import {
-  findObject,
-  type Ingress,
-  ingresses,
-  type KubeClient,
-  KubeError,
-  secrets,
-} from '@windlass/kube';
+import { findObject, ingresses, type KubeClient, KubeError, secrets } from '@windlass/kube';
+import type { Ingress } from '@windlass/kube-model';
 import { type Static, Type } from 'typebox';
 import { nullableText, nullableTimestamp, oneOf } from '../common/http/schemas/primitives.ts';
 

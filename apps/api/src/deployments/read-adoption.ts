@@ -1,5 +1,5 @@
 /** Reads a running Deployment, and checks whether the caller can adopt it. */
-import { fail, isManaged, ok, type Result, required, shortName } from '@windlass/base';
+import { fail, ok, type Result, required, shortName } from '@windlass/base';
 import {
   type Adopted,
   type AdoptionRejection,
@@ -16,6 +16,7 @@ import {
 import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
+import { isManaged } from '@windlass/kube-model';
 import { buildNamespaceContext, createAdoptionAdmission } from '../common/auth/namespaces.ts';
 import { requireRole } from '../common/auth/roles.ts';
 import {

@@ -2,7 +2,7 @@
  * SQL preselects the candidates for the overview, and the models decide. For a matrix of states,
  * these tests compare the overview with the diagnoses of all rows.
  */
-import { namespaceDeletedReason, newUuid } from '@windlass/base';
+import { newUuid } from '@windlass/base';
 import { DatabaseHealth, defaultSpec, Operator } from '@windlass/database-model';
 import { diagnoseDatabase } from '@windlass/database-model/diagnosis';
 import { createDatabaseStore } from '@windlass/database-store';
@@ -10,6 +10,7 @@ import { Health, scheduleStates } from '@windlass/deployment-model';
 import { diagnoseDeployment, selectUnhealthy } from '@windlass/deployment-model/diagnosis';
 import { createDeploymentStores } from '@windlass/deployment-store';
 import { problemThresholds } from '@windlass/diagnosis';
+import { namespaceDeletedReason } from '@windlass/kube-model';
 import { openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createDatabaseReports } from '../databases/report.ts';

@@ -1,7 +1,7 @@
 /** What a patch changes in a Secret, and which marks Windlass keeps on it. Pure. */
-import { isObject, secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/base';
+import { isObject } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { Secret } from '@windlass/kube';
+import { type Secret, secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 
 /** Windlass only lists, changes and deletes Secrets that have this label with the value `true`. */
 export const secretLabel = 'windlass.dev/secret';

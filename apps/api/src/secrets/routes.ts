@@ -1,5 +1,5 @@
 /** The endpoints for secrets, and their schemas. Read next: secrets.ts. */
-import { secretKeyForm, secretKeyPattern } from '@windlass/base';
+import { secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 import { type Static, Type } from 'typebox';
 import { clusterRateLimit } from '../common/cluster/connection.ts';
 import type { ApiServer } from '../common/http/api-server.ts';

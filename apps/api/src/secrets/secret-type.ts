@@ -5,7 +5,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isObject } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { Secret } from '@windlass/kube';
+import type { Secret } from '@windlass/kube-model';
 import { toBase64, type Values } from './plan-secret.ts';
 
 const pullKey = '.dockerconfigjson';

@@ -11,9 +11,9 @@ import {
   fieldManager,
   type KubeClient,
   KubeError,
-  type Secret,
   secrets,
 } from '@windlass/kube';
+import type { Secret } from '@windlass/kube-model';
 import type { Page, PageInput } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import {

@@ -1,15 +1,8 @@
 /** The commands for secrets. No message contains a value, or text that might be one. */
 import { basename } from 'node:path';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import {
-  formatIdentifier,
-  formatNames,
-  parseEnvFile,
-  secretBytesMax,
-  secretKeyForm,
-  secretKeyPattern,
-  shortName,
-} from '@windlass/base';
+import { formatIdentifier, formatNames, parseEnvFile, shortName } from '@windlass/base';
+import { secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { secrets } from '../text/columns.ts';

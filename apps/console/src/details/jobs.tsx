@@ -2,7 +2,8 @@
 import './jobs.css';
 import { Group, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { describeSchedule, formatAge } from '@windlass/base';
+import { formatAge } from '@windlass/base';
+import { describeSchedule } from '@windlass/kube-model';
 import { ACTIONS, type Column, DataTable } from '../components/data-table.tsx';
 import { Loaded, Section } from '../components/page.tsx';
 import { StateBadge, Tiles } from '../components/state.tsx';

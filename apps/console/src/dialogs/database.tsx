@@ -1,8 +1,9 @@
 import { Group, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf } from '@windlass/api-client';
-import { describeSchedule, nextRun, shortName } from '@windlass/base';
+import { shortName } from '@windlass/base';
 import { isSameValue, type SizeField } from '@windlass/database-model';
+import { describeSchedule, nextRun } from '@windlass/kube-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
 import { Ago } from '../components/text.tsx';

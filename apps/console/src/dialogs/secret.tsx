@@ -4,7 +4,8 @@
  */
 import { TextInput } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatNames, secretKeyForm, secretKeyPattern, shortName } from '@windlass/base';
+import { formatNames, shortName } from '@windlass/base';
+import { secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 import { useRef, useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Facts, Failure, Loaded, Note } from '../components/page.tsx';

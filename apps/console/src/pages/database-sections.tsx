@@ -1,6 +1,7 @@
 import { Group, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { describeSchedule, formatAge, formatCount, shortName } from '@windlass/base';
+import { formatAge, formatCount, shortName } from '@windlass/base';
+import { describeSchedule } from '@windlass/kube-model';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Facts, Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';

@@ -1,12 +1,5 @@
 /** The operations `adopt` and `unadopt`, and what other operations may do if a resource already runs. */
-import {
-  isManaged,
-  labelNames,
-  managerName,
-  required,
-  shortName,
-  toNameArguments,
-} from '@windlass/base';
+import { required, shortName, toNameArguments } from '@windlass/base';
 import {
   type DatabaseIdentity,
   isCreation,
@@ -18,6 +11,7 @@ import {
 import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import type { DatabaseStore } from '@windlass/database-store';
 import { fieldManager } from '@windlass/kube';
+import { isManaged, labelNames, managerName } from '@windlass/kube-model';
 import type { Cluster, OperationContext } from './observe.ts';
 
 /** Returns the reason for the user; null if the write may happen. */

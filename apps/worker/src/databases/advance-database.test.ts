@@ -4,7 +4,7 @@ import {
   type OperationType,
   type SpecChange,
 } from '@windlass/database-model';
-import { type KubeObject } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 
 import {

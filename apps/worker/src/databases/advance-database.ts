@@ -14,7 +14,7 @@
  * adoption.ts, apply.ts, restore.ts, marks.ts, record.ts and the store's lease-database.ts.
  */
 
-import { formatNames, namespaceDeletedReason, shortName } from '@windlass/base';
+import { formatNames, shortName } from '@windlass/base';
 import {
   type Driver,
   nextStep,
@@ -24,7 +24,8 @@ import {
 } from '@windlass/database-model';
 import type { DatabaseLease, DatabaseStore, DatabaseUpdate } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
-import { classifyKubeError, KubeError, type KubeObject } from '@windlass/kube';
+import { classifyKubeError, KubeError } from '@windlass/kube';
+import { type KubeObject, namespaceDeletedReason } from '@windlass/kube-model';
 import { currentTraceparent, type Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { OwnerDeps } from './adoption.ts';

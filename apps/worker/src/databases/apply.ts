@@ -24,12 +24,12 @@ import {
   fieldManager,
   jobs,
   KubeError,
-  type KubeObject,
   persistentVolumeClaims,
   type Resource,
   secrets,
   toUserLabel,
 } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { type OwnerDeps, writeHandover } from './adoption.ts';
 import { describeData, describeKeptBackups, listIfServed } from './backups.ts';
 import { checkWrite } from './check-write.ts';

@@ -6,7 +6,8 @@ import {
   type ObjectKind,
   OperationType,
 } from '@windlass/database-model';
-import { findObject, isDenied, KubeError, type KubeObject } from '@windlass/kube';
+import { findObject, isDenied, KubeError } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import type { Cluster, OperationContext } from './observe.ts';
 
 /**

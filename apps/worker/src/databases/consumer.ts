@@ -5,11 +5,12 @@
  *
  * Read next: advance-database.ts.
  */
-import { labelNames, managerName, systemClock } from '@windlass/base';
+import { systemClock } from '@windlass/base';
 import { drivers, parseResourceKey, toResourceKey } from '@windlass/database-model';
 import type { DatabaseStore, KnownResource } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
+import { labelNames, managerName } from '@windlass/kube-model';
 import type { Consumption, WorkQueue } from '@windlass/nats';
 import type { Log } from '@windlass/telemetry';
 import { createBulkhead, slowAfterMs } from '../bulkhead.ts';

@@ -6,7 +6,8 @@ import type {
   DatabaseUpdate,
   KnownResource,
 } from '@windlass/database-store';
-import { KubeError, type Pod, pods } from '@windlass/kube';
+import { KubeError, pods } from '@windlass/kube';
+import type { Pod } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import type { Cluster } from './observe.ts';
 

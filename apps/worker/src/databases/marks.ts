@@ -10,7 +10,8 @@ import {
   toMarkAnnotations,
 } from '@windlass/database-model';
 import type { DatabaseLease, DatabaseStore, DatabaseUpdate } from '@windlass/database-store';
-import { fieldManager, KubeError, type KubeObject } from '@windlass/kube';
+import { fieldManager, KubeError } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import { type Cluster, findRequest, type OperationContext } from './observe.ts';
 import { updateWithoutOperation } from './record.ts';

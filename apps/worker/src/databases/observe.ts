@@ -3,7 +3,6 @@
  * objects and volumes. Summarizes them in an `Observation`, the input of `nextStep`.
  */
 
-import { isManaged } from '@windlass/base';
 import {
   type BackupObjectReading,
   type ChangeInput,
@@ -31,12 +30,12 @@ import {
   isDenied,
   type KubeClient,
   KubeError,
-  type KubeObject,
   logBytesMax,
   persistentVolumeClaims,
   pods,
   secrets,
 } from '@windlass/kube';
+import { isManaged, type KubeObject } from '@windlass/kube-model';
 
 /** A node that doesn't respond must not use up the lease of the database. */
 const logDeadlineMs = 5_000;

@@ -18,7 +18,7 @@ import type {
   DatabaseUpdate,
   OperationProgress,
 } from '@windlass/database-store';
-import type { KubeObject } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import type { StepOutcome } from './apply.ts';
 import { getRunningMs, isPastDeadline, type OperationContext } from './observe.ts';

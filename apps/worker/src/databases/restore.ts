@@ -8,7 +8,8 @@ import {
   type RestoreSource,
   type Step,
 } from '@windlass/database-model';
-import { fieldManager, findObject, KubeError, type KubeObject, pods } from '@windlass/kube';
+import { fieldManager, findObject, KubeError, pods } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { type Cluster, type OperationContext, readLog } from './observe.ts';
 
 export async function cleanUpRestore(

@@ -5,12 +5,13 @@
  * They are written before each revision that uses them. So a restart gets the current password, and
  * other specs need no access to Secrets.
  */
-import { labelNames, shortName, toNameArguments } from '@windlass/base';
+import { shortName, toNameArguments } from '@windlass/base';
 import { type Driver, getDriver, toUrl } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { listUrlSecrets } from '@windlass/deployment-model';
 import type { LeasedRevision } from '@windlass/deployment-store';
 import { fieldManager, findObject, secrets } from '@windlass/kube';
+import { labelNames } from '@windlass/kube-model';
 import { type AttemptOutcome, FailureCode } from '../revisions/outcome.ts';
 import type { Cluster } from './observe.ts';
 

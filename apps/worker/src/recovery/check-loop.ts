@@ -3,10 +3,11 @@
  * changes nothing in the cluster, so the watcher sends no message. Also lists the objects that have
  * no record.
  */
-import { labelNames, managerName, pause } from '@windlass/base';
+import { pause } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
 import { annotationNames, readOwnership } from '@windlass/deployment-model';
 import { deployments, isDenied, type KubeClient, KubeError } from '@windlass/kube';
+import { labelNames, managerName } from '@windlass/kube-model';
 import { type Lifetime, superviseLoop } from '@windlass/lifecycle';
 import type { RecoveryStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';

@@ -36,16 +36,13 @@ import {
 } from '@windlass/deployment-store';
 import {
   classifyKubeError,
-  type Deployment,
   deployments,
   findObject,
-  type Ingress,
   isDenied,
   KubeError,
-  type KubeObject,
-  type PodTemplate,
   secrets,
 } from '@windlass/kube';
+import type { Deployment, Ingress, KubeObject, PodTemplate } from '@windlass/kube-model';
 import type { TeamStore } from '@windlass/postgres';
 import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
 import { checkRecords, type RecordChecks } from './check-records.ts';

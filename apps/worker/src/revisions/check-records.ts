@@ -3,10 +3,9 @@
  * The Deployment's annotations show this, so the common case needs no query.
  */
 
-import { isManaged } from '@windlass/base';
 import { isFromOtherInstallation, readOwnership } from '@windlass/deployment-model';
 import type { DeploymentState, LeasedRevision } from '@windlass/deployment-store';
-import type { Deployment } from '@windlass/kube';
+import { type Deployment, isManaged } from '@windlass/kube-model';
 import { type AttemptOutcome, FailureCode, nothingToDo, toPermanent } from './outcome.ts';
 
 export type RecordChecks = {

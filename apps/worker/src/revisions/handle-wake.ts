@@ -17,7 +17,7 @@ import type {
   LeaseOutcome,
   RevisionQueue,
 } from '@windlass/deployment-store';
-import type { Deployment } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
 import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { WorkerMetrics } from '../metrics.ts';

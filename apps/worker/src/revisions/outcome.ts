@@ -1,6 +1,7 @@
 /** The result of one attempt to apply a revision, always decided in `attemptRevision`. */
 import { Obstacle, obstacleCodes, type Plan } from '@windlass/deployment-model';
-import { classifyKubeError, type Deployment, type KubeError } from '@windlass/kube';
+import { classifyKubeError, type KubeError } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
 import type { Failure } from '@windlass/postgres';
 
 export type AttemptOutcome =

@@ -11,13 +11,12 @@ import {
   configMaps,
   cronJobs,
   deployments,
-  type Job,
   jobs,
   type KubeClient,
   KubeError,
-  type KubeObject,
   pods,
 } from '@windlass/kube';
+import type { Job, KubeObject } from '@windlass/kube-model';
 import { StreamKind, streamName, subjects } from '@windlass/nats';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';

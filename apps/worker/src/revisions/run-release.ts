@@ -32,13 +32,12 @@ import {
   fieldManager,
   formatSelector,
   isDenied,
-  type Job,
   jobs,
   type KubeClient,
-  type KubeObject,
   pods,
   type Resource,
 } from '@windlass/kube';
+import type { Job, KubeObject } from '@windlass/kube-model';
 import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
 
 export type ReleaseCommandDeps = {

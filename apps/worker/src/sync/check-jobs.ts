@@ -8,7 +8,8 @@ import {
   toEndPatch,
 } from '@windlass/deployment-model';
 import { type DriftCandidate, type ObservedStore, readJobs } from '@windlass/deployment-store';
-import { fieldManager, jobs, type KubeClient, type KubeObject } from '@windlass/kube';
+import { fieldManager, jobs, type KubeClient } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 
 type Deps = { kube: KubeClient; store: ObservedStore; signal: AbortSignal };
 

@@ -1,4 +1,5 @@
-import { type Deployment, KubeError } from '@windlass/kube';
+import { KubeError } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
 import { createWorkerMetrics } from '../metrics.ts';

@@ -2,17 +2,12 @@
  * Compares all rows with a list from the cluster. This finds changes without an event: deletions
  * while no watcher was running, outdated rows, and a cluster that was created again.
  */
-import { labelNames, managerName } from '@windlass/base';
+
 import { objectName } from '@windlass/deployment-model';
 import type { DeploymentName, ObservedVersion } from '@windlass/deployment-store';
 import { isTransient } from '@windlass/errors';
-import {
-  classifyKubeError,
-  compareResourceVersions,
-  type Deployment,
-  deployments,
-  KubeError,
-} from '@windlass/kube';
+import { classifyKubeError, compareResourceVersions, deployments, KubeError } from '@windlass/kube';
+import { type Deployment, labelNames, managerName } from '@windlass/kube-model';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import { matchesDeployment, type SyncDeps, syncPresent } from './handle-sync.ts';
 

@@ -1,6 +1,6 @@
-import { labelNames } from '@windlass/base';
 import { annotationNames } from '@windlass/deployment-model';
-import { type Deployment, fieldManager } from '@windlass/kube';
+import { fieldManager } from '@windlass/kube';
+import { type Deployment, labelNames } from '@windlass/kube-model';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, vi } from 'vitest';
 import { createWorkerMetrics } from '../metrics.ts';

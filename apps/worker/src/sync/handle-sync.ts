@@ -2,7 +2,7 @@
  * Copies the state of one Deployment from the cluster to PostgreSQL. The message only signals a
  * possible change. The object is read here, and doesn't overwrite a newer row.
  */
-import { isManaged } from '@windlass/base';
+
 import { belongsTo, objectName, readOwnership } from '@windlass/deployment-model';
 import {
   computePodHash,
@@ -14,13 +14,8 @@ import {
   readRunningSpec,
 } from '@windlass/deployment-store';
 import { isTransient } from '@windlass/errors';
-import {
-  type Deployment,
-  deployments,
-  findObject,
-  type KubeClient,
-  KubeError,
-} from '@windlass/kube';
+import { deployments, findObject, type KubeClient, KubeError } from '@windlass/kube';
+import { type Deployment, isManaged } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMetrics } from '../metrics.ts';

@@ -12,7 +12,8 @@ import {
   readRolloutFields,
 } from '@windlass/deployment-model';
 import { hashPodSpec, type ObservedDeployment } from '@windlass/deployment-store';
-import { type Deployment, fieldManager, listOutsideChanges } from '@windlass/kube';
+import { fieldManager, listOutsideChanges } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
 import type { HealthAssessment } from './read-health.ts';
 
 export function toObservedDeployment(

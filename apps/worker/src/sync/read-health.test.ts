@@ -1,4 +1,5 @@
-import type { Deployment, KubeClient } from '@windlass/kube';
+import type { KubeClient } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import { readHealth, readHealthQuickly } from './read-health.ts';
 

@@ -11,15 +11,8 @@ import {
   type RolloutHealth,
   type RolloutInput,
 } from '@windlass/deployment-model';
-import {
-  type Deployment,
-  events,
-  formatSelector,
-  type KubeClient,
-  type KubeEvent,
-  pods,
-  replicaSets,
-} from '@windlass/kube';
+import { events, formatSelector, type KubeClient, pods, replicaSets } from '@windlass/kube';
+import type { Deployment, KubeEvent } from '@windlass/kube-model';
 
 /**
  * A rollout that has progressed within this time is probably fine, so its pods aren't read. This

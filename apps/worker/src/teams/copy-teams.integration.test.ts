@@ -1,5 +1,6 @@
 /** Uses a real PostgreSQL. The single pod's test also uses a real API server. */
-import { KubeError, type KubeObject } from '@windlass/kube';
+import { KubeError } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { createTeamStore, type TeamStore } from '@windlass/postgres';
 import { openTestDatabase, quietLog, type TestDatabase } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';

@@ -1,6 +1,6 @@
 /** Reads a namespace's team from its label and annotations. Pure. Read next: docs/operations/teams.md. */
 import { parseNameList } from '@windlass/base';
-import type { ObjectMeta } from '@windlass/kube';
+import type { ObjectMeta } from '@windlass/kube-model';
 import type { TeamNamespace } from '@windlass/postgres';
 
 export const teamLabel = 'windlass.dev/team';

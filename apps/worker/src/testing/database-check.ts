@@ -7,7 +7,8 @@ import type {
   DatabaseRecord,
   DatabaseUpdate,
 } from '@windlass/database-store';
-import { type JsonPatchOperation, KubeError, type KubeObject } from '@windlass/kube';
+import { type JsonPatchOperation, KubeError } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { createLog } from '@windlass/telemetry';
 import { type AdvanceDeps, advanceDatabase } from '../databases/advance-database.ts';
 

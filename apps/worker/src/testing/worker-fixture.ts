@@ -14,13 +14,8 @@ import {
   type RequestRecord,
   type RequestStore,
 } from '@windlass/deployment-store';
-import {
-  connectKube,
-  type Deployment,
-  deployments,
-  findObject,
-  type KubeClient,
-} from '@windlass/kube';
+import { connectKube, deployments, findObject, type KubeClient } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
 import type { Lifetime, StopHook } from '@windlass/lifecycle';
 import {
   type Bus,

@@ -33,7 +33,6 @@ import {
   type CallOptions,
   configMaps,
   cronJobs,
-  type Deployment,
   deployments,
   fieldManager,
   findObject,
@@ -44,11 +43,9 @@ import {
   type KubeClient,
   KubeError,
   type KubeInput,
-  type KubeObject,
   ownsField,
   persistentVolumeClaims,
   podDisruptionBudgets,
-  type ReplicaSet,
   type Resource,
   replicaSets,
   secrets,
@@ -56,6 +53,7 @@ import {
   services,
   toUserLabel,
 } from '@windlass/kube';
+import type { Deployment, KubeObject, ReplicaSet } from '@windlass/kube-model';
 
 type PodTemplate = NonNullable<ClusterState['formerTemplate']>;
 

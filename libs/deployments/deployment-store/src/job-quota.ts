@@ -1,14 +1,8 @@
 /** Finished Jobs stay for their logs, but must not keep a new one from starting. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jobLabelNames } from '@windlass/deployment-model';
-import {
-  type CallOptions,
-  fieldManager,
-  type Job,
-  jobs,
-  type KubeClient,
-  KubeError,
-} from '@windlass/kube';
+import { type CallOptions, fieldManager, jobs, type KubeClient, KubeError } from '@windlass/kube';
+import type { Job } from '@windlass/kube-model';
 
 /** A worker checks a release command every 2 s, and must see its result first. */
 const resultReadMs = 10_000;

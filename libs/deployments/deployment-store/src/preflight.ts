@@ -14,13 +14,12 @@ import {
 } from '@windlass/deployment-model';
 import {
   type CallOptions,
-  type ConfigMap,
   deployments,
   findObject,
   isDenied,
   type KubeClient,
-  type PersistentVolumeClaim,
 } from '@windlass/kube';
+import type { ConfigMap, PersistentVolumeClaim } from '@windlass/kube-model';
 import { resources } from './cluster.ts';
 
 export type PreflightSources = {

@@ -4,8 +4,9 @@ import {
   listClaimUsers,
   objectName,
 } from '@windlass/deployment-model';
-import type { CallOptions, Deployment, KubeClient } from '@windlass/kube';
+import type { CallOptions, KubeClient } from '@windlass/kube';
 import { persistentVolumeClaims, pods } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
 import type { RequestStore } from './stores.ts';
 
 /** Those of the named claims that Windlass has created, and who else uses them. */

@@ -4,7 +4,6 @@ export { AssertionError, assert, required, unreachable } from './assert.ts';
 export { type BackoffPolicy, backoffDelayMs, fullJitterMs } from './backoff.ts';
 export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
-export { describeSchedule, isTimeZone, nextRun } from './cron.ts';
 export { toNumbers, toSafeNumber, tryDecode } from './decode.ts';
 export { decodeText } from './decode-text.ts';
 export { parseEnvFile } from './env-file.ts';
@@ -17,20 +16,11 @@ export {
 } from './identifiers.ts';
 export { isUuid, newUuid, newUuidAfter, toShortHash } from './ids.ts';
 export { isObject } from './is-object.ts';
-export {
-  isManaged,
-  labelNames,
-  managerName,
-  namespaceDeletedReason,
-  userLabelValue,
-} from './labels.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';
-export { parseQuantityNanos } from './quantity.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { readBody } from './read-body.ts';
 export { fail, ok, type Result } from './result.ts';
-export { secretBytesMax, secretKeyForm, secretKeyPattern } from './secrets.ts';
 export type { SpecProblem } from './spec-problem.ts';
 export { escapeControls, keepOnlyColours } from './terminal.ts';
 export {

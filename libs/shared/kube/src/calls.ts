@@ -6,7 +6,7 @@
  */
 import type { CustomObjectsApi, V1APIResourceList, VersionApi } from '@kubernetes/client-node';
 import { assert } from '@windlass/base';
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import type { CallSubject } from './kube-error.ts';
 import { logBytesDefault, logBytesMax, logLinesMax, watchGraceMs } from './limits.ts';
 import type { KubeInput, KubeVersion } from './objects.ts';

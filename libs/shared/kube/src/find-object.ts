@@ -1,4 +1,4 @@
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import type { ObjectKey } from './calls.ts';
 import { classifyKubeError } from './error-table.ts';
 import type { CallOptions, KubeClient } from './kube-client.ts';

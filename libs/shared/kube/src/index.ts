@@ -1,5 +1,4 @@
 /** The Kubernetes client, with list-and-watch. Read next: kube-client.ts, error-table.ts. */
-export type * from '@windlass/kube-types';
 export type { LogOptions } from './calls.ts';
 export { classifyKubeError } from './error-table.ts';
 export { findObject } from './find-object.ts';

@@ -7,7 +7,7 @@
  * lists arrive, and however they overlap.
  */
 
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import { compareResourceVersions, newerResourceVersion } from './resource-version.ts';
 import type { WatchedObject } from './watch-lines.ts';
 

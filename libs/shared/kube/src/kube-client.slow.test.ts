@@ -1,9 +1,9 @@
+import type { Deployment } from '@windlass/kube-model';
 import { runWithTraceparent } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   classifyKubeError,
-  type Deployment,
   deployments,
   type KubeClient,
   pods,

@@ -6,7 +6,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import { type Clock, systemClock } from '@windlass/base';
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { WebSocket } from 'ws';
 import {

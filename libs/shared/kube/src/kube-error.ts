@@ -2,7 +2,7 @@
  * The only error of this adapter: the response of Kubernetes, or why there was none. error-table.ts
  * decides what to do about it.
  */
-import type { KubeStatus } from '@windlass/kube-types';
+import type { KubeStatus } from '@windlass/kube-model';
 import { errorCausesMax, errorMessageCharactersMax } from './limits.ts';
 
 /** Our own reasons, for calls without a usable response. The values are metric labels. */

@@ -1,4 +1,4 @@
-import type { LabelSelector } from '@windlass/kube-types';
+import type { LabelSelector } from '@windlass/kube-model';
 
 /** The selector of an object, such as a Deployment, in the form that lists take. */
 export function formatSelector({

@@ -1,6 +1,6 @@
 /** Reads a complete list, page by page. All pages belong to one snapshot. */
 
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import { type Limits, type ListSelection, listCall } from './calls.ts';
 import { classifyKubeError } from './error-table.ts';
 import { type CallSubject, errorWithoutResponse, NoResponse } from './kube-error.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject, ManagedFieldsEntry } from '@windlass/kube-types';
+import type { KubeObject, ManagedFieldsEntry } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { listOutsideChanges, ownsField } from './managed-fields.ts';
 

@@ -1,5 +1,5 @@
 /** Finds the owners of an object's fields, from metadata.managedFields. */
-import type { FieldSet, KubeObject } from '@windlass/kube-types';
+import type { FieldSet, KubeObject } from '@windlass/kube-model';
 
 /** Owner of our fields in Kubernetes (metadata.managedFields). Must never change. */
 export const fieldManager = 'windlass';

@@ -1,6 +1,6 @@
-/** What calls take and return, besides the objects of @windlass/kube-types. */
+/** What calls take and return, besides the objects of @windlass/kube-model. */
 import type { VersionInfo } from '@kubernetes/client-node';
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 
 /** An object to write, with any fields. The API server checks them, and rejects unknown ones. */
 export type KubeInput = KubeObject & { readonly [field: string]: unknown };

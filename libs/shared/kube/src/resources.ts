@@ -15,7 +15,7 @@ import type {
   Secret,
   Service,
   StatefulSet,
-} from '@windlass/kube-types';
+} from '@windlass/kube-model';
 
 /** Kind is the type of the objects. It only exists for the type checker. */
 export type Resource<Kind extends KubeObject = KubeObject> = {

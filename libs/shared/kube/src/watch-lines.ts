@@ -1,6 +1,6 @@
 /** Splits the bytes of a watch into lines, and parses lines as events. No I/O. */
 import { fail, ok, type Result } from '@windlass/base';
-import type { KubeObject, KubeStatus } from '@windlass/kube-types';
+import type { KubeObject, KubeStatus } from '@windlass/kube-model';
 import { type CallSubject, errorFromStatus, type KubeError } from './kube-error.ts';
 
 export type WatchedObject = {

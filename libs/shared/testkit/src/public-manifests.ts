@@ -1,7 +1,7 @@
 /** Deployments of other projects, as test data. They aren't in this repository: see the README. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { parseAllDocuments } from 'yaml';
 
 /** A Deployment, in the form that a Kubernetes client creates. */

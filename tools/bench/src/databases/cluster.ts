@@ -3,7 +3,8 @@
  * status of the databases itself, so no result includes an operator's time.
  */
 import { join } from 'node:path';
-import { connectKube, type KubeClient, type KubeObject, type Resource } from '@windlass/kube';
+import { connectKube, type KubeClient, type Resource } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { startKubeDbStandIn, temporaryFolder } from '@windlass/testkit';
 import type { Platform } from '../parts/platform.ts';

@@ -1,6 +1,6 @@
 /** Selects the pods and containers to read logs from. Unhealthy ones come first. */
 import { WindlassError } from '@windlass/errors';
-import type { ContainerStatus, Pod } from '@windlass/kube';
+import type { ContainerStatus, Pod } from '@windlass/kube-model';
 import { findBlockingInitContainer, getActiveStatuses, isReady } from './pods.ts';
 
 /** Each pod needs a connection to the cluster. Pods of one version usually log the same. */

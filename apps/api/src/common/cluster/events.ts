@@ -1,5 +1,6 @@
 /** Lists the Kubernetes events of a deployment or database, and of its pods. */
-import { events, type KubeClient, type KubeEvent, type KubeObject, type Pod } from '@windlass/kube';
+import { events, type KubeClient } from '@windlass/kube';
+import type { KubeEvent, KubeObject, Pod } from '@windlass/kube-model';
 import { clusterDeadlineMs, fromCluster } from './connection.ts';
 import { isReady } from './pods.ts';
 import type { ClusterEvent } from './schemas.ts';

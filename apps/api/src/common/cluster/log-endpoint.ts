@@ -1,8 +1,8 @@
 /** The query, responses and handler that the log endpoints of deployments and databases share. */
 
 import { WindlassError } from '@windlass/errors';
-import type { KubeClient, Pod } from '@windlass/kube';
-import { isOnLostNode } from '@windlass/lost-node';
+import type { KubeClient } from '@windlass/kube';
+import { isOnLostNode, type Pod } from '@windlass/kube-model';
 import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 import { integer, label, subdomain } from '../http/schemas/primitives.ts';

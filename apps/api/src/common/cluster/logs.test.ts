@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import type { PassThrough } from 'node:stream';
 import { WindlassError } from '@windlass/errors';
-import { type KubeClient, KubeError, type Pod } from '@windlass/kube';
+import { type KubeClient, KubeError } from '@windlass/kube';
+import type { Pod } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import type { FastifyReply } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';

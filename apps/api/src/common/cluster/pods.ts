@@ -1,13 +1,7 @@
 /** Lists the pods of a deployment or database, with a short summary of each. */
 
-import {
-  type CallOptions,
-  type ContainerStatus,
-  type KubeClient,
-  type Pod as KubePod,
-  pods,
-} from '@windlass/kube';
-import { findNodeProblem } from '@windlass/lost-node';
+import { type CallOptions, type KubeClient, pods } from '@windlass/kube';
+import { type ContainerStatus, findNodeProblem, type Pod as KubePod } from '@windlass/kube-model';
 import { clusterDeadlineMs, fromCluster } from './connection.ts';
 import type { Pod } from './schemas.ts';
 

@@ -1,5 +1,6 @@
 import { sumUsage } from '@windlass/api-client';
-import { type KubeClient, KubeError, type Pod } from '@windlass/kube';
+import { type KubeClient, KubeError } from '@windlass/kube';
+import type { Pod } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import { presentPod } from './pods.ts';
 import { addUsage } from './usage.ts';

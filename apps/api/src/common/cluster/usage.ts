@@ -1,6 +1,7 @@
 /** Adds the CPU and memory of containers to a list of pods, from metrics-server. */
-import { parseQuantityNanos } from '@windlass/base';
-import { type KubeClient, KubeError, type Pod as KubePod, podMetrics } from '@windlass/kube';
+
+import { type KubeClient, KubeError, podMetrics } from '@windlass/kube';
+import { type Pod as KubePod, parseQuantityNanos } from '@windlass/kube-model';
 import type { Pod } from './schemas.ts';
 
 /** The pods matter more than their usage, so they don't wait long for it. */

@@ -1,6 +1,6 @@
 /** Checks 9 to 11. They compare the cluster before and after a command, and know no spec. */
 import { X509Certificate } from 'node:crypto';
-import type * as kube from '@windlass/kube-types';
+import type * as kube from '@windlass/kube-model';
 import { expect } from 'vitest';
 import { type Result, type World, windlass } from './checks.ts';
 import { list, listAdditions, listAll } from './objects.ts';

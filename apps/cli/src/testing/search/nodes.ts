@@ -4,7 +4,7 @@
  */
 // oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
 import { required } from '@windlass/base';
-import type { Deployment, Pod } from '@windlass/kube-types';
+import type { Deployment, Pod } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';

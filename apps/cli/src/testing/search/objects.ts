@@ -1,5 +1,5 @@
 /** Reads the objects of a deployment from the cluster, without any code of Windlass. */
-import type * as kube from '@windlass/kube-types';
+import type * as kube from '@windlass/kube-model';
 import type { KubeRequester } from '@windlass/testkit';
 import { bodySize, type Fact } from './files.ts';
 

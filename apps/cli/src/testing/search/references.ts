@@ -5,7 +5,7 @@
 // oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { eventually, temporaryFolder, testAuthority } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';

@@ -1,6 +1,6 @@
 /** What users do with Windlass. */
 import { isObject } from '@windlass/base';
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';

@@ -1,10 +1,8 @@
 /** The only rule for what counts as a problem of a database. The store only preselects candidates. */
 import {
   canonicalJson,
-  describeSchedule,
   formatCount,
   formatIdentifier,
-  namespaceDeletedReason,
   shortName,
   toNameArguments,
 } from '@windlass/base';
@@ -28,7 +26,7 @@ import {
   toDiagnosis,
   toTile,
 } from '@windlass/diagnosis';
-import { isNodeReason } from '@windlass/lost-node';
+import { describeSchedule, isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
 import {

@@ -1,5 +1,5 @@
 /** Finds the successful requests to the operator, which `planDatabase` needs. */
-import { isManaged } from '@windlass/base';
+import { isManaged } from '@windlass/kube-model';
 import type { RequestDriver } from '../drivers/index.ts';
 import { type ClusterObject, RequestPhase, toResourceKey } from '../spec/index.ts';
 import type { FinishedRequest } from './plan-database.ts';

@@ -1,7 +1,7 @@
 /** Which changes of a spec are allowed. */
 
 import type { SpecProblem } from '@windlass/base';
-import { nextRun } from '@windlass/base';
+import { nextRun } from '@windlass/kube-model';
 import { isLarger, type SpecChange } from '../spec/operations.ts';
 import { type DatabaseSpec, Operator } from '../spec/types.ts';
 import { checkArchiveTimeout } from './cloudnative-pg-archive.ts';

@@ -1,6 +1,6 @@
 /** Extensions with CloudNativePG (1.26 or newer). Its superuser installs those that a Database lists. */
 
-import { isManaged } from '@windlass/base';
+import { isManaged } from '@windlass/kube-model';
 import { isCreation, OperationType } from '../spec/operations.ts';
 import { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
 import type { BackupObjectDriver } from './driver.ts';

@@ -1,5 +1,5 @@
 import { formatCases } from '@windlass/diagnosis/testing';
-import type { Pod } from '@windlass/kube-types';
+import type { Pod } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import type { DatabaseHealth } from '../spec/types.ts';
 import { checkInstances } from './instances.ts';

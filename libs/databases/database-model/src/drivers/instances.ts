@@ -3,14 +3,14 @@
  * one is the primary. And its status stays as it was if it ran on a lost node itself.
  */
 import { problemThresholds } from '@windlass/diagnosis';
-import type { Pod } from '@windlass/kube-types';
 import {
   describeStuckPod,
   findNodeProblem,
   findPodCondition,
   isNodeReason,
   isTerminated,
-} from '@windlass/lost-node';
+  type Pod,
+} from '@windlass/kube-model';
 import { DatabaseHealth, type Reading } from '../spec/types.ts';
 
 type State = Pick<Reading, 'health' | 'reason' | 'message'>;

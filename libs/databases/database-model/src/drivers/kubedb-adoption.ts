@@ -1,5 +1,5 @@
 /** Reads a resource of KubeDB for its adoption. */
-import { isManaged } from '@windlass/base';
+import { isManaged } from '@windlass/kube-model';
 import type { ClusterObject, ObjectKind } from '../spec/types.ts';
 import type { AdoptionDriver } from './driver.ts';
 import { asString, field, listField } from './fields.ts';

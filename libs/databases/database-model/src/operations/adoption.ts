@@ -1,5 +1,6 @@
 /** Adopts a resource that already runs, and gives it back. Both only change its metadata. */
-import { fail, isManaged, labelNames, ok, type Result } from '@windlass/base';
+import { fail, ok, type Result } from '@windlass/base';
+import { isManaged, labelNames } from '@windlass/kube-model';
 import type { Driver } from '../drivers/index.ts';
 import {
   type Adopted,

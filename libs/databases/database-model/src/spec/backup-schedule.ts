@@ -1,4 +1,4 @@
-import { nextRun } from '@windlass/base';
+import { nextRun } from '@windlass/kube-model';
 import type { SpecChange } from './operations.ts';
 import type { DatabaseSpec } from './types.ts';
 

@@ -1,5 +1,6 @@
 /** Names of objects in the cluster, and how to find the database of an object. */
-import { assert, labelNames, managerName, shortName } from '@windlass/base';
+import { assert, shortName } from '@windlass/base';
+import { labelNames, managerName } from '@windlass/kube-model';
 import type { ClusterObject, DatabaseIdentity } from './types.ts';
 
 /**

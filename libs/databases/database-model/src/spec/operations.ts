@@ -1,5 +1,5 @@
 /** The operations on a database, and their rules. */
-import { parseQuantityNanos } from '@windlass/base';
+import { parseQuantityNanos } from '@windlass/kube-model';
 import { type ComparedField, comparedFields, type DatabaseSpec } from './types.ts';
 
 export const OperationType = {

@@ -1,5 +1,5 @@
 /** The spec of a database, and its state in the cluster. */
-import type { KubeObject, ObjectMeta, WithFields } from '@windlass/kube-types';
+import type { KubeObject, ObjectMeta, WithFields } from '@windlass/kube-model';
 
 export const Engine = { Postgres: 'postgres', MySql: 'mysql', Redis: 'redis' } as const;
 export type Engine = (typeof Engine)[keyof typeof Engine];

@@ -1,16 +1,7 @@
 /** Checks whether a running Deployment can be adopted. The caller then validates its spec. */
 
-import {
-  canonicalJson,
-  fail,
-  isManaged,
-  labelNames,
-  ok,
-  type Result,
-  type SpecProblem,
-  shortName,
-} from '@windlass/base';
-import type { Deployment } from '@windlass/kube-types';
+import { canonicalJson, fail, ok, type Result, type SpecProblem, shortName } from '@windlass/base';
+import { type Deployment, isManaged, labelNames } from '@windlass/kube-model';
 import {
   checkPod,
   formatPath,

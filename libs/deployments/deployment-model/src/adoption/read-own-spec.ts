@@ -1,7 +1,7 @@
 /** Rebuilds the spec of a deployment that Windlass created, but no longer has a record of. */
 
 import { canonicalJson, isObject } from '@windlass/base';
-import type { ConfigMap, Deployment, Ingress } from '@windlass/kube-types';
+import type { ConfigMap, Deployment, Ingress } from '@windlass/kube-model';
 import { type ClusterState, createdFor, readCronJobEntries } from '../changes/index.ts';
 import { getOwnedFields } from '../changes/lost-fields.ts';
 import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';

@@ -1,4 +1,4 @@
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { readPod } from '../pod/index.ts';
 import { withoutFiles } from '../spec/files.ts';
 import { type DeploymentSpec, readRolloutFields } from '../spec/index.ts';

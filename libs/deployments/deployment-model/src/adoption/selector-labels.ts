@@ -4,7 +4,7 @@
  */
 
 import type { SpecProblem } from '@windlass/base';
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { type Adopted, type DeploymentSpec, memberPath } from '../spec/index.ts';
 
 export function readSelectorLabels({ spec }: Deployment): Adopted['selectorLabels'] {

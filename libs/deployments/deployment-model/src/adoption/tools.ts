@@ -1,7 +1,6 @@
 /** Detects tools that would revert our changes or delete the Deployment, by their metadata. */
 
-import { labelNames } from '@windlass/base';
-import type { KubeObject } from '@windlass/kube-types';
+import { type KubeObject, labelNames } from '@windlass/kube-model';
 
 export const Tool = { Helm: 'helm', ArgoCd: 'argocd', Flux: 'flux' } as const;
 export type Tool = (typeof Tool)[keyof typeof Tool];

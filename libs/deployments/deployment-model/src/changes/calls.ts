@@ -1,7 +1,7 @@
 /** Helpers for planning calls to the Deployment and its dependent objects. */
 
 import { isObject } from '@windlass/base';
-import type { Deployment, KubeObject } from '@windlass/kube-types';
+import type { Deployment, KubeObject } from '@windlass/kube-model';
 import { type Fields, toFields } from '../pod/fields.ts';
 import { type DeploymentIdentity, ownAnnotations, ownLabels } from '../spec/index.ts';
 import type { PlannedCall, PlannedKind } from './objects.ts';

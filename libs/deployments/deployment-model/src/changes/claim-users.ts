@@ -1,5 +1,4 @@
-import { isManaged } from '@windlass/base';
-import type { Deployment, Pod, PodTemplate } from '@windlass/kube-types';
+import { type Deployment, isManaged, type Pod, type PodTemplate } from '@windlass/kube-model';
 import { jobLabelNames } from '../jobs/index.ts';
 import { toPod } from '../pod/index.ts';
 import { listClaimNames } from '../policy/index.ts';

@@ -1,7 +1,7 @@
 /** A CronJob for each item of `jobs`. */
 
-import { compareText, labelNames, shortName, toShortHash } from '@windlass/base';
-import type { CronJob, Deployment } from '@windlass/kube-types';
+import { compareText, shortName, toShortHash } from '@windlass/base';
+import { type CronJob, type Deployment, labelNames } from '@windlass/kube-model';
 import { jobLabelNames, timeoutSecondsDefault, toJobLabels, toJobSpec } from '../jobs/index.ts';
 import { compact } from '../pod/fields.ts';
 import {

@@ -1,6 +1,6 @@
 /** Compares the objects of a deployment with the spec that was applied last. See ADR 0074. */
 import { formatNames, shortName } from '@windlass/base';
-import type { Deployment, HorizontalPodAutoscaler, KubeObject } from '@windlass/kube-types';
+import type { Deployment, HorizontalPodAutoscaler, KubeObject } from '@windlass/kube-model';
 import { getMember, split, toFields } from '../pod/fields.ts';
 import {
   containerName,

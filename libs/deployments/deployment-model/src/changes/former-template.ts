@@ -3,7 +3,7 @@
  * changes made outside of Windlass.
  */
 import { canonicalJson } from '@windlass/base';
-import type { PodTemplate, ReplicaSet } from '@windlass/kube-types';
+import type { PodTemplate, ReplicaSet } from '@windlass/kube-model';
 import { toFields } from '../pod/fields.ts';
 import { readPod } from '../pod/index.ts';
 import { withFiles } from '../spec/files.ts';

@@ -3,8 +3,8 @@
  * does what a webhook changed in our own write: Kubernetes lists those fields as ours in
  * `managedFields`, until another writer changes them.
  */
-import { isObject, managerName } from '@windlass/base';
-import type { FieldSet, KubeObject } from '@windlass/kube-types';
+import { isObject } from '@windlass/base';
+import { type FieldSet, type KubeObject, managerName } from '@windlass/kube-model';
 import { getMember, toFields } from '../pod/fields.ts';
 import { isEquivalent } from '../spec/index.ts';
 

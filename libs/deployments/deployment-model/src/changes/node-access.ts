@@ -3,7 +3,7 @@
  * changes that the API never validated. The worker doesn't have the API's policy settings, so it
  * uses the strictest policy that the spec and the live pod satisfy.
  */
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import {
   checkPod,
   formatPath,

@@ -1,6 +1,6 @@
 /** The inputs of a plan (the change and the cluster state) and its output (Kubernetes calls). */
 
-import type { Deployment, KubeObject, PodTemplate } from '@windlass/kube-types';
+import type { Deployment, KubeObject, PodTemplate } from '@windlass/kube-model';
 import type { Fields } from '../pod/fields.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSettings } from '../spec/index.ts';
 

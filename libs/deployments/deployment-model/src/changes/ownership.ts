@@ -1,5 +1,4 @@
-import { isManaged } from '@windlass/base';
-import type { KubeObject, ReplicaSet } from '@windlass/kube-types';
+import { isManaged, type KubeObject, type ReplicaSet } from '@windlass/kube-model';
 import { isOurs, readOwnership } from '../spec/index.ts';
 import { getOwnedFields } from './lost-fields.ts';
 import type { DependentRow, DesiredChange } from './objects.ts';

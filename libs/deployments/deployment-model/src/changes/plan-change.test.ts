@@ -1,5 +1,4 @@
-import { labelNames } from '@windlass/base';
-import type { KubeObject } from '@windlass/kube-types';
+import { type KubeObject, labelNames } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { formerTemplate } from './former-template.ts';

@@ -7,8 +7,8 @@
  * rollback, a replica count or an environment variable that was set with kubectl.
  */
 
-import { isManaged, isObject } from '@windlass/base';
-import type { Deployment, KubeObject } from '@windlass/kube-types';
+import { isObject } from '@windlass/base';
+import { type Deployment, isManaged, type KubeObject } from '@windlass/kube-model';
 import {
   belongsTo,
   clampReplicas,

@@ -1,6 +1,6 @@
 /** Plans the calls for the objects that belong to a Deployment, from the table in dependents.ts. */
 
-import type { Deployment, KubeObject } from '@windlass/kube-types';
+import type { Deployment, KubeObject } from '@windlass/kube-model';
 import { toFields } from '../pod/fields.ts';
 import { applyMergePatch, readOwnership, toDeployment } from '../spec/index.ts';
 import { issuerAnnotation } from '../spec/service-manifest.ts';

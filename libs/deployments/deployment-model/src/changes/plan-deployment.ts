@@ -1,4 +1,4 @@
-import type { Deployment, PodTemplate } from '@windlass/kube-types';
+import type { Deployment, PodTemplate } from '@windlass/kube-model';
 import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import { isUserName } from '../pod/user-names.ts';
 import { canGrantPrivileges } from '../policy/allow-lists.ts';

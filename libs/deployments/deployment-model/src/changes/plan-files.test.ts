@@ -1,4 +1,4 @@
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { readPod } from '../pod/index.ts';
 import { checkSpec, toDeployment } from '../spec/index.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, operationChange, toIngress } from '../spec/index.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';

@@ -1,5 +1,5 @@
 /** Adopted Deployments. apps/single-pod tests the usual way on a real API server. */
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import type { DesiredChange } from './objects.ts';

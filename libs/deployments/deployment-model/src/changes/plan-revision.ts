@@ -2,8 +2,13 @@
  * Chooses the plan for a revision. Also plans adoptions and unadoptions, which don't change pods.
  */
 
-import { isManaged, labelNames, managerName } from '@windlass/base';
-import type { Deployment, KubeObject } from '@windlass/kube-types';
+import {
+  type Deployment,
+  isManaged,
+  type KubeObject,
+  labelNames,
+  managerName,
+} from '@windlass/kube-model';
 import {
   applyMergePatch,
   isFromOtherInstallation,

@@ -1,4 +1,4 @@
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import {
   applyMergePatch,

@@ -3,7 +3,7 @@
  * containers and volumes that other tools added, so a harmless spec could gain their privileges,
  * for example by replacing a volume that an injected sidecar mounts.
  */
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import { type DeploymentSpec, rebaseSpec, type SpecChange } from '../spec/index.ts';

@@ -1,6 +1,6 @@
 /** The autoscaler and the disruption budget of a deployment. */
 
-import type { HorizontalPodAutoscaler, PodDisruptionBudget } from '@windlass/kube-types';
+import type { HorizontalPodAutoscaler, PodDisruptionBudget } from '@windlass/kube-model';
 import { objectName, toMetadata } from '../spec/index.ts';
 import type { DependentRow } from './objects.ts';
 

@@ -1,6 +1,6 @@
 /** The Service and the Ingress of a deployment. */
 
-import type { Ingress, Service } from '@windlass/kube-types';
+import type { Ingress, Service } from '@windlass/kube-model';
 import { compact, toFields, toItems } from '../pod/fields.ts';
 import { toIngress, toService } from '../spec/index.ts';
 import { podSelector } from './calls.ts';

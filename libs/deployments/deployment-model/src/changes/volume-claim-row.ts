@@ -1,5 +1,5 @@
 /** A PersistentVolumeClaim for each item of `volumeClaims`. It outlives the deployment. */
-import type { Deployment, KubeObject, PersistentVolumeClaim } from '@windlass/kube-types';
+import type { Deployment, KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import { toSizeNanos } from '../spec/checks/volume-claims.ts';
 import { isEquivalent } from '../spec/index.ts';
 import { toDeleteCall, toPatchCall } from './calls.ts';

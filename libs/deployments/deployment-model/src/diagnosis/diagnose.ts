@@ -15,7 +15,7 @@ import {
   toDiagnosis,
   toTile,
 } from '@windlass/diagnosis';
-import { isNodeReason } from '@windlass/lost-node';
+import { isNodeReason } from '@windlass/kube-model';
 import { getShownHealth, ShownHealth } from '../health/index.ts';
 import { addDataWarning } from './data-warning.ts';
 import {

@@ -1,7 +1,7 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
 import { canonicalJson } from '@windlass/base';
 import { formatSince, type NextStep, type Suspect } from '@windlass/diagnosis';
-import { isNodeReason } from '@windlass/lost-node';
+import { isNodeReason } from '@windlass/kube-model';
 import { pickDependentFields } from '../changes/index.ts';
 import { describeRevision, hasSamePodFields, summarizeRevision } from '../spec/index.ts';
 import type { Observed, Revision } from './types.ts';

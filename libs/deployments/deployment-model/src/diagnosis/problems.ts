@@ -3,9 +3,8 @@
  * can apply it to thousands of candidates, and read the details only for those that it shows.
  */
 
-import { namespaceDeletedReason } from '@windlass/base';
 import { problemThresholds } from '@windlass/diagnosis';
-import { isNodeReason } from '@windlass/lost-node';
+import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { type Drift } from '../changes/index.ts';
 import type { Health } from '../health/index.ts';
 import type { CronJobStatus } from '../jobs/index.ts';

@@ -1,6 +1,6 @@
 /** The title and the next steps for each reason why a rollout fails. */
 import { type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
-import { isNodeReason, NodeReason } from '@windlass/lost-node';
+import { isNodeReason, NodeReason } from '@windlass/kube-model';
 import { isCrash } from '../health/index.ts';
 import { normalProgressReasons } from './problems.ts';
 import type { Observed } from './types.ts';

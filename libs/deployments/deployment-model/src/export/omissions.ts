@@ -1,5 +1,5 @@
-import { canonicalJson, labelNames, type SpecProblem, shortName } from '@windlass/base';
-import type { Deployment } from '@windlass/kube-types';
+import { canonicalJson, type SpecProblem, shortName } from '@windlass/base';
+import { type Deployment, labelNames } from '@windlass/kube-model';
 import { getMember } from '../pod/fields.ts';
 import {
   containerName,

@@ -27,7 +27,7 @@ import type {
   ObjectCondition,
   Pod,
   ReplicaSet,
-} from '@windlass/kube-types';
+} from '@windlass/kube-model';
 import type { RolloutInput } from './types.ts';
 
 /** Has only the fields that matter for the health. */

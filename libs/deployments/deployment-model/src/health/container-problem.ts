@@ -1,5 +1,5 @@
 import { formatCount } from '@windlass/base';
-import type { ContainerStateTerminated } from '@windlass/kube-types';
+import type { ContainerStateTerminated } from '@windlass/kube-model';
 import {
   type Container,
   findPeriodEnd,

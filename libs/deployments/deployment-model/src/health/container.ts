@@ -5,7 +5,7 @@ import type {
   ContainerStatus,
   KubeEvent,
   Pod,
-} from '@windlass/kube-types';
+} from '@windlass/kube-model';
 
 export type Container = {
   readonly name: string;

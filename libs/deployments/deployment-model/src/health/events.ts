@@ -1,5 +1,5 @@
 import { compareText } from '@windlass/base';
-import type { KubeEvent, KubeObject } from '@windlass/kube-types';
+import type { KubeEvent, KubeObject } from '@windlass/kube-model';
 
 export type Warning = { readonly reason: string; readonly message: string };
 

@@ -1,6 +1,6 @@
 /** Finds the pods with the newest template. Older ones only matter if their node is lost. */
 import { compareText } from '@windlass/base';
-import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-types';
+import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-model';
 import type { RolloutInput } from './types.ts';
 
 const revisionAnnotation = 'deployment.kubernetes.io/revision';

@@ -1,13 +1,14 @@
 import { compareText } from '@windlass/base';
-import type { KubeEvent, Pod } from '@windlass/kube-types';
 import {
   describeLostUser,
   findNodeProblem,
   findPodCondition,
   isTerminated,
+  type KubeEvent,
   listClaims,
   NodeReason,
-} from '@windlass/lost-node';
+  type Pod,
+} from '@windlass/kube-model';
 import { findRecheckEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';

@@ -26,15 +26,18 @@
  * applies it to rollouts. After a rollout, Windlass counts it from when Available became False.
  */
 import { formatCount } from '@windlass/base';
-import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import {
+  type Deployment,
   describeStuckPod,
   findNodeProblem,
   isNodeReason,
   isOnLostNode,
   isTerminated,
+  type KubeEvent,
   NodeReason,
-} from '@windlass/lost-node';
+  type ObjectCondition,
+  type Pod,
+} from '@windlass/kube-model';
 import { findNewestWarning } from './events.ts';
 import { findNewestPods, findOwnPods, getName, type NewestPods } from './newest-pods.ts';
 import { findEvictionLoop, findPodProblem, findRecheckMs } from './pod-problem.ts';

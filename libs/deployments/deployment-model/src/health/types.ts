@@ -1,5 +1,10 @@
-import type { Deployment, KubeEvent, Pod, ReplicaSet } from '@windlass/kube-types';
-import { NodeReason } from '@windlass/lost-node';
+import {
+  type Deployment,
+  type KubeEvent,
+  NodeReason,
+  type Pod,
+  type ReplicaSet,
+} from '@windlass/kube-model';
 
 /** The Kubernetes objects that determine the health. */
 export type RolloutInput = {

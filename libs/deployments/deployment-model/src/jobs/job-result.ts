@@ -1,7 +1,13 @@
 /** The result of a Job. It ends with the main container, because injected sidecars may never exit. */
 
-import type { ContainerStateTerminated, Job, KubeEvent, Pod } from '@windlass/kube-types';
-import { isStuckTerminating, isTerminated } from '@windlass/lost-node';
+import {
+  type ContainerStateTerminated,
+  isStuckTerminating,
+  isTerminated,
+  type Job,
+  type KubeEvent,
+  type Pod,
+} from '@windlass/kube-model';
 import { findNewestWarning } from '../health/events.ts';
 import { findPodProblem } from '../health/pod-problem.ts';
 import { getGracePeriodEndMs, type PodProblem } from '../health/problem.ts';

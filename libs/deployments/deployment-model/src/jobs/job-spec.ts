@@ -1,6 +1,6 @@
 /** Derives the Job of a release, a one-off command or a scheduled job from a Deployment's pod. */
 
-import type { Container, JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-types';
+import type { Container, JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-model';
 import { compact } from '../pod/fields.ts';
 import { type PodFields, toPod } from '../pod/index.ts';
 import type { JobCommand } from '../spec/types.ts';

@@ -1,4 +1,4 @@
-import type { CronJob } from '@windlass/kube-types';
+import type { CronJob } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch } from '../spec/index.ts';
 import type { JobResult } from './job-result.ts';

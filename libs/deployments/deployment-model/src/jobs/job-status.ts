@@ -1,6 +1,6 @@
 /** The state and the last result of a scheduled job, from its CronJob and its runs. */
-import { compareText, isTimeZone, nextRun } from '@windlass/base';
-import type { CronJob } from '@windlass/kube-types';
+import { compareText } from '@windlass/base';
+import { type CronJob, isTimeZone, nextRun } from '@windlass/kube-model';
 import type { CronJobEntry } from '../spec/index.ts';
 import type { JobResult, ObservedJob } from './job-result.ts';
 

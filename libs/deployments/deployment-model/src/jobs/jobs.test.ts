@@ -1,5 +1,5 @@
 import { formatCases } from '@windlass/diagnosis/testing';
-import type { Job, KubeEvent, Pod, PodTemplate } from '@windlass/kube-types';
+import type { Job, KubeEvent, Pod, PodTemplate } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { readJobResult, toJobSpec, toStopPatch } from './index.ts';
 

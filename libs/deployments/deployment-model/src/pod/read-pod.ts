@@ -1,6 +1,6 @@
 /** The inverse of to-pod.ts, for adoptions, exports and status. Changes aren't planned from it. */
 import { canonicalJson, isObject } from '@windlass/base';
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { withoutDefaults } from './defaults.ts';
 import { podSecurityNames } from './field-names.ts';
 import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './fields.ts';

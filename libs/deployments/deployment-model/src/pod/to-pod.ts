@@ -1,6 +1,6 @@
 /** Moves the flat fields of a spec to their places in a pod template. read-pod.ts does the reverse. */
 import { isObject } from '@windlass/base';
-import type { PodTemplate, WithFields } from '@windlass/kube-types';
+import type { PodTemplate, WithFields } from '@windlass/kube-model';
 import { containerNames, mountNames, podNames, podSecurityNames } from './field-names.ts';
 import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './fields.ts';
 import type { PodFields } from './types.ts';

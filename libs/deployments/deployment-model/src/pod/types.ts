@@ -1,4 +1,4 @@
-import type * as kube from '@windlass/kube-types';
+import type * as kube from '@windlass/kube-model';
 
 /**
  * A pod as a flat list of Kubernetes' own fields. A field belongs to the main container if Kubernetes has it there,

@@ -1,5 +1,5 @@
 /** Checks a Kubernetes pod template against the policy. Used for specs, adoptions and rollbacks. */
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { checkImages } from './images.ts';
 import { withoutKept } from './kept.ts';
 import { type Finding, type Pod, parsePod } from './pod.ts';

@@ -1,4 +1,4 @@
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import type { Fields } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';

@@ -1,6 +1,6 @@
 /** The rules for the objects that Windlass creates for a pod. */
 
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { filesVolume } from '../spec/files.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 import { isEquivalent } from '../spec/same-spec.ts';

@@ -1,5 +1,5 @@
 /** The parsed pod template that the policy rules check, and the type of their results. */
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { withoutDefaults } from '../pod/defaults.ts';
 import { getMember } from '../pod/fields.ts';
 import { type Found, find } from './paths.ts';

@@ -1,6 +1,6 @@
 /** The objects of its namespace that a pod uses: Secrets, the service account, and claims. */
 import type { SpecProblem } from '@windlass/base';
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { listOtherContainers, type PodFields, toPod } from '../pod/index.ts';
 import { type Found, find, formatPath, getName, listChildren } from './paths.ts';

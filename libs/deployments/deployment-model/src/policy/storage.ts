@@ -1,6 +1,5 @@
 /** How much storage deployments request, for the quota. */
-import { parseQuantityNanos } from '@windlass/base';
-import type { PersistentVolumeClaim } from '@windlass/kube-types';
+import { type PersistentVolumeClaim, parseQuantityNanos } from '@windlass/kube-model';
 import { countReplicasMax, type DeploymentSpec } from '../spec/index.ts';
 import { find } from './paths.ts';
 

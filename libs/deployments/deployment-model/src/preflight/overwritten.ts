@@ -1,6 +1,6 @@
 /** The edits of others that a change undoes: its repairs, and the list items that it drops. */
 import { formatNames } from '@windlass/base';
-import type { Deployment, KubeObject } from '@windlass/kube-types';
+import type { Deployment, KubeObject } from '@windlass/kube-model';
 import { findDrift, listEditedFields } from '../changes/drift.ts';
 import { listDependents } from '../changes/plan-dependents.ts';
 import { find } from '../policy/paths.ts';

@@ -1,5 +1,5 @@
 /** The one check that dry runs, workers and the drift check share. */
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { isEquivalent, readOwnership } from '../spec/index.ts';
 import { findDataChanges } from './data.ts';

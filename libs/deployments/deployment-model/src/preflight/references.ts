@@ -1,6 +1,6 @@
 /** Whether the objects, databases and ports that a deployment refers to exist, and can be used. */
 import { formatNames, shortName } from '@windlass/base';
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import { toFields } from '../pod/fields.ts';
 import { find } from '../policy/paths.ts';
 import { parsePod } from '../policy/pod.ts';

@@ -1,4 +1,4 @@
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment } from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import type { DatabaseConnections } from '../spec/database-variables.ts';
 import type { DeploymentSpec } from '../spec/index.ts';

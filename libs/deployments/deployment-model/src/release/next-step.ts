@@ -8,8 +8,13 @@
  * ever resumed. So if a paused worker creates a Job late, it never runs.
  */
 
-import type { Job, KubeObject, Pod } from '@windlass/kube-types';
-import { isStuckTerminating, isTerminated } from '@windlass/lost-node';
+import {
+  isStuckTerminating,
+  isTerminated,
+  type Job,
+  type KubeObject,
+  type Pod,
+} from '@windlass/kube-model';
 import {
   keptSeconds,
   type ObservedJob,

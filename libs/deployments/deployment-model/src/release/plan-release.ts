@@ -1,6 +1,6 @@
 /** Decides whether a change needs a release, and renders its Job. */
 import { compareText, fail, ok, type Result, shortName } from '@windlass/base';
-import type { Job } from '@windlass/kube-types';
+import type { Job } from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { toJobLabels, toJobSpec } from '../jobs/index.ts';

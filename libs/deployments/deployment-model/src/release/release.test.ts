@@ -1,4 +1,4 @@
-import type { Job, Pod } from '@windlass/kube-types';
+import type { Job, Pod } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { readOwnSpec } from '../adoption/index.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';

@@ -3,7 +3,7 @@
  * on its contents. So new contents replace the pods, and each replica set keeps its own.
  */
 import { canonicalJson, shortName, toShortHash } from '@windlass/base';
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { compact, type Fields, toFields, toItems } from '../pod/fields.ts';
 import { containerName, type DeploymentNames } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec } from './types.ts';

@@ -8,7 +8,7 @@ import type {
   PodSpec,
   Service,
   WithFields,
-} from '@windlass/kube-types';
+} from '@windlass/kube-model';
 
 type ManifestMetadata = WithFields<ObjectMeta, 'name' | 'namespace' | 'labels' | 'annotations'>;
 

@@ -1,4 +1,4 @@
-import { isManaged, labelNames } from '@windlass/base';
+import { isManaged, labelNames } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { annotationNames, isOurs, ownAnnotations, ownLabels, readOwnership } from './names.ts';
 

@@ -3,8 +3,8 @@
  * writes the annotations.
  */
 
-import { isManaged, labelNames, managerName, shortName } from '@windlass/base';
-import type { ObjectMeta } from '@windlass/kube-types';
+import { shortName } from '@windlass/base';
+import { isManaged, labelNames, managerName, type ObjectMeta } from '@windlass/kube-model';
 import type { DeploymentIdentity } from './types.ts';
 
 export const annotationNames = {

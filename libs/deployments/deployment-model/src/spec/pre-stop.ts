@@ -3,7 +3,7 @@
  * they learn of its deletion at the same time. A short sleep lets them catch up.
  */
 import { canonicalJson } from '@windlass/base';
-import type { PodTemplate } from '@windlass/kube-types';
+import type { PodTemplate } from '@windlass/kube-model';
 import { compact, type Fields, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import type { DeploymentSpec } from './types.ts';
 

@@ -2,7 +2,8 @@
  * Compares specs semantically: Kubernetes fills in defaults, drops empty values, and writes 0.5 as
  * 500m.
  */
-import { canonicalJson, isObject, parseQuantityNanos } from '@windlass/base';
+import { canonicalJson, isObject } from '@windlass/base';
+import { parseQuantityNanos } from '@windlass/kube-model';
 import { timeoutSecondsDefault } from '../jobs/job-spec.ts';
 import { withoutDefaults } from '../pod/defaults.ts';
 import { getMember } from '../pod/fields.ts';

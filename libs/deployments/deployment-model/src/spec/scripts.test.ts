@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { userLabelValue } from '@windlass/base';
+import { userLabelValue } from '@windlass/kube-model';
 import { type Directive, runScripts } from '@windlass/testkit';
 import { checkIdentifier, checkSpec } from './check-spec.ts';
 import { toDeployment } from './deployment-manifest.ts';

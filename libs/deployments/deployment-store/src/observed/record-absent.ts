@@ -1,5 +1,6 @@
 /** Records that the cluster doesn't have an object any more. */
-import { assert, namespaceDeletedReason } from '@windlass/base';
+import { assert } from '@windlass/base';
+import { namespaceDeletedReason } from '@windlass/kube-model';
 import type { Postgres } from '@windlass/postgres';
 import { holderColumns, listReadingColumns, writeNewer } from './deployment-row.ts';
 

@@ -1,17 +1,15 @@
 /** Shared by the tests with a real API server: small objects, a recorded log, and a mirror. */
 import { required } from '@windlass/base';
+import type { ConfigMap, Deployment, KubeObject } from '@windlass/kube-model';
 import { createLog, createMetrics, type Log, type Metrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { expect } from 'vitest';
 import {
-  type ConfigMap,
   compareResourceVersions,
   connectKube,
-  type Deployment,
   type KubeClient,
   KubeError,
   type KubeInput,
-  type KubeObject,
   type ListAndWatch,
   listAndWatch,
   type ObjectChange,

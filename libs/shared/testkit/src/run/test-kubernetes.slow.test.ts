@@ -1,4 +1,4 @@
-import type { Pod, WithFields } from '@windlass/kube-types';
+import type { Pod, WithFields } from '@windlass/kube-model';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../eventually.ts';
 import { type KubeRequester, kubeRequester } from '../servers/kubernetes/kube-request.ts';

@@ -3,7 +3,7 @@
  * or two open requests to its operator. Also checks that no request is made twice.
  */
 
-import { labelNames, managerName, pause } from '@windlass/base';
+import { pause } from '@windlass/base';
 import {
   Engine,
   getDriver,
@@ -12,6 +12,7 @@ import {
   RequestPhase,
 } from '@windlass/database-model';
 import type { KubeClient } from '@windlass/kube';
+import { labelNames, managerName } from '@windlass/kube-model';
 import { queryOnce } from '../query.ts';
 import type { Violation } from '../workload.ts';
 

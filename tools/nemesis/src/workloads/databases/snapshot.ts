@@ -1,5 +1,5 @@
 /** The state after the faults: rows of databases and operations, and resources in the cluster. */
-import { labelNames, managerName } from '@windlass/base';
+
 import {
   type ComparedField,
   type DatabaseSpec,
@@ -11,6 +11,7 @@ import {
   type SpecChange,
 } from '@windlass/database-model';
 import { type KubeClient, persistentVolumeClaims, secrets } from '@windlass/kube';
+import { labelNames, managerName } from '@windlass/kube-model';
 import { queryOnce } from '../query.ts';
 import { type OperatorRequest, readRequests } from './concurrency.ts';
 

@@ -1,7 +1,8 @@
 /** Watches the cluster during the whole run: the revision of an object must never decrease. */
-import { labelNames, managerName } from '@windlass/base';
+
 import { readOwnership } from '@windlass/deployment-model';
 import { deployments, type KubeClient, listAndWatch, type ObjectChange } from '@windlass/kube';
+import { labelNames, managerName } from '@windlass/kube-model';
 import type { Violation } from '../workload.ts';
 
 export type RevisionWatch = {

@@ -1,7 +1,8 @@
 /** The state after the faults: rows in PostgreSQL, objects in the cluster, API responses. */
-import { labelNames, managerName } from '@windlass/base';
+
 import { readOwnership } from '@windlass/deployment-model';
-import { type Deployment, deployments, type KubeClient } from '@windlass/kube';
+import { deployments, type KubeClient } from '@windlass/kube';
+import { type Deployment, labelNames, managerName } from '@windlass/kube-model';
 import { type Api, getField, listAll } from '../api.ts';
 import { queryOnce } from '../query.ts';
 import type { Intent } from './intent.ts';

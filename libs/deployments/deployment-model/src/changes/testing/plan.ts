@@ -1,5 +1,5 @@
 /** Plans changes of a deployment that was created as revision 1. */
-import type { KubeObject } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-model';
 import {
   applyMergePatch,
   type DeploymentIdentity,

@@ -1,5 +1,6 @@
 /** Scheduled jobs, and the release. */
-import { isTimeZone, nextRun, type SpecProblem } from '@windlass/base';
+import type { SpecProblem } from '@windlass/base';
+import { isTimeZone, nextRun } from '@windlass/kube-model';
 import { duplicateProblems, within } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 import { resourceProblems } from './resources.ts';

@@ -1,6 +1,6 @@
 /** Liveness, readiness and startup probes. */
 import type { SpecProblem } from '@windlass/base';
-import type { Probe } from '@windlass/kube-types';
+import type { Probe } from '@windlass/kube-model';
 import { exactlyOneProblem } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 import { portNames } from './ports.ts';

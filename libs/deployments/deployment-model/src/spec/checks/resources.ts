@@ -1,6 +1,7 @@
 /** Resource requests and limits. */
 
-import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import type { SpecProblem } from '@windlass/base';
+import { parseQuantityNanos } from '@windlass/kube-model';
 import type { ContainerFields, Quantities } from '../../pod/index.ts';
 import { memberPath } from '../spec-problem.ts';
 import { isQualifiedName } from './metadata.ts';

@@ -1,6 +1,7 @@
 /** The autoscaler and the disruption budget. */
 
-import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import type { SpecProblem } from '@windlass/base';
+import { parseQuantityNanos } from '@windlass/kube-model';
 import { listOtherContainers } from '../../pod/index.ts';
 import { exactlyOneProblem } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';

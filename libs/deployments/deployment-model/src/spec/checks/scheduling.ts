@@ -1,6 +1,6 @@
 /** The node selector and the tolerations. */
 import type { SpecProblem } from '@windlass/base';
-import type { Toleration } from '@windlass/kube-types';
+import type { Toleration } from '@windlass/kube-model';
 import { memberPath, within } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 import { labelValueProblems, qualifiedNameProblems } from './metadata.ts';

@@ -1,5 +1,6 @@
 /** Volume claims, and what they require of the rollout. */
-import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import type { SpecProblem } from '@windlass/base';
+import { parseQuantityNanos } from '@windlass/kube-model';
 import { duplicateProblems } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 

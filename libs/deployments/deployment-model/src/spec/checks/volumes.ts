@@ -1,5 +1,6 @@
 /** Volumes and where they are mounted. */
-import { canonicalJson, parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import { canonicalJson, type SpecProblem } from '@windlass/base';
+import { parseQuantityNanos } from '@windlass/kube-model';
 import { mountNames } from '../../pod/field-names.ts';
 import { split } from '../../pod/fields.ts';
 import type { PodFields, Volume } from '../../pod/index.ts';

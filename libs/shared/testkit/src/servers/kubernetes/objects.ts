@@ -1,5 +1,5 @@
 /** Nodes, namespaces and service accounts: what a new cluster needs before pods can run. */
-import type { KubeNode } from '@windlass/kube-types';
+import type { KubeNode } from '@windlass/kube-model';
 import { kwokNodeAnnotation } from './components.ts';
 import type { KubeRequester, KubeResponse } from './kube-request.ts';
 

@@ -9,9 +9,6 @@ export const labelNames = {
 /** Value of the managed-by label on all objects that Windlass creates. */
 export const managerName = 'windlass';
 
-/** The health reason of a deployment or database that was deleted with its namespace. */
-export const namespaceDeletedReason = 'NamespaceDeleted';
-
 const labelValueLengthMax = 63;
 const hashedPrefix = 'sha256-';
 /** 160 bits, so that a collision between two user IDs is infeasible. */

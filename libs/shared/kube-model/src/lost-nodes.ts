@@ -6,7 +6,7 @@
  *    and leaves `ContainersReady` and the containers as they were. A pod that wasn't ready doesn't change.
  * 2. After 5 more minutes, it evicts them. They stay terminating until the node confirms that they have stopped.
  */
-import type { ObjectCondition, Pod } from '@windlass/kube-types';
+import type { ObjectCondition, Pod } from './objects.ts';
 
 export const NodeReason = {
   NotResponding: 'NodeNotResponding',

@@ -5,7 +5,7 @@
  * The rules are those of `ParseStandard` in github.com/robfig/cron v3, without `TZ=`. A few oddities are rejected
  * as well, such as `+5` and a trailing comma.
  */
-import { fail, ok, type Result } from './result.ts';
+import { fail, ok, type Result } from '@windlass/base';
 
 type Field = {
   readonly title: string;
