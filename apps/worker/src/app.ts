@@ -17,7 +17,8 @@
 import { timestampMs } from '@bufbuild/protobuf/wkt';
 import { type BackoffPolicy, newUuid, pause, systemClock } from '@windlass/base';
 import { type DatabaseStore, readConnections } from '@windlass/database-store';
-import type { DeploymentStores, PreflightSources } from '@windlass/deployment-store';
+import type { PreflightSources } from '@windlass/deployment-cluster';
+import type { DeploymentStores } from '@windlass/deployment-store';
 import { classifyKubeError, type KubeClient, KubeError } from '@windlass/kube';
 import { type Lifetime, superviseLoop } from '@windlass/lifecycle';
 import {

@@ -1,6 +1,7 @@
 /** Changes an existing deployment: a patch, an operation or a deletion. Each one adds a revision. */
 
 import { fail, ok, type Result } from '@windlass/base';
+import { readVolumeClaims } from '@windlass/deployment-cluster';
 import {
   dependencyProblems,
   Operation,
@@ -19,7 +20,6 @@ import {
   lockRequest,
   type RequestRecord,
   type RequestTarget,
-  readClaims,
 } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import type { Scope, Transaction } from '@windlass/postgres';
@@ -101,7 +101,7 @@ async function listClaims({ kube, requests }: DeploymentDeps, request: RequestRe
   if (names.length === 0 || !kube) return [];
   const own = { identifier, adopted: await requests.getAdopted(identifier), names };
   const scope = { namespace, deadlineMs: clusterDeadlineMs };
-  const claims = await fromCluster(readClaims({ ...requests, kube }, own, scope));
+  const claims = await fromCluster(readVolumeClaims({ ...requests, kube }, own, scope));
   return claims.map(({ name, usedBy }) => ({ name, usedBy }));
 }
 

@@ -5,6 +5,14 @@
  */
 
 import {
+  createPreflight,
+  type DeploymentState,
+  makeRoomForJob,
+  type PreflightSources,
+  readDeploymentState,
+  sendPlanned,
+} from '@windlass/deployment-cluster';
+import {
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
@@ -22,14 +30,6 @@ import {
   toReleaseCommandName,
   toService,
 } from '@windlass/deployment-model';
-import {
-  createPreflight,
-  type DeploymentState,
-  makeRoomForJob,
-  type PreflightSources,
-  readDeploymentState,
-  sendPlanned,
-} from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,

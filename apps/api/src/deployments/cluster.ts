@@ -1,11 +1,13 @@
 /** Finds the objects of a deployment in the cluster: its replica sets, pods and events. */
+
+import { listReplicaSets } from '@windlass/deployment-cluster';
 import {
   containerName,
   getPodRevision,
   objectName,
   readOwnership,
 } from '@windlass/deployment-model';
-import { type DeploymentRecord, listReplicaSets } from '@windlass/deployment-store';
+import type { DeploymentRecord } from '@windlass/deployment-store';
 import { deployments, formatSelector, type KubeClient } from '@windlass/kube';
 import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-model';
 import {

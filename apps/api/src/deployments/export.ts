@@ -1,5 +1,6 @@
 /** Describes a deployment as it currently runs, in a form that PUT accepts. */
 
+import { readRunningSpec } from '@windlass/deployment-cluster';
 import {
   chooseExport,
   type DeploymentSpec,
@@ -9,7 +10,7 @@ import {
   RequestStatus,
   restoreDatabases,
 } from '@windlass/deployment-model';
-import { type RequestRecord, readRunningSpec } from '@windlass/deployment-store';
+import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { clusterDeadlineMs, fromCluster, requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';

@@ -1,8 +1,9 @@
 /** What a domain needs: where its DNS records must point, and a certificate. */
 import { isIPv6 } from 'node:net';
 import { shortName } from '@windlass/base';
+import { toReferenced } from '@windlass/deployment-cluster';
 import { checkCertificate, createdFor, issuerAnnotation } from '@windlass/deployment-model';
-import { type DeploymentRecord, toReferenced } from '@windlass/deployment-store';
+import type { DeploymentRecord } from '@windlass/deployment-store';
 import { findObject, ingresses, type KubeClient, KubeError, secrets } from '@windlass/kube';
 import type { Ingress } from '@windlass/kube-model';
 import { type Static, Type } from 'typebox';

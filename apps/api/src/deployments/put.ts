@@ -3,6 +3,7 @@
  * decides what an update changes.
  */
 
+import { readDeploymentState, toIdentity } from '@windlass/deployment-cluster';
 import {
   isDeleted,
   needsRepair,
@@ -18,10 +19,8 @@ import {
   findPutRetry,
   lockRequest,
   type RequestRecord,
-  readDeploymentState,
   readPutState,
   recordPutKey,
-  toIdentity,
 } from '@windlass/deployment-store';
 import { isDenied, KubeError } from '@windlass/kube';
 import { clusterDeadlineMs, requireKube } from '../common/cluster/connection.ts';

@@ -1,5 +1,6 @@
 /** Reads a running Deployment, and checks whether the caller can adopt it. */
 import { fail, ok, type Result, required, shortName } from '@windlass/base';
+import { computePodHash, readRunningSpec } from '@windlass/deployment-cluster';
 import {
   type Adopted,
   type AdoptionRejection,
@@ -13,7 +14,7 @@ import {
   readOwnership,
   readPod,
 } from '@windlass/deployment-model';
-import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
+import type { CurrentRequest } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
 import { isManaged } from '@windlass/kube-model';

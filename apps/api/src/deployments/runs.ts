@@ -2,6 +2,7 @@
 
 import { hash } from 'node:crypto';
 import { canonicalJson, shortName } from '@windlass/base';
+import { makeRoomForJob, readJobs } from '@windlass/deployment-cluster';
 import {
   checkPod,
   containerName,
@@ -19,7 +20,7 @@ import {
   toPod,
   toStopPatch,
 } from '@windlass/deployment-model';
-import { makeRoomForJob, type RequestRecord, readJobs } from '@windlass/deployment-store';
+import type { RequestRecord } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs } from '@windlass/kube';
 import { type AuditData } from '@windlass/postgres';

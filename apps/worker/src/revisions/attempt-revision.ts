@@ -9,6 +9,14 @@
  */
 
 import {
+  createPreflight,
+  type DeploymentState,
+  type PreflightSources,
+  readDeploymentState,
+  sendPlanned,
+  toIdentity,
+} from '@windlass/deployment-cluster';
+import {
   checkHost,
   type DeploymentSpec,
   databaseNames,
@@ -25,15 +33,7 @@ import {
   secretNames,
   type Warning,
 } from '@windlass/deployment-model';
-import {
-  createPreflight,
-  type DeploymentState,
-  type LeasedRevision,
-  type PreflightSources,
-  readDeploymentState,
-  sendPlanned,
-  toIdentity,
-} from '@windlass/deployment-store';
+import type { LeasedRevision } from '@windlass/deployment-store';
 import {
   classifyKubeError,
   deployments,

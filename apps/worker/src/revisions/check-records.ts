@@ -3,8 +3,9 @@
  * The Deployment's annotations show this, so the common case needs no query.
  */
 
+import type { DeploymentState } from '@windlass/deployment-cluster';
 import { isFromOtherInstallation, readOwnership } from '@windlass/deployment-model';
-import type { DeploymentState, LeasedRevision } from '@windlass/deployment-store';
+import type { LeasedRevision } from '@windlass/deployment-store';
 import { type Deployment, isManaged } from '@windlass/kube-model';
 import { type AttemptOutcome, FailureCode, nothingToDo, toPermanent } from './outcome.ts';
 

@@ -1,5 +1,6 @@
+import { readVolumeClaims } from '@windlass/deployment-cluster';
 import { Obstacle } from '@windlass/deployment-model';
-import { type LeasedRevision, type RevisionQueue, readClaims } from '@windlass/deployment-store';
+import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
 import { deployments, isDenied, persistentVolumeClaims } from '@windlass/kube';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome } from './outcome.ts';
 import type { ReleaseCommandDeps } from './run-release.ts';
@@ -23,7 +24,12 @@ export async function deleteVolumeClaims(
     revisions.addWarnings(revision, [{ field: 'volumeClaims', message }]);
   try {
     const { items } = await kube.listAll(deployments, scope);
-    const claims = await readClaims({ ...revisions, kube }, { ...revision, names }, scope, items);
+    const claims = await readVolumeClaims(
+      { ...revisions, kube },
+      { ...revision, names },
+      scope,
+      items,
+    );
     for (const { name, uid, usedBy } of claims) {
       if (usedBy[0]) await warn(`The volume claim ${name} was not deleted: ${usedBy[0]} uses it.`);
       if (usedBy[0] || !(await holdsLease())) continue;

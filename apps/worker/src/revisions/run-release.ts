@@ -2,6 +2,13 @@
 
 import { hash } from 'node:crypto';
 import {
+  type DeploymentState,
+  expireJob,
+  makeRoomForJob,
+  readJobs,
+  sendPlanned,
+} from '@windlass/deployment-cluster';
+import {
   containerName,
   type DesiredChange,
   findActiveReleaseCommand,
@@ -18,15 +25,7 @@ import {
   toReleaseCommandRecord,
   type Warning,
 } from '@windlass/deployment-model';
-import {
-  type DeploymentState,
-  expireJob,
-  type LeasedRevision,
-  makeRoomForJob,
-  type RevisionQueue,
-  readJobs,
-  sendPlanned,
-} from '@windlass/deployment-store';
+import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
 import {
   configMaps,
   fieldManager,

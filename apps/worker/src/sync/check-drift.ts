@@ -3,6 +3,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { canonicalJson } from '@windlass/base';
 import {
+  createPreflight,
+  listNamespace,
+  type PreflightSources,
+  toIdentity,
+} from '@windlass/deployment-cluster';
+import {
   type ClusterState,
   findAutoscalerProblem,
   findDrift,
@@ -10,13 +16,7 @@ import {
   type Referenced,
   type Warning,
 } from '@windlass/deployment-model';
-import {
-  createPreflight,
-  type LeasedRevision,
-  listNamespace,
-  type PreflightSources,
-  toIdentity,
-} from '@windlass/deployment-store';
+import type { LeasedRevision } from '@windlass/deployment-store';
 import { KubeError } from '@windlass/kube';
 import { checkCronJobs, listRuns } from './check-jobs.ts';
 import type { SyncDeps } from './handle-sync.ts';

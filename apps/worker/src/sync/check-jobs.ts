@@ -1,5 +1,6 @@
 /** Stores the last results of a deployment's scheduled jobs. Part of each check for drift. */
 import { canonicalJson } from '@windlass/base';
+import { readJobs } from '@windlass/deployment-cluster';
 import {
   assessCronJob,
   type ClusterState,
@@ -7,7 +8,7 @@ import {
   jobLabelNames,
   toEndPatch,
 } from '@windlass/deployment-model';
-import { type DriftCandidate, type ObservedStore, readJobs } from '@windlass/deployment-store';
+import type { DriftCandidate, ObservedStore } from '@windlass/deployment-store';
 import { fieldManager, jobs, type KubeClient } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
 

@@ -3,15 +3,13 @@
  * possible change. The object is read here, and doesn't overwrite a newer row.
  */
 
+import { computePodHash, isWindlassRevision, readRunningSpec } from '@windlass/deployment-cluster';
 import { belongsTo, objectName, readOwnership } from '@windlass/deployment-model';
-import {
-  computePodHash,
-  type DeploymentName,
-  isWindlassRevision,
-  type NewerObject,
-  type ObservedStore,
-  type RevisionComparison,
-  readRunningSpec,
+import type {
+  DeploymentName,
+  NewerObject,
+  ObservedStore,
+  RevisionComparison,
 } from '@windlass/deployment-store';
 import { isTransient } from '@windlass/errors';
 import { deployments, findObject, type KubeClient, KubeError } from '@windlass/kube';

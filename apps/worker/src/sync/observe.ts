@@ -4,6 +4,7 @@
  */
 
 import { required } from '@windlass/base';
+import { hashPodSpec } from '@windlass/deployment-cluster';
 import {
   containerName,
   type DeploymentNames,
@@ -11,7 +12,7 @@ import {
   readPod,
   readRolloutFields,
 } from '@windlass/deployment-model';
-import { hashPodSpec, type ObservedDeployment } from '@windlass/deployment-store';
+import type { ObservedDeployment } from '@windlass/deployment-store';
 import { fieldManager, listOutsideChanges } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
 import type { HealthAssessment } from './read-health.ts';

@@ -1,17 +1,33 @@
 import {
   claimLabel,
   type DeploymentNames,
+  type DeploymentSpec,
   listClaimUsers,
   objectName,
 } from '@windlass/deployment-model';
 import type { CallOptions, KubeClient } from '@windlass/kube';
 import { persistentVolumeClaims, pods } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
-import type { RequestStore } from './stores.ts';
+
+type Sources = {
+  readonly kube: KubeClient;
+  /** The specs in PostgreSQL that mention one of the words. deployment-store provides this. */
+  readonly listSpecs: (
+    namespaces: readonly string[],
+    words: readonly string[],
+  ) => Promise<readonly StoredSpec[]>;
+};
+
+type StoredSpec = {
+  readonly identifier: string;
+  readonly spec: DeploymentSpec;
+  /** True if the deployment is being deleted together with its volume claims. */
+  readonly isDeleting: boolean;
+};
 
 /** Those of the named claims that Windlass has created, and who else uses them. */
-export async function readClaims(
-  { kube, listSpecs }: { readonly kube: KubeClient } & Pick<RequestStore, 'listSpecs'>,
+export async function readVolumeClaims(
+  { kube, listSpecs }: Sources,
   own: DeploymentNames & { readonly names: readonly string[] },
   scope: CallOptions & { readonly namespace: string },
   workloads: readonly Deployment[] = [],
