@@ -25,7 +25,7 @@ updates:
       - dependency-name: node-linux-*
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
-      # It must match the engine of the Prisma version.
+      # Update it by hand to the version of @prisma/engines-version, which comes with Prisma. A test compares the two.
       - dependency-name: "@prisma/schema-engine-wasm"
       # docker-compose.yml and the manifests name these versions.
       - dependency-name: dynalite

@@ -3,6 +3,10 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { lockFindings } from './install.ts';
 
+function read(file: string) {
+  return JSON.parse(readFileSync(join(import.meta.dirname, '../../..', file), 'utf8'));
+}
+
 describe('install', () => {
   it("finds a lock file that doesn't match a package.json", () => {
     const locked = new Map([
@@ -22,13 +26,18 @@ describe('install', () => {
   });
 
   it('allows the install script of every package that has one', () => {
-    const read = (name: string) =>
-      JSON.parse(readFileSync(join(import.meta.dirname, '../../..', name), 'utf8'));
     const packages: Record<string, { hasInstallScript?: true }> =
       read('package-lock.json').packages;
     const withScript = Object.keys(packages).filter((path) => packages[path]?.hasInstallScript);
     // From npm 12 on, the other scripts don't run. The pinned Node comes from such a script.
     const names = withScript.map((path) => path.replace(/^.*node_modules\//, ''));
     expect(Object.keys(read('package.json').allowScripts)).toEqual([...new Set(names)].toSorted());
+  });
+
+  it("pins the migration engine to the version that Prisma's own engines have", () => {
+    const { packages } = read('package-lock.json');
+    const { dependencies } = read('libs/shared/postgres/package.json');
+    const { version } = packages['node_modules/@prisma/engines-version'];
+    expect(dependencies['@prisma/schema-engine-wasm']).toBe(version);
   });
 });
