@@ -53,14 +53,12 @@ const common = {
 /** For a task of Nx, which keeps the report with the result; `make test` adds the reports up. */
 const { NX_TASK_TARGET_PROJECT: nxProject, NX_TASK_TARGET_TARGET: nxTarget } = process.env;
 
-/** The server of `testPostgres`: see the README of testkit. Without it, no test is run. */
-const { WINDLASS_TEST_POSTGRES: postgres } = process.env;
+/** Changes the server of `testPostgres`: see the README of testkit. Without it, no test is run. */
+const isPooled = process.env['WINDLASS_TEST_POSTGRES'] === 'pgbouncer';
 /** These set up their own servers, users or poolers, so they run only once. */
 const ownPostgresTests =
   '**/{outages,connect,problems,session,follow-credentials,apps-role}.slow.*';
-const lacksServer =
-  (postgres === 'debian' && isMissing('postgresql-15')) ||
-  (postgres === 'pgbouncer' && isMissing('postgresql-15', 'pgbouncer'));
+const lacksServer = isPooled && isMissing('postgresql-15', 'pgbouncer');
 
 /** The longest files of each level. If one of them started late, the run would wait for it alone. */
 const longestTests =
@@ -82,7 +80,7 @@ function withServers(name: string, groupOrder: number, files: string, ...except:
     ...common,
     name,
     include: [files],
-    exclude: [...excluded, ...except, ...(postgres === undefined ? [] : [ownPostgresTests])],
+    exclude: [...excluded, ...except, ...(isPooled ? [ownPostgresTests] : [])],
     // These tests also wait for timeouts and elections. More than this only slows each one down.
     maxWorkers: files === stackTests ? 1 : Math.min(workers, 4),
     // Beside the heaviest files, a test takes five times as long as alone. These limits only end a hang.

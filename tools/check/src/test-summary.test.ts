@@ -28,7 +28,7 @@ describe('a task', () => {
   const toLines = (given: Task) => describeTask(given, '/repo').replaceAll(/ +/g, ' ').split('\n ');
 
   it('that has passed gets one line', () => {
-    expect(toLines(task(0, report(3, 3, 0)))).toEqual(['✓ windlass:debian 2.0 s 3 tests']);
+    expect(toLines(task(0, report(3, 3, 0)))).toEqual(['✓ windlass:pgbouncer 2.0 s 3 tests']);
   });
 
   it('with a failed test shows the test, its error and its command', () => {
@@ -42,15 +42,15 @@ describe('a task', () => {
       'FAIL reads',
       'Error: no rows',
       'at a.test.ts:3:1',
-      'Repeat it with: WINDLASS_TEST_POSTGRES=debian npx vitest run a.test.ts',
+      'Repeat it with: WINDLASS_TEST_POSTGRES=pgbouncer npx vitest run a.test.ts',
     ]);
   });
 
   it('that has failed otherwise shows its output and its command', () => {
     expect(toLines(task(1))).toEqual([
-      '✗ windlass:debian 2.0 s',
+      '✗ windlass:pgbouncer 2.0 s',
       'the output',
-      'Repeat it with: npx nx run windlass:debian',
+      'Repeat it with: npx nx run windlass:pgbouncer',
     ]);
   });
 });
@@ -58,7 +58,7 @@ describe('a task', () => {
 function task(status: number, report: Task['report'] = null): Task {
   const times = { startTime: '2026-01-01T00:00:00Z', endTime: '2026-01-01T00:00:02Z' };
   const results = { status, report, output: 'the output\n' };
-  return { taskId: 'windlass:debian', cacheStatus: 'cache-miss', ...times, ...results };
+  return { taskId: 'windlass:pgbouncer', cacheStatus: 'cache-miss', ...times, ...results };
 }
 
 function report(numTotalTests: number, numPassedTests: number, numFailedTests: number) {

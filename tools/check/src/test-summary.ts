@@ -38,8 +38,8 @@ export function describeTask(task: Task, root: string): string {
   const tests = report === null ? '' : `  ${report.numTotalTests} tests`;
   const title = `${taskId.padEnd(26)}${took.padStart(12)}${tests}`;
   if (status === 0) return `✓ ${title}`;
-  const server = /:(debian|pgbouncer)$/.exec(taskId)?.[1];
-  const vitest = `${server === undefined ? '' : `WINDLASS_TEST_POSTGRES=${server} `}npx vitest run`;
+  const setting = taskId === 'windlass:pgbouncer' ? 'WINDLASS_TEST_POSTGRES=pgbouncer ' : '';
+  const vitest = `${setting}npx vitest run`;
   const files = report?.testResults.filter((file) => file.status === 'failed') ?? [];
   const details = files.flatMap(({ name, message, assertionResults }) => [
     ...shorten(message),

@@ -15,7 +15,7 @@ import { toolEnvironment } from './tool-path.ts';
 const level =
   process.argv[2] === 'slow'
     ? {
-        targets: ['bundles', 'simulation-long', 'slow-all', 'debian', 'pgbouncer'],
+        targets: ['bundles', 'simulation-long', 'slow-all', 'pgbouncer'],
         logFile: '.windlass/test-slow.log',
         progressIntervalMs: 120_000,
       }

@@ -1,6 +1,6 @@
 import { Operator } from '@windlass/database-model';
 import type { Diagnosis, Overview } from '@windlass/diagnosis';
-import { eventually, isPooled, queryOnce } from '@windlass/testkit';
+import { eventually, queryOnce, toDirectUrl } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import {
@@ -228,9 +228,9 @@ it('stays ready if it loses its tables, and names PostgreSQL in its 503', async 
   }
 });
 
-// PgBouncer would reject the option.
-it.skipIf(isPooled)('reports a read-only PostgreSQL', async () => {
-  const databaseUrl = `${api.databaseUrl}?options=-c%20default_transaction_read_only%3Don`;
+it('reports a read-only PostgreSQL', async () => {
+  const directUrl = await toDirectUrl(api.databaseUrl);
+  const databaseUrl = `${directUrl}?options=-c%20default_transaction_read_only%3Don`;
   const standby = await startTestApi({ databaseUrl, nats: null });
   try {
     const { problems } = await fetchOverview('root', standby);

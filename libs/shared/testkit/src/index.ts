@@ -26,7 +26,7 @@ export { type OwnServer, ownServer } from './run/own-server.ts';
 export { queryOnce } from './run/query.ts';
 export { type TestKubernetes, testKubernetes } from './run/test-kubernetes.ts';
 export { type TestNats, testNats } from './run/test-nats.ts';
-export { isPooled, type TestPostgres, testPostgres } from './run/test-postgres.ts';
+export { type TestPostgres, testPostgres, toDirectUrl } from './run/test-postgres.ts';
 export type { Directive } from './scripts/parse.ts';
 export { runScripts } from './scripts/run-scripts.ts';
 export { findOnPath, locateServers, ServersMissingError } from './servers/binaries.ts';

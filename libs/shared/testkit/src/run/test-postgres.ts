@@ -29,17 +29,15 @@ export type TestPostgresOptions = {
 const sessionsCloseDeadlineMs = 8_000;
 const pollMs = 20;
 
-const { WINDLASS_TEST_POSTGRES: server } = process.env;
-/** True if `testPostgres` is behind PgBouncer, in transaction mode. */
-export const isPooled = server === 'pgbouncer';
-const isDebian = server === 'debian' || isPooled;
+/** True if the tests reach Debian's PostgreSQL through PgBouncer, in transaction mode. */
+const isPooled = process.env['WINDLASS_TEST_POSTGRES'] === 'pgbouncer';
 
 export async function testPostgres({
   migrated = true,
 }: TestPostgresOptions = {}): Promise<TestPostgres> {
   const { url, template } =
-    isDebian || migrated
-      ? await requestFromBroker(isDebian ? 'debian' : 'template')
+    isPooled || migrated
+      ? await requestFromBroker(isPooled ? 'debian' : 'template')
       : { ...(await requestFromBroker('postgres')), template: null };
   const name = `test_${randomBytes(8).toString('hex')}`;
   await queryOnce(url, `CREATE DATABASE ${name} TEMPLATE ${migrated ? template : 'template0'}`);
@@ -47,7 +45,8 @@ export async function testPostgres({
   const drop = async () => {
     // PgBouncer keeps its sessions open.
     const sessions = isPooled ? [] : await findOpenSessions(url, name);
-    const compiled = isDebian ? await findCompiled(url, name) : [];
+    // Only Debian's server has JIT.
+    const compiled = isPooled ? await findCompiled(url, name) : [];
     await queryOnce(url, `DROP DATABASE ${name} WITH (FORCE)`);
     if (sessions.length > 0) {
       const shown = sessions.map(
@@ -59,6 +58,13 @@ export async function testPostgres({
       throw new Error(`JIT compiled these statements\n${compiled.join('\n')}`);
   };
   return { url: withDatabaseName(clientUrl, name), drop };
+}
+
+/** A URL for the same database that bypasses PgBouncer, which rejects most connection options. */
+export async function toDirectUrl(databaseUrl: string): Promise<string> {
+  if (!isPooled) return databaseUrl;
+  const server = await requestFromBroker('debian');
+  return withDatabaseName(server.url, new URL(databaseUrl).pathname.slice(1));
 }
 
 async function findOpenSessions(url: string, name: string): Promise<readonly Session[]> {
