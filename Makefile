@@ -10,7 +10,7 @@ node := @sh tools/stack/stack.sh prepare && node_modules/.bin/node --disable-sig
 export NODE_COMPILE_CACHE ?= $(CURDIR)/node_modules/.cache/node
 
 .DEFAULT_GOAL := help
-.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader test test-slow verify docs docs-site clean nemesis bench release \
+.PHONY: help run stop restart status logs run-api run-worker run-watcher run-reconciler run-lockmgr leader lint test test-slow verify docs docs-site clean nemesis bench release \
 	build deploy build-and-deploy setup run-lease-consumer test-shards test-workers test-all monitor metadata test-upgrade test-cluster coverage soak
 
 # `##@` starts a group, `##` describes a command.
@@ -52,10 +52,12 @@ docs-site: ## Serve the documentation as a site with search (DOCS_PORT=4173)
 	@sh docs/site/serve.sh
 
 ##@ Develop (see CONTRIBUTING.md)
-test: ## Run the checks and the tests of every system (a few minutes)
-	$(node) tools/check/src/test.ts
-test-slow: ## Run all other tests: long outages, the browser, other languages (half an hour)
-	$(node) tools/check/src/test.ts slow
+lint: ## Run the static checks: format, lint rules, imports, unused code, documents, contracts
+	$(node) tools/check/src/test.ts lint
+test: ## Check the types, and run the tests of every system (a few minutes)
+	$(node) tools/check/src/test.ts test
+test-slow: ## Run all other tests: long outages, the browser, other languages (up to half an hour)
+	$(node) tools/check/src/test.ts test-slow
 test-cluster: ## Test a release on real pods (CONTEXT=kind-kind REGISTRY=localhost:5001; ONLY=locks: one suite)
 	$(node) tools/cluster-test/src/main.ts
 coverage: ## Run the tests, and write a coverage report to coverage/ (LEVEL=unit, integration or slow; ARGS=libs/locks/raft: only this folder)

@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { isMissing } from './libs/shared/testkit/src/installed-programs.ts';
+import { listFilesOfOtherSuites } from './tools/check/src/slow-suites.ts';
 
 // Tests use their own servers, whatever the shell or make's command line names.
 const userSettings =
@@ -60,6 +61,10 @@ const ownPostgresTests =
   '**/{outages,connect,problems,session,follow-credentials,apps-role}.slow.*';
 const lacksServer = isPooled && isMissing('postgresql-15', 'pgbouncer');
 
+/** Limits the slow tests to one suite, such as `locks`. */
+const suite = process.env['WINDLASS_TEST_SUITE'];
+const otherSuites = suite === undefined ? [] : listFilesOfOtherSuites(suite, import.meta.dirname);
+
 /** The longest files of each level. If one of them started late, the run would wait for it alone. */
 const longestTests =
   /\/(?:console|two-groups|region-changes|fan-out-reader|outages|examples|rules|apps|databases)\.slow|\/crash\.integration/;
@@ -80,7 +85,7 @@ function withServers(name: string, groupOrder: number, files: string, ...except:
     ...common,
     name,
     include: [files],
-    exclude: [...excluded, ...except, ...(isPooled ? [ownPostgresTests] : [])],
+    exclude: [...excluded, ...except, ...otherSuites, ...(isPooled ? [ownPostgresTests] : [])],
     // These tests also wait for timeouts and elections. More than this only slows each one down.
     maxWorkers: files === stackTests ? 1 : Math.min(workers, 4),
     // Beside the heaviest files, a test takes five times as long as alone. These limits only end a hang.

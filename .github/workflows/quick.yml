@@ -22,7 +22,8 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: npm run lint
+      - run: make lint
+      - run: npm run types
       # HEAD is GitHub's merge of the pull request, so its first parent is the target branch.
       - name: Run the unit tests of the affected projects
         run: npx nx affected -t test --base=HEAD^ --head=HEAD

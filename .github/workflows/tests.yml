@@ -1,5 +1,5 @@
 # This workflow has been checked with actionlint, but it hasn't run on GitHub yet.
-# `make test test-slow`. It doesn't use `nx affected`, which misses the apps that a test starts as processes.
+# `make lint test test-slow`. It doesn't use `nx affected`, which misses the apps that a test starts as processes.
 name: All tests
 
 on:
@@ -18,7 +18,7 @@ concurrency:
 
 jobs:
   test:
-    name: make test test-slow
+    name: make lint test test-slow
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -39,5 +39,5 @@ jobs:
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: logs-${{ github.run_attempt }}
-          path: .windlass/test*.log
+          path: .windlass/*.log
           include-hidden-files: true

@@ -1,18 +1,27 @@
 import { describe, expect, it } from 'vitest';
-import { describeTask, summarize, type Task } from './test-summary.ts';
+import {
+  describeSlowestFiles,
+  describeTask,
+  summarizeChecks,
+  summarizeTests,
+  type Task,
+} from './test-summary.ts';
 
 describe('the last line', () => {
   it('counts all tests, including those of cached tasks', () => {
     const cached = { ...task(0, report(5, 5, 0)), cacheStatus: 'local-cache-hit' } as const;
     const line = '13 passed, 0 failed, 2 skipped';
-    expect(summarize([task(0, report(10, 8, 0)), cached], true)).toEqual({ line, exitCode: 0 });
+    expect(summarizeTests([task(0, report(10, 8, 0)), cached], true)).toEqual({
+      line,
+      exitCode: 0,
+    });
   });
 
   it('counts failed tests once, and each other failure as one', () => {
     // The second runner failed after its tests had passed.
     const tasks = [task(1, report(10, 7, 3)), task(1, report(5, 5, 0)), task(1)];
     const line = '12 passed, 5 failed, 0 skipped';
-    expect(summarize(tasks, false)).toEqual({ line, exitCode: 1 });
+    expect(summarizeTests(tasks, false)).toEqual({ line, exitCode: 1 });
   });
 
   it.each([
@@ -20,8 +29,40 @@ describe('the last line', () => {
     ['all were skipped', report(3, 0, 0), true, '0 passed, 1 failed, 3 skipped'],
     ['the run was interrupted', report(3, 3, 0), false, '3 passed, 1 failed, 0 skipped'],
   ])('reports a failure if %s', (_name, given, isSuccess, line) => {
-    expect(summarize([task(0, given)], isSuccess)).toEqual({ line, exitCode: 1 });
+    expect(summarizeTests([task(0, given)], isSuccess)).toEqual({ line, exitCode: 1 });
   });
+});
+
+describe('the last line of the checks', () => {
+  const check = (status: number) => ({ ...task(status), taskId: 'check:lint' });
+  const build = { ...task(0), taskId: 'postgres:build' };
+
+  it.each([
+    ['all passed', [build, check(0), check(0)], true, '2 checks passed, 0 failed', 0],
+    ['two failed', [check(0), check(1), check(1)], false, '1 checks passed, 2 failed', 1],
+    ['none ran', [build], true, '0 checks passed, 1 failed', 1],
+    ['the run was interrupted', [check(0)], false, '1 checks passed, 1 failed', 1],
+  ])('if %s', (_name, tasks, isSuccess, line, exitCode) => {
+    expect(summarizeChecks(tasks, isSuccess)).toEqual({ line, exitCode });
+  });
+});
+
+it('lists the slowest files of all tasks, including failed files', () => {
+  const locks = [
+    ' ✓ |slow| quick.slow.test.ts (1 test) 900ms',
+    ' ❯ |stack| failed.slow.test.ts (3 tests | 1 failed) 70000ms',
+    '     ✓ a test in that file 65000ms',
+  ];
+  const tasks = [
+    { ...task(0), output: ' ✓ |slow| store.slow.test.ts (12 tests | 1 skipped) 8000ms\n' },
+    { ...task(1), taskId: 'windlass:slow-locks', output: locks.join('\n') },
+  ];
+  expect(describeSlowestFiles(tasks, 2).map((line) => line.trim().replaceAll(/ +/g, ' '))).toEqual([
+    'The 2 slowest files:',
+    '70 s slow-locks failed.slow.test.ts',
+    '8.0 s pgbouncer store.slow.test.ts',
+  ]);
+  expect(describeSlowestFiles(tasks, 0)).toEqual([]);
 });
 
 describe('a task', () => {

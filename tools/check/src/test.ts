@@ -1,29 +1,19 @@
 /**
- * `make test`, and with the argument `slow`, `make test-slow`. Runs Nx targets of the root's
- * package.json one after the other. Their output goes to a log, and only the results are printed.
+ * `make lint`, `make test` and `make test-slow`, whose name is the argument. Runs the Nx targets
+ * that test-levels.ts lists. Their output goes to a log, and only the results are printed.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { formatDuration } from '@windlass/base';
+import { formatDuration, required } from '@windlass/base';
 import { formatFinding } from './finding.ts';
 import { checkLockFile } from './install.ts';
-import { describeTask, summarize, type Task } from './test-summary.ts';
+import { levels } from './test-levels.ts';
+import { describeSlowestFiles, describeTask, type Task } from './test-summary.ts';
 import { toolEnvironment } from './tool-path.ts';
 
-const level =
-  process.argv[2] === 'slow'
-    ? {
-        targets: ['bundles', 'simulation-long', 'slow-all', 'pgbouncer'],
-        logFile: '.windlass/test-slow.log',
-        progressIntervalMs: 120_000,
-      }
-    : {
-        targets: ['checks', 'test-all', 'simulation', 'integration-all'],
-        logFile: '.windlass/test.log',
-        progressIntervalMs: 30_000,
-      };
+const level = required(levels[process.argv[2] ?? ''], 'lint, test or test-slow as the argument');
 
 /** Only stops a run that hangs, early enough to name the task before CI's limit of 90 minutes. */
 const deadlineMs = 70 * 60_000;
@@ -47,7 +37,9 @@ for (const target of problems.length === 0 ? level.targets : []) {
   if (!stopping.signal.aborted && !(await runTarget(target))) isSuccess = false;
 }
 for (const reason of new Set(read(level.logFile).match(/^Skipped\. .*/gm))) console.log(reason);
-const { line, exitCode } = summarize([...tasks.values()], isSuccess && !stopping.signal.aborted);
+const results = [...tasks.values()];
+for (const row of describeSlowestFiles(results, level.slowestFilesMax)) console.log(row);
+const { line, exitCode } = level.summarize(results, isSuccess && !stopping.signal.aborted);
 console.log(`Finished after ${formatDuration(performance.now())}\n${line}`);
 process.exitCode = exitCode;
 
@@ -73,6 +65,7 @@ async function runTarget(target: string): Promise<boolean> {
   const [code] = await once(nx, 'exit');
   clearInterval(progress);
   const finished = readTasks();
+  // Several targets need the same tasks, such as a build. One line for each success is enough.
   for (const task of finished.filter((each) => !tasks.has(each.taskId) || each.status !== 0)) {
     tasks.set(task.taskId, task);
     console.log(describeTask(task, root));
