@@ -260,7 +260,7 @@ function buildRouteDeps(
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,
       },
-      claimBytesMax: settings.quotaClaimStorageMax,
+      volumeClaimBytesMax: settings.quotaClaimStorageMax,
       reservedHosts,
       openRevisionsMax,
       nowMs,

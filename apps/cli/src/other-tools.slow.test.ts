@@ -158,7 +158,7 @@ it.each([
   expect(await apply('bad', spec)).toContain(message);
 });
 
-it('grows a claim, and never shrinks, shares or deletes it', async () => {
+it('grows a volume claim, and never shrinks, shares or deletes it', async () => {
   await apply('disk');
   const classes = '/apis/storage.k8s.io/v1/storageclasses';
   await kube.send('POST', classes, {
@@ -182,7 +182,7 @@ it('grows a claim, and never shrinks, shares or deletes it', async () => {
   );
 });
 
-it('corrects an unbound claim, and deletes it with its last user', async () => {
+it('corrects an unbound volume claim, and deletes it with its last user', async () => {
   const remove = (name: string) => run(`delete ${name} --delete-data --yes`);
   const read = () => send('GET', 'persistentvolumeclaims', 'photos');
   const shared = (storageClassName: string) =>
@@ -203,7 +203,7 @@ it('corrects an unbound claim, and deletes it with its last user', async () => {
   expect((await read()).code).toBe(404);
 }, 240_000);
 
-it('keeps the pods that keep a deleted claim alive', async () => {
+it('keeps the pods that keep a deleted volume claim alive', async () => {
   await apply('doomed', stored('doomed'));
   await send('PATCH', 'persistentvolumeclaims', 'doomed', {
     metadata: { finalizers: ['example.com/in-use'] },

@@ -104,7 +104,7 @@ it('refuses an outage in the dry run and in the worker, and overrides that for o
   expect(await run('restart web')).toMatch(/^1 .*--accept-risk/s);
 });
 
-it('counts the claim of an earlier document as present, and refuses to replace a lost one', async () => {
+it('counts the volume claim of an earlier document as present, and refuses to replace a lost one', async () => {
   const volumeClaims = [{ name: 'files', size: '1Gi', accessMode: 'ReadWriteMany' }];
   const volumes = [
     { name: 'files', mountPath: '/files', persistentVolumeClaim: { claimName: 'files' } },

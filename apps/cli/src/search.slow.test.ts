@@ -17,7 +17,7 @@
  *
  * The short run has fixed seeds. SEARCH_MINUTES=30 searches with new ones, and shrinks a failure to
  * a few steps. SEARCH_SEED repeats a seed that it has printed. `-t references` runs only
- * the searches in which secrets, claims, databases, ports and certificates change and vanish.
+ * the searches in which secrets, volume claims, databases, ports and certificates change and vanish.
  */
 
 import { randomBytes, randomInt } from 'node:crypto';

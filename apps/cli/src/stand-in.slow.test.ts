@@ -207,7 +207,7 @@ it('shows the recovery window below the backups', async () => {
   );
 });
 
-it('does not claim that unlisted problems are in the namespace, or that it has none', async () => {
+it('does not say that unlisted problems are in the namespace, or that it has none', async () => {
   const overview = { problemCount: 3, problems: [{ namespace: 'blog' }], parts: [] };
   const api = await standIn([[200, { ...overview, changes: { items: [] } }]]);
   const stdout = expect.stringMatching(/^Up to 2 problems in shop/);

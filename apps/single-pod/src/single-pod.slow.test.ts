@@ -86,7 +86,7 @@ async function createDatabase(name: string): Promise<void> {
   expect(await done(body.operation.id)).toMatchObject({ status: 'done' });
 }
 
-/** The pods that claim to be the leader, in the order of their start. */
+/** The pods that say that they lead, in the order of their start. */
 function leaders(): readonly Pod[] {
   return pods.filter(
     (pod) => !killed.has(pod) && count(pod, 'leadership_acquired') > count(pod, 'leadership_ended'),

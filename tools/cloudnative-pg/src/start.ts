@@ -1,9 +1,10 @@
 /**
  * Runs the real CloudNativePG operator on a cluster whose pods run no containers.
  *
- * The operator (operator.ts) creates pods, jobs, claims and secrets as usual. This tool simulates
- * the rest of a real cluster: the instance manager in each pod (instances.ts, instance.ts), the
- * volumes (as tools/kubedb-stand-in does), and the plugin for backups (plugin.ts, backups.ts).
+ * The operator (operator.ts) creates pods, jobs, volume claims and secrets as usual. This tool
+ * simulates the rest of a real cluster: the instance manager in each pod (instances.ts,
+ * instance.ts), the volumes (as tools/kubedb-stand-in does), and the plugin for backups (plugin.ts,
+ * backups.ts).
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

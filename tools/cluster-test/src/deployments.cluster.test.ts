@@ -20,7 +20,7 @@ let windlass: Windlass;
 
 beforeAll(async () => {
   await installTables();
-  // Only teams can use claims.
+  // Only teams can use volume claims.
   await createNamespace('shop');
   await kubectl('label', 'namespace', 'shop', 'windlass.dev/team=shop');
   await installSinglePod('--set', 'rbac.namespaces={default,shop}');
@@ -144,7 +144,7 @@ describe.concurrent('a deployment', () => {
     expect(await fetchPage()).toContain('nginx');
   });
 
-  it('has a sidecar, a claim and a preStop hook, also after a rollout and a rollback', async () => {
+  it('has a sidecar, a volume claim and a preStop hook, also after a rollout and a rollback', async () => {
     const document = (version: string) => ({
       ...shell(`echo start ${version} >> /data/log; sleep 3600`),
       namespace: 'shop',

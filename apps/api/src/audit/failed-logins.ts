@@ -11,7 +11,7 @@ export type FailedLogins = {
   readonly record: (login: {
     readonly remoteAddress: string;
     /** The user ID in the request; empty if it has none. */
-    readonly claimedUser: string;
+    readonly unverifiedUser: string;
     readonly reason: string;
   }) => void;
 };
@@ -28,14 +28,14 @@ export function createFailedLogins(options: {
     'Failed logins that were not logged because of the rate limit.',
   );
   return {
-    record: ({ remoteAddress, claimedUser, reason }) => {
-      if (!isWithinRate(`${remoteAddress} ${sanitize(claimedUser)}`) || !isWithinTotal()) {
+    record: ({ remoteAddress, unverifiedUser, reason }) => {
+      if (!isWithinRate(`${remoteAddress} ${sanitize(unverifiedUser)}`) || !isWithinTotal()) {
         dropped.inc();
         return;
       }
       options.log.warn('login_failed', {
         remote_address: remoteAddress,
-        claimed_user: sanitize(claimedUser),
+        unverified_user: sanitize(unverifiedUser),
         reason: sanitize(reason),
       });
     },

@@ -1,4 +1,4 @@
-/** With `from`, the user claims that a tool no longer manages a Deployment. This verifies it. */
+/** With `from`, the user states that a tool no longer manages a Deployment. This verifies it. */
 
 import { findManagingTool, Tool, toolTitles } from '@windlass/deployment-model';
 import { type KubeClient, KubeError, secrets } from '@windlass/kube';

@@ -85,24 +85,24 @@ export async function changeDeployment(
   const dataWarning = operation === 'ROLLBACK' && (await warnAboutData(deps, input.scope, outcome));
   const result = await completeChange(deps, command, slot, outcome);
   if (operation === 'DELETE' && 'valid' in result && 'request' in outcome)
-    return { ...result, volumeClaims: await listClaims(deps, outcome.request) };
+    return { ...result, volumeClaims: await listVolumeClaims(deps, outcome.request) };
   return dataWarning ? { ...result, dataWarning } : result;
 }
 
-/** After a rollback, the pods can mount a claim that `volumeClaims` no longer lists. */
-function toClaimNames({ volumeClaims = [], volumes = [] }: RequestRecord['spec']) {
+/** After a rollback, the pods can mount a volume claim that `volumeClaims` no longer lists. */
+function toVolumeClaimNames({ volumeClaims = [], volumes = [] }: RequestRecord['spec']) {
   const mounted = volumes.flatMap((each) => each.persistentVolumeClaim?.claimName ?? []);
   return [...new Set([...volumeClaims.map(({ name }) => name), ...mounted])];
 }
 
-async function listClaims({ kube, requests }: DeploymentDeps, request: RequestRecord) {
+async function listVolumeClaims({ kube, requests }: DeploymentDeps, request: RequestRecord) {
   const { identifier, namespace, spec } = request;
-  const names = toClaimNames(spec);
+  const names = toVolumeClaimNames(spec);
   if (names.length === 0 || !kube) return [];
   const own = { identifier, adopted: await requests.getAdopted(identifier), names };
   const scope = { namespace, deadlineMs: clusterDeadlineMs };
-  const claims = await fromCluster(readVolumeClaims({ ...requests, kube }, own, scope));
-  return claims.map(({ name, usedBy }) => ({ name, usedBy }));
+  const volumeClaims = await fromCluster(readVolumeClaims({ ...requests, kube }, own, scope));
+  return volumeClaims.map(({ name, usedBy }) => ({ name, usedBy }));
 }
 
 async function warnAboutData(
@@ -180,8 +180,8 @@ async function planChange(
       return admit(operationChange('ROLLBACK', spec, target));
     }
     case Operation.Delete: {
-      const deletesClaims = change.body === 'delete' && toClaimNames(spec);
-      return ok({ spec, patch: deletesClaims ? { deletesClaims } : {} });
+      const deletesVolumeClaims = change.body === 'delete' && toVolumeClaimNames(spec);
+      return ok({ spec, patch: deletesVolumeClaims ? { deletesVolumeClaims } : {} });
     }
     case Operation.Unadopt: {
       const error = checkUnadoption(deps, caller, current);

@@ -41,8 +41,8 @@ export type DeploymentDeps = {
    */
   readonly policy: SafetyPolicy;
   /**
-   * The owners of the databases that these Secrets, accounts, claims or Services belong to. A deployment
-   * must not use those of another user, or take the name of such a Service.
+   * The owners of the databases that these Secrets, accounts, volume claims or Services belong to.
+   * A deployment must not use those of another user, or take the name of such a Service.
    */
   readonly readDatabaseOwners: (
     namespace: string,
@@ -65,7 +65,7 @@ export type DeploymentDeps = {
   readonly defaultNamespace: string;
   readonly quota: Quota;
   /** For all volume claims of a namespace. 0: no limit. */
-  readonly claimBytesMax: number;
+  readonly volumeClaimBytesMax: number;
   readonly reservedHosts: readonly string[];
   readonly openRevisionsMax: number;
   readonly nowMs: () => number;

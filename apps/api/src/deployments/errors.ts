@@ -105,7 +105,7 @@ export function quotaExceeded(
   });
 }
 
-/** The message doesn't claim that Windlass manages it: the holder's request may have failed. */
+/** The message doesn't say that Windlass manages it: the holder's request may have failed. */
 export function objectTaken({
   identifier,
   request,

@@ -126,7 +126,7 @@ export function admitPod(
   present = pod,
 ): void {
   const isTeam = buildNamespaceContext(caller, namespace).team?.isOpen === true;
-  // A command names no further Secrets or claims, so their owners don't matter.
+  // A command names no further Secrets or volume claims, so their owners don't matter.
   const access = { namespace, isTeam, databaseOwners: new Map(), present: [present] };
   const found = checkPod(pod, { ...access, main, isSpec: true }, policy);
   const problems = found.map((each) => violationProblem({ ...each, field: formatPath(each.path) }));

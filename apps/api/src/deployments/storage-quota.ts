@@ -1,5 +1,5 @@
 /** The quota for volume claims. It applies to a namespace, because claims outlive their deployments. */
-import { claimLabel, countStorageBytes } from '@windlass/deployment-model';
+import { countStorageBytes, volumeClaimLabel } from '@windlass/deployment-model';
 import { lockSpecs } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { persistentVolumeClaims } from '@windlass/kube';
@@ -10,14 +10,14 @@ import type { Proposal } from './ingress-rules.ts';
 
 /** A change that needs no more storage is always allowed, and doesn't depend on the cluster. */
 export async function checkStorage(
-  { kube, claimBytesMax: limit }: DeploymentDeps,
+  { kube, volumeClaimBytesMax: limit }: DeploymentDeps,
   tx: Transaction,
   { identifier, namespace, spec, before }: Proposal,
 ): Promise<WindlassError | null> {
   const next = { identifier, spec };
   const own = before === null ? [] : [{ identifier, spec: before }];
   if (limit === 0 || countStorageBytes([...own, next]) === countStorageBytes(own)) return null;
-  const options = { namespace, labelSelector: claimLabel, deadlineMs: lockedDeadlineMs };
+  const options = { namespace, labelSelector: volumeClaimLabel, deadlineMs: lockedDeadlineMs };
   const live = kube && (await fromCluster(kube.listAll(persistentVolumeClaims, options)));
   const specs = await lockSpecs(tx, `in ${namespace}`, [namespace], ['volumeClaims', 'ephemeral']);
   const used = countStorageBytes(specs, live?.items);

@@ -97,7 +97,7 @@ it('she cannot take the certificate from a host, and a renewal restarts nothing'
   );
 });
 
-it('counts her claims, also concurrent, abandoned and ephemeral ones', async () => {
+it('counts her volume claims, also concurrent, abandoned and ephemeral ones', async () => {
   const claim = (name: string, size: string) =>
     deploy(name, { volumeClaims: [{ name, size, accessMode: 'ReadWriteMany' }] });
   const toSpec = (storage: string) => ({

@@ -10,7 +10,7 @@ import { assertValid, type DeleteOptions, deleteDeployment } from './deployments
 import { checkFirst } from './dry-run.ts';
 import { type FileOptions, mapDocuments, readFiles, resolveDocuments } from './files.ts';
 import { fetchDatabase, fetchRequest } from './names.ts';
-import { noteClaims } from './volume-claims.ts';
+import { noteVolumeClaims } from './volume-claims.ts';
 import { confirm } from './wait.ts';
 
 /** What happens to a document. The notes say what stays. */
@@ -26,7 +26,7 @@ export async function deleteAll(session: Session, options: DeleteOptions & FileO
   const databases = found.filter(({ kind }) => kind === 'database');
   const deployments = documents.flatMap(({ kind, name }) => (kind === 'deployment' ? name : []));
   for (const { name } of databases) await warnOfDependents(session, name, deployments);
-  await noteClaims(session, deployments, options.deleteData);
+  await noteVolumeClaims(session, deployments, options.deleteData);
   const data = options.deleteData ? ', and the data permanently' : ', and keep the data';
   const action = `delete ${found.map(formatDocument).join(', ')}${databases.length > 0 || options.deleteData ? data : ''}`;
   if (found.length > 0) await confirm(session, action, options.yes);

@@ -18,7 +18,7 @@ import {
 } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
-import { noteClaims } from './volume-claims.ts';
+import { noteVolumeClaims } from './volume-claims.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
@@ -134,7 +134,7 @@ export async function scale(
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {
   const name = await resolveName(session, 'deployment', text);
-  await noteClaims(session, [name], options.deleteData);
+  await noteVolumeClaims(session, [name], options.deleteData);
   const data = options.deleteData ? ' and its data permanently' : '';
   await confirm(session, `delete deployment ${formatIdentifier(name)}${data}`, options.yes);
   session.out.print(await deleteDeployment(session, name, options));

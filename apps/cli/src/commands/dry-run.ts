@@ -25,9 +25,9 @@ type Problem = Schemas['DryRun']['problems'][number];
 /** What the documents so far would change. */
 type Earlier = {
   readonly newDatabases: Set<string>;
-  /** The addresses that their deployments have now. No two documents claim the same one. */
+  /** The addresses that their deployments have now. No two documents use the same one. */
   readonly addresses: Set<string>;
-  /** The claims and accounts that they create, as `KIND/NAME`. */
+  /** The volume claims and accounts that they create, as `KIND/NAME`. */
   readonly objects: Set<string>;
   scalesDown: boolean;
 };

@@ -2,7 +2,7 @@ import { bodyOf } from '@windlass/api-client';
 import type { Session } from '../session.ts';
 
 /** Before these deployments are deleted, says which volume claims go with them, and which stay. */
-export async function noteClaims({ api, out }: Session, ids: string[], deleteData = false) {
+export async function noteVolumeClaims({ api, out }: Session, ids: string[], deleteData = false) {
   const notes = new Map<string, string>();
   for (const id of ids) {
     const list = { params: { query: { identifier: id, limit: 1 } } };

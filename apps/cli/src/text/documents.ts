@@ -100,7 +100,7 @@ export function findPlaceholders(body: Document['body']): { message: string }[] 
   );
 }
 
-/** Databases first. Rejects documents that claim the same name or address, which no dry run notices. */
+/** Databases first. Rejects documents with the same name or address, which no dry run notices. */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
@@ -108,11 +108,11 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
     const { location, body } = document;
     // The API reports a host that one document repeats.
     const addresses = listAddresses(body['ingress']).map((address) => `the address ${address}`);
-    for (const claim of new Set([formatDocument(document), ...addresses])) {
-      const first = locations.get(claim);
+    for (const subject of new Set([formatDocument(document), ...addresses])) {
+      const first = locations.get(subject);
       if (first)
-        throw new Failure('usage', `${location}: ${claim} is already defined in ${first}.`);
-      locations.set(claim, location);
+        throw new Failure('usage', `${location}: ${subject} is already defined in ${first}.`);
+      locations.set(subject, location);
     }
   }
   return ['database', 'deployment'].flatMap((each) =>

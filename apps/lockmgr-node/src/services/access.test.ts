@@ -83,7 +83,7 @@ describe('an operator', () => {
 });
 
 describe('an operator whose call was forwarded by a node', () => {
-  const claim = (name: string) => {
+  const forwardedFor = (name: string) => {
     const metadata = bearer('token-of-the-nodes');
     metadata.set(operatorKey, Buffer.from(name));
     return metadata;
@@ -91,7 +91,7 @@ describe('an operator whose call was forwarded by a node', () => {
 
   it('is identified by the name that the node sends, even if it is not ASCII', () => {
     const rules = createRules({ ...none, adminNames: ['ops'] }, nodesOnly);
-    expect(rules.findOperator(claim('Jörg'), remote)).toBe('Jörg');
+    expect(rules.findOperator(forwardedFor('Jörg'), remote)).toBe('Jörg');
   });
 
   it("is rejected if the caller isn't a node, whatever else it sends", () => {
@@ -103,8 +103,8 @@ describe('an operator whose call was forwarded by a node', () => {
 
   it('is ignored without peer authentication', () => {
     const rules = createRules({ ...none, adminNames: ['ops'] }, unguarded);
-    expect(rules.findOperator(claim('ops'), remote)).toBeNull();
-    expect(rules.findOperator(claim('root'), named('ops'))).toBe('ops');
+    expect(rules.findOperator(forwardedFor('ops'), remote)).toBeNull();
+    expect(rules.findOperator(forwardedFor('root'), named('ops'))).toBe('ops');
   });
 
   it("isn't confused with the node itself, which has the same rights", () => {

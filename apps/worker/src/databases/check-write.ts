@@ -98,9 +98,9 @@ async function checkExpansion(
   { kube, signal }: Cluster,
   { database: { namespace, resourceName }, operation, driver }: OperationContext,
 ): Promise<string | null> {
-  const labelSelector = driver.changes.labelSelectors?.(resourceName).claims;
+  const labelSelector = driver.changes.labelSelectors?.(resourceName).volumeClaims;
   if (operation.type !== OperationType.Grow || labelSelector === undefined) return null;
-  const claims = await kube.listMetadata(persistentVolumeClaims, {
+  const volumeClaims = await kube.listMetadata(persistentVolumeClaims, {
     namespace,
     labelSelector,
     signal,
@@ -108,7 +108,7 @@ async function checkExpansion(
   const patch = { spec: { resources: { requests: { storage: operation.change.storage } } } };
   const options = { fieldManager, dryRun: true, signal };
   try {
-    for (const { metadata } of claims) {
+    for (const { metadata } of volumeClaims) {
       const name = metadata.name ?? '';
       await kube.mergePatch(persistentVolumeClaims, { namespace, name }, patch, options);
     }

@@ -94,7 +94,7 @@ export async function observeOperation(
   return { context: { ...context, note }, observation };
 }
 
-/** A claim's request counts, because its storage may expand at any moment. */
+/** A volume claim's request counts, because its storage may expand at any moment. */
 async function hasGrown({ kube, signal }: Cluster, { database, driver, spec }: OperationContext) {
   const { namespace } = database;
   const options = { namespace, labelSelector: getDataSelector(driver, database), signal };
@@ -222,14 +222,14 @@ async function readLiveState(
   const { namespace, resourceName } = database;
   const selectors = driver.changes.labelSelectors?.(resourceName);
   if (selectors === undefined) {
-    return { ...state, pods: [], logs: [], claims: [], catalogue: [], secret: null };
+    return { ...state, pods: [], logs: [], volumeClaims: [], catalogue: [], secret: null };
   }
-  const claimOptions = { namespace, labelSelector: selectors.claims, signal };
+  const retainedOptions = { namespace, labelSelector: selectors.volumeClaims, signal };
   const isUpdate = operation.type === OperationType.Update;
-  const [podList, claimList, secretList, catalogue] = await Promise.all([
+  const [podList, volumeClaimList, secretList, catalogue] = await Promise.all([
     kube.listAll(pods, { namespace, labelSelector: selectors.pods, signal }),
-    kube.listAll(persistentVolumeClaims, claimOptions),
-    kube.listMetadata(secrets, claimOptions),
+    kube.listAll(persistentVolumeClaims, retainedOptions),
+    kube.listMetadata(secrets, retainedOptions),
     isUpdate ? kube.listAll(driver.catalogue, { namespace: null, signal }) : { items: [] },
   ]);
   const { secret } = driver.connection(database);
@@ -240,7 +240,7 @@ async function readLiveState(
     ...state,
     pods: podList.items,
     logs: await Promise.all(logs ?? []),
-    claims: claimList.items,
+    volumeClaims: volumeClaimList.items,
     catalogue: catalogue.items,
     secret: found?.metadata ?? null,
   };
@@ -303,7 +303,7 @@ function getDataSelector({ changes }: Driver, database: DatabaseRecord): string 
   const { resourceName } = database;
   return (
     findForeignDriver(database)?.toSelector(resourceName) ??
-    changes.labelSelectors?.(resourceName).claims ??
+    changes.labelSelectors?.(resourceName).volumeClaims ??
     `app.kubernetes.io/instance=${resourceName}`
   );
 }

@@ -53,7 +53,7 @@ it.each<[string, boolean, Record<string, unknown>]>([
     vi.fn<(claim: unknown, warnings: readonly { message: string }[]) => Promise<void>>();
   const revisions = { addWarnings, listSpecs: async () => world['specs'] ?? [] };
   const deps = { kube, revisions, holdsLease: async () => !world['isLost'] };
-  const revision = { identifier: 'web', patch: { deletesClaims: ['data', 'foreign'] } };
+  const revision = { identifier: 'web', patch: { deletesVolumeClaims: ['data', 'foreign'] } };
   const { kind } = await deleteVolumeClaims(
     deps as unknown as VolumeClaimDeps,
     revision as LeasedRevision,

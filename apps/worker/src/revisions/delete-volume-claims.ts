@@ -16,7 +16,7 @@ export async function deleteVolumeClaims(
   { kube, signal, revisions, holdsLease }: VolumeClaimDeps,
   revision: LeasedRevision,
 ): Promise<AttemptOutcome> {
-  const { deletesClaims: names }: { deletesClaims?: string[] } = revision.patch ?? {};
+  const { deletesVolumeClaims: names }: { deletesVolumeClaims?: string[] } = revision.patch ?? {};
   if (!names?.length) return nothingToDo;
   const scope = { namespace: revision.namespace, signal };
   const left: string[] = [];

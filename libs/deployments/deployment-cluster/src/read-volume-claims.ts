@@ -1,9 +1,9 @@
 import {
-  claimLabel,
   type DeploymentNames,
   type DeploymentSpec,
-  listClaimUsers,
+  listVolumeClaimUsers,
   objectName,
+  volumeClaimLabel,
 } from '@windlass/deployment-model';
 import type { CallOptions, KubeClient } from '@windlass/kube';
 import { persistentVolumeClaims, pods } from '@windlass/kube';
@@ -25,14 +25,14 @@ type StoredSpec = {
   readonly isDeleting: boolean;
 };
 
-/** Those of the named claims that Windlass has created, and who else uses them. */
+/** Those of the named volume claims that Windlass has created, and who else uses them. */
 export async function readVolumeClaims(
   { kube, listSpecs }: Sources,
   own: DeploymentNames & { readonly names: readonly string[] },
   scope: CallOptions & { readonly namespace: string },
   workloads: readonly Deployment[] = [],
 ) {
-  const labelled = { ...scope, labelSelector: `${claimLabel}=true` };
+  const labelled = { ...scope, labelSelector: `${volumeClaimLabel}=true` };
   const claims = await kube.listMetadata(persistentVolumeClaims, labelled);
   const { items } = await kube.listAll(pods, scope);
   const all = await listSpecs([scope.namespace], own.names);
@@ -40,7 +40,7 @@ export async function readVolumeClaims(
   const others = { specs, workloads, pods: items };
   return claims.flatMap(({ metadata: { name = '', uid = '' } }) =>
     own.names.includes(name)
-      ? { name, uid, usedBy: listClaimUsers(name, objectName(own), others) }
+      ? { name, uid, usedBy: listVolumeClaimUsers(name, objectName(own), others) }
       : [],
   );
 }

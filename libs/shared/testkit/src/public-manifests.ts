@@ -13,8 +13,8 @@ export type PublicDeployment = Required<Pick<Deployment, 'spec'>> & {
 
 /**
  * The Deployments of the YAML files in the folder `PUBLIC_MANIFESTS`, or none if it isn't set. Each
- * has a unique name and no namespace. It has no replicas either, because the Secrets, claims and
- * service accounts of its pods don't exist. Kubernetes still creates a ReplicaSet for each template.
+ * has a unique name and no namespace. It has no replicas either, because the Secrets, volume claims
+ * and service accounts of its pods don't exist. Kubernetes still creates a ReplicaSet for each template.
  *
  * @throws Error if the folder has no Deployments
  */

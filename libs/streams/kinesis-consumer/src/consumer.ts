@@ -140,12 +140,12 @@ export class StreamConsumer {
   async #join(): Promise<boolean> {
     const { heartbeat, ports, rebalancer, shardSync, view } = this.#deps;
     if (!(await shardSync.list())) return false;
-    const claimed = await ports.claim();
-    if (!claimed.ok) {
-      ports.observe({ kind: 'unavailable', what: 'stream', reason: claimed.error.reason });
+    const reserved = await ports.reserveTables();
+    if (!reserved.ok) {
+      ports.observe({ kind: 'unavailable', what: 'stream', reason: reserved.error.reason });
       return false;
     }
-    if (claimed.value !== null) throw new Error(claimed.value);
+    if (reserved.value !== null) throw new Error(reserved.value);
     const read = await ports.fleet.read();
     if (!read.ok) {
       ports.observe({ kind: 'unavailable', what: 'metadata', reason: read.error.reason });

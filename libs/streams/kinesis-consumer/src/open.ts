@@ -24,13 +24,13 @@ import {
   openLeaseTable,
   openMetadataTable,
 } from '@windlass/lease-table';
-import { tableClaim } from './adapters/claim.ts';
 import { describeDynamodbFailure } from './adapters/dynamodb-failures.ts';
 import { createFleetTablePort } from './adapters/fleet-table-port.ts';
 import { openKclTables } from './adapters/kcl-tables.ts';
 import { createLeaseTablePort } from './adapters/lease-table-port.ts';
 import { followRetention } from './adapters/retention.ts';
 import { createShardSource, type Retrieval } from './adapters/shard-source.ts';
+import { createTableReservation } from './adapters/table-reservation.ts';
 import { StreamConsumer } from './consumer.ts';
 import type { ConsumerEvent, Hints, ReplicaSource, ShardProcessor } from './ports/index.ts';
 import { type ConsumerSettings, defaultSettings } from './settings.ts';
@@ -160,7 +160,7 @@ async function createConsumer(
     ports: {
       time: { ...systemClock, sleep: (ms, until) => systemTiming.sleep(ms, until ?? never) },
       random: systemRandom,
-      ...tableClaim({
+      ...createTableReservation({
         directory,
         leases: leaseTable,
         leasesSince,

@@ -21,7 +21,7 @@ function wrong(api: string[], worker: string[], migrations = versions.new.migrat
   return checkVersions(step, versions, { migrations, modules }).map(({ subject }) => subject);
 }
 
-it('accepts the versions that the step claims', () => {
+it('accepts the versions that the step expects', () => {
   expect(wrong([newFile], [oldFile])).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-/** Checks that the tables and the processes have the versions that a step claims. Pure. */
+/** Checks that the tables and the processes have the versions that a step expects. Pure. */
 import { sep } from 'node:path';
 import type { Member } from '../fleet/members.ts';
 import type { Violation } from '../workloads/workload.ts';

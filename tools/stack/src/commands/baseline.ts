@@ -7,7 +7,7 @@ import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { CommandFailure } from './failure.ts';
 
 /** A stack without data gets the current baseline. @throws CommandFailure if it has another */
-export function claimBaseline(folder: StackFolder): void {
+export function checkBaseline(folder: StackFolder): void {
   const pattern = 'libs/shared/postgres/prisma/migrations/*_baseline/migration.sql';
   const current = readFileSync(join(repositoryDir, ...globSync(pattern, { cwd: repositoryDir })));
   const copy = join(folder.path, 'baseline.sql');

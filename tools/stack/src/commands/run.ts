@@ -46,7 +46,7 @@ import { supervisorName } from '../supervisor/log-files.ts';
 import { errorMessage } from '../system-errors.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
-import { claimBaseline } from './baseline.ts';
+import { checkBaseline } from './baseline.ts';
 import { CommandFailure } from './failure.ts';
 import { cleanUp } from './stop.ts';
 import { waitForStart } from './wait-for-start.ts';
@@ -138,7 +138,7 @@ async function startStack(
   settings: StackSettings,
   what: 'everything' | 'infrastructure',
 ): Promise<void> {
-  claimBaseline(folder);
+  checkBaseline(folder);
   const last = readKnownState(folder.stateFile);
   const { survivors } = await cleanUp(folder, 'background');
   if (survivors > 0)

@@ -3,15 +3,15 @@
 import type { FastifyRequest } from 'fastify';
 import type { ApiSettings } from '../../config.ts';
 import type { Authenticate } from '../http/caller.ts';
-import { claimedUser, createAnyNameCheck, createHeaderMode } from './header-mode.ts';
-import { claimedTokenUser, createJwtMode, type JwtDeps } from './jwt-mode.ts';
+import { createAnyNameCheck, createHeaderMode, readUnverifiedUser } from './header-mode.ts';
+import { createJwtMode, type JwtDeps, readUnverifiedTokenUser } from './jwt-mode.ts';
 import type { DescribeLogin } from './login-route.ts';
 import { isLoopback } from './trusted-proxies.ts';
 
 export type Access = {
   readonly authenticate: Authenticate;
   /** The user ID in the request, for the log. It isn't checked, and empty if there is none. */
-  readonly claimedUser: (request: FastifyRequest) => string;
+  readonly readUnverifiedUser: (request: FastifyRequest) => string;
   readonly describeLogin: DescribeLogin;
   /** WWW-Authenticate header of a 401; null: none. */
   readonly challenge: string | null;
@@ -37,7 +37,7 @@ export function createAccess(settings: ApiSettings, nowMs: () => number, deps: J
       const acceptsAnyName = createAnyNameCheck(options);
       return {
         authenticate: createHeaderMode(options),
-        claimedUser,
+        readUnverifiedUser,
         describeLogin: (request) => ({ kind: acceptsAnyName(request) ? 'name' : 'proxy' }),
         challenge: null,
       };
@@ -49,7 +49,7 @@ export function createAccess(settings: ApiSettings, nowMs: () => number, deps: J
       );
       return {
         authenticate: createJwtMode(jwtIssuers, roles, deps),
-        claimedUser: (request) => claimedTokenUser(request, jwtIssuers),
+        readUnverifiedUser: (request) => readUnverifiedTokenUser(request, jwtIssuers),
         // Clients ask without a token, so a proxy has added it.
         describeLogin: ({ headers }) =>
           headers.authorization

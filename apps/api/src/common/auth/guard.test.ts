@@ -146,7 +146,7 @@ it('takes groups only from the configured header, and trusts them for an hour', 
   });
 });
 
-it('logs failed logins with address, claimed user and reason', async () => {
+it('logs failed logins with address, unverified user and reason', async () => {
   const { call, lines } = guarded(behindProxy);
   await call({}, '192.0.2.1');
   await call({ 'x-user-id': '' });
@@ -155,14 +155,16 @@ it('logs failed logins with address, claimed user and reason', async () => {
   await call({ 'x-user-id': 'a b' });
   expect(lines).toEqual([
     expect.stringMatching(
-      /^login_failed remote_address=192\.0\.2\.1 claimed_user=alice reason=".*trusted proxy/,
+      /^login_failed remote_address=192\.0\.2\.1 unverified_user=alice reason=".*trusted proxy/,
     ),
     expect.stringMatching(
-      /^login_failed remote_address=127\.0\.0\.1 claimed_user="" reason="No user ID/,
+      /^login_failed remote_address=127\.0\.0\.1 unverified_user="" reason="No user ID/,
     ),
     expect.stringMatching(/^login_failed .* reason=".*evil\.example/),
     expect.stringMatching(/^login_failed .* reason="Cross-site/),
-    expect.stringMatching(/^login_failed .* claimed_user="a b" reason="The user ID is not valid/),
+    expect.stringMatching(
+      /^login_failed .* unverified_user="a b" reason="The user ID is not valid/,
+    ),
   ]);
 });
 
@@ -176,7 +178,7 @@ it('logs the user of a rejected token, but not the token, and prevents log injec
   const token = `${part({ alg: 'none' })}.${part({ sub })}.c2lnbmF0dXJl`;
   expect((await call({ authorization: `Bearer ${token}` })).status).toBe(401);
   expect(lines).toHaveLength(1);
-  expect(lines[0]).toMatch(/claimed_user="bob\?\?\[2K\?x{240,250}" /);
+  expect(lines[0]).toMatch(/unverified_user="bob\?\?\[2K\?x{240,250}" /);
   expect(lines[0]).not.toContain('c2lnbmF0dXJl');
 });
 

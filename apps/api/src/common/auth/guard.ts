@@ -10,7 +10,7 @@ import { isPullRequest } from './workload-tokens.ts';
 
 export function guardRoutes(
   server: FastifyInstance,
-  { authenticate, claimedUser, challenge }: Access,
+  { authenticate, readUnverifiedUser, challenge }: Access,
   failedLogins: FailedLogins,
   teams: Pick<TeamDirectory, 'getTeams' | 'getLastKnownTeams'>,
 ): void {
@@ -43,7 +43,7 @@ export function guardRoutes(
       if (error instanceof WindlassError && error.status < 500) {
         failedLogins.record({
           remoteAddress: getClientAddress(request),
-          claimedUser: claimedUser(request),
+          unverifiedUser: readUnverifiedUser(request),
           reason: error.message,
         });
       }

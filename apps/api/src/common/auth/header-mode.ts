@@ -37,7 +37,7 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
   return (request: FastifyRequest): Identity => {
     const secret = getHeader(request, proxySecretHeader);
     const trust = classifyPeer(request.socket.remoteAddress ?? '', secret);
-    const userId = claimedUser(request);
+    const userId = readUnverifiedUser(request);
     if (userId === '') {
       throw new WindlassError('unauthenticated', 'No user ID was provided (X-User-ID header).');
     }
@@ -69,7 +69,7 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
 }
 
 /**
- * Whether the sender of this request could claim to be any user: it is trusted, and there is no
+ * Whether the sender of this request could act as any user: it is trusted, and there is no
  * proxy in between. This is the case on the local stack, and with `kubectl port-forward` if
  * loopback is trusted.
  */
@@ -80,7 +80,7 @@ export function createAnyNameCheck(
   const isAllowedHost = createHostCheck(options.allowedHosts);
   return (request) => {
     const trust = classifyPeer(request.socket.remoteAddress ?? '', undefined);
-    if (trust === 'none' || claimedUser(request) !== '') return false;
+    if (trust === 'none' || readUnverifiedUser(request) !== '') return false;
     return ([trust, 'local'] as const).every(
       (each) => findUntrustedOrigin(each, request.headers, isAllowedHost) === null,
     );
@@ -88,7 +88,7 @@ export function createAnyNameCheck(
 }
 
 /** The unverified user ID in the request. Empty if there is none. */
-export function claimedUser(request: FastifyRequest): string {
+export function readUnverifiedUser(request: FastifyRequest): string {
   return getHeader(request, 'x-user-id') ?? '';
 }
 

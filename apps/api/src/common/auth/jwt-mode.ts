@@ -99,7 +99,10 @@ function findIssuer<Found extends TrustedIssuer>(issuers: readonly Found[], { is
 }
 
 /** The unverified user ID in the request's token. Empty if there is none. */
-export function claimedTokenUser({ headers }: FastifyRequest, issuers: readonly TrustedIssuer[]) {
+export function readUnverifiedTokenUser(
+  { headers }: FastifyRequest,
+  issuers: readonly TrustedIssuer[],
+) {
   try {
     const payload = decodeJwt(bearerToken(headers.authorization) ?? '');
     const { prefix = '', userClaim = 'sub' } = findIssuer(issuers, payload) ?? {};
@@ -125,7 +128,7 @@ function requiredClaimProblem(payload: JWTPayload, { requiredClaims = {} }: Trus
   return unmet ? `The token's claim ${unmet[0]} does not have the required value.` : null;
 }
 
-/** Requires a verified e-mail address. Otherwise, users could claim any address at the provider. */
+/** Requires a verified e-mail address. Otherwise, users could enter any address at the provider. */
 export function emailProblem(
   payload: JWTPayload,
   { userClaim = 'sub', assumeEmailVerified }: Partial<TrustedIssuer>,

@@ -86,8 +86,8 @@ describe('header mode on loopback', () => {
 
   it('ignores roles from local processes, but accepts the admins in the settings', async () => {
     const headers = { 'x-user-roles': 'admin' };
-    const claimed = await api.call('mallory', 'GET', `${requests}?user=alice`, { headers });
-    expect(claimed.status).toBe(403);
+    const impersonated = await api.call('mallory', 'GET', `${requests}?user=alice`, { headers });
+    expect(impersonated.status).toBe(403);
     expect((await api.call('root', 'GET', `${requests}?user=alice`)).status).toBe(200);
   });
 });

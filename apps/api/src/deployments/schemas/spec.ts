@@ -14,7 +14,7 @@ const secondsMax = 86_400;
 const aliasesMax = 16;
 const annotationsMax = 32;
 const annotationLengthMax = 4_096;
-const claimsMax = 16;
+const volumeClaimsMax = 16;
 const filesMax = 32;
 const cronJobsMax = 16;
 export const replicasSchema = integer('Number of pods.', 0, 1_000);
@@ -142,7 +142,7 @@ const volumeClaims = Type.Array(
     closed,
   ),
   {
-    maxItems: claimsMax,
+    maxItems: volumeClaimsMax,
     description:
       "PersistentVolumeClaims for `volumes`, in a team's namespace. They stay, unless you delete the deployment with its data.",
   },

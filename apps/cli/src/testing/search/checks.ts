@@ -84,11 +84,11 @@ export async function expectFacts(
   names?: readonly Fact[],
   check = '1: the cluster has what was requested',
 ) {
-  // Accounts and claims are never deleted.
+  // Accounts and volume claims are never deleted.
   const expected = Object.entries(toFacts(file, world.name)).filter(
     ([name, value]) =>
       (names?.some((each) => each === name) ?? true) &&
-      (value || !/^(?:createServiceAccount|hasClaim)$/.test(name)),
+      (value || !/^(?:createServiceAccount|hasVolumeClaim)$/.test(name)),
   );
   const facts: Record<string, unknown> = await readFacts(world);
   const found = expected.map(([name]) => [name, facts[name]]);
@@ -113,7 +113,7 @@ const otherObjects = [
   'disruptionBudget',
   'jobs',
   'createServiceAccount',
-  'hasClaim',
+  'hasVolumeClaim',
 ] as const;
 
 /** Check 5. */

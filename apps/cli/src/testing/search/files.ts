@@ -51,7 +51,7 @@ export const anyFields = fc.record(
       ],
     ),
     createServiceAccount: optional(true),
-    hasClaim: optional(true),
+    hasVolumeClaim: optional(true),
     // Rare, because each run takes seconds.
     release: fc.constantFrom<Command | undefined>(undefined, undefined, undefined, {
       command: ['migrate'],
@@ -63,7 +63,7 @@ export const anyFields = fc.record(
 export type Fields = typeof anyFields extends fc.Arbitrary<infer Value> ? Value : never;
 export type File = Fields & { readonly image: string };
 
-export function toSpec({ hasClaim, ingress, ...file }: File, name: string) {
+export function toSpec({ hasVolumeClaim, ingress, ...file }: File, name: string) {
   return {
     ...file,
     readinessProbe: { tcpSocket: { port: 80 } },
@@ -71,7 +71,7 @@ export function toSpec({ hasClaim, ingress, ...file }: File, name: string) {
     envFrom: [{ secretRef: { name: 'keys' } }],
     serviceAccountName: file.createServiceAccount && name,
     ingress: file.service && ingress && { ...ingress, host: `${name}.example.com` },
-    volumeClaims: hasClaim && [{ name, size: '1Gi', accessMode: 'ReadWriteMany' }],
+    volumeClaims: hasVolumeClaim && [{ name, size: '1Gi', accessMode: 'ReadWriteMany' }],
   };
 }
 
@@ -101,7 +101,7 @@ export function toFacts(file: File, name: string) {
     jobs: jobs?.map((job) => ({ ...job, suspend: false })),
     jobImages: jobs?.map(() => image),
     createServiceAccount: file.createServiceAccount,
-    hasClaim: file.hasClaim,
+    hasVolumeClaim: file.hasVolumeClaim,
   };
 }
 export type Fact = keyof ReturnType<typeof toFacts>;

@@ -32,7 +32,7 @@ export async function readSnapshot(world: World) {
   const { template, strategy } = deployment?.spec ?? {};
   const { env = [], envFrom = [], ports = [] } = template?.spec?.containers[0] ?? {};
   const data = new Map(secrets.map((each) => [each.metadata.name, each.data]));
-  const claimIds = new Map(claims.map(({ metadata }) => [metadata.name, metadata.uid]));
+  const volumeClaimIds = new Map(claims.map(({ metadata }) => [metadata.name, metadata.uid]));
   const [claim] = (template?.spec?.volumes ?? []).flatMap(
     (each) => each.persistentVolumeClaim?.claimName ?? [],
   );
@@ -45,7 +45,7 @@ export async function readSnapshot(world: World) {
       .flatMap(({ name, key, optional }) =>
         unless(optional || data.get(name)?.[key], 'secret', `the key ${name}/${key} is missing`),
       ),
-    ...unless(!claim || claimIds.has(claim), 'claim', `the claim ${claim} is missing`),
+    ...unless(!claim || volumeClaimIds.has(claim), 'claim', `the claim ${claim} is missing`),
   ];
   const declared: unknown[] = ports.flatMap(({ name, containerPort }) => [name, containerPort]);
   const unreachable = (service?.spec?.ports ?? []).flatMap(({ targetPort: port }) =>
@@ -59,7 +59,7 @@ export async function readSnapshot(world: World) {
     return unless(!secretName || covers, 'certificate', text);
   });
   return {
-    workload: { template, service: service?.spec, ingress: ingress?.spec, claimIds },
+    workload: { template, service: service?.spec, ingress: ingress?.spec, volumeClaimIds },
     isRecreate: strategy?.type === 'Recreate',
     isReady: Boolean(deployment?.status?.readyReplicas),
     claim,
@@ -74,7 +74,9 @@ export async function readSnapshot(world: World) {
 
 /** @param isAsked whether the user has written the names of the claim and the database */
 function listSwaps(before: Snapshot, after: Snapshot, isAsked: boolean): Fault[] {
-  const [old, now] = [before, after].map(({ claim, workload }) => workload.claimIds.get(claim));
+  const [old, now] = [before, after].map(({ claim, workload }) =>
+    workload.volumeClaimIds.get(claim),
+  );
   return [
     ...unless(before.claim !== after.claim || old === now, 'claim', 'the claim is a new one'),
     ...(['claim', 'database'] as const).flatMap((topic) => {

@@ -168,6 +168,6 @@ export async function readFacts(target: Target): Promise<Record<Fact, unknown>> 
     })),
     jobImages: jobs?.map((job) => getCommand(job)?.image),
     createServiceAccount: account && true,
-    hasClaim: claim && true,
+    hasVolumeClaim: claim && true,
   };
 }

@@ -1,5 +1,6 @@
 /**
- * Specs that refer to secrets, claims, databases, ports and certificates, which change and vanish.
+ * Specs that refer to secrets, volume claims, databases, ports and certificates, which change and
+ * vanish.
  * These steps predict nothing: harm.ts judges each result by the cluster.
  */
 // oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
@@ -89,7 +90,7 @@ async function restoreSecrets(_state: State, world: World) {
 
 async function hasDamage(world: World) {
   const { faults, workload } = await readSnapshot(world);
-  return faults.length > 0 || workload.claimIds.size < claims.length;
+  return faults.length > 0 || workload.volumeClaimIds.size < claims.length;
 }
 
 async function runChange(world: World, line: string, stdin?: string) {
@@ -173,7 +174,7 @@ const add = toStep('add a port, a key and annotations', async (_state, world) =>
   await kubectl(world, 'ingresses', '', { metadata });
 });
 
-const loseClaim = (name: string) =>
+const loseVolumeClaim = (name: string) =>
   toStep(`lose the ${name} claim`, async (_state, world) => {
     await kubectl(world, 'persistentvolumeclaims', `-${name}`);
     const path = toPath(world, 'persistentvolumeclaims', `${world.name}-${name}`);
@@ -220,7 +221,7 @@ export const anyReferenceStep = fc.oneof(
   },
   fc.constantFrom(...['keys', 'settings'].map(deleteSecret), deleteKey),
   fc.constantFrom(deleteSecret('tls'), swapCertificate, setWrongCertificate),
-  fc.constantFrom(...claims.map(loseClaim), ...databases.map(replaceDatabase)),
+  fc.constantFrom(...claims.map(loseVolumeClaim), ...databases.map(replaceDatabase)),
 );
 
 /** These once did harm silently. A short run is too short to find them by chance. */
@@ -231,7 +232,7 @@ export const knownSequences = [
     rollback,
     apply({ database: 'restored' }),
     rollback,
-    loseClaim('first'),
+    loseVolumeClaim('first'),
     apply({}),
     replaceDatabase('orders'),
     restart,

@@ -31,7 +31,8 @@ async function settle(
   facts?: readonly Fact[],
 ) {
   // After the loss of a claim. The steps for PATCH and `secret set` don't override a refusal.
-  const isRefused = model.isDamaged && model.file?.hasClaim && isRefusal({ code, stdout, stderr });
+  const isRefused =
+    model.isDamaged && model.file?.hasVolumeClaim && isRefusal({ code, stdout, stderr });
   if (isRefused || (code !== 0 && model.hasQuota && stderr.includes('exceeded quota'))) {
     model.previous = null;
     // A quota admits each of two new jobs in its dry run, so the change can fail halfway.
@@ -165,7 +166,7 @@ function toRolledBack(current: File['service'], previous: File['service']) {
 const rollback = toStep(
   'rollback',
   async (model, world, current) => {
-    const { ingress, autoscale, disruptionBudget, hasClaim } = current;
+    const { ingress, autoscale, disruptionBudget, hasVolumeClaim } = current;
     const result = await change(model, world, `rollback ${world.name}`);
     const service = toRolledBack(current.service, model.previous?.service);
     const file = {
@@ -174,7 +175,7 @@ const rollback = toStep(
       ingress,
       autoscale,
       disruptionBudget,
-      hasClaim,
+      hasVolumeClaim,
     };
     await settle(model, world, result, file);
   },
@@ -187,7 +188,7 @@ const restore = (index: number) =>
     async (model, world, current) => {
       const [revision, file = current] = [...model.revisions][index] ?? [];
       const result = await change(model, world, `rollback ${world.name} ${revision}`);
-      const restored = { ...file, hasClaim: current.hasClaim };
+      const restored = { ...file, hasVolumeClaim: current.hasVolumeClaim };
       await settle(model, world, result, restored, ['image', 'jobImages', 'preStop', ...patched]);
       model.previous = null;
     },

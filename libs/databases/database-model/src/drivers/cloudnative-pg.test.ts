@@ -58,7 +58,7 @@ function liveStateWith(type: OperationType, change: SpecChange): LiveState {
   return {
     resource: { ...resource, status },
     pods: [pod(spec), pod(spec)],
-    claims: [claim('10Gi'), claim('10Gi')],
+    volumeClaims: [claim('10Gi'), claim('10Gi')],
     catalogue: [catalogue],
     logs: [],
     secret: written.kind === 'patch' ? { resourceVersion: '7' } : null,
@@ -90,7 +90,7 @@ describe('a change of the resource', () => {
   it.each([
     ['scale', { replicas: 3 }, { pods: [pod(spec), pod(spec), pod(spec)], readyInstances: 3 }],
     ['resize', { cpu: '2' }, { pods: [pod({ ...spec, cpu: '2' }), pod({ ...spec, cpu: '2' })] }],
-    ['grow', { storage: '20Gi' }, { claims: [claim('20Gi'), claim('20Gi')] }],
+    ['grow', { storage: '20Gi' }, { volumeClaims: [claim('20Gi'), claim('20Gi')] }],
     [
       'update',
       { version: '18-postgresql-standard' },
@@ -133,13 +133,13 @@ describe('a change of the resource', () => {
     expect(getProgress(type, change, live)).toBe('written');
     const {
       pods = live.pods,
-      claims = live.claims,
+      volumeClaims = live.volumeClaims,
       ...others
-    } = { pods: undefined, claims: undefined, ...later };
+    } = { pods: undefined, volumeClaims: undefined, ...later };
     const after = {
       ...live,
       pods,
-      claims,
+      volumeClaims,
       secret: 'secret' in later ? later.secret : live.secret,
       resource: { ...live.resource, status: { ...status, ...others } },
     };

@@ -92,7 +92,7 @@ export const cloudNativePgDriver: Driver = {
     labelSelectors: (name) => ({
       pods: `cnpg.io/cluster=${name},cnpg.io/podRole=instance`,
       // An adopted Cluster can have further volumes, which `storage` doesn't describe.
-      claims: `cnpg.io/cluster=${name},cnpg.io/pvcRole notin (PG_WAL,PG_TABLESPACE)`,
+      volumeClaims: `cnpg.io/cluster=${name},cnpg.io/pvcRole notin (PG_WAL,PG_TABLESPACE)`,
     }),
     findLogs: (input, resource) => {
       const marker = findMarker(input, resource);
@@ -388,7 +388,7 @@ function isSettled({ resource: { spec, status }, pods }: LiveState): boolean {
 /** Whether the database runs with the change. The phase doesn't show this, because it may be out of date. */
 function runsWith(
   { type, change, acceptedAt, now }: ChangeInput,
-  { resource: { spec, status }, pods, claims, catalogue, secret }: LiveState,
+  { resource: { spec, status }, pods, volumeClaims, catalogue, secret }: LiveState,
 ): boolean {
   switch (type) {
     case OperationType.Resize:
@@ -404,7 +404,7 @@ function runsWith(
         });
       });
     case OperationType.Grow:
-      return claims.every(
+      return volumeClaims.every(
         (claim) =>
           !isLarger(change.storage ?? '0', asString(field(claim.status, 'capacity', 'storage'))),
       );

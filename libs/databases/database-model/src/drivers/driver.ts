@@ -92,9 +92,12 @@ export type RequestDriver = {
 type ChangeDriver = {
   readonly make: (input: ChangeInput, resource: ClusterObject) => Change;
   readonly progress: (input: ChangeInput, live: LiveState) => ChangeProgress;
-  /** Label selectors for the pods and claims in `LiveState`; null if the resource alone shows the progress. */
+  /**
+   * Label selectors for the pods and volume claims in `LiveState`; null if the resource alone shows
+   * the progress.
+   */
   readonly labelSelectors:
-    | ((resourceName: string) => { readonly pods: string; readonly claims: string })
+    | ((resourceName: string) => { readonly pods: string; readonly volumeClaims: string })
     | null;
   /** Which logs of these pods show the progress; null if none do. */
   readonly findLogs: (
@@ -282,7 +285,7 @@ export type LiveState = {
   readonly pods: readonly ClusterObject[];
   /** One log per pod, if `findLogs` names any. Empty if the kubelet doesn't return it. */
   readonly logs: readonly string[];
-  readonly claims: readonly ClusterObject[];
+  readonly volumeClaims: readonly ClusterObject[];
   /** The operator's versions. Only read for an update. */
   readonly catalogue: readonly ClusterObject[];
   /** Metadata of the Secret with the credentials; null if it doesn't exist. */

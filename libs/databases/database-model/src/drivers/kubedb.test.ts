@@ -17,7 +17,7 @@ it('counts a database as created even if it was halted in the meantime', () => {
   const live = {
     resource,
     pods: [],
-    claims: [],
+    volumeClaims: [],
     catalogue: [],
     logs: [],
     secret: null,

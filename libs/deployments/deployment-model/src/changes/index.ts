@@ -1,7 +1,6 @@
 /** Decides which Kubernetes calls change a deployment. Pure. Start with plan-revision.ts, then read plan-change.ts. */
 
 export { podSelector } from './calls.ts';
-export { listClaimUsers } from './claim-users.ts';
 export { readCronJobEntries } from './cron-job-row.ts';
 export { dependentRows, isInput, pickDependentFields } from './dependents.ts';
 export {
@@ -34,4 +33,5 @@ export {
   isOverwritten,
   isScaling,
 } from './superseded.ts';
-export { claimLabel } from './volume-claim-row.ts';
+export { volumeClaimLabel } from './volume-claim-row.ts';
+export { listVolumeClaimUsers } from './volume-claim-users.ts';

@@ -7,7 +7,7 @@ import type { PodTemplate } from '@windlass/kube-model';
 import {
   checkPod,
   formatPath,
-  listClaimNames,
+  listVolumeClaimNames,
   PodSecurityLevel,
   type Violation,
 } from '../policy/index.ts';
@@ -25,14 +25,16 @@ export function findRestoredAccess(
   const { namespace } = identity;
   const desired = toDeployment(spec, identity).spec.template;
   const allowed = [live, desired];
-  const knownClaims = new Set(listClaimNames(desired));
-  const unknownClaims = listClaimNames(restored).filter((name) => !knownClaims.has(name));
+  const knownVolumeClaims = new Set(listVolumeClaimNames(desired));
+  const unknownVolumeClaims = listVolumeClaimNames(restored).filter(
+    (name) => !knownVolumeClaims.has(name),
+  );
   const context = {
     namespace,
     isTeam,
     // Assume that a PersistentVolumeClaim that isn't in the spec belongs to another user's
     // database.
-    databaseOwners: new Map(unknownClaims.map((name) => [name, 'other'] as const)),
+    databaseOwners: new Map(unknownVolumeClaims.map((name) => [name, 'other'] as const)),
     main: containerName(identity),
     isSpec: false,
   };

@@ -34,7 +34,7 @@ import {
   toMergedDeployment,
 } from './plan-dependents.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
-import { findClaimConflict, findDoomedClaim } from './volume-claim-row.ts';
+import { findDoomedVolumeClaim, findVolumeClaimConflict } from './volume-claim-row.ts';
 
 export const Obstacle = {
   /** An object with this name exists, and this installation didn't create it. */
@@ -83,7 +83,8 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
       ? planCreation(change)
       : planDeployment(change, baseline, deployment, state, findAutoscaledReplicas(change, state));
   const merged = toMergedDeployment(deployment, [call]);
-  const message = findDoomedClaim(change, state, merged) ?? findClaimConflict(change, state);
+  const message =
+    findDoomedVolumeClaim(change, state, merged) ?? findVolumeClaimConflict(change, state);
   if (message !== null) return { kind: 'obstacle', obstacle: Obstacle.VolumeClaim, message };
   const dependents = listDependents(change, state, merged);
   const isPaused = merged.spec?.paused === true;

@@ -10,7 +10,7 @@ import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DependentRow, DesiredChange, PlannedCall } from './objects.ts';
 import { canWriteDependent } from './ownership.ts';
 import type { Baseline } from './plan-deployment.ts';
-import { planClaim } from './volume-claim-row.ts';
+import { planVolumeClaim } from './volume-claim-row.ts';
 
 /** One object that is desired, or live, or both. */
 export type Dependent = {
@@ -99,7 +99,8 @@ function planWrite({ row, name, desired, live }: Dependent, input: PlanInput): P
   if (desired === null) return null;
   if (live === null)
     return staysMissing(row, input) ? null : { kind, name, verb: 'create', object: desired };
-  if (isInput(row)) return row.role === 'storage' ? planClaim(input.change, desired, live) : null;
+  if (isInput(row))
+    return row.role === 'storage' ? planVolumeClaim(input.change, desired, live) : null;
   const { change, state, baseline, isPaused } = input;
   const { before, named } = baseline;
   const { identity } = change;

@@ -63,10 +63,10 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
 function differsInCluster(fields: object, { open, seen }: PutState): boolean {
   if (seen === null) return false;
   if (open.length === 0 && wasDeletedOrReverted(seen)) return true;
-  const unclaimed = Object.entries(fields).filter(([name]) =>
+  const notInOpenRevisions = Object.entries(fields).filter(([name]) =>
     open.every(({ patch }) => patch !== null && !(name in patch)),
   );
-  const compared = Object.fromEntries(unclaimed);
+  const compared = Object.fromEntries(notInOpenRevisions);
   return wasEdited(compared, seen) || isChangedByOthers(compared, seen);
 }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { toDeployment } from '../spec/index.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';
-import { claimLabel, volumeClaimRow } from './volume-claim-row.ts';
+import { volumeClaimLabel, volumeClaimRow } from './volume-claim-row.ts';
 
 const item = { name: 'data', size: '2Gi', storageClassName: 'fsat' };
 const applied = { revision: 1, spec: { ...spec, volumeClaims: [item] } };
@@ -20,7 +20,7 @@ it.each([
   [fast, { status: { phase: 'Bound' } }, false],
   [fast, { spec: { volumeName: 'restored' } }, false],
   [fast, { spec: { dataSourceRef: { name: 'snapshot' } } }, false],
-  [fast, { metadata: { labels: { [claimLabel]: null } } }, false],
+  [fast, { metadata: { labels: { [volumeClaimLabel]: null } } }, false],
 ])('%j replaces a pending claim with %j: %s', (next, edit, isReplaced) => {
   const result = plan(
     { patch: { image: 'new', volumeClaims: [next] }, applied },

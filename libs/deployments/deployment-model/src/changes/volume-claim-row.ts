@@ -6,7 +6,7 @@ import { toDeleteCall, toPatchCall } from './calls.ts';
 import type { ClusterState, DependentRow, DesiredChange } from './objects.ts';
 
 /** It names no deployment, because the next one can take the claim over. */
-export const claimLabel = 'windlass.dev/volume-claim';
+export const volumeClaimLabel = 'windlass.dev/volume-claim';
 
 export const volumeClaimRow: DependentRow<PersistentVolumeClaim> = {
   kind: 'PersistentVolumeClaim',
@@ -15,7 +15,7 @@ export const volumeClaimRow: DependentRow<PersistentVolumeClaim> = {
   select: ({ volumeClaims = [] }) => ({ names: volumeClaims.map(({ name }) => name) }),
   render: ({ volumeClaims = [] }, { namespace }) =>
     volumeClaims.map(({ name, size, accessMode = 'ReadWriteOnce', ...rest }) => ({
-      metadata: { name, namespace, labels: { [claimLabel]: 'true' } },
+      metadata: { name, namespace, labels: { [volumeClaimLabel]: 'true' } },
       spec: { ...rest, accessModes: [accessMode], resources: { requests: { storage: size } } },
     })),
 };
@@ -30,7 +30,7 @@ function needsReplacement({ spec, applied }: DesiredChange, live: PersistentVolu
   const [item, old] = [spec, applied?.spec].map((each) =>
     each?.volumeClaims?.find((claim) => claim.name === name),
   );
-  if (!item || !isEmpty || labels?.[claimLabel] !== 'true' || isEquivalent(old, item, ''))
+  if (!item || !isEmpty || labels?.[volumeClaimLabel] !== 'true' || isEquivalent(old, item, ''))
     return false;
   return (
     toSizeNanos(item.size) !== toSizeNanos(getSize(live)) ||
@@ -42,7 +42,11 @@ function needsReplacement({ spec, applied }: DesiredChange, live: PersistentVolu
 }
 
 /** Null if the claim is large enough. Others may have grown it. */
-export function planClaim(change: DesiredChange, desired: PersistentVolumeClaim, live: KubeObject) {
+export function planVolumeClaim(
+  change: DesiredChange,
+  desired: PersistentVolumeClaim,
+  live: KubeObject,
+) {
   const after = toDeleteCall(volumeClaimRow.kind, live);
   if (needsReplacement(change, live))
     return { kind: after.kind, name: after.name, verb: 'create', object: desired, after } as const;
@@ -51,7 +55,7 @@ export function planClaim(change: DesiredChange, desired: PersistentVolumeClaim,
 }
 
 /** Why an existing claim can't become what a new or changed item describes. Null if all can. */
-export function findClaimConflict(
+export function findVolumeClaimConflict(
   change: DesiredChange,
   { dependents }: ClusterState,
 ): string | null {
@@ -65,8 +69,8 @@ export function findClaimConflict(
     const start = `The PersistentVolumeClaim ${name} already exists`;
     const must = (rule: string) => `${start}, so volumeClaims[${index}].${rule}.`;
     const { accessModes = [], storageClassName: liveClass } = live.spec ?? {};
-    if (live.metadata.labels?.[claimLabel] !== 'true')
-      return `${start}, but Windlass didn't create it. Only name it in \`volumes\`, or give it the label ${claimLabel}=true.`;
+    if (live.metadata.labels?.[volumeClaimLabel] !== 'true')
+      return `${start}, but Windlass didn't create it. Only name it in \`volumes\`, or give it the label ${volumeClaimLabel}=true.`;
     if (toSizeNanos(size) < toSizeNanos(getSize(live)))
       return must(`size must be at least ${getSize(live)}`);
     if (!accessModes.includes(accessMode))
@@ -78,7 +82,7 @@ export function findClaimConflict(
 }
 
 /** Kubernetes only keeps a deleted claim while a pod uses it. Null unless new pods would end that. */
-export function findDoomedClaim(
+export function findDoomedVolumeClaim(
   change: DesiredChange,
   { deployment, dependents }: ClusterState,
   next: Deployment,

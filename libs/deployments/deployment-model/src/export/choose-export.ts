@@ -14,7 +14,7 @@ export function chooseExport(
   live: DeploymentSpec,
   storedName = 'the stored spec',
 ): { readonly spec: DeploymentSpec; readonly warnings: readonly SpecProblem[] } {
-  // The cluster doesn't show who has created an account or a claim.
+  // The cluster doesn't show who has created an account or a volume claim.
   const creates =
     stored.createServiceAccount && stored.serviceAccountName === live.serviceAccountName;
   const spec = {

@@ -51,7 +51,7 @@ export function withoutDefaults(value: unknown, name: string): unknown {
   if (!isObject(value)) return value;
   const own = getMember(defaults, name);
   const isDefault = (member: string, each: unknown) =>
-    // Before 1.34, Kubernetes sends `creationTimestamp: null` in the templates of claims.
+    // Before 1.34, Kubernetes sends `creationTimestamp: null` in the templates of volume claims.
     each === null ||
     each === getMember(own, member) ||
     (own === container && member === 'imagePullPolicy' && each === getPullPolicy(value['image']));

@@ -9,9 +9,9 @@ export { formatPath } from './paths.ts';
 export { type PodPolicy, PodSecurityLevel, type SafetyPolicy, type Violation } from './policy.ts';
 export {
   checkContainerReferences,
-  listClaimNames,
   listObjectNames,
   listRequiredKeys,
+  listVolumeClaimNames,
   secretNames,
 } from './references.ts';
 export { countStorageBytes } from './storage.ts';

@@ -1,4 +1,4 @@
-/** The objects of its namespace that a pod uses: Secrets, the service account, and claims. */
+/** The objects of its namespace that a pod uses: Secrets, the service account, and volume claims. */
 import type { SpecProblem } from '@windlass/base';
 import type { PodTemplate } from '@windlass/kube-model';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
@@ -47,13 +47,13 @@ export function listObjectNames(fields: Fields): readonly string[] {
   return [
     ...listSecrets(pod).map(({ name }) => name),
     ...find(pod.spec, 'serviceAccountName').map(({ value }) => String(value)),
-    ...listClaims(pod).flatMap(toOwnerNames),
+    ...listVolumeClaims(pod).flatMap(toOwnerNames),
     ...find({ path: [], value: fields }, 'volumeClaims.*.name').flatMap(toOwnerNames),
   ];
 }
 
-export function listClaimNames(template: PodTemplate): readonly string[] {
-  return listClaims(parsePod(template, '')).map(({ value }) => String(value));
+export function listVolumeClaimNames(template: PodTemplate): readonly string[] {
+  return listVolumeClaims(parsePod(template, '')).map(({ value }) => String(value));
 }
 
 /** Kubernetes accepts a `resourceFieldRef` to a container that doesn't exist, but the pod then can't start. */
@@ -111,7 +111,7 @@ function listReadableKeys(reference: Found): readonly string[] {
   return keys.length === 0 ? [''] : keys;
 }
 
-function listClaims({ spec }: Pod): readonly Found[] {
+function listVolumeClaims({ spec }: Pod): readonly Found[] {
   return [
     ...find(spec, 'volumes.*.persistentVolumeClaim.claimName'),
     ...find(spec, 'volumes.*.ephemeral.volumeClaimTemplate.spec.dataSource|dataSourceRef.name'),
@@ -119,7 +119,7 @@ function listClaims({ spec }: Pod): readonly Found[] {
 }
 
 /**
- * A StatefulSet prefixes a claim with its template's name, as in KubeDB's `data-orders-x7k2p-0`.
+ * A StatefulSet prefixes a volume claim with its template's name, as in KubeDB's `data-orders-x7k2p-0`.
  */
 export function toOwnerNames({ value }: Pick<Found, 'value'>): readonly string[] {
   return [String(value), String(value).replace(/^[^-]*-/, '')];
@@ -152,11 +152,11 @@ export function checkReferences(
     });
   // Rejected even for the database's owner: write access to its files allows running code in its
   // pod.
-  const claims = listClaims(pod)
+  const volumeClaims = listVolumeClaims(pod)
     .filter((found) => toOwnerNames(found).some((name) => databaseOwners.has(name)))
     .map((found): Finding => {
       const message = `must not be ${String(found.value)}, which belongs to a database`;
       return { ...found, kind, rule: 'Database Volumes', message };
     });
-  return [...secrets, ...account, ...claims];
+  return [...secrets, ...account, ...volumeClaims];
 }

@@ -12,8 +12,8 @@ const sumAt = (value: unknown, path: string) =>
   sum(find({ path: [], value }, path).map((each) => toBytes(each.value)));
 
 /**
- * Each claim counts once, with its largest size. So do the ephemeral volumes of each deployment, of
- * which every replica and job gets its own.
+ * Each volume claim counts once, with its largest size. So do the ephemeral volumes of each
+ * deployment, of which every replica and job gets its own.
  */
 export function countStorageBytes(
   specs: readonly { readonly identifier: string; readonly spec: DeploymentSpec }[],

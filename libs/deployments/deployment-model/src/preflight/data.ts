@@ -1,4 +1,4 @@
-/** Whether the pods keep their data: the same databases, and the same claims. */
+/** Whether the pods keep their data: the same databases, and the same volume claims. */
 import { shortName } from '@windlass/base';
 import { toPod } from '../pod/index.ts';
 import { listVariables, toDatabaseSource } from '../spec/database-variables.ts';
@@ -29,7 +29,7 @@ export function findDataChanges(
   return [...lost, ...swaps.map((each): Finding => ({ ...each, risk }))];
 }
 
-/** A variable or a mount. `store` is the database or claim that it leads to, if any. */
+/** A variable or a mount. `store` is the database or volume claim that it leads to, if any. */
 type Link = { field: string; place: string; source: unknown; store: string | undefined };
 
 function listLinks(spec: DeploymentSpec): readonly Link[] {

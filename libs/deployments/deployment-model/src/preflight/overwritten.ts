@@ -17,7 +17,7 @@ export function findOverwritten({ change, state, calls }: Proposal, next: Deploy
     const field = `${kind}/${name}`;
     const report = (text: string) => [{ field, message: `The ${kind} ${name} ${text}.` }];
     const found = drift.find((each) => each.kind === kind && each.name === name);
-    // data.ts reports claims.
+    // data.ts reports volume claims.
     if (
       call.verb === 'create' &&
       (found || kind === 'Deployment') &&

@@ -4,7 +4,7 @@ import type { Deployment } from '@windlass/kube-model';
 import { toFields } from '../pod/fields.ts';
 import { find } from '../policy/paths.ts';
 import { parsePod } from '../policy/pod.ts';
-import { listClaimNames, listSecrets } from '../policy/references.ts';
+import { listSecrets, listVolumeClaimNames } from '../policy/references.ts';
 import { listOutdatedDatabases, listVariables } from '../spec/database-variables.ts';
 import { containerName, type DeploymentSpec, findFilesName, listAddresses } from '../spec/index.ts';
 import type { Finding, Proposal, Referenced, Surroundings } from './types.ts';
@@ -124,12 +124,12 @@ export function checkCertificate(secret: Referenced | null, hosts: string[], now
   return { state: 'valid', problem: null } as const;
 }
 
-function findNeighbor(claim: string, own: Deployment, { neighbors }: Surroundings) {
+function findNeighbor(volumeClaim: string, own: Deployment, { neighbors }: Surroundings) {
   return neighbors.find(
     ({ metadata, spec }) =>
       metadata.name !== own.metadata.name &&
       spec?.replicas &&
-      listClaimNames(spec.template).includes(claim),
+      listVolumeClaimNames(spec.template).includes(volumeClaim),
   )?.metadata.name;
 }
 

@@ -30,7 +30,7 @@ export type Surroundings = {
   /** By `KIND/NAME`. Null: it doesn't exist. Undefined: it can't be read, so it is unknown. */
   readonly objects: ReadonlyMap<string, Referenced | null | undefined>;
   readonly databases: DatabaseConnections;
-  /** The Deployments of the namespace. Only needed if the pods mount a claim. */
+  /** The Deployments of the namespace. Only needed if the pods mount a volume claim. */
   readonly neighbors: readonly Deployment[];
   /** The last spec that was healthy. Only needed for a rollback. */
   readonly healthySpec: DeploymentSpec | null;

@@ -19,7 +19,7 @@ import { rolloutProblems } from './checks/rollout.ts';
 import { autoscaleProblems, budgetProblems } from './checks/scaling.ts';
 import { schedulingProblems } from './checks/scheduling.ts';
 import { securityProblems } from './checks/security.ts';
-import { claimProblems } from './checks/volume-claims.ts';
+import { volumeClaimProblems } from './checks/volume-claims.ts';
 import { volumeProblems } from './checks/volumes.ts';
 import { reservedIdentifiers } from './names.ts';
 import type { DeploymentSpec } from './types.ts';
@@ -32,7 +32,7 @@ const checks = [
   probeProblems,
   metadataProblems,
   volumeProblems,
-  claimProblems,
+  volumeClaimProblems,
   fileProblems,
   securityProblems,
   containerProblems,

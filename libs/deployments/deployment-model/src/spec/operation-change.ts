@@ -3,7 +3,7 @@
 import { unreachable } from '@windlass/base';
 import { getMember, split } from '../pod/fields.ts';
 import { listMissingCpuRequests } from './checks/scaling.ts';
-import { findExclusiveClaim } from './checks/volume-claims.ts';
+import { findExclusiveVolumeClaim } from './checks/volume-claims.ts';
 import { applyMergePatch } from './merge-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
@@ -52,7 +52,7 @@ export type OperationCall =
  * - RESTART sets restartedAt, which replaces the pods.
  * - PAUSE pauses the rollout, RESUME continues it.
  * - ROLLBACK restores the pods of an earlier spec, and the Service's target ports. For a named revision, it also
- *   restores the other fields, except the claims, the number of replicas and whether the rollout is paused.
+ *   restores the other fields, except the volume claims, the number of replicas and whether the rollout is paused.
  */
 export function operationChange(...[operation, current, args]: OperationCall): SpecChange {
   switch (operation) {
@@ -124,8 +124,8 @@ const nonPodFields: ReadonlySet<string> = new Set([
 function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNamed: boolean) {
   const absent = [...Object.keys(current), ...nonPodFields].map((name) => [name, null] as const);
   const fields = { ...Object.fromEntries(absent), ...restored };
-  // Claims stay, and so does what they require.
-  const required = findExclusiveClaim(current) ? ['strategy', 'autoscale'] : [];
+  // Volume claims stay, and so does what they require.
+  const required = findExclusiveVolumeClaim(current) ? ['strategy', 'autoscale'] : [];
   const [, patch] = split(
     fields,
     isNamed ? new Set(['replicas', 'paused', 'volumeClaims', ...required]) : nonPodFields,

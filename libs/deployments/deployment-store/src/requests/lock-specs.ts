@@ -20,7 +20,7 @@ export function listSpecs(tx: Queryable, namespaces: readonly string[], words: r
   return tx.$queryRaw<{ identifier: string; spec: DeploymentSpec; isDeleting: boolean }[]>`
     SELECT x.identifier, r.spec, EXISTS (
              SELECT FROM revisions WHERE identifier = x.identifier AND status = 'OPEN'
-                AND patch ? 'deletesClaims') AS "isDeleting"
+                AND patch ? 'deletesVolumeClaims') AS "isDeleting"
       FROM identifiers x, LATERAL (
       (SELECT spec FROM revisions
         WHERE identifier = x.identifier AND request_id = x.request_id AND status = 'SUCCESS'

@@ -25,7 +25,7 @@ function port(more: Partial<MetadataTable> = {}) {
   const absent = () => Promise.reject(new Error('not in this test'));
   const table: MetadataTable = {
     tableName: 'app-metadata',
-    claim: absent,
+    reserveTables: absent,
     createCoordinator: absent,
     updateCoordinator: absent,
     beat: (beat) => {

@@ -25,7 +25,10 @@ const concurrentWritesMax = 20;
 const oldListMs = 60_000;
 
 type ShardSyncDeps = {
-  readonly ports: Pick<ConsumerPorts, 'leases' | 'observe' | 'recheckClaim' | 'shards' | 'time'>;
+  readonly ports: Pick<
+    ConsumerPorts,
+    'leases' | 'observe' | 'recheckReservation' | 'shards' | 'time'
+  >;
   readonly settings: { readonly initialPosition: InitialPosition; readonly shardSyncMs: number };
 };
 
@@ -67,7 +70,7 @@ export class ShardSync {
    *   same name
    */
   async list(): Promise<boolean> {
-    const { observe, recheckClaim, shards } = this.#deps.ports;
+    const { observe, recheckReservation, shards } = this.#deps.ports;
     const listed = await shards.list();
     if (!listed.ok) {
       const { isMissing, reason } = listed.error;
@@ -78,7 +81,7 @@ export class ShardSync {
       return false;
     }
     if (this.#shards !== null && mayBeOtherStream(this.#shards, listed.value)) {
-      const checked = await recheckClaim();
+      const checked = await recheckReservation();
       if (!checked.ok) {
         // The old list stays, so the next one is checked again.
         observe({ kind: 'unavailable', what: 'stream', reason: checked.error.reason });

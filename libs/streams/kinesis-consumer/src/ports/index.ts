@@ -51,7 +51,7 @@ export type Hints = {
 };
 
 /** Checks whether this worker's tables belong to its stream. */
-export type Claim = () => Promise<
+export type ReservationCheck = () => Promise<
   Result<
     /** Null if they do. Otherwise, why shards would stay unread. */
     string | null,
@@ -62,9 +62,10 @@ export type Claim = () => Promise<
 export type ConsumerPorts = {
   readonly time: Time;
   readonly random: Pick<Random, 'next'>;
-  readonly claim: Claim;
-  /** Compares the stream's creation time with the one at the claim. Null if it isn't known to differ. */
-  readonly recheckClaim: Claim;
+  /** Reserves the tables for this worker's stream, unless they already belong to a stream. */
+  readonly reserveTables: ReservationCheck;
+  /** Compares the stream's creation time with the reservation's. Null unless it is known to differ. */
+  readonly recheckReservation: ReservationCheck;
   readonly leases: LeaseTable;
   readonly fleet: FleetTable;
   readonly kcl: KclFleet;

@@ -174,8 +174,8 @@ export class FleetModel {
     const { creations } = this.stream;
     return {
       time,
-      claim: () => Promise.resolve(ok(null)),
-      recheckClaim: () =>
+      reserveTables: () => Promise.resolve(ok(null)),
+      recheckReservation: () =>
         Promise.resolve(
           ok(creations === this.stream.creations ? null : 'the stream was recreated'),
         ),

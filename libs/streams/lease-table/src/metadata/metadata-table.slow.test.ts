@@ -95,7 +95,7 @@ describe('the coordinator row', () => {
 
   it('keeps the application start time that was recorded with the stream', async () => {
     const earlier = '2025-01-01T00:00:00.000Z';
-    await table.claim({ stream: 'orders', streamCreatedAt: null, createdAt: earlier });
+    await table.reserveTables({ stream: 'orders', streamCreatedAt: null, createdAt: earlier });
     const created = await table.createCoordinator(coordinator(30, 3));
     expect(created).toMatchObject({ kind: 'done', value: { createdAt: earlier } });
   });

@@ -53,7 +53,7 @@ type MetadataScanned =
   | DynamodbFailure;
 
 /** A conflict contains the stream that the tables belong to. */
-type StreamClaimed =
+type TablesReserved =
   | { readonly kind: 'done' }
   | { readonly kind: 'conflict'; readonly current: StreamIdentity }
   | DynamodbFailure;
@@ -64,11 +64,11 @@ export type MetadataTable = {
    * Writes to the coordinator row which stream the tables belong to. Condition: there is none yet.
    * This can be the first write of the row. createCoordinator then adds the rest.
    *
-   * @param claim `createdAt` is null if the application starts only now
+   * @param reservation `createdAt` is null if the application starts only now
    */
-  readonly claim: (
-    claim: StreamIdentity & Pick<CoordinatorRow, 'createdAt'>,
-  ) => Promise<StreamClaimed>;
+  readonly reserveTables: (
+    reservation: StreamIdentity & Pick<CoordinatorRow, 'createdAt'>,
+  ) => Promise<TablesReserved>;
   /** Condition: there is no coordinator row, or it can't be read. Then its `created_at` is kept. */
   readonly createCoordinator: (row: CoordinatorRow) => Promise<CoordinatorWritten>;
   /** Condition: the numbers of shards and workers are still those of `seen`. */
@@ -100,10 +100,13 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
   const coordinator = address(coordinatorKey);
   return {
     tableName,
-    claim: async (claim) => {
+    reserveTables: async (reservation) => {
       const when: readonly Condition[] = [{ attribute: 'stream', is: 'absent' }];
-      const update = { set: { ...encodeStream(claim), ...encodeCreation(claim) }, when };
-      const result = await updateRow(dynamodb, 'claim', coordinator, update);
+      const update = {
+        set: { ...encodeStream(reservation), ...encodeCreation(reservation) },
+        when,
+      };
+      const result = await updateRow(dynamodb, 'reserve-tables', coordinator, update);
       if (result.kind === 'done') return { kind: 'done' };
       if (result.kind !== 'conflict') return result;
       return { kind: 'conflict', current: decodeStream(result.row ?? {}) };

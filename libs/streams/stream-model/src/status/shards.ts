@@ -31,12 +31,12 @@ export type Shards = {
 
 export function listShards(application: Application, nowMs: number): Shards {
   const { fleet, unreadSinceMs, workers } = application;
-  const claims = workers
+  const reports = workers
     .flatMap((worker) => worker.shards.map((status) => ({ worker, status })))
     .filter(({ status, worker }) => isAlive(worker) || !unreadSinceMs.has(status.shardId))
     .sort((left, right) => getAcquiredAtMs(left) - getAcquiredAtMs(right));
-  // During a handover, two workers report the shard. The later claim replaces the earlier one.
-  const byId = new Map(claims.map((claim) => [claim.status.shardId, claim]));
+  // During a handover, two workers report the shard. The later report replaces the earlier one.
+  const byId = new Map(reports.map((report) => [report.status.shardId, report]));
   const retentionSeconds = fleet?.retentionSeconds ?? 0;
   const held = [...byId.values()].map(({ status, worker }): Shard => {
     const silentSeconds = isAlive(worker) ? 0 : Math.floor((nowMs - worker.lastSeenMs) / 1_000);

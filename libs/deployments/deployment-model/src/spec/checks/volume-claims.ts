@@ -10,7 +10,7 @@ export function toSizeNanos(size: string | undefined): bigint {
   return parseQuantityNanos(size ?? '0') ?? 0n;
 }
 
-export function claimProblems({ volumeClaims = [] }: DeploymentSpec): readonly SpecProblem[] {
+export function volumeClaimProblems({ volumeClaims = [] }: DeploymentSpec): readonly SpecProblem[] {
   const names = volumeClaims.map(({ name }) => name);
   const message = `must be a quantity such as 10Gi, at least ${sizeMin}`;
   return [
@@ -24,13 +24,13 @@ export function claimProblems({ volumeClaims = [] }: DeploymentSpec): readonly S
 }
 
 /** A claim that only one node can mount. */
-export function findExclusiveClaim({ volumeClaims }: DeploymentSpec) {
+export function findExclusiveVolumeClaim({ volumeClaims }: DeploymentSpec) {
   return volumeClaims?.find(({ accessMode }) => accessMode !== 'ReadWriteMany');
 }
 
 /** A second pod would wait forever on another node, or write to the same files on the same one. */
 export function secondPodProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  const claim = findExclusiveClaim(spec);
+  const claim = findExclusiveVolumeClaim(spec);
   if (claim === undefined) return [];
   const { strategy, autoscale, replicas } = spec;
   const reason = `because the volume claim ${claim.name} is ReadWriteOnce`;

@@ -5,29 +5,31 @@
 import { fail, ok, type Result } from '@windlass/base';
 import type { StreamDirectory } from '@windlass/kinesis';
 import type { LeaseTable, MetadataTable, StreamIdentity } from '@windlass/lease-table';
-import type { Claim, ConsumerPorts, Unavailable } from '../ports/index.ts';
+import type { ConsumerPorts, ReservationCheck, Unavailable } from '../ports/index.ts';
 import { catchFailures } from './dynamodb-failures.ts';
 import { isShardId } from './lease-table-port.ts';
 
 /** DescribeStreamSummary allows 20 calls/s per account, and all workers may start together. */
 const describeDeadlineMs = 30_000;
 
-type ClaimDeps = {
+type ReservationDeps = {
   readonly directory: Pick<StreamDirectory, 'describe' | 'streamName'>;
   readonly leases: Pick<LeaseTable, 'scan' | 'tableName'>;
   /** When the lease table was created. null if unknown. */
   readonly leasesSince: Date | null;
-  readonly metadata: Pick<MetadataTable, 'claim' | 'tableName'>;
+  readonly metadata: Pick<MetadataTable, 'reserveTables' | 'tableName'>;
   /** Called if the creation time is unknown. Only the stream's name is compared then. */
   readonly notDescribed: (reason: string) => void;
   readonly signal: AbortSignal;
 };
 
-export function tableClaim(deps: ClaimDeps): Pick<ConsumerPorts, 'claim' | 'recheckClaim'> {
+export function createTableReservation(
+  deps: ReservationDeps,
+): Pick<ConsumerPorts, 'reserveTables' | 'recheckReservation'> {
   const { leases, leasesSince, metadata, notDescribed } = deps;
-  /** The stream at the claim. The table lacks its time if the first worker had no permission. */
-  let claimedStream: StreamIdentity | null = null;
-  const claim: Claim = async () => {
+  /** The reservation's stream. The table lacks its time if the first worker had no permission. */
+  let reservedStream: StreamIdentity | null = null;
+  const reserveTables: ReservationCheck = async () => {
     const own = await identify(deps);
     if (!own.ok) return own;
     const scanned = await catchFailures(() => leases.scan());
@@ -40,30 +42,30 @@ export function tableClaim(deps: ClaimDeps): Pick<ConsumerPorts, 'claim' | 'rech
     // If KCL created the table, LATEST means that time. Otherwise, records that arrived between KCL
     // and this worker would be skipped.
     const createdAt = scanned.leases.length > 0 ? (leasesSince?.toISOString() ?? null) : null;
-    const claimed = await catchFailures(() => metadata.claim({ ...own.value, createdAt }));
-    claimedStream = own.value;
-    if (claimed.kind === 'done') return ok(null);
-    if (claimed.kind === 'conflict')
-      return ok(describeMismatch(metadata, claimed.current, own.value));
-    return fail(claimed);
+    const reserved = await catchFailures(() => metadata.reserveTables({ ...own.value, createdAt }));
+    reservedStream = own.value;
+    if (reserved.kind === 'done') return ok(null);
+    if (reserved.kind === 'conflict')
+      return ok(describeMismatch(metadata, reserved.current, own.value));
+    return fail(reserved);
   };
-  const recheckClaim: Claim = async () => {
-    if (claimedStream === null) return ok(null);
+  const recheckReservation: ReservationCheck = async () => {
+    if (reservedStream === null) return ok(null);
     const own = await identify(deps);
     if (!own.ok) return own;
-    if (claimedStream.streamCreatedAt === null || own.value.streamCreatedAt === null) {
+    if (reservedStream.streamCreatedAt === null || own.value.streamCreatedAt === null) {
       notDescribed(maybeRecreated);
     }
-    return ok(describeMismatch(metadata, claimedStream, own.value));
+    return ok(describeMismatch(metadata, reservedStream, own.value));
   };
-  return { claim, recheckClaim };
+  return { reserveTables, recheckReservation };
 }
 
 const otherName = 'Use a different application name';
 const maybeRecreated =
   'the shards have changed as if the stream was recreated, in which case records may be skipped. To let the worker check this, allow kinesis:DescribeStreamSummary and restart it.';
 
-async function identify(deps: ClaimDeps): Promise<Result<StreamIdentity, Unavailable>> {
+async function identify(deps: ReservationDeps): Promise<Result<StreamIdentity, Unavailable>> {
   const { directory, notDescribed, signal } = deps;
   const described = await directory.describe({ deadlineMs: describeDeadlineMs, signal });
   if (described.ok) {

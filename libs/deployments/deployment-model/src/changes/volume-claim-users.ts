@@ -1,7 +1,7 @@
 import { type Deployment, isManaged, type Pod, type PodTemplate } from '@windlass/kube-model';
 import { jobLabelNames } from '../jobs/index.ts';
 import { toPod } from '../pod/index.ts';
-import { listClaimNames } from '../policy/index.ts';
+import { listVolumeClaimNames } from '../policy/index.ts';
 import { type DeploymentSpec, readOwnership } from '../spec/index.ts';
 
 type Others = {
@@ -10,9 +10,13 @@ type Others = {
   readonly pods: readonly Pod[];
 };
 
-/** Who needs a claim once the Deployment `own` is deleted, such as `pod backup`. */
-export function listClaimUsers(claim: string, own: string, { specs, workloads, pods }: Others) {
-  const mounts = (pod: PodTemplate = {}) => listClaimNames(pod).includes(claim);
+/** Who needs a volume claim once the Deployment `own` is deleted, such as `pod backup`. */
+export function listVolumeClaimUsers(
+  claim: string,
+  own: string,
+  { specs, workloads, pods }: Others,
+) {
+  const mounts = (pod: PodTemplate = {}) => listVolumeClaimNames(pod).includes(claim);
   const lists = (spec: DeploymentSpec) => spec.volumeClaims?.some(({ name }) => name === claim);
   // The pods of a deleted deployment and its jobs outlive it for a moment.
   const isLeftOver = ({ metadata }: Pod) => {

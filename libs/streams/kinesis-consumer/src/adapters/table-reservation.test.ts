@@ -4,7 +4,7 @@ import type { KinesisFailure, StreamSummary } from '@windlass/kinesis';
 import type { StreamIdentity } from '@windlass/lease-table';
 import { type Lease, trimHorizon, unownedLease } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
-import { tableClaim } from './claim.ts';
+import { createTableReservation } from './table-reservation.ts';
 
 const arn = 'arn:aws:kinesis:eu-west-1:123456789012:stream/orders';
 const createdMs = Date.UTC(2026, 10, 20);
@@ -21,7 +21,7 @@ const summary: StreamSummary = {
 const denied = fail<KinesisFailure>({ kind: 'denied', message: 'kinesis:DescribeStreamSummary' });
 
 /** @param theirs the stream in the coordinator row; null if there is none yet */
-function claimed(
+function reserve(
   theirs: StreamIdentity | null,
   described: Result<StreamSummary, KinesisFailure> = ok(summary),
   leaseKeys = ['shardId-000000000000'],
@@ -29,13 +29,13 @@ function claimed(
   const written: StreamIdentity[] = [];
   const reported: string[] = [];
   let response = described;
-  const { claim, recheckClaim } = tableClaim({
+  const { reserveTables, recheckReservation } = createTableReservation({
     directory: { streamName: 'orders', describe: () => Promise.resolve(response) },
     leases: { tableName: 'app', scan: () => Promise.resolve(fakeScan(leaseKeys)) },
     leasesSince: new Date(leasesSince),
     metadata: {
       tableName: 'app-metadata',
-      claim: (stream) => {
+      reserveTables: (stream) => {
         if (theirs !== null) return Promise.resolve({ kind: 'conflict', current: theirs });
         written.push(stream);
         return Promise.resolve({ kind: 'done' });
@@ -44,11 +44,11 @@ function claimed(
     notDescribed: (reason) => reported.push(reason),
     signal: new AbortController().signal,
   });
-  const result = claim();
+  const result = reserveTables();
   const recheck = async (later: typeof described) => {
     await result;
     response = later;
-    return recheckClaim();
+    return recheckReservation();
   };
   return { result, recheck, reported, written };
 }
@@ -70,7 +70,7 @@ describe('a stream that looks like a new one', () => {
     ['new tables', null],
     ['tables that lack the creation time', { stream: 'orders', streamCreatedAt: null }],
   ])('is only rejected if its creation time has changed, with %s', async (_, theirs) => {
-    const { recheck, reported } = claimed(theirs);
+    const { recheck, reported } = reserve(theirs);
     expect(await recheck(ok(summary))).toEqual(ok(null));
     expect(await recheck(recreated)).toEqual(ok(expect.stringContaining('was recreated at')));
     expect(reported).toEqual([]);
@@ -78,14 +78,14 @@ describe('a stream that looks like a new one', () => {
 
   it('is neither accepted nor rejected while Kinesis is throttling', async () => {
     const throttled = fail<KinesisFailure>({ kind: 'deadline', message: 'throttled' });
-    expect(await claimed(null).recheck(throttled)).toMatchObject({ ok: false });
+    expect(await reserve(null).recheck(throttled)).toMatchObject({ ok: false });
   });
 
   it.each([
     ['now', ok(summary), denied],
     ['at the start', denied, recreated],
   ])('is accepted with a warning if the permission is missing %s', async (_, first, later) => {
-    const { recheck, reported } = claimed(null, first);
+    const { recheck, reported } = reserve(null, first);
     expect(await recheck(later)).toEqual(ok(null));
     expect(reported.at(-1)).toContain('as if the stream was recreated');
   });
@@ -93,7 +93,7 @@ describe('a stream that looks like a new one', () => {
 
 describe('the tables of an application', () => {
   it('belong to the first stream that uses them', async () => {
-    const { result, written } = claimed(null);
+    const { result, written } = reserve(null);
     expect(await result).toEqual(ok(null));
     expect(written).toMatchObject([{ stream: arn, streamCreatedAt }]);
   });
@@ -102,7 +102,7 @@ describe('the tables of an application', () => {
     ['when the lease table was created, if it has leases', ['shardId-000000000000'], leasesSince],
     ['the current time, if the lease table is empty', [], null],
   ])('record their first use as %s', async (_, leaseKeys, createdAt) => {
-    const { result, written } = claimed(null, ok(summary), leaseKeys);
+    const { result, written } = reserve(null, ok(summary), leaseKeys);
     await result;
     expect(written).toMatchObject([{ createdAt }]);
   });
@@ -114,7 +114,7 @@ describe('the tables of an application', () => {
       { stream: 'orders', streamCreatedAt: null },
     ],
   ])('are accepted if they are for %s', async (_, theirs) => {
-    expect(await claimed(theirs).result).toEqual(ok(null));
+    expect(await reserve(theirs).result).toEqual(ok(null));
   });
 
   it.each([
@@ -127,21 +127,21 @@ describe('the tables of an application', () => {
     ],
     ['one that was recreated', arn, '2026-11-01T00:00:00.000Z', 'was recreated'],
   ])('are rejected if they are for %s', async (_, stream, at, problem) => {
-    const response = await claimed({ stream, streamCreatedAt: at }).result;
+    const response = await reserve({ stream, streamCreatedAt: at }).result;
     expect(response).toEqual(ok(expect.stringContaining(problem)));
   });
 
   it('are matched by stream name if DescribeStreamSummary is denied, and the denial is reported', async () => {
     const theirs = { stream: arn.replace('orders', 'bills'), streamCreatedAt };
-    const { result, reported } = claimed(theirs, denied);
+    const { result, reported } = reserve(theirs, denied);
     expect(await result).toEqual(ok(expect.stringContaining('not for orders')));
     expect(reported).toEqual(['kinesis:DescribeStreamSummary']);
-    expect(await claimed({ stream: arn, streamCreatedAt }, denied).result).toEqual(ok(null));
+    expect(await reserve({ stream: arn, streamCreatedAt }, denied).result).toEqual(ok(null));
   });
 
   it('are rejected if a KCL application with several streams uses them', async () => {
     const key = '123456789012:bills:1700000000:shardId-000000000000';
-    const { result, written } = claimed(null, ok(summary), [key]);
+    const { result, written } = reserve(null, ok(summary), [key]);
     expect(await result).toEqual(ok(expect.stringContaining('several streams')));
     expect(written).toEqual([]);
   });
