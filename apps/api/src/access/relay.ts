@@ -1,108 +1,205 @@
 /**
- * Passes binary messages between a client and a pod, unchanged, and only as fast as they are read.
- * Text is for Windlass itself: `{token}` from the client, and finally `{reason, message}` to it.
+ * Joins two WebSockets (RFC 6455): the client's, and one that the API opens to a pod.
+ *
+ *   client <-- binary messages, unchanged --> pod
+ *   client --- text {token} ----------------> API     renews the caller's token
+ *   client <-- text {reason, message} ------- API     says why the connection ends
+ *
+ * A connection ends in one of three ways:
+ *
+ * - The client closes. The API then closes the pod's socket.
+ * - The pod closes. The API sends the reason `finished`, and waits for the client to close.
+ * - The API ends it, because of an error, a limit or lost access. The API drops the pod's socket,
+ *   sends the reason, and closes the client's socket.
  */
 import { WindlassError } from '@windlass/errors';
 import type { WebSocket } from 'ws';
-import * as supervise from '../common/cluster/supervise.ts';
+import {
+  type Grant,
+  type SuperviseOptions,
+  scheduleEnd,
+  sharedEndMessages,
+  watchAccess,
+} from '../common/cluster/supervise.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { createSlots } from '../common/http/slots.ts';
 
-/** Enough for a connection pool, or a parallel restore. */
-const limits = { max: 200, perUserMax: 30 } as const;
-/** A working day. Longer access is audited again. */
+/** Open connections. A user has enough for a connection pool, or a parallel restore. */
+const connectionLimits = { max: 200, perUserMax: 30 } as const;
+/** A working day. Whoever needs more time must connect again, which is audited again. */
 const durationMsMax = 8 * 3_600_000;
-/** Each renewal verifies a signature. */
+/** The minimum time between two renewals of a token, because each one verifies a signature. */
 const renewalIntervalMs = 1_000;
 /** A peer that doesn't confirm the close must not delay a shutdown. */
 const closeDeadlineMs = 2_000;
+/** The close code for a normal closure. It is also used after errors, which the text reports. */
+const normalClosure = 1000;
 
+/** The only text that a client may send: `{"token":"…"}`. */
+const renewalPattern = /^\{\s*"token":\s*"(?<token>[\w.-]+)"\s*\}$/;
+
+/** The default message for each reason. */
 const endMessages: Readonly<Record<string, string>> = {
-  ...supervise.sharedEndMessages,
+  ...sharedEndMessages,
+  finished: 'The pod has closed the connection.',
   'time-limit': 'A connection can stay open for at most eight hours.',
-  'rate-limited': `Too many connections are open. The limit is ${limits.perUserMax} for each user, and ${limits.max} for the server.`,
+  'rate-limited': `Too many connections are open. The limit is ${connectionLimits.perUserMax} for each user, and ${connectionLimits.max} for the server.`,
   'malformed-request': 'The only text that is accepted is {"token":"…"}, once a second.',
 };
 
-type Link = supervise.Grant & {
-  /** Returns a paused socket. */
+/** A caller's permission to reach one pod, and the means to use that permission. */
+type PodAccess = Grant & {
+  /** Opens the socket to the pod, and returns it paused. */
   readonly connect: (signal: AbortSignal) => Promise<WebSocket>;
+  /** Verifies a new token of the same user. */
   readonly renew: (token: string) => Promise<Caller>;
 };
 
-export type Relay = (client: WebSocket, link: Link) => void;
+/** Takes over the client's socket until it is closed. */
+export type Relay = (client: WebSocket, access: PodAccess) => void;
 
-export function createRelay(options: supervise.SuperviseOptions): Relay {
-  const slots = createSlots(limits);
-  return (client, link) => {
-    const ending = new AbortController();
-    let pod: WebSocket | undefined;
-    const end = (reason: string, message = endMessages[reason]) => {
-      if (ending.signal.aborted) return;
-      ending.abort();
-      // First, so that a client can't keep its access by ignoring the close.
-      pod?.terminate();
-      client.send(JSON.stringify({ reason, message }));
+export function createRelay(options: SuperviseOptions): Relay {
+  const slots = createSlots(connectionLimits);
+  return (client, access) => {
+    const slot = slots.take(access.caller.userId);
+    if (!slot.ok) {
+      sendReason(client, 'rate-limited');
       close(client);
-    };
-    const fail = (error: unknown) => {
-      if (error instanceof WindlassError && error.status < 500)
-        return end(error.code, error.detail);
-      if (ending.signal.aborted) return;
-      options.log.warn('relay_failed', { user_id: link.caller.userId, error });
-      const isOutage = error instanceof WindlassError && error.code === 'unavailable';
-      end('unavailable', isOutage ? error.detail : undefined);
-    };
-    const slot = slots.take(link.caller.userId);
-    if (!slot.ok) return end('rate-limited');
-    client.pause();
-    client.once('close', () => {
-      slot.value();
-      ending.abort();
-      if (pod) close(pod);
-    });
-    let renewedAtMs = Number.NEGATIVE_INFINITY;
-    const renew = async (text: string) => {
-      const [, token] = /^\{\s*"token":\s*"([\w.-]+)"\s*\}$/.exec(text) ?? [];
-      const isEarly = options.nowMs() - renewedAtMs < renewalIntervalMs;
-      if (token === undefined || isEarly) return end('malformed-request');
-      renewedAtMs = options.nowMs();
-      link.caller = await link.renew(token);
-    };
-    const sendHeartbeat = () => client.bufferedAmount === 0 && client.ping();
-    const connection = { ended: ending.signal, end, sendHeartbeat };
-    supervise.scheduleEnd(link, connection, { ...options, durationMsMax });
-    supervise.watchAccess(link, connection).catch(fail);
-    const connect = async () => {
-      pod = await link.connect(ending.signal);
-      if (ending.signal.aborted) return pod.terminate();
-      // The client closes when it has read this. A deadline would cut off a slow reader's output.
-      const finished = { reason: 'finished', message: 'The pod has closed the connection.' };
-      pod.on('error', fail).once('close', () => client.send(JSON.stringify(finished)));
-      forward(pod, client);
-      forward(client, pod, (text) => void renew(text).catch(fail));
-    };
-    connect().catch(fail);
+      return;
+    }
+    const releaseSlot = slot.value;
+    client.once('close', releaseSlot);
+    new RelayedConnection(client, access, options).start();
   };
 }
 
+class RelayedConnection {
+  readonly #client: WebSocket;
+  readonly #access: PodAccess;
+  readonly #options: SuperviseOptions;
+  /** Aborts when the client has closed, or the API ends the connection. That stops all checks. */
+  readonly #ending = new AbortController();
+  /** Null until the pod is connected. */
+  #pod: WebSocket | null = null;
+  #renewedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(client: WebSocket, access: PodAccess, options: SuperviseOptions) {
+    this.#client = client;
+    this.#access = access;
+    this.#options = options;
+  }
+
+  start(): void {
+    // Messages that were read before the pod is connected would be lost.
+    this.#client.pause();
+    this.#client.once('close', () => this.#handleClientClose());
+    this.#supervise();
+    this.#connectPod().catch((error: unknown) => this.#fail(error));
+  }
+
+  /** Ends the connection at the time limit, at a shutdown, or when the caller loses access. */
+  #supervise(): void {
+    const connection = {
+      ended: this.#ending.signal,
+      end: (reason: string) => this.#end(reason),
+      sendHeartbeat: () => this.#pingIdleClient(),
+    };
+    scheduleEnd(this.#access, connection, { ...this.#options, durationMsMax });
+    watchAccess(this.#access, connection).catch((error: unknown) => this.#fail(error));
+  }
+
+  /** The pod must never be pinged: see `openSocket` of the KubeClient. */
+  #pingIdleClient(): void {
+    if (this.#client.bufferedAmount === 0) this.#client.ping();
+  }
+
+  async #connectPod(): Promise<void> {
+    const pod = await this.#access.connect(this.#ending.signal);
+    this.#pod = pod;
+    if (this.#ending.signal.aborted) {
+      pod.terminate();
+      return;
+    }
+    pod.on('error', (error) => this.#fail(error));
+    // The client closes when it has read this. A deadline would cut off a slow reader's output.
+    pod.once('close', () => sendReason(this.#client, 'finished'));
+    forward(pod, this.#client);
+    forward(this.#client, pod, (text) => {
+      this.#renewToken(text).catch((error: unknown) => this.#fail(error));
+    });
+  }
+
+  async #renewToken(text: string): Promise<void> {
+    const token = renewalPattern.exec(text)?.groups?.['token'];
+    const isTooEarly = this.#options.nowMs() - this.#renewedAtMs < renewalIntervalMs;
+    if (token === undefined || isTooEarly) {
+      this.#end('malformed-request');
+      return;
+    }
+    this.#renewedAtMs = this.#options.nowMs();
+    // The checks that `#supervise` has started use the new caller from now on.
+    this.#access.caller = await this.#access.renew(token);
+  }
+
+  #handleClientClose(): void {
+    this.#ending.abort();
+    if (this.#pod !== null) close(this.#pod);
+  }
+
+  /** Ends the connection after an error. The text of an unexpected error is only logged. */
+  #fail(error: unknown): void {
+    if (this.#ending.signal.aborted) return;
+    const isRejection = error instanceof WindlassError && error.status < 500;
+    if (isRejection) {
+      this.#end(error.code, error.detail);
+      return;
+    }
+    this.#options.log.warn('relay_failed', { user_id: this.#access.caller.userId, error });
+    const isOutage = error instanceof WindlassError && error.code === 'unavailable';
+    this.#end('unavailable', isOutage ? error.detail : undefined);
+  }
+
+  /** Only the first call has an effect. */
+  #end(reason: string, message?: string): void {
+    if (this.#ending.signal.aborted) return;
+    this.#ending.abort();
+    // The pod is dropped first, so that a client can't keep its access by ignoring the close.
+    this.#pod?.terminate();
+    sendReason(this.#client, reason, message);
+    close(this.#client);
+  }
+}
+
+/**
+ * Passes on the binary messages of a paused source, only as fast as the target accepts them. So a
+ * slow reader slows down the writer, instead of filling the API's memory.
+ */
 function forward(source: WebSocket, target: WebSocket, onText?: (text: string) => void): void {
   // One read can contain many messages, and all of them must be sent before the next read.
-  let unsent = 0;
+  let unsentCount = 0;
   source.on('message', (data: Buffer, isBinary) => {
-    if (!isBinary) return onText?.(String(data));
-    unsent += 1;
+    if (!isBinary) {
+      onText?.(String(data));
+      return;
+    }
+    unsentCount += 1;
     source.pause();
     target.send(data, () => {
-      unsent -= 1;
-      if (unsent === 0) source.resume();
+      unsentCount -= 1;
+      if (unsentCount === 0) source.resume();
     });
   });
   source.resume();
 }
 
+function sendReason(client: WebSocket, reason: string, message = endMessages[reason]): void {
+  client.send(JSON.stringify({ reason, message }));
+}
+
+/** Starts the closing handshake, and drops the socket if the peer doesn't complete it in time. */
 function close(socket: WebSocket): void {
+  // A paused socket would never read the peer's confirmation.
   socket.resume();
-  socket.close(1000);
+  socket.close(normalClosure);
   setTimeout(() => socket.terminate(), closeDeadlineMs).unref();
 }

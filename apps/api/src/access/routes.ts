@@ -1,176 +1,194 @@
-/** Tunnels and commands in running pods, over WebSockets. Read next: targets.ts, relay.ts. */
+/**
+ * Tunnels and commands in running pods, over WebSockets. Each request takes two steps:
+ *
+ * 1. Before the upgrade, `preHandler` chooses the pod (targets.ts) and what to do in it
+ *    (activities.ts). A rejection is still an ordinary HTTP response.
+ * 2. After the upgrade, `wsHandler` hands the socket to the relay (relay.ts), which has the
+ *    connection audited and opened.
+ *
+ * The first step must not reserve or open anything, because an invalid handshake passes it too,
+ * and never reaches the second step.
+ */
 import type { IncomingMessage } from 'node:http';
-import websocket from '@fastify/websocket';
 import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { type SocketRequest, socketMessageBytesMax } from '@windlass/kube';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
-import { Check } from 'typebox/schema';
 import type { WebSocket } from 'ws';
 import { renewCaller } from '../common/auth/guard.ts';
-import * as cluster from '../common/cluster/connection.ts';
-import type { Grant } from '../common/cluster/supervise.ts';
+import {
+  clusterDeadlineMs,
+  clusterRateLimit,
+  fromCluster,
+  requireKube,
+} from '../common/cluster/connection.ts';
 import type { ApiServer } from '../common/http/api-server.ts';
-import { toActor } from '../common/http/caller.ts';
+import { type Caller, toActor } from '../common/http/caller.ts';
 import { integer, subdomain } from '../common/http/schemas/primitives.ts';
 import { emptyResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import type { DatabaseDeps } from '../databases/dependencies.ts';
 import { databaseParams } from '../databases/schemas/parameters.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';
-import { describeProgram } from '../deployments/runs.ts';
 import { deploymentParams } from '../deployments/schemas/parameters.ts';
-import { runBody } from '../deployments/schemas/run.ts';
+import { type Activity, commandForm, parseCommand, toExec, toTunnel } from './activities.ts';
 import type { Relay } from './relay.ts';
-import { findDatabasePod, findDeploymentPod } from './targets.ts';
+import { findDatabasePod, findDeploymentPod, type Target } from './targets.ts';
+import { acceptWebSockets } from './upgrades.ts';
 
 type Deps = Parameters<typeof renewCaller>[0] & {
   readonly deployments: DeploymentDeps;
   readonly databases: DatabaseDeps;
   readonly relay: Relay;
 };
-/** `target` and `detail` are for the audit trail. */
-type Plan = SocketRequest & Pick<Grant, 'isVisible'> & { target: string; detail: string };
 
-const plans = new WeakMap<object, Plan & { reply: Pick<FastifyReply, 'raw'> }>();
-const socketUrl =
-  /^\/api\/v1\/(?:deployments|databases(?!.*\/exec))\/[\w.-]{1,200}\/(?:exec|tunnel)(?:\?|$)/;
-const closed = { additionalProperties: false };
-const pod = Type.Optional(subdomain('Name of the pod. Default: the newest ready one.'));
-const flag = (description: string) => Type.Optional(Type.Boolean({ description }));
-const commandForm = 'a percent-encoded JSON array of 1 to 256 strings without NUL characters';
-const shared = {
-  tags: ['deployments'],
-  params: deploymentParams,
+/** What the first step passes to the second. */
+type Plan = {
+  readonly target: Target;
+  readonly activity: Activity;
+  /** The plugin doesn't pass the reply to `wsHandler`. */
+  readonly reply: Pick<FastifyReply, 'raw'>;
+};
+
+const plans = new WeakMap<IncomingMessage, Plan>();
+
+const switchingProtocols = 101;
+
+const noOtherParameters = { additionalProperties: false };
+const podParameter = Type.Optional(subdomain('Name of the pod. Default: the newest ready one.'));
+const socketSchema = {
   description:
     "A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.",
   response: {
-    101: emptyResponse('The WebSocket is open.'),
+    [switchingProtocols]: emptyResponse('The WebSocket is open.'),
     ...problemResponses('not-found', 'forbidden', 'conflict', 'policy-violation'),
   },
 };
 
-/** Without it, the plugin would take every upgrade, such as that of `curl --http2`. */
-const shouldUpgradeCallback = ({ method, url = '', headers }: IncomingMessage) =>
-  method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket' && socketUrl.test(url);
-
 export function accessRoutes(api: ApiServer, deps: Deps): void {
-  Object.assign(api.server, { shouldUpgradeCallback });
-  // Node no longer manages such a socket, and the plugin doesn't see the guard's rejections.
-  api.server.on('upgrade', (_request, socket) => socket.on('timeout', () => socket.destroy()));
-  api.addHook('onSend', ({ raw }, reply, payload, done) => {
-    if (shouldUpgradeCallback(raw))
-      reply.header('connection', 'close').raw.once('finish', () => raw.socket.destroy());
-    done(null, payload);
-  });
-  void api.register(async (server: ApiServer) => {
-    await server.register(websocket, { options: { maxPayload: socketMessageBytesMax } });
-    server.addHook('onRequest', async ({ headers }) => {
-      // CORS doesn't apply to WebSockets, so any page could use the cookie of a login proxy.
-      if (headers.origin !== undefined)
-        throw new WindlassError('forbidden', 'Browsers cannot open tunnels or run commands.');
-    });
-    addRoutes(server, deps);
+  acceptWebSockets(api, (server) => {
+    addDatabaseTunnel(server, deps);
+    addDeploymentTunnel(server, deps);
+    addExec(server, deps);
   });
 }
 
-function addRoutes(server: ApiServer, deps: Deps): void {
+function addDatabaseTunnel(server: ApiServer, deps: Deps): void {
   server.get('/api/v1/databases/:id/tunnel', {
-    ...buildRoute(deps, 'database.tunnel'),
+    ...buildSocketRoute(deps, 'database.tunnel'),
     schema: {
-      ...shared,
       tags: ['databases'],
       params: databaseParams,
+      ...socketSchema,
       operationId: 'openDatabaseTunnel',
       summary: 'Open a TCP connection to a database',
     },
     preHandler: async ({ caller, params, raw }, reply) => {
-      const found = await findDatabasePod(deps.databases, caller, params.id);
-      plans.set(raw, { ...found, ...toTunnel(found.port), reply });
+      const target = await findDatabasePod(deps.databases, caller, params.id);
+      plans.set(raw, { target, activity: toTunnel(target.port), reply });
     },
   });
+}
+
+function addDeploymentTunnel(server: ApiServer, deps: Deps): void {
   server.get('/api/v1/deployments/:id/tunnel', {
-    ...buildRoute(deps, 'deployment.tunnel'),
+    ...buildSocketRoute(deps, 'deployment.tunnel'),
     schema: {
-      ...shared,
+      tags: ['deployments'],
+      params: deploymentParams,
+      ...socketSchema,
       operationId: 'openDeploymentTunnel',
       summary: 'Open a TCP connection to a pod of a deployment',
-      querystring: Type.Object({ pod, port: integer('Port of the pod.', 1, 65_535) }, closed),
+      querystring: Type.Object(
+        { pod: podParameter, port: integer('Port of the pod.', 1, 65_535) },
+        noOtherParameters,
+      ),
     },
     preHandler: async ({ caller, params, query, raw }, reply) => {
-      const found = await findDeploymentPod(deps.deployments, caller, params.id, query.pod);
-      plans.set(raw, { ...found, ...toTunnel(query.port), reply });
+      const target = await findDeploymentPod(deps.deployments, caller, params.id, query.pod);
+      plans.set(raw, { target, activity: toTunnel(query.port), reply });
     },
   });
-  const streams = { stdin: flag('Attaches stdin.'), tty: flag('Allocates a terminal.') };
-  const description = `The command, as ${commandForm}. Default: sh.`;
+}
+
+function addExec(server: ApiServer, deps: Deps): void {
   server.get('/api/v1/deployments/:id/exec', {
-    ...buildRoute(deps, 'deployment.exec'),
+    ...buildSocketRoute(deps, 'deployment.exec'),
     schema: {
-      ...shared,
+      tags: ['deployments'],
+      params: deploymentParams,
+      ...socketSchema,
       operationId: 'execInDeployment',
       summary: 'Run a command in the main container of a running pod',
-      querystring: Type.Object({ pod, ...streams }, closed),
-      // A header, because proxies log URLs.
-      headers: Type.Object({ 'x-command': Type.Optional(Type.String({ description })) }),
+      querystring: Type.Object(
+        {
+          pod: podParameter,
+          stdin: Type.Optional(Type.Boolean({ description: 'Attaches stdin.' })),
+          tty: Type.Optional(Type.Boolean({ description: 'Allocates a terminal.' })),
+        },
+        noOtherParameters,
+      ),
+      // The command is in a header, because proxies log URLs.
+      headers: Type.Object({
+        'x-command': Type.Optional(
+          Type.String({ description: `The command, as ${commandForm}. Default: sh.` }),
+        ),
+      }),
     },
     preHandler: async ({ caller, params, query, headers, raw }, reply) => {
       const command = parseCommand(headers['x-command']);
-      const found = await findDeploymentPod(deps.deployments, caller, params.id, query.pod);
-      plans.set(raw, { ...found, ...toExec(found.main, command, query), reply });
+      const target = await findDeploymentPod(deps.deployments, caller, params.id, query.pod);
+      plans.set(raw, { target, activity: toExec(target.container, command, query), reply });
     },
   });
 }
 
-function toTunnel(port: number) {
-  const [query, detail] = [new URLSearchParams(`ports=${port}`), `Connected to port ${port}`];
-  return { subresource: 'portforward', query, version: 4, detail } as const;
-}
-
-function toExec(container: string, command: readonly string[], { stdin = false, tty = false }) {
-  const query = new URLSearchParams(`stdin=${stdin}&stdout=true&stderr=${!tty}&tty=${tty}`);
-  query.set('container', container);
-  for (const word of command) query.append('command', word);
-  const detail = `Started ${describeProgram(command)}`;
-  return { subresource: 'exec', query, version: stdin && !tty ? 5 : 4, detail } as const;
-}
-
-function parseCommand(header = '["sh"]'): readonly string[] {
-  try {
-    const command: string[] = JSON.parse(decodeURIComponent(header));
-    if (Check(runBody, { command }) && !/[\0\p{Surrogate}]/u.test(command.join())) return command;
-  } catch {
-    // The parser's message would repeat the command, which may contain a password.
-  }
-  const fields = [{ field: 'header.x-command', message: `must be ${commandForm}` }];
-  throw new WindlassError('validation-failed', 'The command is not valid.', { fields });
-}
-
-function buildRoute(deps: Deps, action: string) {
+/** The options that the three routes share. @param action its name in the audit trail */
+function buildSocketRoute(deps: Deps, action: string) {
   return {
     exposeHeadRoute: false,
-    config: { action, showsCredentials: true, rateLimit: cluster.clusterRateLimit },
-    handler: () => {
-      throw new WindlassError(
-        'validation-failed',
-        'This path needs a WebSocket. Check that all proxies forward the Upgrade header.',
-      );
-    },
-    // Nothing is reserved or opened earlier, because invalid handshakes pass `preHandler` too.
+    config: { action, showsCredentials: true, rateLimit: clusterRateLimit },
+    handler: rejectPlainRequest,
     wsHandler: (client: WebSocket, request: FastifyRequest) => {
-      const { caller, raw } = request;
-      const { reply, target, isVisible, ...plan } = required(plans.get(raw), 'a plan');
-      const { journal, kube } = deps.deployments;
-      reply.raw.statusCode = 101;
-      const connect = async (signal: AbortSignal) => {
-        const detail = `${plan.detail} in pod ${plan.name}`;
-        const entry = { action, target, detail, namespace: plan.namespace, outcome: 'accepted' };
-        await journal.audit({ ...toActor(caller), ...entry, revision: null });
-        const call = { ...plan, signal, deadlineMs: cluster.clusterDeadlineMs };
-        return cluster.fromCluster(cluster.requireKube(kube).openSocket(call));
-      };
-      const renew = (token: string) => renewCaller(deps, request, token);
-      deps.relay(client, { caller, isVisible, connect, renew });
+      const { caller } = request;
+      const plan = required(plans.get(request.raw), 'a plan');
+      // The handshake bypasses the reply, but the log and the metrics read the status from it.
+      plan.reply.raw.statusCode = switchingProtocols;
+      deps.relay(client, {
+        caller,
+        isVisible: plan.target.isVisible,
+        connect: (signal) => auditAndConnect(deps.deployments, caller, action, plan, signal),
+        renew: (token) => renewCaller(deps, request, token),
+      });
     },
   };
+}
+
+function rejectPlainRequest(): never {
+  throw new WindlassError(
+    'validation-failed',
+    'This path needs a WebSocket. Check that all proxies forward the Upgrade header.',
+  );
+}
+
+/** The audit entry is written first, so that nobody reaches a pod without one. */
+async function auditAndConnect(
+  { journal, kube }: DeploymentDeps,
+  caller: Caller,
+  action: string,
+  { target, activity }: Plan,
+  signal: AbortSignal,
+): Promise<WebSocket> {
+  const { identifier, namespace, podName } = target;
+  const { description, ...request } = activity;
+  await journal.audit({
+    ...toActor(caller),
+    action,
+    target: identifier,
+    detail: `${description} in pod ${podName}`,
+    namespace,
+    outcome: 'accepted',
+    revision: null,
+  });
+  const call = { ...request, namespace, name: podName, signal, deadlineMs: clusterDeadlineMs };
+  return fromCluster(requireKube(kube).openSocket(call));
 }

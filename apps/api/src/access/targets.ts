@@ -1,6 +1,9 @@
-/** Decides which pod a caller may reach. That grants no more than a run or the credentials do. */
+/**
+ * Decides which pod a caller may reach. The caller gains no new rights by this: they could already
+ * start a run in the deployment, or read the credentials of the database.
+ */
 import { WindlassError } from '@windlass/errors';
-import { formatSelector, services } from '@windlass/kube';
+import { formatSelector, type KubeClient, type Pod, services } from '@windlass/kube';
 import { clusterDeadlineMs, orNull, requireKube } from '../common/cluster/connection.ts';
 import { isReady, listPods } from '../common/cluster/pods.ts';
 import type { Grant } from '../common/cluster/supervise.ts';
@@ -12,44 +15,103 @@ import type { DeploymentDeps } from '../deployments/dependencies.ts';
 import { requireDeployment } from '../deployments/find.ts';
 import { admitPod } from '../deployments/runs.ts';
 
+export type Target = {
+  /** Of the deployment or database, for the audit trail. */
+  readonly identifier: string;
+  readonly namespace: string;
+  readonly podName: string;
+  /** Also false if the identifier now belongs to another deployment or database. */
+  readonly isVisible: Grant['isVisible'];
+};
+
+/** Returns a pod whose main container is running. @param podName default: the newest ready pod */
 export async function findDeploymentPod(
   deps: DeploymentDeps,
   caller: Caller,
-  id: string,
-  name?: string,
-) {
-  const record = await requireDeployment(deps.requests, toScope(caller), id);
+  identifier: string,
+  podName?: string,
+): Promise<Target & { readonly container: string }> {
+  const record = await requireDeployment(deps.requests, toScope(caller), identifier);
   const { namespace, requestId } = record;
-  const { pods, container: main } = await readDeploymentObjects(deps, record);
-  const named = pods.filter(({ metadata }) => name === undefined || metadata.name === name);
-  if (name !== undefined && named.length === 0)
-    throw new WindlassError('not-found', `The deployment has no pod ${name}.`);
-  const running = named.filter(({ status }) =>
-    status?.containerStatuses?.some((each) => each.name === main && each.state?.running),
-  );
-  const pod = running.find(isReady) ?? running[0];
-  const absence = name ? `The pod ${name} is not running.` : 'The deployment has no running pod.';
-  if (pod === undefined) throw new WindlassError('conflict', absence);
-  // The live pod, because kubectl or a webhook may have given it privileges that its spec lacks.
-  admitPod(deps, { caller, namespace, main }, pod);
-  const isVisible: Grant['isVisible'] = async (scope) =>
-    (await deps.requests.getDeployment(scope, id))?.requestId === requestId;
-  return { target: id, namespace, name: pod.metadata.name ?? '', main, isVisible };
+  const { pods, container } = await readDeploymentObjects(deps, record);
+  const pod =
+    podName === undefined ? choosePod(pods, container) : requireNamedPod(pods, container, podName);
+  // The policy checks the live pod, because kubectl or a webhook may have given it privileges that
+  // the deployment's spec lacks.
+  admitPod(deps, { caller, namespace, main: container }, pod);
+  return {
+    identifier,
+    namespace,
+    podName: pod.metadata.name ?? '',
+    container,
+    isVisible: async (scope) => {
+      const current = await deps.requests.getDeployment(scope, identifier);
+      return current?.requestId === requestId;
+    },
+  };
 }
 
-/** A pod to which the database's Service would send a client, which is the primary. */
-export async function findDatabasePod(deps: DatabaseDeps, caller: Caller, id: string) {
+/** Prefers a ready pod, but accepts any that is running. @param pods newest first */
+function choosePod(pods: readonly Pod[], container: string): Pod {
+  const running = pods.filter((pod) => isRunning(pod, container));
+  const chosen = running.find(isReady) ?? running[0];
+  if (chosen !== undefined) return chosen;
+  throw new WindlassError('conflict', 'The deployment has no running pod.');
+}
+
+function requireNamedPod(pods: readonly Pod[], container: string, name: string): Pod {
+  const pod = pods.find(({ metadata }) => metadata.name === name);
+  if (pod === undefined) throw new WindlassError('not-found', `The deployment has no pod ${name}.`);
+  if (isRunning(pod, container)) return pod;
+  throw new WindlassError('conflict', `The pod ${name} is not running.`);
+}
+
+function isRunning(pod: Pod, container: string): boolean {
+  const statuses = pod.status?.containerStatuses ?? [];
+  return statuses.some(({ name, state }) => name === container && state?.running !== undefined);
+}
+
+/** Returns a pod to which the database's Service would send a client, which is the primary. */
+export async function findDatabasePod(
+  deps: DatabaseDeps,
+  caller: Caller,
+  id: string,
+): Promise<Target & { readonly port: number }> {
   const { database, driver } = await requireRunning(deps, caller, id);
   const { namespace } = database;
   const { host, port } = driver.connection(database);
   const kube = requireKube(deps.kube);
-  const key = { namespace, name: host.replace(/\..*/, ''), deadlineMs: clusterDeadlineMs };
-  const matchLabels = (await orNull(kube.get(services, key)))?.spec?.selector;
-  // Another Service of that name must not lead to other pods.
-  const selector = matchLabels && `${toPodSelector(database)},${formatSelector({ matchLabels })}`;
-  const pod = selector && (await listPods(kube, namespace, selector)).find(isReady);
-  if (!pod) throw new WindlassError('conflict', 'The database has no ready pod.');
-  const isVisible: Grant['isVisible'] = async (scope) =>
-    (await deps.databases.getDatabase(scope, database.name))?.id === database.id;
-  return { target: database.name, namespace, name: pod.metadata.name ?? '', port, isVisible };
+  const serviceSelector = await readServiceSelector(kube, namespace, host);
+  if (serviceSelector === null) throw noReadyPod();
+  // Both selectors must match, so that another Service of that name can't lead to other pods.
+  const pods = await listPods(kube, namespace, `${toPodSelector(database)},${serviceSelector}`);
+  const pod = pods.find(isReady);
+  if (pod === undefined) throw noReadyPod();
+  return {
+    identifier: database.name,
+    namespace,
+    podName: pod.metadata.name ?? '',
+    port,
+    isVisible: async (scope) => {
+      const current = await deps.databases.getDatabase(scope, database.name);
+      return current?.id === database.id;
+    },
+  };
+}
+
+/** Null if the Service is missing or has no selector. @param host the Service's DNS name */
+async function readServiceSelector(
+  kube: KubeClient,
+  namespace: string,
+  host: string,
+): Promise<string | null> {
+  const [name = ''] = host.split('.');
+  const key = { namespace, name, deadlineMs: clusterDeadlineMs };
+  const service = await orNull(kube.get(services, key));
+  const matchLabels = service?.spec?.selector;
+  return matchLabels === undefined ? null : formatSelector({ matchLabels });
+}
+
+function noReadyPod(): WindlassError {
+  return new WindlassError('conflict', 'The database has no ready pod.');
 }
