@@ -1,85 +1,153 @@
-/** A WebSocket to a pod, through the API. The first byte of each binary message is its channel. */
+/**
+ * A WebSocket to a pod, through the API. Binary messages are exchanged with the pod: see
+ * channels.ts. Text is exchanged with the API, which takes `{token}`, and finally sends
+ * `{reason, message}`.
+ */
 import { on, once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { readProblem } from '@windlass/api-client';
 import { WebSocket } from 'ws';
+import { type ChannelMessage, decodeMessage, encodeMessage } from './channels.ts';
+import type { Api } from './connect.ts';
 import { Failure, getRootMessage } from './failure.ts';
 import { routeSocket, toResponse } from './network.ts';
 import type { Session } from './session.ts';
 
-/** The API pings every 15 seconds. */
+/** After this long without a sign of life, the connection is lost. The API pings every 15 seconds. */
 const SILENCE_MS_MAX = 45_000;
-/** Tokens are renewed 30 seconds before they expire. */
+/** How often to check for a new token. Tokens are renewed 30 seconds before they expire. */
 const TOKEN_CHECK_MS = 5_000;
-/** The same as the API's. */
+/** The same limit as in the API. */
 const MESSAGE_BYTES_MAX = 128 * 1024;
+/** With more unread messages than this, the socket is paused, which slows down the pod. */
+const UNREAD_MESSAGES_MAX = 4;
 
-/** Iterate over `messages` next: that keeps the socket alive, and finally closes it. */
-export async function openSocket({ api, endpoint, io }: Session, path: string, more = {}) {
+export type PodSocket = {
+  readonly socket: WebSocket;
+  /**
+   * Iterate over these right away: the iteration keeps the socket alive, and finally closes it. It
+   * ends when the pod has closed the connection, and throws a Failure after any other end.
+   */
+  readonly messages: AsyncIterable<ChannelMessage>;
+};
+
+/** Undefined if the user doesn't log in with a token. */
+type Token = string | undefined;
+
+/**
+ * @param path after /api/v1/
+ * @throws ApiProblem if the API rejects the request; Failure if the API is unreachable
+ */
+export async function openSocket(
+  { api, endpoint, io }: Session,
+  path: string,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<PodSocket> {
   const url = new URL(`${endpoint.url.replace(/\/+$/, '')}/api/v1/${path}`);
-  let token = await api.getFreshToken?.();
-  const user = api.userId === undefined ? {} : { 'x-user-id': api.userId };
-  const login = token ? { authorization: `Bearer ${token}` } : user;
-  const signal = AbortSignal.timeout(SILENCE_MS_MAX);
+  const token = await api.getFreshToken?.();
+  const deadline = AbortSignal.timeout(SILENCE_MS_MAX);
+  const route = await routeSocket(api, url, deadline).catch(throwConnectionFailure);
   const socket = new WebSocket(url, {
-    ...(await routeSocket(api, url, signal).catch(throwLost)),
-    headers: { 'user-agent': `windlass/${io.version}`, ...login, ...more },
+    ...route,
+    headers: { 'user-agent': `windlass/${io.version}`, ...toLoginHeaders(api, token), ...headers },
     maxPayload: MESSAGE_BYTES_MAX,
-  }).on('error', () => undefined);
-  // Pauses the socket while the reader is busy.
-  const received = on(socket, 'message', { close: ['close'], highWaterMark: 4 });
-  const rejected = once(socket, 'unexpected-response').then(async ([, response]) => {
-    throw await readProblem(toResponse(response), Date.now());
-  }, throwLost);
-  await Promise.race([once(socket, 'open', { signal }).catch(throwLost), rejected]).catch(
-    (error) => {
-      socket.terminate();
-      throw error;
-    },
-  );
-  const sendToken = async () => {
-    // If no attempt succeeds, the API reports that the token has expired.
-    const fresh = await api.getFreshToken?.().catch(() => token);
-    if (fresh !== token) socket.send(JSON.stringify({ token: fresh }));
-    token = fresh;
-  };
-  async function* read() {
-    const renewal = setInterval(() => void sendToken(), TOKEN_CHECK_MS);
-    const silence = setInterval(() => socket.isPaused || socket.terminate(), SILENCE_MS_MAX);
-    for (const event of ['ping', 'message']) socket.on(event, () => silence.refresh());
-    try {
-      for await (const [data, isBinary] of received) {
-        if (!isBinary) {
-          const { reason, message } = JSON.parse(data);
-          if (reason === 'finished') return;
-          throw new Failure(reason, message);
-        }
-        yield { channel: Number(data[0]), data: Buffer.from(data.subarray(1)) };
-        silence.refresh();
-      }
-      throwLost('it was closed, or has timed out');
-    } finally {
-      for (const timer of [renewal, silence]) clearInterval(timer);
-      socket.terminate();
-    }
-  }
-  return { socket, messages: read() };
+  });
+  // The handshake and the iteration report errors. An error after them must not crash the process.
+  socket.on('error', () => undefined);
+  // This listens before the socket is open, so that no message is missed.
+  const received = on(socket, 'message', { close: ['close'], highWaterMark: UNREAD_MESSAGES_MAX });
+  await completeHandshake(socket, deadline);
+  return { socket, messages: readMessages(socket, received, api, token) };
 }
 
-/** Sends the input on channel 0, only as fast as the pod reads it. */
-export function sendInput(socket: WebSocket, input: Readable): void {
+function toLoginHeaders({ userId }: Api, token: Token): Record<string, string> {
+  if (token) return { authorization: `Bearer ${token}` };
+  return userId === undefined ? {} : { 'x-user-id': userId };
+}
+
+async function completeHandshake(socket: WebSocket, signal: AbortSignal): Promise<void> {
+  const rejected = once(socket, 'unexpected-response').then(async ([, response]) => {
+    throw await readProblem(toResponse(response), Date.now());
+  }, throwConnectionFailure);
+  const opened = once(socket, 'open', { signal }).catch(throwConnectionFailure);
+  try {
+    await Promise.race([opened, rejected]);
+  } catch (error) {
+    socket.terminate();
+    throw error;
+  }
+}
+
+async function* readMessages(
+  socket: WebSocket,
+  received: ReturnType<typeof on>,
+  api: Api,
+  firstToken: Token,
+): AsyncGenerator<ChannelMessage> {
+  const renewalTimer = sendRenewedTokens(socket, api, firstToken);
+  const silenceTimer = terminateAfterSilence(socket);
+  try {
+    for await (const [data, isBinary] of received) {
+      if (!isBinary) {
+        const { reason, message } = JSON.parse(data);
+        if (reason === 'finished') return;
+        throw new Failure(reason, message);
+      }
+      yield decodeMessage(data);
+      // The time that the reader took for this message doesn't count as silence.
+      silenceTimer.refresh();
+    }
+    throwConnectionFailure('it was closed, or has timed out');
+  } finally {
+    clearInterval(renewalTimer);
+    clearInterval(silenceTimer);
+    socket.terminate();
+  }
+}
+
+/** Sends each new token to the API, which ends the connection when the last one expires. */
+function sendRenewedTokens(socket: WebSocket, api: Api, firstToken: Token): NodeJS.Timeout {
+  let sentToken = firstToken;
+  const sendIfRenewed = async () => {
+    // Errors are ignored. If no attempt succeeds, the API reports that the token has expired.
+    const token = await api.getFreshToken?.().catch(() => sentToken);
+    if (token !== sentToken) socket.send(JSON.stringify({ token }));
+    sentToken = token;
+  };
+  return setInterval(() => void sendIfRenewed(), TOKEN_CHECK_MS);
+}
+
+function terminateAfterSilence(socket: WebSocket): NodeJS.Timeout {
+  const timer = setInterval(() => {
+    // A paused socket reads nothing, so its silence says nothing about the API.
+    if (!socket.isPaused) socket.terminate();
+  }, SILENCE_MS_MAX);
+  socket.on('ping', () => timer.refresh());
+  socket.on('message', () => timer.refresh());
+  return timer;
+}
+
+/** Sends the input on a channel, only as fast as the pod reads it. */
+export function sendInput(socket: WebSocket, channel: number, input: Readable): void {
   input.on('data', (data: Buffer) => {
     input.pause();
-    socket.send(Buffer.concat([Buffer.of(0), data]), (error) => error ?? input.resume());
+    socket.send(encodeMessage(channel, data), (error) => {
+      if (!error) input.resume();
+    });
   });
 }
 
-function throwLost(cause: unknown): never {
+function throwConnectionFailure(cause: unknown): never {
   throw new Failure('unreachable', `The connection to the API failed: ${getRootMessage(cause)}.`);
 }
 
-/** @param message from the pod's node, which is KWOK in the local stack */
+/** @param message an error from the pod's node */
 export function toPodFailure(message: string): Failure {
-  const simulated = "This cluster's pods are simulated, so they have no shell and no ports.";
-  return new Failure('conflict', /no (?:exec|forward) found/.test(message) ? simulated : message);
+  // KWOK, which simulates the nodes of the local stack, responds like this.
+  const isSimulated = /no (?:exec|forward) found/.test(message);
+  if (!isSimulated) return new Failure('conflict', message);
+  return new Failure(
+    'conflict',
+    "This cluster's pods are simulated, so they have no shell and no ports.",
+  );
 }

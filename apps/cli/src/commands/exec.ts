@@ -1,71 +1,140 @@
 /** `exec`: runs a command in a pod that is already running. */
 import { StringDecoder } from 'node:string_decoder';
 import { ExitCode } from '@windlass/errors';
+import type { WebSocket } from 'ws';
+import { type ChannelMessage, ExecChannel, encodeMessage } from '../channels.ts';
 import { Failure } from '../failure.ts';
+import type { Io } from '../io.ts';
 import type { Session } from '../session.ts';
-import { openSocket, sendInput, toPodFailure } from '../socket.ts';
+import { openSocket, type PodSocket, sendInput, toPodFailure } from '../socket.ts';
 import { resolveName } from './names.ts';
 
 export type ExecOptions = { readonly pod?: string; readonly stdin?: true };
 
-const Channel = { Stdin: 0, Stdout: 1, Stderr: 2, Status: 3, Size: 4, Close: 255 } as const;
+type Mode = {
+  /** The command gets a terminal in the pod, which the user's terminal mirrors. */
+  readonly isInteractive: boolean;
+  /** The command gets this process's stdin. Always true if it is interactive. */
+  readonly hasInput: boolean;
+};
 
-/** Returns the command's exit code. */
-export async function exec(session: Session, name: string, words: string[], options: ExecOptions) {
-  const { io } = session;
-  const { stdin, stdout } = io.streams;
-  const id = encodeURIComponent(await resolveName(session, 'deployment', name));
-  const tty = io.isTerminal && stdin.setRawMode !== undefined;
-  // A shell without input would do nothing, and report success.
-  const hasInput = tty || options.stdin === true || words.length === 0;
-  const query = new URLSearchParams(`stdin=${hasInput}`);
-  if (tty) query.set('tty', 'true');
-  if (options.pod !== undefined) query.set('pod', options.pod);
-  const headers =
-    words.length > 0 ? { 'x-command': encodeURIComponent(JSON.stringify(words)) } : {};
-  const path = `deployments/${id}/exec?${query.toString()}`;
-  const { socket, messages } = await openSocket(session, path, headers);
-  const sendSize = () => {
-    const size = JSON.stringify({ Width: stdout.columns, Height: stdout.rows });
-    socket.send(Buffer.of(Channel.Size, ...Buffer.from(size)));
-  };
-  const [output, errors] = [new StringDecoder(), new StringDecoder()];
-  let hasStarted = false;
-  try {
-    if (tty) {
-      stdin.setRawMode?.(true);
-      stdout.on('resize', sendSize);
-      sendSize();
-    } else stdin.once('end', () => socket.send(Buffer.of(Channel.Close, Channel.Stdin)));
-    if (hasInput) sendInput(socket, stdin);
-    for await (const { channel, data } of messages) {
-      hasStarted = true;
-      if (channel === Channel.Status && data.length > 0) return toExitCode(String(data));
-      if (channel === Channel.Stderr) io.stderr(errors.write(data));
-      // Only an interactive command may control the terminal.
-      else if (io.isTerminal && !tty) io.stdout(output.write(data));
-      else await new Promise((resolve) => stdout.write(data, resolve));
-    }
-  } catch (error) {
-    // After "try again", a pipeline would run the command twice.
-    if (!(hasStarted && error instanceof Failure && error.exitCode === ExitCode.TryAgain))
-      throw error;
-  } finally {
-    stdout.off('resize', sendSize);
-    if (tty) stdin.setRawMode?.(false);
-    if (hasInput) stdin.destroy();
-  }
+/** Returns the command's exit code. @param words empty for a shell */
+export async function exec(
+  session: Session,
+  name: string,
+  words: string[],
+  options: ExecOptions,
+): Promise<number> {
+  const id = await resolveName(session, 'deployment', name);
+  const mode = chooseMode(session.io, words, options);
+  const pod = await openSocket(session, toPath(id, mode, options), toHeaders(words));
+  const exitCode = await attach(session.io, pod, mode);
+  if (exitCode !== null) return exitCode;
   throw new Failure(
     'outcome-unknown',
     'The connection ended without an exit code. The command may have finished, or may still be running.',
   );
 }
 
-/** @param text a Status of Kubernetes */
+function chooseMode(io: Io, words: readonly string[], options: ExecOptions): Mode {
+  const isStdinTerminal = io.streams.stdin.setRawMode !== undefined;
+  const isInteractive = io.isTerminal && isStdinTerminal;
+  // A shell without input would do nothing, and report success.
+  const isShell = words.length === 0;
+  return { isInteractive, hasInput: isInteractive || isShell || options.stdin === true };
+}
+
+function toPath(id: string, mode: Mode, { pod }: ExecOptions): string {
+  const query = new URLSearchParams({ stdin: String(mode.hasInput) });
+  if (mode.isInteractive) query.set('tty', 'true');
+  if (pod !== undefined) query.set('pod', pod);
+  return `deployments/${encodeURIComponent(id)}/exec?${query.toString()}`;
+}
+
+function toHeaders(words: readonly string[]): Record<string, string> {
+  if (words.length === 0) return {};
+  return { 'x-command': encodeURIComponent(JSON.stringify(words)) };
+}
+
+/** Passes on input and output. Returns the exit code, or null if the connection ended without one. */
+async function attach(io: Io, { socket, messages }: PodSocket, mode: Mode): Promise<number | null> {
+  const input = createInput(io, socket, mode);
+  const print = createPrinter(io, mode);
+  let hasStarted = false;
+  try {
+    input.start();
+    for await (const message of messages) {
+      hasStarted = true;
+      // Kubernetes may open a channel with an empty message.
+      const isResult = message.channel === ExecChannel.Status && message.data.length > 0;
+      if (isResult) return toExitCode(String(message.data));
+      await print(message);
+    }
+    return null;
+  } catch (error) {
+    const invitesRetry = error instanceof Failure && error.exitCode === ExitCode.TryAgain;
+    // A pipeline that retries would run the command twice.
+    if (hasStarted && invitesRetry) return null;
+    throw error;
+  } finally {
+    input.stop();
+  }
+}
+
+/** What is sent to the pod: stdin, and either its end or the size of the terminal. */
+function createInput({ streams: { stdin, stdout } }: Io, socket: WebSocket, mode: Mode) {
+  const sendSize = () => {
+    const size = JSON.stringify({ Width: stdout.columns, Height: stdout.rows });
+    socket.send(encodeMessage(ExecChannel.Resize, Buffer.from(size)));
+  };
+  const sendEndOfInput = () => {
+    socket.send(encodeMessage(ExecChannel.Close, Buffer.of(ExecChannel.Stdin)));
+  };
+  return {
+    start(): void {
+      if (mode.isInteractive) {
+        // In raw mode, each key goes to the pod at once, including Ctrl+C.
+        stdin.setRawMode?.(true);
+        stdout.on('resize', sendSize);
+        sendSize();
+      } else {
+        stdin.once('end', sendEndOfInput);
+      }
+      if (mode.hasInput) sendInput(socket, ExecChannel.Stdin, stdin);
+    },
+    /** Restores the terminal, and releases stdin, which would keep the process alive. */
+    stop(): void {
+      stdout.off('resize', sendSize);
+      if (mode.isInteractive) stdin.setRawMode?.(false);
+      if (mode.hasInput) stdin.destroy();
+    },
+  };
+}
+
+/** Returns a function that prints a message, and resolves when there is room for the next one. */
+function createPrinter(io: Io, mode: Mode): (message: ChannelMessage) => Promise<void> {
+  // A character can be split between two messages.
+  const stdoutDecoder = new StringDecoder();
+  const stderrDecoder = new StringDecoder();
+  // Only an interactive command may control the terminal. `io.stdout` filters escape sequences.
+  const mustFilter = io.isTerminal && !mode.isInteractive;
+  return async ({ channel, data }) => {
+    if (channel === ExecChannel.Stderr) io.stderr(stderrDecoder.write(data));
+    else if (mustFilter) io.stdout(stdoutDecoder.write(data));
+    else await new Promise((resolve) => io.streams.stdout.write(data, resolve));
+  };
+}
+
+/**
+ * @param text a Status object of Kubernetes, in JSON
+ * @throws Failure if the command could not be run
+ */
 function toExitCode(text: string): number {
   const { status, reason, message, details } = JSON.parse(text);
   if (status === 'Success') return 0;
+  // The code is the message of the first cause. Without one, the command has still failed.
   if (reason === 'NonZeroExitCode') return Number(details?.causes?.[0]?.message) || 1;
-  const [, missing] = /exec: (".*?"): (?:executable file not found|stat )/.exec(message) ?? [];
-  throw toPodFailure(missing ? `The image has no program ${missing}.` : message);
+  const missingProgram = /exec: (".*?"): (?:executable file not found|stat )/.exec(message)?.[1];
+  if (missingProgram === undefined) throw toPodFailure(message);
+  throw toPodFailure(`The image has no program ${missingProgram}.`);
 }

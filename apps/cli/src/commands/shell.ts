@@ -1,6 +1,9 @@
-/** `db shell` and `db port-forward`: connect the engine's own clients to a database. */
+/**
+ * `db shell` and `db port-forward`: connect the engine's own clients, such as psql, to a database.
+ * `db shell` starts the client. `db port-forward` opens a tunnel, and prints how to start one.
+ */
 
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
@@ -10,31 +13,113 @@ import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine, quote } from '../text/next-steps.ts';
 import { resolveName, withId } from './names.ts';
-import { keepOpen, startTunnel } from './tunnel.ts';
+import { ANY_FREE_PORT, keepOpen, startTunnel } from './tunnel.ts';
 
+/** `client` replaces the engine's usual program, for example with pg_dump. */
 export type ShellOptions = { readonly client?: string };
 
 type Address = { readonly host: string; readonly port: number };
 
+type Database = {
+  readonly id: string;
+  readonly name: string;
+  /** The program that talks to its engine. */
+  readonly client: Client;
+  /** The name that the engine knows, such as `postgres`. Null for Redis, which has none. */
+  readonly nameInEngine: string | null;
+  /** The engine's port inside the cluster. */
+  readonly port: number;
+  /** Its address outside the cluster, if it has one. */
+  readonly external: Address | null;
+  /** The API's WebSocket to the database. */
+  readonly tunnelPath: string;
+};
+
+type Client = {
+  readonly program: string;
+  /** Other users of the machine can see a program's arguments, but not its environment. */
+  readonly passwordVariable: string;
+  readonly toArguments: (login: Record<'host' | 'port' | 'user' | 'name', string>) => string[];
+};
+
+const clientsByEngine = {
+  postgres: {
+    program: 'psql',
+    passwordVariable: 'PGPASSWORD',
+    toArguments: ({ host, port, user, name }) => ['-h', host, '-p', port, '-U', user, '-d', name],
+  },
+  mysql: {
+    program: 'mysql',
+    passwordVariable: 'MYSQL_PWD',
+    // Without --no-defaults, a password in ~/.my.cnf would take precedence over the variable. The
+    // name is a plain argument, because mysqldump has no option for it.
+    toArguments: ({ host, port, user, name }) => {
+      return ['--no-defaults', '-h', host, '-P', port, '-u', user, name];
+    },
+  },
+  redis: {
+    program: 'redis-cli',
+    passwordVariable: 'REDISCLI_AUTH',
+    toArguments: ({ host, port }) => ['-h', host, '-p', port],
+  },
+} satisfies Record<string, Client>;
+
 /** A firewall drops packets silently. This leaves time for two retransmissions. */
 const CONNECT_DEADLINE_MS = 4_000;
+/** Added to the engine's port for a tunnel, because a server on this machine may use that port. */
+const LOCAL_PORT_OFFSET = 10_000;
+/** As in a shell, a program that was killed has this exit code plus the number of the signal. */
+const KILLED_EXIT_CODE_BASE = 128;
 
-/** `options` take the host, the port, the user and the database, in this order. */
-const clients = {
-  postgres: { command: ['psql'], variable: 'PGPASSWORD', options: ['-h', '-p', '-U', '-d'] },
-  // A password in ~/.my.cnf would take precedence over the variable.
-  mysql: {
-    command: ['mysql', '--no-defaults'],
-    variable: 'MYSQL_PWD',
-    // mysqldump has no option for the database.
-    options: ['-h', '-P', '-u', ''],
-  },
-  redis: { command: ['redis-cli'], variable: 'REDISCLI_AUTH', options: ['-h', '-p'] },
-} as const;
+/** `db shell`. Returns the client's exit code. */
+export async function shell(
+  session: Session,
+  nameOrId: string,
+  extraArgs: string[],
+  options: ShellOptions,
+): Promise<number> {
+  const database = await findDatabase(session, nameOrId);
+  const { address, close } = await openRoute(session, database);
+  try {
+    const { args, password } = await readLogin(session, database, address);
+    const env = {
+      ...session.io.env,
+      // These two would override the host in the arguments.
+      PGHOSTADDR: undefined,
+      PGSERVICE: undefined,
+      [database.client.passwordVariable]: password,
+    };
+    const program = options.client ?? database.client.program;
+    return await runClient(program, [...args, ...extraArgs], env);
+  } finally {
+    close();
+  }
+}
 
-async function findDatabase(session: Session, text: string) {
+/** `db port-forward`. Runs until Ctrl+C, and returns the exit code. */
+export async function forwardDatabase(
+  session: Session,
+  nameOrId: string,
+  localPort?: number,
+): Promise<number> {
+  const database = await findDatabase(session, nameOrId);
+  const { name, client, port, tunnelPath } = database;
+  const tunnel = await startTunnel(session, tunnelPath, localPort ?? port + LOCAL_PORT_OFFSET);
+  try {
+    const { args } = await readLogin(session, database, tunnel);
+    return await keepOpen(session, tunnel, `database ${formatIdentifier(name)}`, [
+      `  connect:  ${[client.program, ...args].map(quote).join(' ')}`,
+      `  password: ${commandLine(session.endpoint, 'get', 'credentials', { name })}`,
+    ]);
+  } finally {
+    tunnel.stop();
+  }
+}
+
+/** @throws Failure if the database is halted, or its names aren't safe to pass to a client */
+async function findDatabase(session: Session, nameOrId: string): Promise<Database> {
   const { api, endpoint } = session;
-  const id = await resolveName(session, 'database', text);
+  const id = await resolveName(session, 'database', nameOrId);
   const { name, engine, namespace, healthStatus } = await bodyOf(
     api.GET('/api/v1/databases/{id}', withId(id)),
   );
@@ -43,74 +128,88 @@ async function findDatabase(session: Session, text: string) {
     throw new Failure('conflict', `Database ${formatIdentifier(name)} is halted.`, { notes });
   }
   const connection = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(id)));
-  const { host, port, external, database } = connection;
-  // psql would read a name with `=` or a URL as connection options.
-  if (![host, port, namespace, database ?? ''].every((each) => /^(?!-)[\w.-]*$/.test(String(each))))
+  const { host, port, external, database: nameInEngine } = connection;
+  if (![host, String(port), namespace, nameInEngine ?? ''].every(isPlainWord)) {
     throw new Failure(
       'conflict',
       'The host or the name of this database has unexpected characters.',
     );
-  const { command, variable, options } = clients[engine];
-  // Reading the credentials is audited, so it comes last.
-  const logIn = async (address: Address, program: string = command[0]) => {
-    const login = await bodyOf(api.GET('/api/v1/databases/{id}/credentials', withId(id)));
-    const values = [address.host, address.port, login.username, database];
-    const args = options.flatMap((option, index) => [option || [], String(values[index])].flat());
-    return { words: [program, ...command.slice(1), ...args], env: { [variable]: login.password } };
-  };
-  return { name, port, external, logIn, path: `databases/${encodeURIComponent(id)}/tunnel` };
-}
-
-/** Returns the client's exit code. */
-export async function shell(session: Session, text: string, args: string[], options: ShellOptions) {
-  const { external, logIn, path } = await findDatabase(session, text);
-  const isDirect = external !== null && (await isReachable(external));
-  const address = isDirect ? { ...external, stop: null } : await startTunnel(session, path, 0);
-  try {
-    const { words, env } = await logIn(address, options.client);
-    // Other users can see arguments, but not the environment. The PG variables would override the host.
-    const inherited = { ...session.io.env, PGHOSTADDR: undefined, PGSERVICE: undefined };
-    return await runClient([...words, ...args], { ...inherited, ...env });
-  } finally {
-    address.stop?.();
   }
+  const tunnelPath = `databases/${encodeURIComponent(id)}/tunnel`;
+  return { id, name, client: clientsByEngine[engine], nameInEngine, port, external, tunnelPath };
 }
 
-export async function forwardDatabase(session: Session, text: string, local?: number) {
-  const { name, port, logIn, path } = await findDatabase(session, text);
-  // The engine's own port may belong to a server on this machine.
-  const tunnel = await startTunnel(session, path, local ?? port + 10_000);
-  try {
-    return await keepOpen(session, tunnel, `database ${formatIdentifier(name)}`, [
-      `  connect:  ${(await logIn(tunnel)).words.map(quote).join(' ')}`,
-      `  password: ${commandLine(session.endpoint, 'get', 'credentials', { name })}`,
-    ]);
-  } finally {
-    tunnel.stop();
+/** A client would read a leading `-` as an option. psql also reads options from `a=b` or a URL. */
+function isPlainWord(text: string): boolean {
+  return /^(?!-)[\w.-]*$/.test(text);
+}
+
+/** Uses the database's external address if this machine can reach it, and a tunnel otherwise. */
+async function openRoute(
+  session: Session,
+  { external, tunnelPath }: Database,
+): Promise<{ readonly address: Address; readonly close: () => void }> {
+  if (external !== null && (await isReachable(external))) {
+    return { address: external, close: () => undefined };
   }
+  const tunnel = await startTunnel(session, tunnelPath, ANY_FREE_PORT);
+  return { address: tunnel, close: tunnel.stop };
 }
 
-function isReachable(address: Address): Promise<boolean> {
+async function isReachable(address: Address): Promise<boolean> {
   const socket = connect(address);
-  return once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_DEADLINE_MS) })
-    .then(Boolean, () => false)
-    .finally(() => socket.destroy());
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_DEADLINE_MS) });
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
 }
 
-async function runClient([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv) {
+/**
+ * Returns the client's arguments and the password. Reading the credentials is audited, so call this
+ * last, when the database is known to be reachable.
+ */
+async function readLogin(
+  { api }: Session,
+  database: Database,
+  address: Address,
+): Promise<{ readonly args: string[]; readonly password: string }> {
+  const { username, password } = await bodyOf(
+    api.GET('/api/v1/databases/{id}/credentials', withId(database.id)),
+  );
+  const args = database.client.toArguments({
+    host: address.host,
+    port: String(address.port),
+    user: username,
+    name: String(database.nameInEngine),
+  });
+  return { args, password };
+}
+
+/** Runs the client in this terminal, and returns its exit code. */
+async function runClient(program: string, args: string[], env: NodeJS.ProcessEnv): Promise<number> {
   const child = spawn(program, args, { env, stdio: 'inherit' });
-  // The terminal also sends Ctrl+C to the client, where it only cancels a query.
-  const forward = (signal: NodeJS.Signals) => signal === 'SIGTERM' && child.kill(signal);
-  process.on('SIGINT', forward).on('SIGTERM', forward);
+  // Ctrl+C must not end this process. The terminal also sends it to the client, where it only
+  // cancels a query. SIGTERM reaches this process alone, so it is passed on.
+  const handleSignal = (signal: NodeJS.Signals) => {
+    if (signal === 'SIGTERM') child.kill(signal);
+  };
+  process.on('SIGINT', handleSignal).on('SIGTERM', handleSignal);
   try {
     await once(child, 'exit');
-    return child.signalCode === null
-      ? (child.exitCode ?? 1)
-      : 128 + constants.signals[child.signalCode];
+    return getExitCode(child);
   } catch (error) {
     const notes = [`Install ${program}, and add it to your PATH.`];
     throw new Failure('usage', `Cannot run ${program}: ${getRootMessage(error)}.`, { notes });
   } finally {
-    process.off('SIGINT', forward).off('SIGTERM', forward);
+    process.off('SIGINT', handleSignal).off('SIGTERM', handleSignal);
   }
+}
+
+function getExitCode({ exitCode, signalCode }: ChildProcess): number {
+  if (signalCode !== null) return KILLED_EXIT_CODE_BASE + constants.signals[signalCode];
+  return exitCode ?? 1;
 }

@@ -1,34 +1,62 @@
-/** `port-forward`. Each TCP connection chooses its pod, so a tunnel survives rollouts and failovers. */
+/**
+ * `port-forward`. A tunnel is a local TCP server that opens one WebSocket for each connection. The
+ * API chooses a pod for each WebSocket, so a tunnel survives rollouts and failovers.
+ */
 import { once } from 'node:events';
-import { createServer, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { assert, formatIdentifier } from '@windlass/base';
+import { type ChannelMessage, PORT_PREFIX_BYTES, TunnelChannel } from '../channels.ts';
 import { Failure, getRootMessage, isProblem, toFailure } from '../failure.ts';
 import { INTERRUPTED } from '../interrupt.ts';
 import type { Session } from '../session.ts';
-import { openSocket, sendInput, toPodFailure } from '../socket.ts';
+import { openSocket, type PodSocket, sendInput, toPodFailure } from '../socket.ts';
 import { resolveName } from './names.ts';
 
+/** `port` is that of the pod. */
 export type Ports = { readonly local: number; readonly port: number };
-type Tunnel = Awaited<ReturnType<typeof startTunnel>>;
 
-const host = '127.0.0.1';
-/** The API counts new connections per second. */
+export type Tunnel = {
+  readonly host: string;
+  readonly port: number;
+  /** Stops listening, and drops all connections. */
+  readonly stop: () => void;
+};
+
+/** Makes the operating system choose the port. */
+export const ANY_FREE_PORT = 0;
+/** Other machines must not be able to use the tunnel. */
+const LOOPBACK = '127.0.0.1';
+/** The API's rate limit counts the new connections in this time. */
 const RATE_WINDOW_MS = 1_000;
 
-export async function forwardPort(session: Session, name: string, ports: Ports, pod?: string) {
+/** Runs until Ctrl+C, and returns the exit code. */
+export async function forwardPort(
+  session: Session,
+  name: string,
+  ports: Ports,
+  pod?: string,
+): Promise<number> {
   const id = await resolveName(session, 'deployment', name);
-  const query = new URLSearchParams({ port: String(ports.port), ...(pod && { pod }) });
+  const query = new URLSearchParams({ port: String(ports.port) });
+  if (pod) query.set('pod', pod);
   const path = `deployments/${encodeURIComponent(id)}/tunnel?${query.toString()}`;
   const tunnel = await startTunnel(session, path, ports.local);
   return keepOpen(session, tunnel, `port ${ports.port} of ${formatIdentifier(id)}`);
 }
 
-export function keepOpen({ io, out }: Session, tunnel: Tunnel, what: string, hints: string[] = []) {
-  const address = `${host}:${tunnel.port}`;
-  const lines = [`Forwarding ${address} to ${what}. Press Ctrl+C to stop.`, ...hints];
-  out.print({ data: { host, port: tunnel.port }, names: [address], lines });
-  return new Promise<number>((resolve) => {
+/** Prints the tunnel's address, and waits for Ctrl+C. Then stops it, and returns the exit code. */
+export function keepOpen(
+  { io, out }: Session,
+  tunnel: Tunnel,
+  destination: string,
+  hints: readonly string[] = [],
+): Promise<number> {
+  const { host, port } = tunnel;
+  const address = `${host}:${port}`;
+  const lines = [`Forwarding ${address} to ${destination}. Press Ctrl+C to stop.`, ...hints];
+  out.print({ data: { host, port }, names: [address], lines });
+  return new Promise((resolve) => {
     io.onInterrupt(async () => {
       tunnel.stop();
       resolve(INTERRUPTED);
@@ -37,52 +65,96 @@ export function keepOpen({ io, out }: Session, tunnel: Tunnel, what: string, hin
   });
 }
 
-/** @param port 0: any free one */
-export async function startTunnel(session: Session, path: string, port: number) {
-  // A first connection, so that missing rights fail the command instead of its clients.
-  for await (const _ of (await openSocket(session, path)).messages) break;
-  const open = new Set<Socket>();
+/** @param path of the API's WebSocket, after /api/v1/ */
+export async function startTunnel(
+  session: Session,
+  path: string,
+  localPort: number,
+): Promise<Tunnel> {
+  await checkAccess(session, path);
+  const connections = new Set<Socket>();
   const server = createServer({ noDelay: true }, (local) => {
-    open.add(local.on('error', () => undefined).once('close', () => open.delete(local)));
-    const warn = (error: unknown) =>
-      local.writable && session.out.note(`warning: ${toFailure(error, session.advice).message}`);
-    void carry(session, path, local)
-      .catch(warn)
-      .then(() => local.removeAllListeners('data').end().resume());
+    connections.add(local);
+    // Each error is followed by `close`, which is all that matters here.
+    local.on('error', () => undefined);
+    local.once('close', () => connections.delete(local));
+    void serveConnection(session, path, local);
   });
-  await once(server.listen(port, host), 'listening').catch((error: unknown) => {
+  const port = await listen(server, localPort);
+  const stop = () => {
+    server.close();
+    for (const local of connections) local.destroy();
+  };
+  return { host: LOOPBACK, port, stop };
+}
+
+/** Connects once, so that missing rights fail this command instead of the tunnel's clients. */
+async function checkAccess(session: Session, path: string): Promise<void> {
+  const { messages } = await openSocket(session, path);
+  // The first message shows that the API has reached the pod. Leaving the loop closes the socket.
+  for await (const _message of messages) break;
+}
+
+/** Returns the port on which the server listens. */
+async function listen(server: Server, port: number): Promise<number> {
+  await once(server.listen(port, LOOPBACK), 'listening').catch((error: unknown) => {
     throw new Failure('usage', `Choose another local port: ${getRootMessage(error)}.`);
   });
   const address = server.address();
   assert(typeof address === 'object' && address !== null, 'a TCP server has a port');
-  const stop = () => {
-    server.close();
-    for (const local of open) local.destroy();
-  };
-  return { host, port: address.port, stop };
+  return address.port;
 }
 
-async function carry(session: Session, path: string, local: Socket): Promise<void> {
-  // A connection pool can start faster than the API's rate limit allows.
-  const { socket, messages } = await openSocket(session, path).catch(async (error: unknown) => {
+/** Carries one local connection to its end. A failure is only a warning: the tunnel stays open. */
+async function serveConnection(session: Session, path: string, local: Socket): Promise<void> {
+  try {
+    const { socket, messages } = await openWithRetry(session, path);
+    // The client may have left while the WebSocket was opening.
+    if (local.destroyed) socket.close();
+    local.once('close', () => socket.close());
+    sendInput(socket, TunnelChannel.Data, local);
+    await copyOutput(messages, local);
+  } catch (error) {
+    // If the client has left, the end of the WebSocket is expected.
+    if (local.writable) session.out.note(`warning: ${toFailure(error, session.advice).message}`);
+  }
+  // The client still gets the rest of the output. Its further input is read and discarded, because
+  // a paused socket would never notice that the client has closed.
+  local.removeAllListeners('data');
+  local.end();
+  local.resume();
+}
+
+/** Retries once, because a connection pool can start faster than the API's rate limit allows. */
+async function openWithRetry(session: Session, path: string): Promise<PodSocket> {
+  try {
+    return await openSocket(session, path);
+  } catch (error) {
     if (!isProblem(error, 'rate-limited')) throw error;
     await sleep(RATE_WINDOW_MS);
     return openSocket(session, path);
-  });
-  if (local.destroyed) socket.close();
-  local.once('close', () => socket.close());
-  sendInput(socket, local);
-  const started = new Set<number>();
-  for await (const { channel, data } of messages) {
-    // Channel 0 has the data, and 1 an error. Each starts with the port, in two bytes.
-    const content = data.subarray(started.has(channel) ? 0 : 2);
-    started.add(channel);
-    if (content.length === 0) continue;
-    if (channel === 0) await new Promise((resolve) => local.write(content, resolve));
-    // PostgreSQL ends every TLS connection like this.
-    else if (/reset by peer|broken pipe/.test(String(content))) return;
-    else if (content.includes('connection refused'))
-      throw toPodFailure('Nothing listens on this port in the pod.');
-    else throw toPodFailure(String(content));
   }
+}
+
+/** Copies only as fast as the client reads. @throws Failure if the pod's node reports an error */
+async function copyOutput(messages: AsyncIterable<ChannelMessage>, local: Socket): Promise<void> {
+  const startedChannels = new Set<number>();
+  for await (const { channel, data } of messages) {
+    const content = startedChannels.has(channel) ? data : data.subarray(PORT_PREFIX_BYTES);
+    startedChannels.add(channel);
+    if (content.length === 0) continue;
+    if (channel !== TunnelChannel.Data) {
+      throwUnlessDisconnect(String(content));
+      return;
+    }
+    await new Promise((resolve) => local.write(content, resolve));
+  }
+}
+
+/** @param error the text of `TunnelChannel.Error` */
+function throwUnlessDisconnect(error: string): void {
+  // PostgreSQL ends every TLS connection like this.
+  if (/reset by peer|broken pipe/.test(error)) return;
+  const isRefused = error.includes('connection refused');
+  throw toPodFailure(isRefused ? 'Nothing listens on this port in the pod.' : error);
 }
