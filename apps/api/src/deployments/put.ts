@@ -17,12 +17,14 @@ import {
   type ChangeInput,
   checkRequestState,
   findPutRetry,
+  type LockedRequest,
   lockRequest,
   type RequestRecord,
   readPutState,
   recordPutKey,
 } from '@windlass/deployment-store';
 import { isDenied, KubeError } from '@windlass/kube';
+import type { Transaction } from '@windlass/postgres';
 import { clusterDeadlineMs, requireKube } from '../common/cluster/connection.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { checkPutTarget, chooseNamespace } from '../common/use-cases/names.ts';
@@ -36,13 +38,28 @@ import { identifierTaken, type Outcome } from './errors.ts';
 import { admitChange } from './policy.ts';
 import type { CreateBody, PutBody } from './schemas/request.ts';
 
-/** Creates or changes it. An equal spec adds no revision. @throws WindlassError for a rejection */
+/** One PUT request, as its steps pass it on. */
+type Put = {
+  readonly command: Command;
+  readonly input: ChangeInput;
+  readonly body: CreateBody;
+};
+
+/** The result of comparing the cluster with a revision. It says nothing about later revisions. */
+type DriftCheck = { readonly revision: number; readonly hasDrifted: boolean };
+
+/**
+ * Creates or changes a deployment. An equal spec adds no revision, unless the cluster has drifted.
+ *
+ * @throws WindlassError for a rejection
+ */
 export async function putDeployment(
   deps: DeploymentDeps,
   command: Command,
   identifier: string,
   body: PutBody,
 ): Promise<ChangeResult> {
+  // This throws if the identifier and the body name different namespaces.
   chooseNamespace(identifier, body.namespace);
   if (command.isDryRun) requireKube(deps.kube);
   const input = {
@@ -53,81 +70,112 @@ export async function putDeployment(
     isDryRun: command.isDryRun,
     acceptedRisk: command.acceptedRisk,
   };
+  const put: Put = { command, input, body: { ...body, identifier } };
   using slot = deps.waits.reserve(command);
-  const update = async () => {
-    const first = await updateExisting(deps, command, input, { ...body, identifier }, null);
-    if (first?.kind !== 'unchanged') return first;
-    // Outside of the transaction, which must not wait for the cluster.
-    const drifted = (await hasDrifted(deps, first.request, body)) ? [first.request.revision] : [];
-    return updateExisting(deps, command, input, { ...body, identifier }, drifted);
-  };
-  let outcome = await update();
-  if (outcome === null) {
-    checkPrecondition(command, 'deployment', null);
-    const creation = await checkCreation(deps, command.caller, { ...body, identifier });
-    if (command.isDryRun) return await dryRunCreation(deps, command.caller, creation);
-    if (creation.rejection !== null) throw creation.rejection;
-    outcome = await acceptCreation(deps, input, creation);
-    if (outcome.kind === 'identifier-taken') {
-      // Either a concurrent request has just created it, or it is outside the caller's scope.
-      outcome = await update();
-      if (outcome === null) throw identifierTaken(null);
-    }
-  }
-  return await completeChange(deps, command, slot, outcome);
+
+  const updated = await updateOrRepair(deps, put);
+  if (updated !== null) return await completeChange(deps, command, slot, updated);
+
+  checkPrecondition(command, 'deployment', null);
+  const creation = await checkCreation(deps, command.caller, { ...body, identifier });
+  if (command.isDryRun) return await dryRunCreation(deps, command.caller, creation);
+  if (creation.rejection !== null) throw creation.rejection;
+  const created = await acceptCreation(deps, input, creation);
+  if (created.kind !== 'identifier-taken')
+    return await completeChange(deps, command, slot, created);
+
+  // Either a concurrent request has just created the deployment, or it is outside the caller's scope.
+  const retried = await updateOrRepair(deps, put);
+  if (retried === null) throw identifierTaken(null);
+  return await completeChange(deps, command, slot, retried);
+}
+
+/**
+ * Compares the body with the stored spec. If they are equal, checks the cluster for drift, and
+ * compares again. That takes two transactions, because a transaction must not wait for the cluster.
+ *
+ * @returns null if the deployment doesn't exist, or was deleted
+ */
+async function updateOrRepair(deps: DeploymentDeps, put: Put): Promise<Outcome | null> {
+  const outcome = await updateExisting(deps, put, null);
+  if (outcome?.kind !== 'unchanged') return outcome;
+  const { request } = outcome;
+  const hasDrifted = await checkDrift(deps, request, put.body);
+  return updateExisting(deps, put, { revision: request.revision, hasDrifted });
 }
 
 /**
  * The request is locked while it is compared with the body. So if several identical PUTs arrive
  * together, only the first one finds a difference.
  *
- * @param drifted the revisions that differ from the cluster; null until that is checked
+ * @param drift null if the cluster hasn't been checked yet
  * @returns null if the deployment doesn't exist, or was deleted
  */
 function updateExisting(
   deps: DeploymentDeps,
-  command: Command,
-  input: ChangeInput,
-  { identifier, namespace, ...spec }: CreateBody,
-  drifted: readonly number[] | null,
+  put: Put,
+  drift: DriftCheck | null,
 ): Promise<Outcome | null> {
   return deps.requests.transaction(async (tx): Promise<Outcome | null> => {
-    const locked = await lockRequest(tx, input.scope, { identifier });
+    const locked = await lockRequest(tx, put.input.scope, { identifier: put.body.identifier });
     if (locked === null) return null;
-    const { record, current } = locked;
+    const { record } = locked;
     if (isDeleted(record))
       return record.status === RequestStatus.Success ? null : { kind: 'deleting' };
-    const retry = await findPutRetry(tx, locked, input);
+    const retry = await findPutRetry(tx, locked, put.input);
     if (retry !== null) return retry;
-    checkPrecondition(command, 'deployment', record.version);
-    if (namespace !== undefined && namespace !== record.namespace) {
-      throw invalidChange([immutableProblem('namespace', record.namespace)]);
-    }
-    const meant = chooseNamespace(identifier, namespace) ?? deps.defaultNamespace;
-    checkPutTarget(command.caller, meant, record);
-    const conflict = checkReplicas(spec);
-    if (conflict !== null) return { kind: 'rejected', error: conflict };
-    const variables = await fillVariables(deps, command.caller, spec, record.namespace, tx);
-    const state = await readPutState(tx, locked);
-    const planned = planPut(variables.filled, {
-      ...state,
-      hasDrifted: drifted?.includes(record.revision) ?? false,
-    });
-    if (planned === null) {
-      if (drifted !== null) await recordPutKey(tx, locked, input);
-      return { kind: 'unchanged', request: record };
-    }
-    const blocked = checkRequestState(locked, input);
-    if (blocked !== null) return blocked;
-    const change = settleReplicas(current, planned);
-    const error = variables.error ?? (await admitChange(deps, tx, command.caller, current, change));
-    if (error !== null) return { kind: 'rejected', error };
-    return addRevision(tx, locked, input, change);
+    checkTarget(deps, put, record);
+    return reviseIfDifferent(deps, tx, locked, put, drift);
   });
 }
 
-/** If the cluster doesn't respond, this is true, so that a worker checks it. */
-async function hasDrifted(
+/** @throws WindlassError if the caller means another version or namespace than the stored one */
+function checkTarget(deps: DeploymentDeps, { command, body }: Put, record: RequestRecord): void {
+  const { identifier, namespace } = body;
+  checkPrecondition(command, 'deployment', record.version);
+  if (namespace !== undefined && namespace !== record.namespace) {
+    throw invalidChange([immutableProblem('namespace', record.namespace)]);
+  }
+  const meantNamespace = chooseNamespace(identifier, namespace) ?? deps.defaultNamespace;
+  checkPutTarget(command.caller, meantNamespace, record);
+}
+
+/** Adds a revision if the body changes something, and that change is allowed. */
+async function reviseIfDifferent(
+  deps: DeploymentDeps,
+  tx: Transaction,
+  locked: LockedRequest,
+  { command: { caller }, input, body }: Put,
+  drift: DriftCheck | null,
+): Promise<Outcome> {
+  const { record, current } = locked;
+  const { identifier: _identifier, namespace: _namespace, ...spec } = body;
+  const conflict = checkReplicas(spec);
+  if (conflict !== null) return { kind: 'rejected', error: conflict };
+
+  const variables = await fillVariables(deps, caller, spec, record.namespace, tx);
+  const state = await readPutState(tx, locked);
+  const hasDrifted = drift?.revision === record.revision && drift.hasDrifted;
+  const planned = planPut(variables.filled, { ...state, hasDrifted });
+  if (planned === null) {
+    // "Unchanged" is only final, and stored for retries, after the cluster has been checked.
+    if (drift !== null) await recordPutKey(tx, locked, input);
+    return { kind: 'unchanged', request: record };
+  }
+
+  const blocked = checkRequestState(locked, input);
+  if (blocked !== null) return blocked;
+  const change = settleReplicas(current, planned);
+  const error = variables.error ?? (await admitChange(deps, tx, caller, current, change));
+  if (error !== null) return { kind: 'rejected', error };
+  return addRevision(tx, locked, input, change);
+}
+
+/**
+ * Whether the cluster differs from the applied spec. Also true if the cluster doesn't respond, so
+ * that a worker checks it.
+ */
+async function checkDrift(
   deps: DeploymentDeps,
   request: RequestRecord,
   { service }: PutBody,
@@ -136,7 +184,8 @@ async function hasDrifted(
   const { id, identifier, revision, spec, status } = request;
   if (status !== RequestStatus.Success) return false;
   const seen = await requests.getDeployment({ userId: null }, identifier);
-  if (seen?.drift.some(({ reason }) => reason !== 'AutoscalerInactive')) return true;
+  const knownDrift = seen?.drift ?? [];
+  if (knownDrift.some(({ reason }) => reason !== 'AutoscalerInactive')) return true;
   if (kube === null) return false;
   const [adopted, installation] = await Promise.all([
     requests.getAdopted(identifier),
@@ -154,13 +203,12 @@ async function hasDrifted(
     uid: seen?.uid ?? null,
   };
   try {
-    return needsRepair(
-      change,
-      await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs }),
-    );
+    const live = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
+    return needsRepair(change, live);
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
-    // Without the permission, each PUT would add a revision. The workers' last check has to do.
+    // If the API may not read the objects, it relies on the workers' last check, which found no
+    // drift. Otherwise, each PUT would add a revision.
     return !isDenied(error);
   }
 }

@@ -33,14 +33,20 @@ type RolloutWait = {
   readonly isOwn: boolean;
 };
 
-type Progress = {
-  readonly record: RequestRecord;
-  /** Its health is part of the response. Null if it wasn't read, or doesn't matter. */
-  readonly deployment: DeploymentRecord | null;
+/** The revision that the caller waits for, with what the workers last saw in the cluster. */
+type OwnRevision = NonNullable<Awaited<ReturnType<Store['getAwaited']>>>;
+
+type Verdict = {
   /** Null until the wait is over. */
   readonly outcome: WaitOutcome | null;
   /** Why the revision has failed, or what has superseded it. */
   readonly message?: string;
+};
+
+type Progress = Verdict & {
+  readonly record: RequestRecord;
+  /** Its health is part of the response. Null if it wasn't read, or doesn't matter. */
+  readonly deployment: DeploymentRecord | null;
 };
 
 /** Returns the request as it is after the wait, and the result of the wait. */
@@ -50,8 +56,9 @@ export async function waitForRollout(
   wait: RolloutWait,
 ): Promise<{ readonly record: RequestRecord; readonly waited: Waited }> {
   let progress: Progress = { record: wait.record, deployment: null, outcome: null };
+  // The last warnings that were found stay, even if a later read finds none.
   const found: Pick<Waited, 'warnings'> = {};
-  const readAll = async () => {
+  const readProgressAndWarnings = async () => {
     const read = await readProgress(requests, wait, slot.until, progress);
     if (read.outcome === null && read.deployment === null) return read;
     const warnings = await requests.readWarnings(wait.record.identifier, wait.revision);
@@ -59,79 +66,137 @@ export async function waitForRollout(
     return read;
   };
   const result = await slot.wait(wait.record.identifier, async () => {
-    const read = await nullIfUnavailable(readAll());
+    const read = await nullIfUnavailable(readProgressAndWarnings());
+    // During an outage of PostgreSQL, the wait continues, but the last health is out of date.
     progress = read ?? { ...progress, deployment: null };
     if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
     return progress.outcome !== null;
   });
-  const { record, deployment } = progress;
-  const outcome =
-    progress.outcome ?? (result === 'timeout' ? WaitOutcome.Timeout : WaitOutcome.Interrupted);
-  if (progress.message !== undefined)
-    return { record, waited: { outcome, message: progress.message, ...found } };
-  if (deployment === null) return { record, waited: { outcome, ...found } };
-  const { health, healthReason: reason, healthMessage: message } = presentHealth(deployment);
-  return { record, waited: { outcome, health, reason, message, ...found } };
+  const unfinished = result === 'timeout' ? WaitOutcome.Timeout : WaitOutcome.Interrupted;
+  const outcome = progress.outcome ?? unfinished;
+  return { record: progress.record, waited: { outcome, ...presentDetails(progress), ...found } };
 }
 
+function presentDetails(progress: Progress): Pick<Waited, 'health' | 'reason' | 'message'> {
+  if (progress.message !== undefined) return { message: progress.message };
+  if (progress.deployment === null) return {};
+  const { health, healthReason, healthMessage } = presentHealth(progress.deployment);
+  return { health, reason: healthReason, message: healthMessage };
+}
+
+/** Checks the request, and only reads the deployment's health if the request doesn't decide. */
 async function readProgress(
   requests: Store,
-  { caller, revision, isOwn }: RolloutWait,
+  wait: RolloutWait,
   until: WaitSlot['until'],
-  { record: known, deployment: earlier }: Progress,
+  previous: Progress,
 ): Promise<Progress> {
-  const record = (await requests.getRequest(getCurrentScope(caller), known.id)) ?? known;
-  const withoutHealth = (outcome: WaitOutcome | null) => ({ record, deployment: null, outcome });
-  const superseded = (message: string) => ({ ...withoutHealth(WaitOutcome.Superseded), message });
-  if (record.revision !== revision) {
-    const own = await requireAwaited(requests, record, revision);
-    if (own.status === 'FAILURE') {
-      return { ...withoutHealth(WaitOutcome.Failed), message: own.error?.message ?? '' };
-    }
-    // Later revisions wait for the release, which may still fail.
-    if (own.status === 'OPEN' && own.spec.release !== undefined) return withoutHealth(null);
-    const replacement = describeReplacement(own, record);
-    if (replacement !== null) return superseded(replacement);
+  const latest = await requests.getRequest(getCurrentScope(wait.caller), previous.record.id);
+  const record = latest ?? previous.record;
+  if (record.revision !== wait.revision) {
+    const own = await requireAwaited(requests, record, wait.revision);
+    const verdict = judgeEarlierRevision(own, record);
+    if (verdict !== null) return { ...verdict, record, deployment: null };
   }
-  if (record.status === RequestStatus.Failure) return withoutHealth(WaitOutcome.Failed);
-  if (record.status === RequestStatus.Created) return withoutHealth(null);
-  if (until === 'applied') return withoutHealth(WaitOutcome.Applied);
+  if (record.status === RequestStatus.Failure) return withoutHealth(record, WaitOutcome.Failed);
+  if (record.status === RequestStatus.Created) return withoutHealth(record, null);
+  if (until === 'applied') return withoutHealth(record, WaitOutcome.Applied);
+  return readRollout(requests, wait, record, previous.deployment);
+}
+
+function withoutHealth(record: RequestRecord, outcome: WaitOutcome | null): Progress {
+  return { record, deployment: null, outcome };
+}
+
+/**
+ * Judges the awaited revision when it is no longer the newest. Returns null if the newest revision
+ * continues its rollout, and so decides the wait.
+ */
+function judgeEarlierRevision(own: OwnRevision, newest: RequestRecord): Verdict | null {
+  if (own.status === 'FAILURE')
+    return { outcome: WaitOutcome.Failed, message: own.error?.message ?? '' };
+  // Later revisions wait for the release, which may still fail.
+  if (own.status === 'OPEN' && own.spec.release !== undefined) return { outcome: null };
+  const message = describeReplacement(own, newest);
+  return message === null ? null : { outcome: WaitOutcome.Superseded, message };
+}
+
+/**
+ * The progress of the pods, after the request has been applied.
+ *
+ * @param previous the deployment at the previous check of this wait
+ */
+async function readRollout(
+  requests: Store,
+  wait: RolloutWait,
+  record: RequestRecord,
+  previous: DeploymentRecord | null,
+): Promise<Progress> {
   const deployment = await requests.getDeployment({ userId: null }, record.identifier);
   const isDeletion = record.type === RequestType.Delete;
   // The identifier may have been reused, even by another request of the same user.
   if (deployment === null || deployment.requestId !== record.id) {
-    return withoutHealth(isDeletion ? WaitOutcome.Deleted : null);
+    return withoutHealth(record, isDeletion ? WaitOutcome.Deleted : null);
   }
   // The cluster hasn't been read for too long, so the health is unknown.
-  if (deployment.unreadSince !== null) return withoutHealth(null);
+  if (deployment.unreadSince !== null) return withoutHealth(record, null);
   if (isDeletion) return { record, deployment, outcome: null };
+
   // Read this after the health, so that it includes every edit that the health is based on.
-  const own = await requireAwaited(requests, record, revision);
-  if (own.seen !== null && isOverwritten(own, own.seen)) {
-    const verb = own.seen.isMissing ? 'deleted' : 'changed';
-    return superseded(`The Deployment was ${verb} outside of Windlass.`);
-  }
-  const isCurrent =
+  const own = await requireAwaited(requests, record, wait.revision);
+  const overwrite = describeOverwrite(own);
+  if (overwrite !== null) return superseded(record, overwrite);
+  const isUpToDate =
     deployment.revision >= record.revision &&
     deployment.observedGeneration >= deployment.generation;
-  const { replicas, autoscale } = own.spec;
-  const isExpected =
-    autoscale && replicas > 0 ? deployment.replicas > 0 : deployment.replicas === replicas;
-  const isRescaled = isScaling(own) && !isExpected;
-  if (isCurrent && isOwn && isRescaled && !isAutoscaled(deployment)) {
-    return superseded(`The Deployment was scaled to ${deployment.replicas} outside of Windlass.`);
-  }
-  // If an autoscaler such as KEDA held it at 0 before, the revision is only unverified.
-  const hadPods = isOwn ? deployment.scaledAt > own.createdAt : Boolean(earlier?.replicas);
-  if (isCurrent && replicas > 0 && deployment.replicas === 0 && hadPods)
-    return superseded('The Deployment was scaled to 0 before its pods were verified.');
-  return { record, deployment, outcome: isCurrent ? toOutcome(deployment) : null };
+  if (!isUpToDate) return { record, deployment, outcome: null };
+  const scaling = describeOutsideScaling(wait, own, deployment, previous);
+  if (scaling !== null) return superseded(record, scaling);
+  return { record, deployment, outcome: toOutcome(deployment) };
 }
 
-function toOutcome({ health, replicas, drift: [worst] }: DeploymentRecord): WaitOutcome | null {
+function superseded(record: RequestRecord, message: string): Progress {
+  return { ...withoutHealth(record, WaitOutcome.Superseded), message };
+}
+
+/** Null unless the revision was undone in the cluster, for example with kubectl. */
+function describeOverwrite(own: OwnRevision): string | null {
+  if (own.seen === null || !isOverwritten(own, own.seen)) return null;
+  const verb = own.seen.isMissing ? 'deleted' : 'changed';
+  return `The Deployment was ${verb} outside of Windlass.`;
+}
+
+/** Null unless something else has scaled the Deployment in a way that supersedes the revision. */
+function describeOutsideScaling(
+  { isOwn }: RolloutWait,
+  own: OwnRevision,
+  deployment: DeploymentRecord,
+  previous: DeploymentRecord | null,
+): string | null {
+  const isScalingUndone = isScaling(own) && !hasExpectedReplicas(own, deployment);
+  if (isOwn && isScalingUndone && !isAutoscaled(deployment)) {
+    return `The Deployment was scaled to ${deployment.replicas} outside of Windlass.`;
+  }
+  const isStoppedUnexpectedly = own.spec.replicas > 0 && deployment.replicas === 0;
+  // If an autoscaler such as KEDA already held the Deployment at 0, the revision is only unverified.
+  const hadPods = isOwn ? deployment.scaledAt > own.createdAt : (previous?.replicas ?? 0) > 0;
+  if (isStoppedUnexpectedly && hadPods)
+    return 'The Deployment was scaled to 0 before its pods were verified.';
+  return null;
+}
+
+function hasExpectedReplicas({ spec }: OwnRevision, deployment: DeploymentRecord): boolean {
+  // With autoscaling, any number of pods is as expected, except for none.
+  if (spec.autoscale && spec.replicas > 0) return deployment.replicas > 0;
+  return deployment.replicas === spec.replicas;
+}
+
+/** A deployment with drift is never reported as healthy. The worst drift is listed first. */
+function toOutcome({ health, replicas, drift }: DeploymentRecord): WaitOutcome | null {
   const outcome = outcomeByHealth[getShownHealth({ health, replicas })];
-  if (health !== 'Healthy' || worst === undefined) return outcome;
-  if (worst.isCritical) return WaitOutcome.Drifted;
+  const [worstDrift] = drift;
+  if (health !== 'Healthy' || worstDrift === undefined) return outcome;
+  if (worstDrift.isCritical) return WaitOutcome.Drifted;
   return replicas === 0 ? outcome : WaitOutcome.Applied;
 }
 
@@ -143,7 +208,11 @@ function isAutoscaled({ outsideChanges }: DeploymentRecord): boolean {
   );
 }
 
-async function requireAwaited(requests: Store, record: RequestRecord, revision: number) {
+async function requireAwaited(
+  requests: Store,
+  record: RequestRecord,
+  revision: number,
+): Promise<OwnRevision> {
   const own = await requests.getAwaited(record, revision);
   if (own !== null) return own;
   throw new WindlassError('not-found', `Request ${record.id} has no revision ${revision}.`);

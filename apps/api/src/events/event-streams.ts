@@ -139,7 +139,11 @@ function stopping(): WindlassError {
   return new WindlassError('unavailable', 'The server is shutting down.');
 }
 
-/** The state of one stream: which events it gets, in which order, and whether it is too slow. */
+/**
+ * The state of one stream: which events it gets, in which order, and whether it is too slow.
+ *
+ * @param cut closes the stream of a client that can't keep up
+ */
 function createClient(
   options: EventStreamOptions,
   stream: PassThrough,
@@ -149,62 +153,88 @@ function createClient(
 ) {
   const { journal, feed } = options;
   const scopeNow = (): Scope => getCurrentScope(caller);
+  const hasEnded = (): boolean => stream.destroyed || stream.writableEnded;
   /** IDs that were sent while catching up, and may also come from the feed. */
   const sent = new Set<string>();
+  /** The new events that are held back while catching up. Null once the stream is live. */
   let pending: ActivityRecord[] | null = [];
 
-  function send(record: ActivityRecord): void {
-    if (sent.delete(record.id) || !stream.writable) return;
+  function sendNew(record: ActivityRecord): void {
+    const wasAlreadySent = sent.delete(record.id);
+    if (wasAlreadySent || !stream.writable) return;
     stream.write(activityFrame(record));
     if (stream.writableLength + stream.readableLength > streamBufferBytesMax) cut('slow');
   }
 
+  /** Takes new events from the feed. */
   function receive(records: readonly ActivityRecord[]): void {
     if (!stream.writable) return;
     // The feed has missed events: they were deleted before it read them, or lost in a failover.
     if (records.length === 0) stream.write(gapFrame(null));
     const scope = scopeNow();
     for (const record of records) {
-      if (!matches(record, scope, filter)) continue;
-      if (pending === null) send(record);
-      else if (pending.length < pendingEventsMax) pending.push(record);
-      else cut('behind');
+      if (matches(record, scope, filter)) sendOrHoldBack(record);
     }
+  }
+
+  function sendOrHoldBack(record: ActivityRecord): void {
+    if (pending === null) sendNew(record);
+    else if (pending.length < pendingEventsMax) pending.push(record);
+    else cut('behind');
   }
 
   async function start(lastEventId: string | null): Promise<void> {
-    if (lastEventId !== null && !(await catchUp(lastEventId))) return;
-    const held = pending ?? [];
-    pending = null;
-    for (const record of held) if (isInScope(scopeNow(), record)) send(record);
-    if (sent.size === 0) return;
-    // Once the feed has read past this point, it can't deliver these events again.
-    const passed: Membership = await feed.join(() => undefined, null);
-    passed.leave();
-    sent.clear();
+    if (lastEventId !== null) {
+      const hasCaughtUp = await catchUp(lastEventId);
+      if (!hasCaughtUp) return;
+    }
+    goLive();
+    if (sent.size > 0) await forgetSentIds();
   }
 
-  /** False if the stream ended meanwhile. */
+  /** Sends the missed events, page by page. Returns false if the stream has ended meanwhile. */
   async function catchUp(lastEventId: string): Promise<boolean> {
     let position = lastEventId;
-    for (;;) {
+    while (sent.size < resumeEventsMax) {
       const page = await journal.readActivity(scopeNow(), filter, position, recordsPerPageMax);
-      if (stream.destroyed || stream.writableEnded) return false;
+      if (hasEnded()) return false;
       if (page.gap) stream.write(gapFrame(lastEventId));
-      for (const record of page.items) {
-        // A slow client can take minutes for one page.
-        if (!isInScope(scopeNow(), record)) continue;
-        sent.add(record.id);
-        if (!stream.write(activityFrame(record))) await drained(stream);
-        if (stream.destroyed || stream.writableEnded) return false;
-      }
+      await sendMissed(page.items);
+      if (hasEnded()) return false;
+      const isLastPage = page.items.length < recordsPerPageMax;
+      if (isLastPage) return true;
       position = page.lastId;
-      if (page.items.length < recordsPerPageMax) return true;
-      if (sent.size >= resumeEventsMax) {
-        stream.end();
-        return false;
-      }
     }
+    stream.end();
+    return false;
+  }
+
+  /** Sends only as fast as the client reads, and stops if the stream ends. */
+  async function sendMissed(records: readonly ActivityRecord[]): Promise<void> {
+    for (const record of records) {
+      // A slow client can take minutes for one page, and lose access in that time.
+      if (!isInScope(scopeNow(), record)) continue;
+      sent.add(record.id);
+      const hasRoom = stream.write(activityFrame(record));
+      if (!hasRoom) await drained(stream);
+      if (hasEnded()) return;
+    }
+  }
+
+  /** This must not wait for anything, or a new event could overtake those that were held back. */
+  function goLive(): void {
+    const heldBack = pending ?? [];
+    pending = null;
+    for (const record of heldBack) {
+      if (isInScope(scopeNow(), record)) sendNew(record);
+    }
+  }
+
+  /** Joining waits until the feed is up to date. After that, it can't deliver these IDs again. */
+  async function forgetSentIds(): Promise<void> {
+    const membership: Membership = await feed.join(() => undefined, null);
+    membership.leave();
+    sent.clear();
   }
 
   return { receive, start };

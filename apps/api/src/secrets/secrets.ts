@@ -51,11 +51,11 @@ export type SecretDeps = Pick<
 type Key = { readonly namespace: string; readonly name: string };
 type Patch = Readonly<{ values: Values; restart: boolean; onlyNew: boolean; keepLogins: boolean }>;
 
-/** Like all names in Windlass. A cursor has room for it. */
+/** The same limit as for all names in Windlass. A name of this length fits into a list's cursor. */
 export const secretNameLengthMax = 63;
-/** One of the concurrent writers wins each round. The others then get 503, and retry. */
+/** One of the concurrent writers wins each attempt. Those that never win get 503, and can retry. */
 const attemptsMax = 10;
-/** More than a large .env file has. The audit entry counts the rest. */
+/** Keys that an audit entry names: more than a large .env file has. It only counts the rest. */
 const auditedKeysMax = 200;
 
 export async function listSecrets(
@@ -105,65 +105,110 @@ export async function patchSecret(deps: SecretDeps, caller: Caller, key: Key, pa
   return { ...shown, changedKeys, deployments: [...deployments] };
 }
 
-async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, patch: Patch) {
-  const { values, onlyNew, keepLogins } = patch;
+/**
+ * Reads the Secret, checks the patch against it, and writes on the condition that the Secret hasn't
+ * changed since. If it has, all of this is repeated.
+ */
+async function writeSecret(
+  deps: SecretDeps,
+  caller: Caller,
+  key: Key,
+  patch: Patch,
+): Promise<{ readonly secret: Secret; readonly changedKeys: string[] }> {
   const kube = connect(deps, caller, key.namespace);
-  let audited: string | null = null;
+  /** A further attempt is only audited if it changes other keys. */
+  let auditedDetail: string | null = null;
   for (let attempt = 1; ; attempt += 1) {
     const live = await readOwnSecret(deps, kube, key);
-    if (onlyNew && live !== null) {
-      throw new WindlassError('version-mismatch', `The secret ${key.name} already exists.`);
-    }
-    const changes = planSecret(live, keepLogins ? withOtherLogins(live, values) : values);
-    const changedKeys = [...changes.keys()].sort();
-    if (live === null && changes.size === 0) throw notFound(key);
-    const removed = changedKeys.filter((each) => changes.get(each) === null);
-    if (removed.length > 0) await rejectIfUsed(deps, key, removed);
-    const type = chooseType(live, changes);
-    const data = Object.fromEntries(changes);
-    const setsCertificate = changes.has('tls.crt') || changes.has('tls.key');
-    // Even if no Ingress has it yet: one could attach it at the same moment, or without Windlass.
-    if (setsCertificate && caller.role !== 'admin') {
-      const message = findCertificateProblem(caller, key.namespace, deps.reservedHosts, {
-        ...live?.data,
-        ...data,
-      });
-      if (message !== null)
-        throw required(toPolicyError([{ field: 'values.tls.crt', message }]), 'a violation');
-    }
-    if (data['tls.crt']) await rejectIfUncovered(deps, key, data['tls.crt']);
-    const changedAt = (await deps.secretUsers.readTime()).toISOString();
-    const metadata = {
-      ...key,
-      labels: { [secretLabel]: 'true' },
-      annotations: {
-        [changedAtName]: changedAt,
-        [changedByName]: caller.userId,
-        ...(setsCertificate && { [certificateFromName]: caller.role }),
-      },
-      ...(live !== null && { resourceVersion: live.metadata.resourceVersion ?? '' }),
-    };
-    const object = { metadata, type, data };
-    const write = (dryRun: boolean) => {
-      const options = { fieldManager, deadlineMs, dryRun };
-      if (live === null) return kube.create(secrets, object, options);
-      return changes.size === 0 ? live : kube.mergePatch(secrets, key, object, options);
-    };
-    // Also audited if nothing changes: the response confirms a guessed value.
+    const write = await prepareWrite(deps, caller, key, live, patch);
+    const { changedKeys } = write;
+    // Also audited if nothing changes, because the response confirms a guessed value.
     const detail = `Changed keys: ${formatNames(changedKeys, auditedKeysMax)}`;
     try {
-      if (detail !== audited) {
-        await write(true);
+      if (detail !== auditedDetail) {
+        await sendWrite(kube, write, { dryRun: true });
         await audit(deps, caller, key, { action: 'secret.update', detail });
-        audited = detail;
+        auditedDetail = detail;
       }
-      return { secret: await write(false), changedKeys };
+      return { secret: await sendWrite(kube, write, { dryRun: false }), changedKeys };
     } catch (error) {
-      const kind = error instanceof KubeError ? classifyKubeError(error) : null;
-      const isStale = kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
-      if (!isStale || attempt === attemptsMax) throw clusterFailure(error);
+      if (!isStaleWrite(error) || attempt === attemptsMax) throw clusterFailure(error);
     }
   }
+}
+
+/** @throws WindlassError if the patch is not allowed for this Secret, or for this caller */
+async function prepareWrite(
+  deps: SecretDeps,
+  caller: Caller,
+  key: Key,
+  live: Secret | null,
+  { values, onlyNew, keepLogins }: Patch,
+) {
+  if (onlyNew && live !== null) {
+    throw new WindlassError('version-mismatch', `The secret ${key.name} already exists.`);
+  }
+  const changes = planSecret(live, keepLogins ? withOtherLogins(live, values) : values);
+  if (live === null && changes.size === 0) throw notFound(key);
+  const changedKeys = [...changes.keys()].sort();
+  const removedKeys = changedKeys.filter((each) => changes.get(each) === null);
+  if (removedKeys.length > 0) await rejectIfUsed(deps, key, removedKeys);
+  const type = chooseType(live, changes);
+  const data = Object.fromEntries(changes);
+  const setsCertificate = changes.has('tls.crt') || changes.has('tls.key');
+  if (setsCertificate) await checkCertificate(deps, caller, key, live, data);
+
+  const changedAt = await deps.secretUsers.readTime();
+  const metadata = {
+    ...key,
+    labels: { [secretLabel]: 'true' },
+    annotations: {
+      [changedAtName]: changedAt.toISOString(),
+      [changedByName]: caller.userId,
+      ...(setsCertificate && { [certificateFromName]: caller.role }),
+    },
+    // With this, Kubernetes rejects the write if the Secret has changed since it was read.
+    ...(live !== null && { resourceVersion: live.metadata.resourceVersion ?? '' }),
+  };
+  return { key, live, changedKeys, object: { metadata, type, data } };
+}
+
+async function sendWrite(
+  kube: KubeClient,
+  { key, live, changedKeys, object }: Awaited<ReturnType<typeof prepareWrite>>,
+  { dryRun }: { readonly dryRun: boolean },
+): Promise<Secret> {
+  const options = { fieldManager, deadlineMs, dryRun };
+  if (live === null) return kube.create(secrets, object, options);
+  if (changedKeys.length === 0) return live;
+  return kube.mergePatch(secrets, key, object, options);
+}
+
+/** Whether somebody else has changed, created or deleted the Secret since it was read. */
+function isStaleWrite(error: unknown): boolean {
+  if (!(error instanceof KubeError)) return false;
+  const kind = classifyKubeError(error);
+  return kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
+}
+
+/** The certificate must be for hosts that the caller may use, and cover all that it serves. */
+async function checkCertificate(
+  deps: SecretDeps,
+  caller: Caller,
+  key: Key,
+  live: Secret | null,
+  changes: Readonly<Record<string, string | null>>,
+): Promise<void> {
+  // The hosts are checked even if no Ingress uses the Secret yet. One could start to use it at the
+  // same moment, or without Windlass.
+  if (caller.role !== 'admin') {
+    const data = { ...live?.data, ...changes };
+    const message = findCertificateProblem(caller, key.namespace, deps.reservedHosts, data);
+    if (message !== null)
+      throw required(toPolicyError([{ field: 'values.tls.crt', message }]), 'a violation');
+  }
+  const newCertificate = changes['tls.crt'];
+  if (newCertificate) await rejectIfUncovered(deps, key, newCertificate);
 }
 
 /** @throws `not-found`; `conflict` while a deployment needs it */
@@ -199,7 +244,11 @@ async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Prom
   throw new WindlassError('conflict', detail);
 }
 
-/** New pods couldn't start without it. @param removedKeys null: the whole secret */
+/**
+ * Rejects the removal of a secret or key without which new pods couldn't start.
+ *
+ * @param removedKeys null: the whole secret
+ */
 async function rejectIfUsed(
   { secretUsers }: SecretDeps,
   { namespace, name }: Key,
@@ -227,7 +276,10 @@ async function rejectIfUncovered({ secretUsers }: SecretDeps, key: Key, certific
   }
 }
 
-/** Comes after a dry run, so that a rejection isn't `accepted`. Comes before the write, so that a crash hides no change. */
+/**
+ * Call this after a dry run, so that a rejected write isn't audited as `accepted`. Call it before
+ * the real write, so that a crash hides no change.
+ */
 function audit(
   { journal }: SecretDeps,
   caller: Caller,

@@ -13,7 +13,7 @@ export {
 } from './requests/change-request.ts';
 export { findRollbackSpec } from './requests/find-rollback-spec.ts';
 export { lockSpecs } from './requests/lock-specs.ts';
-export { lockRequest } from './requests/locked-request.ts';
+export { type LockedRequest, lockRequest } from './requests/locked-request.ts';
 export type * from './requests/requests.ts';
 export type * from './revisions/revisions.ts';
 export type * from './status/status.ts';
