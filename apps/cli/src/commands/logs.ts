@@ -1,4 +1,5 @@
 /** `logs`. The lines keep their colours, so they don't go through `out`. */
+import type { LogEvent } from '@windlass/api-client';
 import { escapeControls } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure } from '../failure.ts';
@@ -41,46 +42,81 @@ export async function readLog({ api }: Session, { kind, name }: Owner, options: 
   };
 }
 
-export async function logs(session: Session, text: string, options: LogsOptions) {
-  const { api, io, out } = session;
+/** Returns the exit code. */
+export async function logs(session: Session, text: string, options: LogsOptions): Promise<number> {
   const owner = await resolveOwner(session, text);
-  const reportPods = ({ pods, podCount, notice }: Source) => {
-    if (notice !== undefined) out.note(notice);
-    if (pods.length >= podCount || options.pod !== undefined) return;
-    const hint = options.allPods ? '' : ' Use --all-pods to see the rest.';
-    out.note(`Showing ${pods.length} of ${podCount} pods: ${pods.join(', ')}.${hint}`);
-  };
-  if (!options.follow) {
-    const log = await readLog(session, owner, options);
-    reportPods(log);
-    if (out.format !== undefined) out.print({ data: log, names: log.pods, lines: [] });
-    else if (log.lines.length === 0) out.note('The log is empty.');
-    else io.stdout(disarmCommands(`${log.lines.join('\n')}\n`, io));
-    return 0;
-  }
+  if (options.follow) return followLog(session, owner, options);
+  await printLog(session, owner, options);
+  return 0;
+}
+
+async function printLog(session: Session, owner: Owner, options: LogsOptions): Promise<void> {
+  const { io, out } = session;
+  const log = await readLog(session, owner, options);
+  reportPods(session, log, options);
+  if (out.format !== undefined) out.print({ data: log, names: log.pods, lines: [] });
+  else if (log.lines.length === 0) out.note('The log is empty.');
+  else io.stdout(disarmCommands(`${log.lines.join('\n')}\n`, io));
+}
+
+/** Returns the exit code. */
+async function followLog(session: Session, owner: Owner, options: LogsOptions): Promise<number> {
+  const { api, out } = session;
   if (out.format === 'name') throw new Failure('usage', '--follow cannot be used with -o name.');
-  const of = owner.kind === 'database' ? { database: owner.name } : { deployment: owner.name };
-  let readable = 0;
-  for await (const event of api.followLogs(of, toLogQuery(options))) {
-    if (event.kind === 'ready') {
-      reportPods(event);
-      readable = event.pods.length;
-    } else if (event.kind === 'warning') {
-      out.note(`${event.pod}: ${event.message}`);
-      readable -= 1;
-      // The logs have broken off, which isn't their end.
-      if (readable === 0) return ExitCode.TryAgain;
-    } else if (event.kind === 'line') {
-      // Each log line becomes one output line in both formats, because JSON is valid YAML.
-      const start = out.format === 'yaml' ? '--- ' : '';
-      const line = out.isData ? escapeControls(JSON.stringify({ line: event.text })) : event.text;
-      io.stdout(disarmCommands(`${start}${line}\n`, io));
-    } else if (event.reason !== 'finished') {
-      out.note(event.message);
-      return event.reason === 'access-lost' ? ExitCode.Rejected : ExitCode.TryAgain;
-    } else if (!options.previous && options.run === undefined) {
-      out.note('The log has ended. If the container restarts, run the command again.');
+  const logOwner =
+    owner.kind === 'database' ? { database: owner.name } : { deployment: owner.name };
+  let readablePodCount = 0;
+  for await (const event of api.followLogs(logOwner, toLogQuery(options))) {
+    switch (event.kind) {
+      case 'ready':
+        reportPods(session, event, options);
+        readablePodCount = event.pods.length;
+        break;
+      case 'line':
+        printLine(session, event.text);
+        break;
+      case 'warning':
+        out.note(`${event.pod}: ${event.message}`);
+        readablePodCount -= 1;
+        // The logs of all pods have broken off, so this isn't their real end.
+        if (readablePodCount === 0) return ExitCode.TryAgain;
+        break;
+      case 'end':
+        return reportEnd(session, event, options);
+      default:
+        event satisfies never;
     }
   }
+  return 0;
+}
+
+/** Says which pods are shown, if there are others that the user may expect. */
+function reportPods({ out }: Session, source: Source, options: LogsOptions): void {
+  const { pods, podCount, notice } = source;
+  if (notice !== undefined) out.note(notice);
+  if (pods.length >= podCount || options.pod !== undefined) return;
+  const hint = options.allPods ? '' : ' Use --all-pods to see the rest.';
+  out.note(`Showing ${pods.length} of ${podCount} pods: ${pods.join(', ')}.${hint}`);
+}
+
+/** Each log line becomes one output line, also with -o yaml, because JSON is valid YAML. */
+function printLine({ io, out }: Session, text: string): void {
+  const documentStart = out.format === 'yaml' ? '--- ' : '';
+  const line = out.isData ? escapeControls(JSON.stringify({ line: text })) : text;
+  io.stdout(disarmCommands(`${documentStart}${line}\n`, io));
+}
+
+/** Says why the stream has ended, and returns the exit code. */
+function reportEnd(
+  { out }: Session,
+  { reason, message }: Extract<LogEvent, { kind: 'end' }>,
+  options: LogsOptions,
+): number {
+  if (reason !== 'finished') {
+    out.note(message);
+    return reason === 'access-lost' ? ExitCode.Rejected : ExitCode.TryAgain;
+  }
+  const canRestart = !options.previous && options.run === undefined;
+  if (canRestart) out.note('The log has ended. If the container restarts, run the command again.');
   return 0;
 }

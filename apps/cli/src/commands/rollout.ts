@@ -7,15 +7,18 @@ import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
-import { inNamespace, withId } from './names.ts';
+import { inNamespace, type Owner, withId } from './names.ts';
 import { withReleaseCommandLog } from './release.ts';
 import { readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
 export type Change = { readonly request: Request; readonly changed: boolean };
+type FinishOptions = WaitOptions & { readonly until?: 'applied' };
+type Until = 'applied' | 'rollout';
 
-/** Enough for most stack traces. */
+/** Lines of a failed container's log to show. Enough for most stack traces. */
 const LAST_LINES = 20;
+/** The same as `timeoutSecondsDefault.release` of deployment-model. */
 const RELEASE_SECONDS_DEFAULT = 600;
 
 const verbs: Readonly<Record<Request['operation'], string>> = {
@@ -35,75 +38,131 @@ const verbs: Readonly<Record<Request['operation'], string>> = {
 /** @throws Failure if the change fails or times out. Returns immediately with --no-wait. */
 export async function finish(
   anywhere: Session,
-  { request, changed }: Change,
-  options: WaitOptions & { readonly until?: 'applied' },
+  change: Change,
+  options: FinishOptions,
 ): Promise<View> {
+  const { request, changed } = change;
+  if (!options.wait) {
+    const state = changed ? 'accepted as revision' : 'unchanged: revision';
+    return toView(change, request, `${state} ${request.revision}`);
+  }
   const session = inNamespace(anywhere, request.namespace);
-  const { identifier: name, revision, operation } = request;
-  const view = (last: Request, text: string) => ({
-    data: { ...last, changed },
+  const timeout = chooseTimeoutMs(request, options);
+  const last = await waitForChange(session, change, options.until ?? chooseUntil(change), timeout);
+  const { outcome, warnings } = last.waited;
+  if (changed || request.status === 'CREATED') session.warn(request.identifier, warnings);
+  if (outcome === 'timeout' || outcome === 'interrupted')
+    throw timedOut(session, toOwner(request), { ...options, timeout });
+  await throwIfFailed(session, change, last);
+  if (outcome !== 'healthy' && last.waited.health === 'Degraded')
+    session.out.note(`warning: ${last.waited.message}.`);
+  return toView(change, last, describeResult(session, change, last));
+}
+
+function toOwner({ identifier }: Request): Owner {
+  return { kind: 'deployment', name: identifier };
+}
+
+/** @param shown the latest state of the request */
+function toView({ request, changed }: Change, shown: Request, text: string): View {
+  const name = request.identifier;
+  return {
+    data: { ...shown, changed },
     names: [`deployment/${name}`],
     lines: [`deployment ${formatIdentifier(name)} ${text}`],
-  });
-  const accepted = changed ? `accepted as revision ${revision}` : `unchanged: revision ${revision}`;
-  if (!options.wait) return view(request, accepted);
-  const owner = { kind: 'deployment', name } as const;
+  };
+}
+
+function chooseUntil({ request: { operation }, changed }: Change): Until {
   // The result of these operations doesn't depend on the pods.
   const isPodless = ['PAUSE', 'ADOPT', 'UNADOPT'].includes(operation) && changed;
-  const until = options.until ?? (isPodless ? 'applied' : 'rollout');
-  const { release } = request.spec;
-  const releaseSeconds = release ? (release.timeoutSeconds ?? RELEASE_SECONDS_DEFAULT) : 0;
-  const timeout = options.timeout + (options.isTimeoutSet ? 0 : releaseSeconds * 1_000);
-  const last = await waitWithProgress(
-    session,
-    owner,
-    () => {
-      if (changed)
-        session.out.note(`Waiting for revision ${revision} of ${formatIdentifier(name)}…`);
-      const waiting = follow(session, { request, changed }, until, timeout);
-      return withReleaseCommandLog(session, { request, changed }, waiting);
-    },
-    async (signal) => {
-      const call = session.api.GET('/api/v1/deployments/{id}', { ...withId(name), signal });
-      const now = await bodyOf(call);
-      if (now.revision >= revision)
-        return [now.healthMessage, ...now.warnings.map(({ message }) => message)].join('. ');
-      return release === undefined ? 'not applied yet' : '';
-    },
+  return isPodless ? 'applied' : 'rollout';
+}
+
+/** Unless the user has set --timeout, it is extended by the time that the release may take. */
+function chooseTimeoutMs({ spec: { release } }: Request, options: WaitOptions): number {
+  if (options.isTimeoutSet || release === undefined) return options.timeout;
+  return options.timeout + (release.timeoutSeconds ?? RELEASE_SECONDS_DEFAULT) * 1_000;
+}
+
+/** Prints the progress and the log of the release in the meantime. */
+function waitForChange(
+  session: Session,
+  change: Change,
+  until: Until,
+  timeoutMs: number,
+): Promise<WaitedRequest> {
+  const { request, changed } = change;
+  const waitForResult = () => {
+    const name = formatIdentifier(request.identifier);
+    if (changed) session.out.note(`Waiting for revision ${request.revision} of ${name}…`);
+    return withReleaseCommandLog(session, change, follow(session, change, until, timeoutMs));
+  };
+  return waitWithProgress(session, toOwner(request), waitForResult, (signal) =>
+    readProgress(session, request, signal),
   );
-  const { outcome, warnings } = last.waited;
-  if (changed || request.status === 'CREATED') session.warn(name, warnings);
-  if (outcome === 'timeout' || outcome === 'interrupted')
-    throw timedOut(session, owner, { ...options, timeout });
+}
+
+/** One line of progress, or an empty text if there is nothing to say. */
+async function readProgress(
+  { api }: Session,
+  { identifier, revision, spec }: Request,
+  signal: AbortSignal,
+): Promise<string> {
+  const live = await bodyOf(api.GET('/api/v1/deployments/{id}', { ...withId(identifier), signal }));
+  if (live.revision >= revision)
+    return [live.healthMessage, ...live.warnings.map(({ message }) => message)].join('. ');
+  // A release shows its own log instead.
+  return spec.release === undefined ? 'not applied yet' : '';
+}
+
+/** @throws Failure if the wait has ended, but the user didn't get what they asked for */
+async function throwIfFailed(
+  session: Session,
+  { request, changed }: Change,
+  last: WaitedRequest,
+): Promise<void> {
+  const { outcome, reason, message } = last.waited;
+  const owner = toOwner(request);
+  const subject = `Revision ${last.revision} of ${formatIdentifier(owner.name)}`;
   if (outcome === 'superseded') throw describeReplacement(session, request, last);
   // The revision isn't at fault, so --rollback-on-failure must not undo it.
-  if (outcome === 'degraded' && last.waited.reason === 'NodeNotResponding') {
-    const text = `Revision ${last.revision} of ${formatIdentifier(name)} is applied, but not healthy. ${last.waited.message}.`;
+  if (outcome === 'degraded' && reason === 'NodeNotResponding') {
+    const text = `${subject} is applied, but not healthy. ${message}.`;
     throw new Failure('conflict', text, await readAdvice(session, owner));
   }
   if (outcome === 'failed' || outcome === 'degraded') throw await explain(session, request, last);
-  // An unchanged image can come from an earlier revision that was still open.
-  if (!changed && last.revision === revision && last.spec.image !== request.spec.image) {
+  // The image may only have seemed unchanged because an earlier revision with it was still open.
+  const isImageMissing =
+    !changed && last.revision === request.revision && last.spec.image !== request.spec.image;
+  if (isImageMissing) {
     const text = `${request.spec.image} was not deployed, because an earlier revision has failed.`;
     throw new Failure('change-failed', text, await readAdvice(session, owner));
   }
-  const verb = changed ? verbs[operation] : 'unchanged';
-  if (outcome === 'healthy') return view(last, `${verb}: revision ${last.revision} is healthy`);
   if (outcome === 'drifted') {
-    const text = `Revision ${last.revision} of ${formatIdentifier(name)} was rolled out, but is not healthy. ${last.waited.message}.`;
-    throw new Failure('conflict', text, {
+    throw new Failure('conflict', `${subject} was rolled out, but is not healthy. ${message}.`, {
       notes: [`next: ${commandLine(session.endpoint, 'why', owner)}`],
     });
   }
-  if (last.waited.health === 'Degraded') session.out.note(`warning: ${last.waited.message}.`);
+}
+
+/** @throws Failure if the deployment is paused, so that the change can't take effect */
+function describeResult(
+  { endpoint }: Session,
+  { request, changed }: Change,
+  last: WaitedRequest,
+): string {
+  const { identifier: name, revision, operation } = request;
+  const { outcome } = last.waited;
+  const verb = changed ? verbs[operation] : 'unchanged';
+  if (outcome === 'healthy') return `${verb}: revision ${last.revision} is healthy`;
   if (outcome === 'unverified')
-    return view(last, `${verb}: revision ${last.revision} was not verified (0 pods)`);
-  if (outcome !== 'suspended') return view(last, verb);
-  const resume = commandLine(session.endpoint, 'resume', { name });
+    return `${verb}: revision ${last.revision} was not verified (0 pods)`;
+  if (outcome !== 'suspended') return verb;
+  const resume = commandLine(endpoint, 'resume', { name });
   // Kubernetes also scales a paused Deployment.
-  if (operation === 'SCALE' && changed) {
-    return view(last, `${verb}, but paused: run \`${resume}\` to verify its pods`);
-  }
+  if (operation === 'SCALE' && changed)
+    return `${verb}, but paused: run \`${resume}\` to verify its pods`;
   const text = `Revision ${revision} was saved but not verified, because deployment ${formatIdentifier(name)} is paused.`;
   throw new Failure('conflict', text, { notes: [`next: ${resume}`] });
 }
@@ -111,7 +170,7 @@ export async function finish(
 async function follow(
   { api }: Session,
   { request: { id, revision }, changed }: Change,
-  until: 'applied' | 'rollout',
+  until: Until,
   deadlineMs: number,
 ): Promise<WaitedRequest> {
   const waitForOwn = () => api.waitForRequest(id, { until, deadlineMs, revision });
@@ -123,19 +182,22 @@ async function follow(
 
 function describeReplacement({ endpoint }: Session, own: Request, last: WaitedRequest): Failure {
   const { identifier: name, revision } = own;
-  const by = last.revision === revision ? '' : ` by revision ${last.revision}`;
+  // Without a later revision, the cause was a change in the cluster.
+  const hasLaterRevision = last.revision !== revision;
+  const by = hasLaterRevision ? ` by revision ${last.revision}` : '';
   const text = `Revision ${revision} of ${formatIdentifier(name)} was superseded${by}. ${last.waited.message ?? ''}`;
-  const next =
-    by === ''
-      ? commandLine(endpoint, 'why', { kind: 'deployment', name })
-      : commandLine(endpoint, 'get', 'revisions', { name });
+  const next = hasLaterRevision
+    ? commandLine(endpoint, 'get', 'revisions', { name })
+    : commandLine(endpoint, 'why', toOwner(own));
   return new Failure('superseded', text.trim(), { notes: [`next: ${next}`] });
 }
 
 async function explain(session: Session, own: Request, last: WaitedRequest): Promise<Failure> {
   const { identifier: name, waited, error } = last;
-  // The request's error is that of its newest revision.
-  const { revision } = waited.outcome === 'failed' && waited.message !== undefined ? own : last;
+  // A failed wait only has a message if the awaited revision has failed, and is no longer the
+  // newest. Otherwise, the error is that of the request's newest revision.
+  const isAboutOwnRevision = waited.outcome === 'failed' && waited.message !== undefined;
+  const { revision } = isAboutOwnRevision ? own : last;
   const reason = [waited.reason, waited.message].filter(Boolean).join(', ') || error?.message;
   // Report the failure even if the logs or the next steps can't be fetched.
   const [logLines, { causes, notes }] = await Promise.all([
