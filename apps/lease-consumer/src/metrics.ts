@@ -1,8 +1,8 @@
-/** Turns the consumer's events into metrics and log entries. */
-import { getErrorMessage, unreachable } from '@windlass/base';
+/** Turns the consumer's events into metrics, and passes them on to event-log.ts. */
 import type { ConsumerEvent, OutputMeters, StreamConsumer } from '@windlass/kinesis-consumer';
 import type { CallReport } from '@windlass/lease-table';
 import type { Log, Metrics } from '@windlass/telemetry';
+import { createEventLog } from './event-log.ts';
 
 export type ConsumerMetrics = {
   readonly observe: (event: ConsumerEvent) => void;
@@ -14,7 +14,59 @@ export type ConsumerMetrics = {
   readonly follow: (consumer: Pick<StreamConsumer, 'holdings' | 'maxLeasesPerWorker'>) => void;
 };
 
+/** The last read whose records were all stored, or the start of a lease. */
+type Success = {
+  /** Null: nothing has been read yet. */
+  readonly behindMs: number | null;
+  /** Monotonic clock, in milliseconds. */
+  readonly atMs: number;
+};
+
+type Counters = ReturnType<typeof registerCounters>;
+type Gauges = ReturnType<typeof registerGauges>;
+
 export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetrics {
+  const counters = registerCounters(metrics);
+  const gauges = registerGauges(metrics);
+  /** By shard ID, for the shards whose leases this worker holds. */
+  const successes = new Map<string, Success>();
+  registerShardGauges(metrics, successes);
+  const logEvent = createEventLog(log);
+  return {
+    observe: (event) => {
+      countEvent(counters, event);
+      updateGauges(gauges, event);
+      trackSuccess(successes, event);
+      logEvent(event);
+    },
+    output: {
+      duplicates: (count) => counters.duplicates.inc(count),
+      overtaken: () => counters.overtaken.inc(),
+    },
+    // Created when the value is known. Without the permission to read it, the metric is missing.
+    retention: (retentionMs) =>
+      metrics
+        .gauge('stream_retention_seconds', 'Retention period of the stream.')
+        .set(retentionMs / 1_000),
+    dynamodb: ({ access, operation, attempts, units: consumed }) => {
+      for (const outcome of attempts) counters.requests.inc({ access, operation, outcome });
+      if (consumed !== null) counters.units.inc({ access, operation }, consumed);
+    },
+    follow: (consumer) => {
+      metrics.gauge('stream_leases_held', 'Leases that this worker holds.', [], (gauge) =>
+        gauge.set(consumer.holdings.length),
+      );
+      metrics.gauge(
+        'stream_max_leases',
+        'Current maximum number of leases per worker.',
+        [],
+        (gauge) => gauge.set(consumer.maxLeasesPerWorker ?? 0),
+      );
+    },
+  };
+}
+
+function registerCounters(metrics: Metrics) {
   const records = metrics.counter(
     'stream_records_total',
     'Records that were stored, including duplicates.',
@@ -57,6 +109,22 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
     'access',
     'operation',
   ]);
+  return {
+    records,
+    bytes,
+    duplicates,
+    overtaken,
+    invalid,
+    lost,
+    moves,
+    hotMoves,
+    failures,
+    requests,
+    units,
+  };
+}
+
+function registerGauges(metrics: Metrics) {
   const overflow = metrics.gauge(
     'stream_leases_overflow',
     'Leases above the combined maximum of all workers.',
@@ -77,7 +145,11 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
     "0: this worker can't reach Kinesis or NATS, and other workers read its shards.",
   );
   able.set(1);
-  const successes = new Map<string, Success>();
+  return { overflow, unread, openShards, recommended, kclWorkers, able };
+}
+
+/** These gauges are computed at each scrape. */
+function registerShardGauges(metrics: Metrics, successes: ReadonlyMap<string, Success>): void {
   // Keeps growing while nothing is stored, because a constant value wouldn't trigger an alert.
   metrics.gauge(
     'stream_lag_seconds',
@@ -101,182 +173,84 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
       }
     },
   );
-  const logThrottle = new LogThrottle();
-
-  function observe(event: ConsumerEvent): void {
-    switch (event.kind) {
-      case 'processed':
-        records.inc(event.records);
-        bytes.inc(event.bytes);
-        successes.set(event.shardId, { behindMs: event.behindMs, atMs: performance.now() });
-        return;
-      case 'lease-taken':
-        moves.inc({ kind: 'taken' });
-        successes.set(event.shardId, { behindMs: null, atMs: performance.now() });
-        log.info('lease_taken', { shard: event.shardId, reason: event.reason });
-        return;
-      case 'lease-handed-over':
-        moves.inc({ kind: 'handed-over' });
-        if (event.reason === 'hot') hotMoves.inc();
-        successes.delete(event.shardId);
-        log.info('lease_handed_over', {
-          shard: event.shardId,
-          to: event.to,
-          reason: event.reason,
-          duration_ms: event.durationMs,
-        });
-        return;
-      case 'lease-lost':
-        moves.inc({ kind: 'lost' });
-        successes.delete(event.shardId);
-        log.warn('lease_lost', { shard: event.shardId, reason: event.reason });
-        return;
-      case 'shard-finished':
-        moves.inc({ kind: 'finished' });
-        successes.delete(event.shardId);
-        log.info('shard_finished', { shard: event.shardId, children: event.children });
-        return;
-      case 'records-lost':
-        lost.inc();
-        log.error('records_lost', { shard: event.shardId, reason: event.reason });
-        return;
-      case 'lease-created':
-        log.info('lease_created', { shard: event.shardId });
-        return;
-      case 'lease-removed':
-        log.info('lease_removed', { shard: event.shardId });
-        return;
-      case 'checkpoint':
-        log.debug('checkpoint', { shard: event.shardId, ...event.checkpoint });
-        return;
-      case 'coordination-changed':
-        openShards.set(event.coordination.shardCount);
-        log.info('max_leases_per_worker', {
-          max_leases: event.coordination.maxLeasesPerWorker,
-          shards: event.coordination.shardCount,
-          workers: event.coordination.workerCount,
-          updated_by: event.coordination.updatedBy,
-        });
-        return;
-      case 'workers-changed':
-        log.info('workers_changed', { workers: event.workers.join(' ') });
-        return;
-      case 'ability-changed':
-        able.set(event.isAble ? 1 : 0);
-        if (event.isAble) log.info('worker_able');
-        else log.error('worker_unable', { away: event.away.join(' ') });
-        return;
-      case 'kcl-workers-changed':
-        kclWorkers.set(event.workers.length);
-        log[event.isRenewalUnfit ? 'error' : 'info']('kcl_workers_changed', {
-          workers: event.workers.join(' '),
-          mode: event.workers.length === 0 ? 'alone' : event.isLed ? 'kcl-leader' : 'beside-kcl',
-          ...(event.isRenewalUnfit
-            ? { hint: 'LEASE_RENEWAL=worker does not work with KCL workers. Set it to lease.' }
-            : {}),
-        });
-        return;
-      case 'kcl-lock-changed':
-        log.info('kcl_leader_lock', { held: event.isHeld });
-        return;
-      case 'over-capacity':
-        overflow.set(event.leasesOver);
-        unread.set(event.unread);
-        recommended.set(event.recommendedReplicas);
-        log[event.recommendedReplicas === 0 ? 'info' : 'warn']('over_capacity', {
-          leases_over: event.leasesOver,
-          unread: event.unread,
-          recommended_replicas: event.recommendedReplicas,
-        });
-        return;
-      case 'aggregate-invalid': {
-        const { reason, sequenceNumber, shardId: shard } = event;
-        invalid.inc();
-        if (logThrottle.shouldLog(`unpacking ${shard} ${reason}`, reason, performance.now())) {
-          log.warn('aggregate_not_unpacked', { shard, sequence_number: sequenceNumber, reason });
-        }
-        return;
-      }
-      case 'shards-incomplete':
-        log.warn('shards_incomplete', { reason: event.reason });
-        return;
-      case 'unavailable':
-        failures.inc({ what: toFailureLabel(event.what) });
-        if (logThrottle.shouldLog(event.what, event.reason, performance.now())) {
-          log.warn('unavailable', { what: event.what, reason: event.reason });
-        }
-        return;
-      case 'processing-failed': {
-        failures.inc({ what: 'processing' });
-        const reason = getErrorMessage(event.error);
-        if (logThrottle.shouldLog(`storing ${event.shardId}`, reason, performance.now())) {
-          log.warn('records_not_stored', { shard: event.shardId, error: event.error });
-        }
-        return;
-      }
-      default:
-        unreachable(event);
-    }
-  }
-
-  return {
-    observe,
-    output: {
-      duplicates: (count) => duplicates.inc(count),
-      overtaken: () => overtaken.inc(),
-    },
-    // Created when the value is known. Without the permission to read it, the metric is missing.
-    retention: (retentionMs) =>
-      metrics
-        .gauge('stream_retention_seconds', 'Retention period of the stream.')
-        .set(retentionMs / 1_000),
-    dynamodb: ({ access, operation, attempts, units: consumed }) => {
-      for (const outcome of attempts) requests.inc({ access, operation, outcome });
-      if (consumed !== null) units.inc({ access, operation }, consumed);
-    },
-    follow: (consumer) => {
-      metrics.gauge('stream_leases_held', 'Leases that this worker holds.', [], (gauge) =>
-        gauge.set(consumer.holdings.length),
-      );
-      metrics.gauge(
-        'stream_max_leases',
-        'Current maximum number of leases per worker.',
-        [],
-        (gauge) => gauge.set(consumer.maxLeasesPerWorker ?? 0),
-      );
-    },
-  };
 }
 
-/** The last read whose records were all stored, or the start of a lease. */
-type Success = {
-  /** Null: nothing has been read yet. */
-  readonly behindMs: number | null;
-  /** Monotonic clock, in milliseconds. */
-  readonly atMs: number;
-};
+function countEvent(counters: Counters, event: ConsumerEvent): void {
+  switch (event.kind) {
+    case 'processed':
+      counters.records.inc(event.records);
+      counters.bytes.inc(event.bytes);
+      return;
+    case 'lease-taken':
+      counters.moves.inc({ kind: 'taken' });
+      return;
+    case 'lease-handed-over':
+      counters.moves.inc({ kind: 'handed-over' });
+      if (event.reason === 'hot') counters.hotMoves.inc();
+      return;
+    case 'lease-lost':
+      counters.moves.inc({ kind: 'lost' });
+      return;
+    case 'shard-finished':
+      counters.moves.inc({ kind: 'finished' });
+      return;
+    case 'records-lost':
+      counters.lost.inc();
+      return;
+    case 'aggregate-invalid':
+      counters.invalid.inc();
+      return;
+    case 'unavailable':
+      counters.failures.inc({ what: toFailureLabel(event.what) });
+      return;
+    case 'processing-failed':
+      counters.failures.inc({ what: 'processing' });
+      return;
+    default:
+      return;
+  }
+}
+
+function updateGauges(gauges: Gauges, event: ConsumerEvent): void {
+  switch (event.kind) {
+    case 'coordination-changed':
+      gauges.openShards.set(event.coordination.shardCount);
+      return;
+    case 'ability-changed':
+      gauges.able.set(event.isAble ? 1 : 0);
+      return;
+    case 'kcl-workers-changed':
+      gauges.kclWorkers.set(event.workers.length);
+      return;
+    case 'over-capacity':
+      gauges.overflow.set(event.leasesOver);
+      gauges.unread.set(event.unread);
+      gauges.recommended.set(event.recommendedReplicas);
+      return;
+    default:
+      return;
+  }
+}
+
+function trackSuccess(successes: Map<string, Success>, event: ConsumerEvent): void {
+  switch (event.kind) {
+    case 'lease-taken':
+      successes.set(event.shardId, { behindMs: null, atMs: performance.now() });
+      return;
+    case 'processed':
+      successes.set(event.shardId, { behindMs: event.behindMs, atMs: performance.now() });
+      return;
+    case 'lease-handed-over':
+    case 'lease-lost':
+    case 'shard-finished':
+      successes.delete(event.shardId);
+      return;
+    default:
+      return;
+  }
+}
 
 /** Removes the shard's name, because each new value of a label adds a time series. */
 function toFailureLabel(what: string): string {
   return what.includes('shardId-') ? 'shard' : what;
-}
-
-/** The same problem is logged again after this time. It can occur several times a second. */
-const repeatMs = 60_000;
-/** Far more than there are shards. The oldest entry is removed first. */
-const throttleEntriesMax = 1_000;
-
-/** Remembers what was logged, so that each problem adds only one line a minute. */
-class LogThrottle {
-  readonly #logged = new Map<string, { readonly reason: string; readonly atMs: number }>();
-
-  shouldLog(what: string, reason: string, nowMs: number): boolean {
-    const known = this.#logged.get(what);
-    if (known?.reason === reason && nowMs - known.atMs < repeatMs) return false;
-    this.#logged.delete(what);
-    this.#logged.set(what, { reason, atMs: nowMs });
-    const [oldest] = this.#logged.keys();
-    if (this.#logged.size > throttleEntriesMax && oldest !== undefined) this.#logged.delete(oldest);
-    return true;
-  }
 }
