@@ -1,6 +1,7 @@
 /**
  * Shells and tunnels, from the command line through the API and Kubernetes to KWOK. KWOK runs the
  * commands on this machine, so this file has its own cluster, and allows them in one random namespace.
+ * The API's access/routes.integration.test.ts tests who is denied.
  */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -112,9 +113,7 @@ async function setUp(): Promise<void> {
     async () => (await run('whoami -n default')).stdout.includes(shop),
     patience,
   );
-  const lines = ['web', 'host', 'plain -n default'].map(
-    (name) => `deploy ${name} --image a:1 --create`,
-  );
+  const lines = ['web', 'plain -n default'].map((name) => `deploy ${name} --image a:1 --create`);
   await Promise.all([...lines, 'db create orders --engine postgres'].map(succeed));
   // As in a real cluster, the database must have no address outside of it.
   await operator.stop();
@@ -264,16 +263,6 @@ describe.skipIf(kit.isMissing('postgresql-15'))('access to pods', () => {
     expect(seen.output).toContain('pods are simulated');
   });
 
-  it.each([exec, `deployments/web.${shop}/tunnel?port=1`, `databases/orders.${shop}/tunnel`])(
-    'denies viewers, strangers and browsers (%#)',
-    async (path) => {
-      expect([await knock(path, 'viewer'), await knock(path, 'eve')]).toEqual([404, 404]);
-      expect(await knock(path, 'ada', { origin: pod.url })).toBe(403);
-      const headers = { authorization: `Bearer ${await issue('ada')}` };
-      expect((await fetch(`${pod.url}/api/v1/${path}`, { headers })).status).toBe(400);
-    },
-  );
-
   it('rejects the pods of others, a shell in a database, and invalid commands', async () => {
     const other = (await succeed('get pods database/orders -o name')).split('\n')[0];
     expect((await run(`exec web --pod ${other}`)).stderr).toContain(`has no pod ${other}`);
@@ -281,29 +270,6 @@ describe.skipIf(kit.isMissing('postgresql-15'))('access to pods', () => {
     expect(await knock(`databases/orders.${shop}/tunnel?port=22`)).toBe(400);
     for (const command of ['%', '[]', '[1]', '"sh"', '["a\\u0000"]'])
       expect(await knock(exec, 'ada', { 'x-command': command })).toBe(400);
-  });
-
-  it("keeps even admins out of a pod on the node's network", async () => {
-    const spec = { template: { spec: { hostNetwork: true } } };
-    await change('PATCH', `/apis/apps/v1/namespaces/${shop}/deployments/host`, { spec });
-    for (const path of ['tunnel?port=1', 'exec'])
-      await kit.eventually(async () => {
-        expect(await knock(`deployments/host.${shop}/${path}`, 'admin')).toBe(422);
-        return true;
-      }, patience);
-  });
-
-  it('ignores other upgrades, and closes the connection after a rejected one', async () => {
-    const send = (path: string, headers: string) => {
-      const socket = connect(Number(new URL(pod.url).port), '127.0.0.1');
-      socket.write(`GET /api/v1/${path} HTTP/1.1\r\nHost: localhost\r\n${headers}\r\n\r\n`);
-      return text(socket.setTimeout(60_000, () => socket.destroy()));
-    };
-    const login = `Authorization: Bearer ${await issue('ada')}`;
-    expect(await send('me', `${login}\r\nConnection: upgrade, close\r\nUpgrade: h2c`)).toContain(
-      '200 OK',
-    );
-    expect(await send(exec, 'Connection: upgrade\r\nUpgrade: websocket')).toContain('HTTP/1.1 401');
   });
 
   it.each([

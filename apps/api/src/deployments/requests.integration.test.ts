@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createDeploymentCalls, uniqueName } from '../testing/deployment-calls.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import { finishOldestRevision } from '../testing/worker-stand-in.ts';
 
@@ -18,21 +19,11 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
-let serial = 0;
-const name = (what: string) => `${what}-${(serial += 1)}`;
-
-/** Creates a deployment, and returns the request from the response. */
-async function created(user: string, identifier: string, more: object = {}) {
-  const response = await api.call(user, 'POST', create, {
-    body: { identifier, image: 'nginx:1.27', ...more },
-  });
-  expect(response.status).toBe(202);
-  return response.body;
-}
+const { created } = createDeploymentCalls(() => api);
 
 describe('POST /requests/create', () => {
   it('accepts the smallest body, and returns the complete request', async () => {
-    const identifier = name('web');
+    const identifier = uniqueName('web');
     const response = await api.call('alice', 'POST', create, {
       body: { identifier, image: 'nginx:1.27' },
       headers: { 'x-request-id': `make-${identifier}` },
@@ -62,7 +53,7 @@ describe('POST /requests/create', () => {
   });
 
   it('generates a request ID if the client sends none', async () => {
-    const body = { identifier: name('web'), image: 'nginx:1.27' };
+    const body = { identifier: uniqueName('web'), image: 'nginx:1.27' };
     const response = await api.call('alice', 'POST', create, { body });
     const requestId = response.headers.get('x-request-id') ?? '';
     expect(requestId).toMatch(/^[0-9a-f-]{36}$/);
@@ -72,7 +63,7 @@ describe('POST /requests/create', () => {
   });
 
   it('returns the same request for the same ID and payload, in any key order', async () => {
-    const identifier = name('web');
+    const identifier = uniqueName('web');
     const first = await api.call('alice', 'POST', create, {
       body: { identifier, image: 'nginx:1.27', labels: { a: '1', b: '2' } },
       headers: { 'x-request-id': identifier },
@@ -87,7 +78,7 @@ describe('POST /requests/create', () => {
   });
 
   it('rejects another payload with the same ID (422)', async () => {
-    const identifier = name('web');
+    const identifier = uniqueName('web');
     const headers = { 'x-request-id': identifier };
     const body = { identifier, image: 'nginx:1.27' };
     await api.call('alice', 'POST', create, { body, headers });
@@ -99,9 +90,9 @@ describe('POST /requests/create', () => {
   });
 
   it('creates another request for the same ID from another user', async () => {
-    const headers = { 'x-request-id': name('same') };
-    const mine = { identifier: name('web'), image: 'nginx:1.27' };
-    const theirs = { identifier: name('web'), image: 'nginx:1.27' };
+    const headers = { 'x-request-id': uniqueName('same') };
+    const mine = { identifier: uniqueName('web'), image: 'nginx:1.27' };
+    const theirs = { identifier: uniqueName('web'), image: 'nginx:1.27' };
     const first = await api.call('alice', 'POST', create, { body: mine, headers });
     const second = await api.call('bob', 'POST', create, { body: theirs, headers });
     expect([first.status, second.status]).toEqual([202, 202]);
@@ -110,7 +101,7 @@ describe('POST /requests/create', () => {
 
   it('rejects two different IDs (400)', async () => {
     const response = await api.call('alice', 'POST', create, {
-      body: { identifier: name('web'), image: 'nginx:1.27' },
+      body: { identifier: uniqueName('web'), image: 'nginx:1.27' },
       headers: { 'x-request-id': 'a', 'idempotency-key': 'b' },
     });
     expect(response.status).toBe(400);
@@ -118,7 +109,7 @@ describe('POST /requests/create', () => {
   });
 
   it('rejects a taken identifier without showing its owner', async () => {
-    const identifier = name('web');
+    const identifier = uniqueName('web');
     const { id } = await created('alice', identifier);
     const body = { identifier, image: 'nginx:1.27' };
     const foreign = await api.call('bob', 'POST', create, { body });
@@ -154,7 +145,7 @@ describe('POST /requests/create', () => {
   });
 
   it('lists all violations of the policy in one 422, and queues nothing', async () => {
-    const identifier = name('web');
+    const identifier = uniqueName('web');
     const response = await api.call('alice', 'POST', create, {
       body: {
         identifier,
@@ -206,7 +197,7 @@ describe('POST /requests/create', () => {
       terminationGracePeriodSeconds: 5,
       service: { type: 'LoadBalancer', ports: [{ port: 80, targetPort: 'http' }] },
     };
-    const request = await created('alice', name('full'), spec);
+    const request = await created('alice', uniqueName('full'), spec);
     expect(request.spec).toEqual({ image: 'nginx:1.27', ...spec });
     const read = await api.call('alice', 'GET', `${requests}/${request.id}`);
     expect(read.body.spec).toEqual({ image: 'nginx:1.27', ...spec });
@@ -215,7 +206,7 @@ describe('POST /requests/create', () => {
 
 describe('GET /requests/:id', () => {
   it('returns 304 while nothing has changed', async () => {
-    const { id, identifier } = await created('alice', name('web'));
+    const { id, identifier } = await created('alice', uniqueName('web'));
     const path = `${requests}/${id}`;
     const headers = { 'if-none-match': '"1"' };
     const unchanged = await api.call('alice', 'GET', path, { headers });
@@ -230,7 +221,7 @@ describe('GET /requests/:id', () => {
   });
 
   it('shows why a request failed', async () => {
-    const { id, identifier } = await created('alice', name('web'));
+    const { id, identifier } = await created('alice', uniqueName('web'));
     await finishOldestRevision(api, identifier, { kind: 'failure', code: 'foreign-object' });
     const response = await api.call('alice', 'GET', `${requests}/${id}`);
     expect(response.body).toMatchObject({
@@ -242,7 +233,7 @@ describe('GET /requests/:id', () => {
 
 describe('PATCH /requests/:id', () => {
   it('merges into the spec: same id, new revision, UPDATE, CREATED', async () => {
-    const before = await created('alice', name('web'), {
+    const before = await created('alice', uniqueName('web'), {
       labels: { a: '1', b: '2' },
       env: [{ name: 'A', value: '1' }],
       minReadySeconds: 3,
@@ -273,7 +264,7 @@ describe('PATCH /requests/:id', () => {
   });
 
   it('rejects immutable, unknown and invalid fields', async () => {
-    const { id, identifier } = await created('alice', name('web'));
+    const { id, identifier } = await created('alice', uniqueName('web'));
     const patch = (body: object) => api.call('alice', 'PATCH', `${requests}/${id}`, { body });
     const moved = await patch({ identifier: 'other', namespace: 'other' });
     expect(moved.status).toBe(400);
@@ -299,7 +290,7 @@ describe('PATCH /requests/:id', () => {
   });
 
   it('respects If-Match', async () => {
-    const { id } = await created('alice', name('web'));
+    const { id } = await created('alice', uniqueName('web'));
     const patch = (replicas: number, tag: string) =>
       api.call('alice', 'PATCH', `${requests}/${id}`, {
         body: { replicas },
@@ -318,8 +309,8 @@ describe('PATCH /requests/:id', () => {
   });
 
   it('is safe to retry with the same ID', async () => {
-    const { id } = await created('alice', name('web'));
-    const headers = { 'x-request-id': name('patch') };
+    const { id } = await created('alice', uniqueName('web'));
+    const headers = { 'x-request-id': uniqueName('patch') };
     const patch = (replicas: number) =>
       api.call('alice', 'PATCH', `${requests}/${id}`, { body: { replicas }, headers });
     expect((await patch(2)).status).toBe(202);
@@ -330,7 +321,7 @@ describe('PATCH /requests/:id', () => {
   });
 
   it('queues changes in order, up to a limit', async () => {
-    const { id } = await created('alice', name('web'));
+    const { id } = await created('alice', uniqueName('web'));
     const scale = (replicas: number) =>
       api.call('alice', 'PATCH', `${requests}/${id}`, { body: { replicas } });
     expect((await scale(2)).status).toBe(202);
@@ -344,7 +335,7 @@ describe('PATCH /requests/:id', () => {
 
 describe('DELETE /requests/:id', () => {
   it('requests the deletion once', async () => {
-    const { id, identifier } = await created('alice', name('web'));
+    const { id, identifier } = await created('alice', uniqueName('web'));
     const path = `${requests}/${id}`;
     const first = await api.call('alice', 'DELETE', path);
     expect(first.status).toBe(202);
@@ -368,9 +359,10 @@ describe('DELETE /requests/:id', () => {
 
 describe('GET /requests', () => {
   it('returns all requests of the caller in pages, newest first, with fixed filters', async () => {
-    const user = name('lister');
+    const user = uniqueName('lister');
     const ids: string[] = [];
-    for (let count = 0; count < 5; count += 1) ids.unshift((await created(user, name('web'))).id);
+    for (let count = 0; count < 5; count += 1)
+      ids.unshift((await created(user, uniqueName('web'))).id);
     const seen: string[] = [];
     let path: string | null = `${requests}?limit=2`;
     let pages = 0;
@@ -387,9 +379,9 @@ describe('GET /requests', () => {
   });
 
   it('filters', async () => {
-    const user = name('filterer');
-    const first = await created(user, name('web'), { namespace: 'one' });
-    const second = await created(user, name('web'), { namespace: 'two' });
+    const user = uniqueName('filterer');
+    const first = await created(user, uniqueName('web'), { namespace: 'one' });
+    const second = await created(user, uniqueName('web'), { namespace: 'two' });
     await finishOldestRevision(api, second.identifier);
     await api.call(user, 'DELETE', `${requests}/${second.id}`);
     const listIds = async (query: string) =>
@@ -405,9 +397,9 @@ describe('GET /requests', () => {
   });
 
   it('rejects invalid cursors, and cursors of other filters or users', async () => {
-    const user = name('pager');
-    await created(user, name('web'));
-    await created(user, name('web'));
+    const user = uniqueName('pager');
+    await created(user, uniqueName('web'));
+    await created(user, uniqueName('web'));
     const page = await api.call(user, 'GET', `${requests}?limit=1&type=CREATE`);
     const cursor: string = page.body.nextCursor;
     const rejections = [
@@ -428,8 +420,8 @@ describe('GET /requests', () => {
   });
 
   it('only allows admins to filter by other users', async () => {
-    const user = name('owner');
-    const { id } = await created(user, name('web'));
+    const user = uniqueName('owner');
+    const { id } = await created(user, uniqueName('web'));
     expect((await api.call('bob', 'GET', `${requests}?user=${user}`)).status).toBe(403);
     expect((await api.call(user, 'GET', `${requests}?user=${user}`)).body.items).toHaveLength(1);
     const asAdmin = await api.call('root', 'GET', `${requests}?user=${user}`);

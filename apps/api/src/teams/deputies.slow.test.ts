@@ -146,15 +146,3 @@ it.each([
   expect(await send('eve', 'POST', `deployments/${name}/adopt`, { namespace })).toContain(reason);
   expect(await send('root', 'POST', `deployments/${name}/adopt`, { namespace })).toMatch(/^202/);
 });
-
-it('records who has joined and left a team, once, and only for that team', async () => {
-  const joined = [own, { ...other, groups: ['guests'] }];
-  for (const teams of [joined, joined, [own, other]]) await api.setTeams(teams);
-  const read = async (user: string) =>
-    (await api.call(user, 'GET', '/api/v1/audit?target=guests')).body.items;
-  expect(await read('ada')).toMatchObject([
-    { action: 'team.leave', detail: 'group' },
-    { action: 'team.join' },
-  ]);
-  expect(await read('eve')).toEqual([]);
-});

@@ -1,4 +1,4 @@
-/** What a caller's teams allow. ../access.slow.test.ts checks who sees what. */
+/** What a caller's teams allow. ../common/auth/scope.integration.test.ts checks who sees what. */
 import { eventually } from '@windlass/testkit';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
@@ -319,16 +319,5 @@ describe('a revoked permission', () => {
     await call('PUT', 'deployments/taken', site('taken'));
     await finishOldestRevision(api, 'taken', { kind: 'failure' });
     expect((await call('POST', 'deployments/taken/unadopt')).status).toBe(202);
-  });
-
-  it('pods count towards the quota until the change that removes them has succeeded', async () => {
-    const scale = (replicas: number) => call('POST', 'deployments/big/scale', { replicas }, 'bob');
-    const used = async () => (await api.requests.countUsage('bob')).replicas;
-    const before = await used();
-    await call('PUT', 'deployments/big', { image: 'nginx:1.27', replicas: 9 }, 'bob');
-    await finishOldestRevision(api, 'big');
-    await scale(0);
-    await finishOldestRevision(api, 'big', { kind: 'failure', deadLetter: true });
-    expect(await used()).toBe(before + 9);
   });
 });

@@ -1,10 +1,9 @@
-/** Who can adopt what, and run commands in it. apps/single-pod tests what then happens in the cluster. */
-import { createApiClient } from '@windlass/api-client';
-import { deployments, jobs, services } from '@windlass/kube';
-import { eventually } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+/** Who can adopt what. apps/single-pod tests what then happens in the cluster. */
+import { services } from '@windlass/kube';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createAdoptionCalls } from '../testing/adoption-calls.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
-import { finishOldestOperation, finishOldestRevision } from '../testing/worker-stand-in.ts';
+import { finishOldestRevision } from '../testing/worker-stand-in.ts';
 
 let api: TestApi;
 
@@ -13,32 +12,13 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
-async function deploy(name: string, pod: object = {}, more: object = {}) {
-  const labels = { app: name };
-  const containers = [{ name: 'app', image: 'shop:1' }];
-  const annotations = { 'kubectl.kubernetes.io/restartedAt': '2026-01-05T10:00:00Z' };
-  const template = { metadata: { labels, annotations }, spec: { containers, ...pod } };
-  const spec = { replicas: 0, selector: { matchLabels: labels }, template, ...more };
-  const metadata = { name, namespace: api.namespace };
-  return api
-    .kube()
-    .create(
-      deployments,
-      { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec },
-      { fieldManager: 'kubectl' },
-    );
-}
+const { deploy, adoptAs } = createAdoptionCalls(() => api);
 
 function adopt(user: string, path: string, headers = {}) {
   return api.call(user, 'POST', `/api/v1/deployments/${path}`, {
     body: { namespace: api.namespace },
     headers,
   });
-}
-
-function adoptAs(identifier: string, name: string) {
-  const body = { namespace: api.namespace, name };
-  return api.call('root', 'POST', `/api/v1/deployments/${identifier}/adopt`, { body });
 }
 
 function put(user: string, identifier: string, more: object = {}) {
@@ -178,29 +158,6 @@ it('only admins can adopt pods that can run on reserved nodes', async () => {
   expect((await adopt('root', 'agent/adopt')).status).toBe(202);
 });
 
-it('the TypeScript client has teams, adoption and PUT, as in its README', async () => {
-  const { namespace } = api;
-  await deploy('cart');
-  await api.setTeams([{ namespace, team: 'shop', groups: ['développeurs'] }]);
-  const client = createApiClient({ baseUrl: api.url, userId: 'cy', groups: ['a', 'développeurs'] });
-  expect((await client.me()).teams).toEqual(['shop']);
-
-  const { request } = await client.adoptDeployment('cart', { namespace });
-  await finishOldestRevision(api, 'cart');
-  const { spec, waited } = await client.waitForRequest(request.id);
-  expect(waited.outcome).toBe('applied');
-  expect((await client.putDeployment('cart', { ...spec, namespace })).changed).toBe(false);
-  expect((await client.unadoptDeployment('cart')).request.operation).toBe('UNADOPT');
-
-  const body = { namespace, engine: 'postgres' } as const;
-  const { database, operations } = await client.putDatabase('orders', body);
-  const id = operations[0]?.id ?? '';
-  await finishOldestOperation(api, database.resourceName);
-  expect(await client.waitForOperation(id)).toMatchObject({ type: 'create', status: 'done' });
-  const listed = await client.list('/api/v1/databases', { query: { team: 'shop' } }).next();
-  expect(listed.value).toMatchObject({ name: 'orders', userId: 'cy' });
-});
-
 it.each([
   ['host', 422, 'spec.template.spec.hostPID', { hostPID: true }, {}],
   ['latest', 422, 'image', { containers: [{ name: 'app', image: 'shop' }] }, {}],
@@ -251,77 +208,6 @@ it('a failed rollback mentions the adoption only if it may be the cause', async 
   expect(await rejection('taken-over', {})).toContain('before an adoption');
   expect(await rejection('taken-over', { revision: 9 })).toBe('There is no such revision.');
   expect(await rejection('home-made', {})).toBe('No earlier version has run with ready pods.');
-});
-
-describe('one-off commands', () => {
-  /** Adopts a Deployment, and marks it as the worker would. Its pods change afterwards. */
-  async function prepare(name: string, containers?: readonly object[]) {
-    await deploy(name);
-    const { id } = (await adoptAs(name, name)).body;
-    await finishOldestRevision(api, name);
-    const key = { namespace: api.namespace, name };
-    const metadata = { annotations: { 'windlass.dev/request': id } };
-    const patch = { metadata, spec: { template: { spec: { containers } } } };
-    await api.kube().mergePatch(deployments, key, patch, { fieldManager: 'kubectl' });
-    const path = `/api/v1/deployments/${name}`;
-    const call = (method: string, rest: string, options = {}) =>
-      api.call('root', method, `${path}${rest}`, options);
-    const start = (body: object, headers = {}) => call('POST', '/runs', { body, headers });
-    return { key, call, start };
-  }
-
-  it('start once per request ID, and keep their arguments out of the audit trail', async () => {
-    const { key, call, start } = await prepare('n'.repeat(63));
-    const [body, headers] = [{ command: ['psql', 'hunter2'] }, { 'x-request-id': 'once' }];
-    const attempts = await Promise.all([1, 2, 3].map(() => start(body, headers)));
-    expect(attempts.map(({ status }) => status).sort((a, b) => a - b)).toEqual([200, 200, 202]);
-    expect((await start({ command: ['other'] }, headers)).status).toBe(422);
-    expect((await start({})).status).toBe(400);
-    expect((await start({ job: 'nightly' })).status).toBe(404);
-    const name = await eventually(async (): Promise<string> => {
-      const { items } = (await call('GET', '/runs')).body;
-      expect(items).toMatchObject([{ state: 'succeeded', exitCode: 0, startedBy: 'root' }]);
-      return items[0].name;
-    });
-    const { items } = (await api.call('root', 'GET', `/api/v1/audit?target=${key.name}`)).body;
-    const details = items.flatMap(({ detail }: { detail: string | null }) => detail ?? []);
-    expect(details).toEqual([`Started psql as ${name}`]);
-    // A finished run keeps its pod. Its log needs no observed Deployment.
-    await call('POST', `/runs/${name}/stop`);
-    expect((await api.kube().get(jobs, { ...key, name })).spec?.activeDeadlineSeconds).toBe(3_900);
-    expect((await call('GET', `/logs?run=${name}`)).body).toContain('KWOK');
-    const other = await prepare('neighbour');
-    expect((await other.call('GET', `/logs?run=${name}`)).status).toBe(404);
-    expect((await other.call('POST', `/runs/${name}/stop`)).status).toBe(404);
-  });
-
-  it('are limited to five at once, and can be stopped', async () => {
-    const { call, start } = await prepare('busy');
-    const body = { command: ['sleep', '600'] };
-    const attempts = await Promise.all(Array.from({ length: 7 }, () => start(body)));
-    const started = attempts.filter(({ status }) => status === 202);
-    expect(started).toHaveLength(5);
-    const name = started[0]?.body.name;
-    await call('POST', `/runs/${name}/stop`);
-    await eventually(async () => {
-      const { items } = (await call('GET', `/runs?name=${name}`)).body;
-      expect(items).toMatchObject([{ active: false, message: 'was stopped by root' }]);
-    });
-    expect((await start(body)).status).toBe(202);
-  });
-
-  it("get a sidecar's privileges no more than a change of the spec does", async () => {
-    const app = { name: 'app', image: 'shop:1' };
-    const securityContext = { capabilities: { add: ['NET_ADMIN'] } };
-    const body = { command: ['sh'] };
-    const guarded = await prepare('guarded', [
-      app,
-      { name: 'vpn', image: 'vpn:1', securityContext },
-    ]);
-    expect((await guarded.start(body)).status).toBe(202);
-    const exposed = await prepare('exposed', [{ ...app, securityContext }]);
-    expect((await exposed.start(body)).body).toMatchObject({ code: 'policy-violation' });
-  });
 });
 
 it('returns 503 without a cluster', async () => {

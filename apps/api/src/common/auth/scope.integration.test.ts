@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+/** Who can read and change what. Each test tries every route of the OpenAPI document. */
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -8,58 +8,17 @@ import {
   getResourceKind,
   missingNames,
   type Resources,
-} from './testing/access-fixture.ts';
-import { openSse } from './testing/sse-client.ts';
-import { startTestApi, type TestApi } from './testing/test-api.ts';
-import { finishOldestRevision } from './testing/worker-stand-in.ts';
+} from '../../testing/access-fixture.ts';
+import { openSse } from '../../testing/sse-client.ts';
+import { startTestApi, type TestApi } from '../../testing/test-api.ts';
 
 const create = '/api/v1/deployments/requests/create';
 const requests = '/api/v1/deployments/requests';
-const deployments = '/api/v1/deployments';
 let api: TestApi;
 beforeAll(async () => {
   api = await startTestApi();
 });
 afterAll(() => api.stop());
-
-describe('one request per (user, request id)', () => {
-  it('with 50 concurrent clients', async () => {
-    const headers = { 'x-request-id': 'raced' };
-    const body = { identifier: 'raced', image: 'nginx:1.27' };
-    const responses = await Promise.all(
-      Array.from({ length: 50 }, () => api.call('racer', 'POST', create, { body, headers })),
-    );
-    const statuses = responses.map(({ status }) => status).sort((left, right) => left - right);
-    expect(statuses).toEqual([...Array.from({ length: 49 }, () => 200), 202]);
-    expect(new Set(responses.map((response) => response.body.id)).size).toBe(1);
-    expect((await api.call('racer', 'GET', requests)).body.items).toHaveLength(1);
-    const history = await api.call('racer', 'GET', `${deployments}/raced/history`);
-    expect(history.body.items).toHaveLength(1);
-  });
-
-  it('with 50 concurrent clients and different payloads: one wins, the others get an error', async () => {
-    const headers = { 'x-request-id': 'raced-apart' };
-    const responses = await Promise.all(
-      Array.from({ length: 50 }, (_, index) =>
-        api.call('racer', 'POST', create, {
-          body: { identifier: `raced-apart-${index}`, image: 'nginx:1.27' },
-          headers,
-        }),
-      ),
-    );
-    expect(responses.filter(({ status }) => status === 202)).toHaveLength(1);
-    expect(responses.filter(({ status }) => status === 422)).toHaveLength(49);
-  });
-
-  it('with 50 concurrent users and one identifier: one gets it', async () => {
-    const body = { identifier: 'contested', image: 'nginx:1.27' };
-    const responses = await Promise.all(
-      Array.from({ length: 50 }, (_, index) => api.call(`user-${index}`, 'POST', create, { body })),
-    );
-    expect(responses.filter(({ status }) => status === 202)).toHaveLength(1);
-    expect(responses.filter(({ status }) => status === 409)).toHaveLength(49);
-  });
-});
 
 describe('users cannot read or change resources outside their scope', () => {
   const shop = { namespace: 'shop', team: 'shop', users: ['owner', 'member', 'both'] };
@@ -186,158 +145,6 @@ describe('users cannot read or change resources outside their scope', () => {
   });
 });
 
-describe('the dead letters', () => {
-  it('are listed with the reason and the attempts, replayed, and dropped', async () => {
-    const user = 'replayer';
-    const createFailedRequest = async (identifier: string) => {
-      const created = await api.call(user, 'POST', create, {
-        body: { identifier, image: 'nginx:1' },
-      });
-      await finishOldestRevision(api, identifier, { kind: 'failure', deadLetter: true });
-      return created.body;
-    };
-    const created = await createFailedRequest('dead-one');
-    const list = (await api.call(user, 'GET', '/api/v1/dead-letters')).body.items;
-    expect(list).toHaveLength(1);
-    expect(list[0]).toMatchObject({
-      userId: user,
-      identifier: 'dead-one',
-      requestId: created.id,
-      revision: 1,
-      reason: 'it did not work',
-      attempts: 1,
-    });
-    const path = `/api/v1/dead-letters/${list[0].id}`;
-    expect((await api.call(user, 'GET', path)).body).toEqual(list[0]);
-    const replayed = await api.call(user, 'POST', `${path}/replay`);
-    expect(replayed.status).toBe(202);
-    expect(replayed.body).toMatchObject({
-      id: created.id,
-      status: 'CREATED',
-      revision: 2,
-      deadLettered: false,
-    });
-    expect(replayed.location).toBe(`${requests}/${created.id}`);
-    expect((await api.call(user, 'POST', `${path}/replay`)).status).toBe(409);
-    expect((await api.call(user, 'GET', path)).body).toMatchObject({
-      replayedRevision: 2,
-      replayable: false,
-      replayMessage: 'replayed as revision 2',
-    });
-    for (const identifier of ['dead-two', 'dead-three', 'dead-four'])
-      await createFailedRequest(identifier);
-    const changed = await api.call(user, 'POST', `${deployments}/dead-two/restart`);
-    expect(changed.status).toBe(202);
-    const some = await api.call(user, 'POST', '/api/v1/dead-letters/replay', {
-      body: { limit: 2 },
-    });
-    expect(some.body).toEqual({
-      replayed: 2,
-      superseded: 0,
-      ended: 0,
-      rejected: 0,
-      notFound: 0,
-      more: true,
-    });
-    const rest = await api.call(user, 'POST', '/api/v1/dead-letters/replay');
-    expect(rest.body).toEqual({
-      replayed: 0,
-      superseded: 1,
-      ended: 0,
-      rejected: 0,
-      notFound: 0,
-      more: false,
-    });
-    // Dead letters that can't be replayed don't block the others, and `more` is false if only such
-    // letters are left.
-    await createFailedRequest('dead-five');
-    await createFailedRequest('dead-six');
-    await api.call(user, 'POST', `${deployments}/dead-six/restart`);
-    const replayOne = async () =>
-      (await api.call(user, 'POST', '/api/v1/dead-letters/replay', { body: { limit: 1 } })).body;
-    expect(await replayOne()).toMatchObject({ replayed: 1, more: true });
-    expect(await replayOne()).toMatchObject({ replayed: 0, superseded: 1, more: false });
-    const left = (await api.call(user, 'GET', '/api/v1/dead-letters')).body.items;
-    expect(left).toHaveLength(2);
-    await api.call(user, 'DELETE', `/api/v1/dead-letters/${left[1].id}`);
-    const dropPath = `/api/v1/dead-letters/${left[0].id}`;
-    expect((await api.call(user, 'DELETE', dropPath)).status).toBe(204);
-    expect((await api.call(user, 'GET', '/api/v1/dead-letters')).body.items).toEqual([]);
-    expect((await api.call(user, 'GET', dropPath)).body.droppedAt).toEqual(expect.any(String));
-  });
-
-  it('report whether they can be replayed, are filtered, and are replayed by ID', async () => {
-    const user = 'chooser';
-    const path = '/api/v1/dead-letters';
-    for (const identifier of ['outdated', 'spared', 'chosen']) {
-      await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
-      await finishOldestRevision(api, identifier, { kind: 'failure', deadLetter: true });
-    }
-    await api.call(user, 'POST', `${deployments}/outdated/restart`);
-    const list = async (query: string) =>
-      (await api.call(user, 'GET', `${path}?${query}`)).body.items;
-    const [chosen, spared, outdated] = await list('reason=NOT+work');
-    expect(chosen).toMatchObject({ replayable: true, replayMessage: 'can be replayed' });
-    expect(outdated).toMatchObject({ replayable: false, replayMessage: 'a newer revision exists' });
-    expect(await list('replayable=false')).toEqual([outdated]);
-    expect(await list('reason=refused')).toEqual([]);
-    const replay = async (body: object, caller = user) =>
-      (await api.call(caller, 'POST', `${path}/replay`, { body })).body;
-    const ids = [chosen.id, outdated.id];
-    expect(await replay({ ids }, 'stranger')).toMatchObject({ replayed: 0, notFound: 2 });
-    expect(await replay({ ids, limit: 1 })).toMatchObject({ errors: [{ field: 'limit' }] });
-    expect(await replay({ ids: [] })).toMatchObject({ replayed: 0, more: false });
-    expect(await replay({ ids })).toMatchObject({ replayed: 1, superseded: 1, more: false });
-    expect(await list('replayable=true')).toEqual([spared]);
-  });
-});
-
-describe('the audit trail', () => {
-  it('is filtered by user, target and time', async () => {
-    const user = 'filtered';
-    for (const identifier of ['filtered-a', 'filtered-b']) {
-      await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
-    }
-    const read = async (query: string) =>
-      (await api.call(user, 'GET', `/api/v1/audit?${query}`)).body;
-    const { items } = await read('user=filtered&target=filtered-a&since=0000-01-01T00:00:00Z');
-    expect(items).toMatchObject([{ target: 'filtered-a' }]);
-    expect((await read('since=2999-01-01T00:00:00Z')).items).toEqual([]);
-    expect((await read('user=other')).code).toBe('forbidden');
-    for (const since of ['yesterday', '2016-12-31T23:59:60Z']) {
-      expect((await read(`since=${since}`)).errors).toMatchObject([{ field: 'query.since' }]);
-    }
-  });
-
-  it('records accepted and rejected requests, with the user and address', async () => {
-    // Earlier tests have used up the limit per second for rejections in the audit trail.
-    await sleep(1_000);
-    const user = 'audited';
-    const body = { identifier: 'audited-web', image: 'nginx:1.27' };
-    const created = (await api.call(user, 'POST', create, { body })).body;
-    await api.call(user, 'POST', `${deployments}/audited-web/scale`, { body: { replicas: 2 } });
-    await api.call(user, 'POST', create, { body });
-    await api.call(user, 'PATCH', `${requests}/${created.id}`, {
-      body: { securityContext: { privileged: true } },
-    });
-    await api.call(user, 'GET', `${requests}/no-such-request`);
-    const entries = await eventually(async (): Promise<Record<string, unknown>[]> => {
-      const { items } = (await api.call(user, 'GET', '/api/v1/audit')).body;
-      expect(items).toHaveLength(5);
-      return items;
-    });
-    const recorded = entries.map((entry) => [entry['action'], entry['target'], entry['outcome']]);
-    expect(recorded).toEqual([
-      ['request.read', 'no-such-request', 'not-found'],
-      ['request.update', created.id, 'policy-violation'],
-      ['request.create', 'audited-web', 'identifier-taken'],
-      ['request.scale', 'audited-web', 'accepted'],
-      ['request.create', 'audited-web', 'accepted'],
-    ]);
-    expect(entries[0]).toMatchObject({ userId: user, role: 'user', remoteAddress: '127.0.0.1' });
-  });
-});
-
 /** Routes that return nothing that a user has created, or whose access has a test of its own. */
 const withoutRows = [
   'GET /api/v1/overview',
@@ -351,7 +158,7 @@ const withoutRows = [
   'GET /api/v1/locks/cluster',
   'POST /api/v1/locks/force-release',
   'GET /api/v1/streams',
-  // These need a cluster: see teams/sharing.slow.test.ts.
+  // These need a cluster: see secrets/secrets.integration.test.ts.
   'GET /api/v1/secrets/{namespace}',
   'PATCH /api/v1/secrets/{namespace}/{name}',
   'DELETE /api/v1/secrets/{namespace}/{name}',

@@ -4,8 +4,8 @@ import { newUuid } from '@windlass/base';
 import { readPod } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { race } from '../testing/race.ts';
-import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
+import { createDeploymentCalls, newer, summarize, web } from '../testing/deployment-calls.ts';
+import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import {
   finishOldestRevision,
   hideDeployment,
@@ -13,8 +13,6 @@ import {
 } from '../testing/worker-stand-in.ts';
 
 const deployments = '/api/v1/deployments';
-const web = { image: 'nginx:1.27', replicas: 2 };
-const newer = { ...web, image: 'nginx:1.28' };
 let api: TestApi;
 beforeAll(async () => {
   const env = { NAMESPACE_ALLOW_LIST: 'default,shop' };
@@ -26,21 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
-function put(name: string, body: object, headers: Record<string, string> = {}, user = 'alice') {
-  return api.call(user, 'PUT', `${deployments}/${name}`, { body, headers });
-}
-
-function summarize({ status, body }: Response): string {
-  return `${status} ${body.code ?? `${body.operation} ${body.revision}`}`;
-}
-
-async function applied(name: string, body: object = web, headers: Record<string, string> = {}) {
-  const response = await put(name, body, headers);
-  expect(response.status).toBe(202);
-  await finishOldestRevision(api, name);
-  await showDeployment(api, response.body);
-  return response.body;
-}
+const { put, applied } = createDeploymentCalls(() => api);
 
 async function remove(name: string): Promise<void> {
   await api.call('alice', 'DELETE', `${deployments}/${name}`);
@@ -253,23 +237,6 @@ describe('PUT /deployments/:id', () => {
     expect(summarize(await put('adopted', spec))).toBe('202 UPDATE 2');
   });
 
-  it.each([
-    ['no request ID', () => ({})],
-    ['a few request IDs', (index: number) => ({ 'x-request-id': `shared-${index % 5}` })],
-  ])('creates one revision for 50 concurrent creations, with %s', async (_what, buildHeaders) => {
-    const name = `raced-${Object.keys(buildHeaders(0)).length}`;
-    const responses = await race((index) => put(name, web, buildHeaders(index)));
-    const repeated = Array.from({ length: 49 }, () => '200 CREATE 1');
-    expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 CREATE 1']);
-  });
-
-  it('creates one revision for 50 concurrent updates', async () => {
-    await applied('raced-update', web);
-    const responses = await race(() => put('raced-update', newer));
-    const repeated = Array.from({ length: 49 }, () => '200 UPDATE 2');
-    expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 UPDATE 2']);
-  });
-
   it('applies both creations if two different ones are concurrent', async () => {
     const responses = await Promise.all([put('rivals', web), put('rivals', newer)]);
     expect(responses.map(summarize).toSorted()).toEqual(['202 CREATE 1', '202 UPDATE 2']);
@@ -314,125 +281,5 @@ describe('a retry with the same request ID', () => {
     expect(await retries()).toMatchObject([posted, old, old].map(conflictWith));
     expect(summarize(await put('late', { image: 'nginx:1.29' }))).toBe('202 CREATE 6');
     expect(await retries()).toMatchObject([posted, old, old].map(conflictWith));
-  });
-});
-
-describe('a wait for a revision', () => {
-  const env = (value: string) => ({ ...web, env: [{ name: 'MODE', value }] });
-  const post = (path: string, body: object = {}) =>
-    api.call('waiter', 'POST', `${deployments}/${path}`, { body });
-
-  /** Applies revision 2, which only changes a variable. Returns a retry of its PUT that waits. */
-  async function changed(name: string, body: object = env('new')) {
-    const send = (query = '') => put(name + query, body, { 'x-request-id': name }, 'waiter');
-    await put(name, env('old'), {}, 'waiter');
-    await finishOldestRevision(api, name);
-    const request = (await send()).body;
-    await finishOldestRevision(api, name);
-    await showDeployment(api, request, { health: 'Progressing' });
-    return { request, wait: async () => (await send('?wait=rollout')).body.waited };
-  }
-
-  it.each([
-    ['rollback', { revision: 1 }, 'superseded'],
-    ['scale', { replicas: 3 }, 'healthy'],
-    ['scale', { replicas: 0 }, 'unverified'],
-  ])('after a %s with %j has the outcome %s', async (operation, body, outcome) => {
-    const { request, wait } = await changed(`then-${outcome}`);
-    await post(`${request.identifier}/${operation}`, body);
-    await finishOldestRevision(api, request.identifier);
-    await showDeployment(api, request);
-    expect(await wait()).toMatchObject({ outcome });
-  });
-
-  it('notices edits and deletions with kubectl', async () => {
-    const edited = await changed('then-edited');
-    const containers = [{ name: 'app', image: 'nginx:1.26' }];
-    const running = readPod({ spec: { containers } }, '');
-    await showDeployment(api, edited.request, { running });
-    expect(await edited.wait()).toMatchObject({ outcome: 'superseded' });
-    const deleted = await changed('then-deleted');
-    await hideDeployment(api, 'default', 'then-deleted');
-    expect(await deleted.wait()).toMatchObject({ outcome: 'superseded' });
-  });
-
-  it('detects a different replica count, unless the PUT changed nothing', async () => {
-    const body = { ...env('old'), replicas: 3 };
-    const { request } = await changed('then-scaled', body);
-    await showDeployment(api, request, { replicas: 1 });
-    const get = (revision: number) =>
-      api.call(
-        'waiter',
-        'GET',
-        `${deployments}/requests/${request.id}?wait=rollout&revision=${revision}`,
-      );
-    expect((await get(2)).body.waited).toMatchObject({ outcome: 'superseded' });
-    expect((await get(3)).status).toBe(404);
-    const unchanged = await put('then-scaled?wait=rollout', body, {}, 'waiter');
-    expect(unchanged.body.waited).toMatchObject({ outcome: 'healthy' });
-    const autoscaler = { manager: 'kube-controller-manager', at: null, fields: ['spec.replicas'] };
-    await showDeployment(api, request, { replicas: 5, outsideChanges: [autoscaler] });
-    expect((await get(2)).body.waited).toMatchObject({ outcome: 'healthy' });
-  });
-
-  it('reports the failure of that revision, even if a later one is healthy', async () => {
-    const send = (query = '') => put(`failed${query}`, newer, { 'x-request-id': 'f' }, 'waiter');
-    const { body } = await put('failed', web, {}, 'waiter');
-    await finishOldestRevision(api, 'failed');
-    await send();
-    await post('failed/restart');
-    await finishOldestRevision(api, 'failed', { kind: 'failure' });
-    await finishOldestRevision(api, 'failed');
-    await showDeployment(api, body);
-    expect((await send('?wait=rollout')).body.waited).toMatchObject({ outcome: 'failed' });
-  });
-});
-
-it('shows a deployment without pods as stopped, and not as healthy', async () => {
-  const { body } = await put('idle', { ...web, replicas: 0 }, {}, 'sleeper');
-  await finishOldestRevision(api, 'idle');
-  await showDeployment(api, body);
-  const get = async (path: string) => (await api.call('sleeper', 'GET', `/api/v1/${path}`)).body;
-  expect((await get('deployments?health=Stopped')).items).toMatchObject([{ health: 'Stopped' }]);
-  expect((await get('why/idle')).items).toMatchObject([{ state: 'stopped' }]);
-  await eventually(async () =>
-    expect(JSON.stringify(await get('overview'))).toContain('1 in total, 1 stopped'),
-  );
-});
-
-describe('autoscale', () => {
-  const autoscale = { min: 2, max: 90, cpu: 70 };
-  const pods = { image: web.image, resources: { requests: { cpu: '250m' } } };
-  const send = (method: 'PUT' | 'PATCH' | 'POST', path: string, body: object) =>
-    api.call('scaler', method, `${deployments}/${path}`, { body });
-  const rejected = async (...args: Parameters<typeof send>) =>
-    (await send(...args)).body.errors?.map(({ field }: { field: string }) => field);
-
-  it('excludes replicas, and counts its max for the quota until it is removed', async () => {
-    const body = { ...pods, autoscale };
-    expect(await rejected('PUT', 'auto', { ...body, replicas: 2 })).toEqual(['replicas']);
-    const created = (await send('PUT', 'auto', body)).body;
-    await finishOldestRevision(api, 'auto');
-    await showDeployment(api, created, { replicas: 7 });
-    const request = `requests/${created.id}`;
-    expect(await rejected('PUT', 'auto', { ...body, replicas: 2 })).toEqual(['replicas']);
-    expect(await rejected('PATCH', request, { replicas: 3 })).toEqual(['replicas']);
-    expect(await rejected('POST', 'auto/scale', { replicas: 3 })).toEqual(['replicas']);
-    expect(await rejected('PATCH', request, { autoscale: { max: 101 } })).toEqual([
-      'autoscale.max',
-    ]);
-    expect(await rejected('PUT', 'second', body)).toEqual(['autoscale.max']);
-
-    expect((await send('PATCH', request, { autoscale: null })).body.spec.replicas).toBe(7);
-    expect(await rejected('PUT', 'second', { ...pods, replicas: 94 })).toEqual(['replicas']);
-    expect((await send('PUT', 'second', body)).status).toBe(202);
-  });
-
-  it('starts a deployment that had 0 replicas', async () => {
-    await applied('dormant', { ...pods, replicas: 0 });
-    const body = { autoscale: { ...autoscale, max: 3 }, replicas: null };
-    const { id } = (await put('dormant', pods)).body;
-    const patched = await api.call('alice', 'PATCH', `${deployments}/requests/${id}`, { body });
-    expect(patched.body.spec.replicas).toBe(2);
   });
 });

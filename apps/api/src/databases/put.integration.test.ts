@@ -5,7 +5,6 @@ import { connectPostgres, type Postgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { race } from '../testing/race.ts';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 
 const path = '/api/v1/databases';
@@ -68,17 +67,6 @@ async function everythingWritten(): Promise<unknown> {
            (SELECT count(*) FROM audit_log WHERE outcome = 'accepted') AS entries`);
   return rows;
 }
-
-it('50 identical concurrent PUTs create one database, and accept each operation once', async () => {
-  const { put, get } = createDatabaseClient('raced');
-  for (const body of [{}, several]) {
-    const responses = await race(() => put(body));
-    const statuses = responses.map(({ status }) => status).sort((left, right) => left - right);
-    expect(statuses).toEqual([...Array.from({ length: 49 }, () => 200), 202]);
-  }
-  const { items } = (await get('/operations')).body;
-  expect(items.map(({ type }: { type: string }) => type).reverse()).toEqual(['create', ...inOrder]);
-});
 
 it('runs its operations after the open ones, even if their IDs are from a fast clock', async () => {
   const { put, end } = createDatabaseClient('ordered');

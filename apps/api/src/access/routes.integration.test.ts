@@ -1,0 +1,96 @@
+/**
+ * Who is denied a shell or a tunnel. The command line's access.slow.test.ts tests the connections
+ * that are allowed.
+ */
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { deployments, fieldManager, pods, services } from '@windlass/kube';
+import { eventually } from '@windlass/testkit';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { WebSocket } from 'ws';
+import { createDeploymentCalls } from '../testing/deployment-calls.ts';
+import { startTestApi, type TestApi } from '../testing/test-api.ts';
+import { finishOldestOperation } from '../testing/worker-stand-in.ts';
+
+/** The cluster's controllers and KWOK also handle the pods of other tests. */
+const patience = { deadlineMs: 60_000 };
+const exec = 'deployments/web/exec?stdin=true';
+let api: TestApi;
+const { runningInCluster } = createDeploymentCalls(() => api);
+
+beforeAll(async () => {
+  api = await startTestApi({ kubernetes: true, nats: null });
+  await api.setTeams([{ namespace: api.namespace, team: 'shop', users: ['alice'] }]);
+  await runningInCluster('web');
+  await runningInCluster('host');
+  await startDatabase('orders');
+  await waitForPod('deployments/web');
+  await waitForPod('databases/orders');
+});
+afterAll(() => api.stop());
+
+/** Creates a database, and the pod and the Service that its operator would create. */
+async function startDatabase(name: string): Promise<void> {
+  const body = { name, engine: 'postgres' };
+  const created = await api.call('alice', 'POST', '/api/v1/databases', { body });
+  const { resourceName } = created.body.database;
+  await finishOldestOperation(api, resourceName);
+  const labels = { 'app.kubernetes.io/instance': resourceName };
+  const metadata = { name: resourceName, namespace: api.namespace, labels };
+  const pod = { metadata, spec: { containers: [{ name: 'postgres', image: 'postgres:17' }] } };
+  const service = { metadata, spec: { selector: labels, ports: [{ port: 5432 }] } };
+  await api.kube().create(pods, pod, { fieldManager });
+  await api.kube().create(services, service, { fieldManager });
+}
+
+async function waitForPod(path: string): Promise<void> {
+  await eventually(async () => {
+    const { body } = await api.call('alice', 'GET', `/api/v1/${path}/pods`);
+    expect(body.items).toMatchObject([{ ready: true }]);
+  }, patience);
+}
+
+/** The status of the handshake. */
+function knock(path: string, user: string, more = {}): Promise<unknown> {
+  const headers = { 'x-user-id': user, ...more };
+  const socket = new WebSocket(`${api.url}/api/v1/${path}`, { headers });
+  const { promise, resolve, reject } = Promise.withResolvers();
+  socket.on('open', () => resolve(101));
+  socket.on('unexpected-response', (_, { statusCode }) => resolve(statusCode));
+  socket.on('error', reject);
+  return promise.finally(() => socket.terminate());
+}
+
+describe('access to pods', () => {
+  it.each([exec, 'deployments/web/tunnel?port=1', 'databases/orders/tunnel'])(
+    'denies viewers, strangers and browsers (%#)',
+    async (path) => {
+      expect([await knock(path, 'viewer'), await knock(path, 'eve')]).toEqual([404, 404]);
+      expect(await knock(path, 'alice', { origin: api.url })).toBe(403);
+      expect((await api.call('alice', 'GET', `/api/v1/${path}`)).status).toBe(400);
+    },
+  );
+
+  it("keeps even admins out of a pod on the node's network", async () => {
+    const spec = { template: { spec: { hostNetwork: true } } };
+    const key = { namespace: api.namespace, name: 'host' };
+    await api.kube().mergePatch(deployments, key, { spec }, { fieldManager: 'kubectl' });
+    for (const path of ['tunnel?port=1', 'exec'])
+      await eventually(async () => {
+        expect(await knock(`deployments/host/${path}`, 'root')).toBe(422);
+      }, patience);
+  });
+
+  it('ignores other upgrades, and closes the connection after a rejected one', async () => {
+    const send = (path: string, headers: string) => {
+      const socket = connect(Number(new URL(api.url).port), '127.0.0.1');
+      socket.write(`GET /api/v1/${path} HTTP/1.1\r\nHost: localhost\r\n${headers}\r\n\r\n`);
+      return text(socket.setTimeout(60_000, () => socket.destroy()));
+    };
+    const login = 'X-User-ID: alice';
+    expect(await send('me', `${login}\r\nConnection: upgrade, close\r\nUpgrade: h2c`)).toContain(
+      '200 OK',
+    );
+    expect(await send(exec, 'Connection: upgrade\r\nUpgrade: websocket')).toContain('HTTP/1.1 401');
+  });
+});

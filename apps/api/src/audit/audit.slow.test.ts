@@ -1,0 +1,72 @@
+/** What the audit trail records, and how it is read. */
+import { eventually } from '@windlass/testkit';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startTestApi, type TestApi } from '../testing/test-api.ts';
+
+const create = '/api/v1/deployments/requests/create';
+const requests = '/api/v1/deployments/requests';
+const deployments = '/api/v1/deployments';
+let api: TestApi;
+beforeAll(async () => {
+  api = await startTestApi();
+});
+afterAll(() => api.stop());
+
+describe('the audit trail', () => {
+  it('is filtered by user, target and time', async () => {
+    const user = 'filtered';
+    for (const identifier of ['filtered-a', 'filtered-b']) {
+      await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
+    }
+    const read = async (query: string) =>
+      (await api.call(user, 'GET', `/api/v1/audit?${query}`)).body;
+    const { items } = await read('user=filtered&target=filtered-a&since=0000-01-01T00:00:00Z');
+    expect(items).toMatchObject([{ target: 'filtered-a' }]);
+    expect((await read('since=2999-01-01T00:00:00Z')).items).toEqual([]);
+    expect((await read('user=other')).code).toBe('forbidden');
+    for (const since of ['yesterday', '2016-12-31T23:59:60Z']) {
+      expect((await read(`since=${since}`)).errors).toMatchObject([{ field: 'query.since' }]);
+    }
+  });
+
+  it('records accepted and rejected requests, with the user and address', async () => {
+    const user = 'audited';
+    const body = { identifier: 'audited-web', image: 'nginx:1.27' };
+    const created = (await api.call(user, 'POST', create, { body })).body;
+    await api.call(user, 'POST', `${deployments}/audited-web/scale`, { body: { replicas: 2 } });
+    await api.call(user, 'POST', create, { body });
+    await api.call(user, 'PATCH', `${requests}/${created.id}`, {
+      body: { securityContext: { privileged: true } },
+    });
+    await api.call(user, 'GET', `${requests}/no-such-request`);
+    const entries = await eventually(async (): Promise<Record<string, unknown>[]> => {
+      const { items } = (await api.call(user, 'GET', '/api/v1/audit')).body;
+      expect(items).toHaveLength(5);
+      return items;
+    });
+    const recorded = entries.map((entry) => [entry['action'], entry['target'], entry['outcome']]);
+    expect(recorded).toEqual([
+      ['request.read', 'no-such-request', 'not-found'],
+      ['request.update', created.id, 'policy-violation'],
+      ['request.create', 'audited-web', 'identifier-taken'],
+      ['request.scale', 'audited-web', 'accepted'],
+      ['request.create', 'audited-web', 'accepted'],
+    ]);
+    expect(entries[0]).toMatchObject({ userId: user, role: 'user', remoteAddress: '127.0.0.1' });
+  });
+});
+
+it('records who has joined and left a team, once, and only for that team', async () => {
+  const own = { namespace: 'shop', team: 'shop', users: ['eve'] };
+  const other = { namespace: 'pay', team: 'pay', users: ['ada'] };
+  await api.setTeams([own, other]);
+  const joined = [own, { ...other, groups: ['guests'] }];
+  for (const teams of [joined, joined, [own, other]]) await api.setTeams(teams);
+  const read = async (user: string) =>
+    (await api.call(user, 'GET', '/api/v1/audit?target=guests')).body.items;
+  expect(await read('ada')).toMatchObject([
+    { action: 'team.leave', detail: 'group' },
+    { action: 'team.join' },
+  ]);
+  expect(await read('eve')).toEqual([]);
+});
