@@ -266,32 +266,3 @@ describe('lists', () => {
     await expect(db.store.getRequest({ userId: 'a\0' }, 'x')).rejects.toMatchObject(invalid);
   });
 });
-
-describe('the audit trail', () => {
-  it('includes rejections', async () => {
-    const entry = {
-      userId: 'carol',
-      role: 'user',
-      action: 'request.create',
-      target: 'x',
-      namespace: null,
-      revision: null,
-      outcome: 'refused: policy-violation',
-      remoteAddress: '10.0.0.1',
-    } as const;
-    await db.journal.audit(entry);
-    expect((await db.journal.listAudit({ userId: 'carol' }, {}, firstPage)).items).toEqual([
-      { ...entry, detail: null, id: expect.any(String), at: expect.any(Date) },
-    ]);
-  });
-
-  it('is append-only', async () => {
-    for (const statement of [
-      `UPDATE audit_log SET outcome = 'x'`,
-      'DELETE FROM audit_log',
-      'TRUNCATE audit_log',
-    ]) {
-      await expect(db.rows(statement)).rejects.toMatchObject({ code: '42501' });
-    }
-  });
-});

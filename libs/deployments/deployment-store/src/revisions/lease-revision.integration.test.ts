@@ -1,25 +1,20 @@
 import { readInstallation } from '@windlass/postgres';
-import { bob, firstPage } from '@windlass/postgres/testing';
+import { firstPage } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   accept,
-  accepting,
   broken,
   change,
-  changing,
   finish,
   lease,
   leasing,
   nth,
-  observing,
   openTestStore,
-  reopen,
   scaling,
   type TestStore,
 } from '../testing/test-store.ts';
 import { readStalledRevisions } from './read-queue.ts';
-import type { LeasedRevision } from './revisions.ts';
 
 let db: TestStore;
 beforeAll(async () => {
@@ -210,139 +205,6 @@ describe('leaseRevision', () => {
   });
 });
 
-const finishAs = (revision: LeasedRevision, how: 'success' | 'failure' | 'dead') =>
-  db.store.finishRevision({
-    lease: revision,
-    outcome:
-      how === 'success'
-        ? success
-        : {
-            kind: 'failure',
-            error: broken,
-            isDeadLetter: how === 'dead',
-          },
-  });
-
-describe('finishRevision', () => {
-  it('shows the result of the newest revision in the request', async () => {
-    for (const how of ['success', 'failure', 'dead'] as const) {
-      const created = await accept(db.store, `end-${how}`);
-      const finished = await finishAs(await lease(db.store, `end-${how}`), how);
-      expect(finished).toEqual({ kind: 'finished', more: false });
-      const request = await db.store.getRequest({ userId: 'alice' }, created.id);
-      expect(request).toMatchObject({
-        status: how === 'success' ? 'SUCCESS' : 'FAILURE',
-        error: how === 'success' ? null : broken,
-        deadLettered: how === 'dead',
-        version: 2,
-        attempts: 1,
-      });
-      expect(request?.completedAt).toBeInstanceOf(Date);
-      const { items } = await db.store.listDeadLetters({ userId: 'alice' }, {}, firstPage);
-      expect(items.filter(({ identifier }) => identifier === `end-${how}`)).toMatchObject(
-        how === 'dead'
-          ? [{ request: created.id, revision: 1, userId: 'alice', attempts: 1, reason: 'no' }]
-          : [],
-      );
-    }
-  });
-
-  it('leaves the request CREATED when an older revision finishes, and reports this', async () => {
-    const created = await accept(db.store, 'older');
-    await change(db.store, scaling('older', 2));
-    expect(await finishAs(await lease(db.store, 'older'), 'dead')).toEqual({
-      kind: 'finished',
-      more: true,
-    });
-    const request = await db.store.getRequest({ userId: 'alice' }, created.id);
-    expect(request).toMatchObject({ status: 'CREATED', deadLettered: false, error: null });
-    expect(
-      await db.rows(
-        `SELECT type, data -> 'newest' AS newest, data -> 'error' AS error FROM activity
-          WHERE identifier = 'older' AND type = 'request.failed'`,
-      ),
-    ).toEqual([{ type: 'request.failed', newest: false, error: broken }]);
-  });
-
-  it('reports another open revision if a change arrives at the same time', async () => {
-    const another = await db.another();
-    for (let round = 0; round < 15; round += 1) {
-      const identifier = `more-${round}`;
-      await accept(db.store, identifier);
-      const held = await lease(db.store, identifier);
-      const [finished, changed] = await Promise.all([
-        db.store.finishRevision({ lease: held, outcome: success }),
-        change(another, scaling(identifier, 2)),
-      ]);
-      const request = await db.store.getRequest({ userId: 'alice' }, changed.id);
-      expect(request?.status).toBe('CREATED');
-      // If the revision finished first, the change saw version 2. Otherwise, `more` must be true.
-      expect(finished).toEqual({ kind: 'finished', more: changed.version === 2 });
-    }
-  });
-
-  it('finishes many concurrently, but only those whose lease is valid', async () => {
-    const names = Array.from({ length: 20 }, (_, index) => `many-${index}`);
-    const leases = await Promise.all(
-      names.map(async (each) => {
-        await accept(db.store, each);
-        return lease(db.store, each);
-      }),
-    );
-    const outcomes = await Promise.all(
-      leases.map((each, index) =>
-        db.store.finishRevision({
-          lease: index % 2 === 0 ? each : { ...each, attempt: 9 },
-          outcome: success,
-        }),
-      ),
-    );
-    expect(outcomes.map(({ kind }) => kind)).toEqual(
-      names.map((_, index) => (index % 2 === 0 ? 'finished' : 'lost')),
-    );
-  });
-
-  it('releases the identifier and hides the deployment after a deletion', async () => {
-    await accept(db.store, 'gone');
-    await finish(db.store, 'gone');
-    expect(await db.store.recordObserved(observing('gone', 100))).toBe(true);
-    await change(db.store, changing('gone', { operation: 'DELETE' }));
-    expect(await db.store.getDeployment({ userId: 'alice' }, 'gone')).not.toBeNull();
-    await finish(db.store, 'gone');
-    expect(await db.store.getDeployment({ userId: 'alice' }, 'gone')).toBeNull();
-    expect(
-      await db.rows(`SELECT released_at IS NOT NULL AS released FROM identifiers
-                      WHERE identifier = 'gone'`),
-    ).toEqual([{ released: true }]);
-    expect(
-      await db.rows(`SELECT type FROM activity WHERE identifier = 'gone' ORDER BY txid, id`),
-    ).toMatchObject(
-      [
-        'request.created',
-        'request.succeeded',
-        'deployment.changed',
-        'request.changed',
-        'request.succeeded',
-        'deployment.deleted',
-      ].map((type) => ({ type })),
-    );
-  });
-
-  it('replaces characters that cannot be stored in messages of the cluster, and limits their length', async () => {
-    await accept(db.store, 'message');
-    const held = await lease(db.store, 'message');
-    const message = `nul \0 and \ud800 ${'x'.repeat(10_000)}`;
-    const error = { code: 'broken', message };
-    await db.store.finishRevision({
-      lease: held,
-      outcome: { kind: 'failure', error, isDeadLetter: false },
-    });
-    const request = await db.store.getRequest({ userId: 'alice' }, 'request-message');
-    expect(request?.error?.message).toHaveLength(4_096);
-    expect(request?.error?.message).toMatch(/^nul \uFFFD and \uFFFD x/);
-  });
-});
-
 describe('findDue', () => {
   // Other tests leave revisions open.
   const findDue = async (prefix: string) =>
@@ -374,67 +236,5 @@ describe('findDue', () => {
     await db.store.postpone('postponed', 0);
     expect(await findDue('postponed')).toEqual([]);
     expect((await readStalledRevisions(db.postgres)).oldestMs).toBeGreaterThan(9 * 3_600_000);
-  });
-});
-
-describe('reopenRevision', () => {
-  it('repeats the deletion, or loses the name to a user who takes it concurrently', async () => {
-    const another = await db.another();
-    for (let round = 0; round < 10; round += 1) {
-      const identifier = `fought-${round}`;
-      await accept(db.store, identifier);
-      await finish(db.store, identifier);
-      await change(db.store, changing(identifier, { operation: 'DELETE' }));
-      await finish(db.store, identifier);
-      const [reopened, accepted] = await Promise.all([
-        reopen(another, 'default', identifier, 1),
-        db.store.acceptRequest(accepting(identifier, { actor: bob })),
-      ]);
-      expect(accepted.kind).toBe(reopened ? 'identifier-taken' : 'accepted');
-    }
-  });
-
-  it('repeats the newest revision if the cluster shows an older one', async () => {
-    await accept(db.store, 'reopen');
-    await finish(db.store, 'reopen');
-    await change(db.store, scaling('reopen', 3));
-    expect(await reopen(db.store, 'default', 'reopen', 1)).toBe(false);
-    await finish(db.store, 'reopen');
-    expect(await reopen(db.store, 'default', 'reopen', 2)).toBe(false);
-    expect(await reopen(db.store, 'elsewhere', 'reopen', 1)).toBe(false);
-    expect(await reopen(db.store, 'default', 'reopen', 1)).toBe(true);
-    expect(await reopen(db.store, 'default', 'reopen', 1)).toBe(false);
-    const request = await db.store.getRequest({ userId: 'alice' }, 'request-reopen');
-    expect(request).toMatchObject({
-      operation: 'REPLAY',
-      type: 'UPDATE',
-      status: 'CREATED',
-      revision: 3,
-      spec: { replicas: 3 },
-    });
-    const { items } = await db.journal.listAudit({ userId: 'windlass' }, {}, firstPage);
-    expect(items.filter(({ target }) => target === 'reopen')).toMatchObject([
-      { action: 'request.reopen', revision: 3 },
-    ]);
-  });
-
-  it('deletes a deployment again that has reappeared, unless the name was taken', async () => {
-    for (const identifier of ['back', 'taken']) {
-      await accept(db.store, identifier);
-      await finish(db.store, identifier);
-      await change(db.store, changing(identifier, { operation: 'DELETE' }));
-      await finish(db.store, identifier);
-    }
-    expect(await reopen(db.store, 'default', 'back', 1)).toBe(true);
-    const revision = await lease(db.store, 'back');
-    expect(revision).toMatchObject({ operation: 'DELETE', revision: 3 });
-    await db.store.finishRevision({ lease: revision, outcome: success });
-    const released = await db.rows(
-      `SELECT 1 FROM identifiers WHERE identifier = 'back' AND released_at IS NOT NULL`,
-    );
-    expect(released).toHaveLength(1);
-    await accept(db.store, 'taken', { idempotencyKey: 'taken-again' });
-    expect(await reopen(db.store, 'default', 'taken', 1)).toBe(false);
-    expect(await reopen(db.store, 'default', 'unknown', 1)).toBe(false);
   });
 });

@@ -1,5 +1,5 @@
-/** What the store writes to the feed of events, as the journal returns it. */
-import { bob } from '@windlass/postgres/testing';
+/** The feed of events that the store writes, and the audit trail, as the journal returns them. */
+import { bob, firstPage } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { accept, finish, openTestStore, type TestStore } from './testing/test-store.ts';
@@ -45,6 +45,35 @@ describe('readActivity', () => {
     expect(filtered.items).toEqual(all.items);
     for (const filter of [{ request: 'other' }, { identifier: 'feed-bob' }]) {
       expect((await read(10, start.lastId, filter)).items).toEqual([]);
+    }
+  });
+});
+
+describe('the audit trail', () => {
+  it('includes rejections', async () => {
+    const entry = {
+      userId: 'carol',
+      role: 'user',
+      action: 'request.create',
+      target: 'x',
+      namespace: null,
+      revision: null,
+      outcome: 'refused: policy-violation',
+      remoteAddress: '10.0.0.1',
+    } as const;
+    await db.journal.audit(entry);
+    expect((await db.journal.listAudit({ userId: 'carol' }, {}, firstPage)).items).toEqual([
+      { ...entry, detail: null, id: expect.any(String), at: expect.any(Date) },
+    ]);
+  });
+
+  it('is append-only', async () => {
+    for (const statement of [
+      `UPDATE audit_log SET outcome = 'x'`,
+      'DELETE FROM audit_log',
+      'TRUNCATE audit_log',
+    ]) {
+      await expect(db.rows(statement)).rejects.toMatchObject({ code: '42501' });
     }
   });
 });
