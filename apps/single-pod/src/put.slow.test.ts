@@ -3,19 +3,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   eventually,
-  locateServers,
-  runExample,
   temporaryFolder,
   testKubernetes,
   testNats,
   testPostgres,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createDeploymentCalls, type Json } from './testing/deployment-calls.ts';
 import { type ImageWebhook, mirror, startImageWebhook } from './testing/image-webhook.ts';
 import { type Pod, startPod } from './testing/pod.ts';
-
-// oxlint-disable-next-line typescript/no-explicit-any -- tests read any response
-type Json = any;
 
 const longWait = { deadlineMs: 90_000 };
 /** Short, so that a new worker soon takes over from a killed one. */
@@ -28,6 +24,10 @@ const folder = temporaryFolder();
 let servers: Parameters<typeof startPod>[1];
 let webhook: ImageWebhook;
 let pod: Pod;
+const { kubectl, call, deploy } = createDeploymentCalls(folder.path, () => ({
+  pod,
+  cluster: servers.cluster,
+}));
 
 beforeAll(async () => {
   const [database, nats, cluster] = await Promise.all([
@@ -51,37 +51,8 @@ afterAll(async () => {
   folder.remove();
 });
 
-function kubectl(command: string): Promise<string> {
-  const { namespace, kubeconfigPath } = servers.cluster;
-  const script = `${locateServers().path('kubectl')} --cache-dir=. -n ${namespace} ${command}`;
-  return runExample(script, { cwd: folder.path, env: { KUBECONFIG: kubeconfigPath } });
-}
-
 async function liveSpec(name: string): Promise<Json> {
   return JSON.parse(await kubectl(`get deployment ${name} -o json`)).spec;
-}
-
-async function call(method: string, path: string, body?: object, headers = {}) {
-  const response = await fetch(`${await pod.url()}/api/v1/deployments/${path}`, {
-    method,
-    headers: { 'x-user-id': 'alice', 'content-type': 'application/json', ...headers },
-    ...(body && { body: JSON.stringify(body) }),
-  });
-  const parsed: Json = await response.json();
-  return { status: response.status, body: parsed };
-}
-
-/** Like a pipeline, retries after a lost response or a 503. Returns the status and revision. */
-async function deploy(name: string, spec: object): Promise<string> {
-  const path = `${name}?wait=rollout&timeoutSeconds=90`;
-  const put = async () => {
-    const response = await call('PUT', path, spec);
-    expect(response.status).not.toBe(503);
-    return response;
-  };
-  const { status, body } = await eventually(put, { deadlineMs: 200_000 });
-  expect(body).toMatchObject({ error: null, waited: { outcome: 'healthy' } });
-  return `${status} ${body.revision}`;
 }
 
 /** Runs kubectl, and waits until Windlass has seen the result. */
@@ -92,75 +63,6 @@ async function edit(name: string, command: string): Promise<void> {
     expect((await call('GET', name)).body.generation).toBeGreaterThanOrEqual(Number(generation));
   }, longWait);
 }
-
-describe.concurrent('runs', { timeout: 240_000 }, () => {
-  const listRuns = async (name: string): Promise<Json[]> =>
-    (await call('GET', `${name}/runs`)).body.items;
-
-  it('start once for each request ID, five at a time, for their owner, within the policy', async () => {
-    const name = 'r'.repeat(63);
-    await deploy(name, { ...web, files: [{ path: '/etc/a', content: 'a' }] });
-    const command = ['sleep', '600', 'hunter2', '$$'];
-    const start = (key: string, body = { command }) =>
-      call('POST', `${name}/runs`, body, { 'x-request-id': key });
-    const startAll = async (keys: string) =>
-      (await Promise.all(keys.split('').map((key) => start(key))))
-        .map(({ status }) => status)
-        .toSorted((a, b) => a - b);
-    expect(await startAll('aaa')).toEqual([200, 200, 202]);
-    expect(await startAll('bcdefgh')).toEqual([202, 202, 202, 202, 409, 409, 409]);
-    expect((await start('a', { command: ['true'] })).status).toBe(422);
-
-    const first = (await start('a')).body.name;
-    expect(await kubectl(`get job ${first} -o json`)).toContain('"$$$$"');
-    const stop = `runs/${first}/stop`;
-    await call('PUT', 'bobs', web, { 'x-user-id': 'bob' });
-    for (const path of [`${name}/${stop}`, `bobs/${stop}`])
-      expect((await call('POST', path, {}, { 'x-user-id': 'bob' })).status).toBe(404);
-    await call('POST', `${name}/${stop}`, {});
-    const stopped = { name: first, active: false, message: 'was stopped by alice' };
-    await eventually(
-      async () => expect(await listRuns(name)).toContainEqual(expect.objectContaining(stopped)),
-      longWait,
-    );
-    expect((await start('i')).status).toBe(202);
-
-    const { items } = (await call('GET', `../audit?target=${name}`)).body;
-    const details = items.flatMap(({ detail }: Json) => detail?.replace(/ r+-run-\w+$/, '') ?? []);
-    expect(details).toEqual(['Started sleep as', 'Stopped', ...Array(5).fill('Started sleep as')]);
-    expect(JSON.stringify(await listRuns(name))).not.toContain('hunter2');
-
-    const value = { capabilities: { add: ['SYS_ADMIN'] } };
-    const patch = [{ op: 'add', path: '/spec/template/spec/containers/0/securityContext', value }];
-    await kubectl(`patch deployment ${name} --type=json -p '${JSON.stringify(patch)}'`);
-    expect((await start('j')).body.code).toBe('policy-violation');
-  });
-
-  it('of a job end, even if an injected sidecar never exits', async () => {
-    const job = { name: 'often', schedule: '@every 2s', suspend: true, command: ['exit', '3'] };
-    await deploy('meshed', { ...web, jobs: [job] });
-    const cronJob = await kubectl('get cronjobs -l app.kubernetes.io/name=meshed -o name');
-    const path = '/spec/jobTemplate/spec/template/spec/containers/-';
-    const patch = [
-      { op: 'add', path, value: { name: 'proxy', image: 'proxy:1' } },
-      { op: 'add', path: '/spec/suspend', value: false },
-    ];
-    await kubectl(`patch ${cronJob.trim()} --type=json -p '${JSON.stringify(patch)}'`);
-    // The next run starts as soon as this one ends, so the job as a whole nearly always has a pod.
-    const name = await eventually(
-      () => kubectl('get jobs -l windlass.dev/job=often -o jsonpath={.items[0].metadata.name}'),
-      longWait,
-    );
-    const threeDriftChecks = { deadlineMs: 150_000 };
-    await eventually(async () => {
-      expect(await kubectl(`get job ${name}`)).toContain('Failed');
-      expect(await kubectl(`get pods -l job-name=${name} -o name`)).toBe('');
-    }, threeDriftChecks);
-    const ended = expect.objectContaining({ name, job: 'often', exitCode: 3 });
-    expect(await listRuns('meshed')).toContainEqual(ended);
-    await call('DELETE', 'meshed');
-  });
-});
 
 describe('a PUT', { timeout: 240_000 }, () => {
   it('undoes kubectl changes to the fields in its body, and keeps other fields', async () => {
