@@ -12,3 +12,20 @@ it('renews the token of WebSockets once, before it expires, and survives a failu
   expect(await Promise.all([getFreshToken(), getFreshToken()])).toEqual([fresh, fresh]);
   expect([await getFreshToken(), renew.mock.calls.length]).toEqual([fresh, 2]);
 });
+
+it('renews each expired token once, even if several requests get a 401', async () => {
+  let valid = 1;
+  let issued = 1;
+  const fetch = async ({ headers }: Request) => {
+    const isValid = headers.get('authorization') === `Bearer ${valid}`;
+    return new Response(null, { status: isValid ? 200 : 401 });
+  };
+  const client = withTokenRenewal('1', async () => String(++issued), fetch);
+  const call = async () => {
+    const headers = { authorization: `Bearer ${await client.token()}` };
+    return (await client.fetch(new Request('https://example.com', { headers }))).status;
+  };
+  for (; valid <= 3; valid++) {
+    expect([await Promise.all([call(), call()]), issued]).toEqual([[200, 200], valid]);
+  }
+});

@@ -1,0 +1,99 @@
+import type { Schemas } from '@windlass/api-client';
+import { describe, expect, it } from 'vitest';
+import { databaseDocument, orderDocuments, parseDocuments } from './documents.ts';
+
+it.each([
+  ['database: a\n---\nimage: x', 'a.yaml, document 2: the first field must be'],
+  ['deployment: a\nimage: x\nimage: y', 'a.yaml, document 1: Map keys must be unique at line 3'],
+  [
+    'database: a\n---\ndatabase: a',
+    'document 2: database a is already defined in a.yaml, document 1',
+  ],
+  ['namespace: a\nitems: []', 'only "shared" can be next to "items", not "namespace"'],
+  [
+    'items: [{deployment: a, ingress: &i {host: h}}, {deployment: b, ingress: *i}]',
+    'item 2: the address h/ is already defined in a.yaml, document 1, item 1',
+  ],
+  [
+    'items: [{deployment: a, ingress: {host: h, path: /a/}}, {deployment: b, ingress: {host: i, aliases: [h], path: /a}}]',
+    'item 2: the address h/a is already defined',
+  ],
+  ['# nothing', 'no documents'],
+])('rejects the file %j', (text, message) => {
+  expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);
+});
+
+it("exports a database's version only if a catalogue can offer it", () => {
+  const exported = (version: string) =>
+    databaseDocument({
+      name: 'a',
+      spec: { version, extensions: [] as string[] },
+    } as Schemas['Database']);
+  expect(exported('17-standard')).toHaveProperty('version', '17-standard');
+  expect(exported('postgresql:15.0')).not.toHaveProperty('version');
+});
+
+it('exports a null schedule only if backups were declined', () => {
+  const exported = (backupsDeclined: boolean) => {
+    const spec = { backupSchedule: null, backupsDeclined, extensions: [] as string[] };
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is needed
+    return databaseDocument({ name: 'a', spec } as Schemas['Database']);
+  };
+  expect(exported(true)).toHaveProperty('backupSchedule', null);
+  expect(exported(false)).not.toHaveProperty('backupSchedule');
+});
+
+// biome-ignore-start lint/suspicious/noTemplateCurlyInString: --set replaces them
+describe('the values of a file', () => {
+  const read = (text: string, kind = 'deployment') =>
+    parseDocuments('a.yaml', `${kind}: 1\n${text}`)[0]?.body;
+
+  it.each(['17', '17.10', '0755', '1e3', '0x1F', '12345678901234567890', 'True', 'no', '.inf'])(
+    'keep the text %s',
+    (text) => {
+      expect(read(`version: ${text}`, 'database')).toEqual({ version: text });
+      expect(read(`args: [${text}]\nlabels: {${text}: ${text}}`)).toEqual({
+        args: [text],
+        labels: { [text]: text },
+      });
+    },
+  );
+
+  it.each([
+    ['replicas: &n 2\nenv: [{value: *n}]', { replicas: 2, env: [{ value: '2' }] }],
+    [
+      'labels: &a {port: 1}\nnodeSelector: {<<: *a, optional: on}',
+      { nodeSelector: { port: '1', optional: 'on' } },
+    ],
+    ['annotations:\n  save:\nenv:\n- value:', { annotations: { save: '' }, env: [{ value: '' }] }],
+    ['env:\nimage: ~\nresources: {limits: }', { resources: {} }],
+    [
+      'containers: [{name: 1, tty: yes, livenessProbe: {httpGet: {port: 80, path: 1}}}]',
+      {
+        containers: [{ name: '1', tty: true, livenessProbe: { httpGet: { port: 80, path: '1' } } }],
+      },
+    ],
+    ['volumes: [{secret: {defaultMode: 0400}}]', { volumes: [{ secret: { defaultMode: 0o400 } }] }],
+    ['newer: {a: 1}\nconstructor: 1', { newer: { a: 1 }, constructor: 1 }],
+  ])('are read from %j', (text, body) => {
+    const { labels: _labels, ...found } = read(text) ?? {};
+    expect(found).toEqual(body);
+    expect(Object.keys(found)).toEqual(Object.keys(body));
+  });
+
+  it('get only the keys of --set, with the type of their field', () => {
+    const values = new Map(Object.entries({ N: '07', ON: 'true', TEXT: 'a: [$&, ${N}]\n' }));
+    const text = `shared: &a {replicas: "\${N}", tty: "\${ON}"}
+items: [{<<: *a, deployment: "\${N}", args: ["\${ON}", "\${TEXT}\${HOME}"]}]`;
+    expect(parseDocuments('a.yaml', text, (key) => values.get(key))).toMatchObject([
+      { name: '07', body: { replicas: 7, tty: true, args: ['true', 'a: [$&, ${N}]\n${HOME}'] } },
+    ]);
+  });
+
+  it('are null only where null is a value', () => {
+    const text = 'version: ~\nconfig: {a: 1, save: }\nbackupSchedule: null\r\n---\r\n';
+    const body = { config: { a: '1', save: '' }, backupSchedule: null };
+    expect(read(text, 'database')).toStrictEqual(body);
+  });
+});
+// biome-ignore-end lint/suspicious/noTemplateCurlyInString: see above
