@@ -1,0 +1,47 @@
+/** The commands that change a deployment, with a stub API. */
+import { expect, it } from 'vitest';
+import { healthy, request, standIn } from '../testing/stand-in.ts';
+
+it('only patches the image if the deployment is created concurrently', async () => {
+  const api = await standIn([
+    [200, { items: [] }],
+    [412, { code: 'version-mismatch' }],
+    [200, { items: [request] }],
+    [202, request],
+  ]);
+  expect((await api.run('deploy web --image a:2 --create --no-wait')).code).toBe(0);
+  expect(api.calls.map(({ method }) => method)).toEqual(['GET', 'PUT', 'GET', 'PATCH']);
+  expect(api.calls[1]?.headers['if-none-match']).toBe('*');
+});
+
+it("requires the namespace before an admin changes a team's deployment", async () => {
+  const items = [{ identifier: 'web.shop', namespace: 'shop', team: 'shop', userId: 'ada' }];
+  const api = await standIn([], undefined, [200, { items, nextCursor: null }]);
+  const stderr = expect.stringContaining('add -n shop');
+  expect(await api.run('restart web')).toMatchObject({ code: 2, stderr });
+});
+
+it.each([
+  [true, 'a:2', 'Promoting a:2'],
+  [false, 'a:2', 'Cannot promote'],
+  [true, 'a:2-kubectl', 'Cannot promote'],
+])('promotes while pods are added, if they have worked: %s, %s', async (healthy, image, text) => {
+  const api = await standIn(() => {
+    const items = [{ ...request, healthy, spec: { image: 'a:2' } }];
+    const live = { health: 'Progressing', readyReplicas: 1, image };
+    return [200, { ...request, ...live, items }];
+  });
+  expect((await api.run('promote web --from a --to b --no-wait')).stderr).toContain(text);
+});
+
+it('replays and drops dead letters', async () => {
+  const api = await standIn([
+    [202, { ...request, operation: 'REPLAY' }],
+    [200, healthy],
+    [204, ''],
+  ]);
+  expect((await api.run('replay a')).stdout).toBe(
+    'deployment web replayed: revision 2 is healthy\n',
+  );
+  expect((await api.run('drop b c -o name')).stdout).toBe('b\nc\n');
+});

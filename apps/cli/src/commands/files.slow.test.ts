@@ -1,0 +1,44 @@
+/** What `apply` and `delete` check in their files before they change anything, with a stub API. */
+import { expect, it } from 'vitest';
+import { runWindlass } from '../testing/run.ts';
+import { dryRun, found, request, standIn } from '../testing/stand-in.ts';
+
+const taken = { code: 'conflict', field: 'ingress.host' };
+
+it.each([
+  ['an address that the first one gives up', 'a.test', dryRun(taken), 0],
+  ['an address of another deployment', 'b.test', dryRun(taken), 3],
+  ['a quota', 'b.test', dryRun({ code: 'quota-exceeded', field: 'replicas' }), 3],
+  ['a dry run that the API may not make', 'b.test', dryRun({ code: 'permission-missing' }), 0],
+])('checks the second document first: %s', async (_, host, second, code) => {
+  const first = [found({ ingress: { host: 'a.test' } }), dryRun()];
+  const api = await standIn([...first, found(), second, [202, request]]);
+  const file = `items: [{deployment: a}, {deployment: b, ingress: {host: ${host}}}]`;
+  expect(await runWindlass('apply -f - --no-wait', api.env, file)).toMatchObject({ code });
+  expect(api.calls).toHaveLength(code === 0 ? 6 : 4);
+});
+
+it('reports all documents and files that cannot be read', async () => {
+  const { env } = await standIn([]);
+  const file = 'apiVersion: v1\n---\ndeployment: a\n---\nb: [';
+  const { stdout, stderr } = await runWindlass('apply -f missing.yaml -f - -o json', env, file);
+  expect(stderr).toMatch(/missing.yaml.*document 1.* deployment: web\n.*document 3/s);
+  expect(JSON.parse(stdout).otherErrors).toHaveLength(2);
+});
+
+it('suggests --set if a rejected field still has a placeholder', async () => {
+  const api = await standIn([found(), dryRun({ code: 'validation-failed', field: 'env[0].name' })]);
+  const file = `{deployment: a, env: [{name: "\${KEY}", value: "\${HOME}"}]}`;
+  const { stderr } = await runWindlass('apply -f -', api.env, file);
+  expect(stderr).toMatch(/^warning: .*add --set HOME=VALUE/);
+  expect(stderr).toMatch(/add --set KEY=VALUE.\n$/);
+});
+
+it('deletes nothing if the cluster would reject one deletion', async () => {
+  const api = await standIn([found(), found(), dryRun(), dryRun({ code: 'Forbidden' })]);
+  const file = 'items: [{deployment: a}, {deployment: b}]';
+  const { stderr } = await runWindlass('delete -f - --yes --no-wait', api.env, file);
+  expect(stderr).toContain('item 1 (deployment a): The change would be rejected');
+  const deletions = api.calls.filter(({ method }) => method === 'DELETE');
+  expect(deletions.map(({ url }) => url?.endsWith('?dryRun=server'))).toEqual([true, true]);
+});

@@ -1,0 +1,31 @@
+/** What `get` and `status` show, with a stub API. */
+import { expect, it } from 'vitest';
+import { standIn } from '../testing/stand-in.ts';
+
+it("doesn't mistake a shared namespace with a wildcard for that of others", async () => {
+  const me = { role: 'user', namespaces: [{ name: 'dev-*', team: null }] };
+  const api = await standIn([[200, { items: [] }]], undefined, undefined, me);
+  expect(await api.run('get deployments -n dev-1')).toMatchObject({ code: 0 });
+  expect(await api.run('get deployments -n my-dev-1')).toMatchObject({ code: 3 });
+});
+
+it('shows the recovery window below the backups', async () => {
+  const items = [{ name: 'first', status: 'done', size: null, createdAt: '2026-12-27T03:00:00Z' }];
+  const window = { archive: 'orders-x7k2p', earliestRestoreAt: '2026-12-27T03:01:00Z' };
+  const api = await standIn([[200, { items, ...window, latestRestoreAt: null }]]);
+  expect((await api.run('get backups orders')).stdout).toMatch(
+    /archive +orders-x7k2p\nearliest restore +2026-12-27T03:01:00Z\nlatest restore +none so far/,
+  );
+});
+
+it('does not say that unlisted problems are in the namespace, or that it has none', async () => {
+  const overview = { problemCount: 3, problems: [{ namespace: 'blog' }], parts: [] };
+  const api = await standIn([[200, { ...overview, changes: { items: [] } }]]);
+  const stdout = expect.stringMatching(/^Up to 2 problems in shop/);
+  expect(await api.run('status -n shop')).toMatchObject({ code: 1, stdout });
+});
+
+it('does not mistake the list of engines for a database', async () => {
+  const api = await standIn([[200, { items: [] }]]);
+  expect(await api.run('get databases engines')).toMatchObject({ code: 2 });
+});
