@@ -2,7 +2,7 @@
 import {
   type DatabaseSpec,
   defaultSpec,
-  OperationType,
+  type OperationType,
   toResourceKey,
 } from '@windlass/database-model';
 import { alice, type TestDatabase } from '@windlass/postgres/testing';
