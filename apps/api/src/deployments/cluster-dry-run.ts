@@ -20,6 +20,7 @@ import {
   listUrlSecrets,
   needsReleaseCommand,
   obstacleCodes,
+  operationProperties,
   type PlannedCall,
   planReleaseCommand,
   planRevision,
@@ -96,14 +97,14 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const identity = { ...input.identity, userLabel: toUserLabel(input.identity.userId) };
   const change = { ...input, identity };
   const { spec } = change;
-  const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
+  const { appliesSpec } = operationProperties[change.operation];
   const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
   const settings = state.dependents.Ingress?.length ? undefined : change.ingressSettings;
   const manifests = {
-    manifest: sendsNoSpec ? null : toDeployment(spec, identity, selector),
-    service: sendsNoSpec ? null : toService(spec, identity, selector),
-    ingress: sendsNoSpec ? null : toIngress(spec, identity, settings),
+    manifest: appliesSpec ? toDeployment(spec, identity, selector) : null,
+    service: appliesSpec ? toService(spec, identity, selector) : null,
+    ingress: appliesSpec ? toIngress(spec, identity, settings) : null,
     runsRelease: needsReleaseCommand(change),
   };
   // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
@@ -127,13 +128,13 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
       .filter(({ verb }) => verb !== 'own')
       .map((call) => dryRunCall(kube, call, state, identity)),
   );
-  const denials = sendsNoSpec ? [] : await checkUrlSecrets(kube, change);
+  const denials = appliesSpec ? await checkUrlSecrets(kube, change) : [];
   const release = manifests.runsRelease
     ? await dryRunReleaseCommand(kube, change, state, plan.calls)
     : [];
-  const { warnings = [], refusals = [] } = sendsNoSpec
-    ? {}
-    : await check({ change, state, ...plan });
+  const { warnings = [], refusals = [] } = appliesSpec
+    ? await check({ change, state, ...plan })
+    : {};
   return {
     ...manifests,
     ...(warnings.length > 0 && { warnings: [...warnings] }),

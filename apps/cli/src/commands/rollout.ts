@@ -2,6 +2,7 @@
 
 import { bodyOf, type Schemas, type WaitedRequest } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
+import { listOperations } from '@windlass/deployment-model/operations';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -74,8 +75,7 @@ function toView({ request, changed }: Change, shown: Request, text: string): Vie
 }
 
 function chooseUntil({ request: { operation }, changed }: Change): Until {
-  // The result of these operations doesn't depend on the pods.
-  const isPodless = ['PAUSE', 'ADOPT', 'UNADOPT'].includes(operation) && changed;
+  const isPodless = listOperations('isDoneWhenApplied').includes(operation) && changed;
   return isPodless ? 'applied' : 'rollout';
 }
 

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier, formatNames, parseEnvFile, shortName } from '@windlass/base';
+import { listOperations } from '@windlass/deployment-model/operations';
 import { secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -149,7 +150,11 @@ async function awaitEarlierRestart(session: Session, restart: Restart, options: 
   const { items } = await bodyOf(
     api.GET('/api/v1/deployments/{id}/history', withId(restart.identifier)),
   );
-  const last = items.find(({ operation }) => !['SCALE', 'PAUSE', 'RESUME'].includes(operation));
+  // The newest revision that may have replaced the pods.
+  const last = items.find(
+    ({ operation }) =>
+      operation === 'RESTART' || !listOperations('keepsVersion').includes(operation),
+  );
   if (last?.operation !== 'RESTART' || request.status === 'FAILURE') return;
   try {
     const view = await finish(session, { request, changed: false }, options);

@@ -61,7 +61,7 @@ const service = { ports: [{ port: 80 }] };
 const published = { ...plain, service, ingress: { host: 'shop.example.com' } };
 
 /** Revision 3, after revision 1 was applied. */
-async function listReads(operation: string, spec: DeploymentSpec, before = spec, shown = 1) {
+async function listReads(operation: Operation, spec: DeploymentSpec, before = spec, shown = 1) {
   const { kube, calls } = connectWithOldRoles(shown);
   const applied = { revision: 1, spec: before };
   const change = { identity: { ...identity, revision: 3 }, operation, spec, patch: {}, applied };

@@ -117,7 +117,7 @@ describe('a CronJob', () => {
     expect(readOwnSpec(deployment, 'web', dependents).jobs).toEqual(both.jobs);
     const adoption = {
       identity: { ...identity, requestId: 'r-2' },
-      operation: 'ADOPT',
+      operation: 'ADOPT' as const,
       spec: both,
     };
     const state = { deployment, dependents, isRevisionOurs: true, autoscaler: null };

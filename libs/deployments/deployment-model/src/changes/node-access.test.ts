@@ -10,7 +10,12 @@ function rollBack(former: object, present: object, wanted: DeploymentSpec = spec
     return live(manifest, { spec: { template: { spec: { ...added, containers } } } });
   };
   const formerTemplate = Reflect.get(Reflect.get(edited(former), 'spec'), 'template');
-  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' }, spec: wanted, isTeam };
+  const change = {
+    operation: 'ROLLBACK',
+    patch: { image: 'nginx:1.26' },
+    spec: wanted,
+    isTeam,
+  } as const;
   return plan(change, { deployment: edited(present), formerTemplate });
 }
 
@@ -55,7 +60,7 @@ it("nobody gets a removed claim back, because it may be a database's", () => {
 
 it('a rollback keeps a Secret that an operator has given to the main container, but not after its removal', () => {
   const edited = toDeployment({ ...spec, envFrom: [{ secretRef: { name: 'corp-ca' } }] }, identity);
-  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' } };
+  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' } } as const;
   const formerTemplate = edited.spec.template;
   expect(plan(change, { formerTemplate, deployment: live(edited) }).kind).toBe('calls');
   expect(plan(change, { formerTemplate }).kind).toBe('obstacle');
@@ -70,7 +75,10 @@ it('a rollback keeps the rights of a container that has moved in the list', () =
 it('a rollback restores the rights of the spec, which the API has checked', () => {
   const wanted = { ...spec, securityContext: { privileged: true } };
   const formerTemplate = toDeployment(wanted, identity).spec.template;
-  const change = { operation: 'ROLLBACK', patch: { securityContext: wanted.securityContext } };
+  const change = {
+    operation: 'ROLLBACK',
+    patch: { securityContext: wanted.securityContext },
+  } as const;
   expect(plan(change, { formerTemplate }).kind).toBe('calls');
 });
 
@@ -91,7 +99,7 @@ it("a rollback doesn't restore a reserved label that somebody has removed", () =
   const { template } = manifest.spec;
   const kept = { ...template.metadata.labels, tier: 'a' };
   const metadata = { labels: { ...kept, 'cnpg.io/cluster': 'orders-x7k2p' } };
-  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' } };
+  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' } } as const;
   const planned = plan(change, { formerTemplate: { ...template, metadata } });
   expect(JSON.stringify(planned)).toContain('"tier"');
   expect(JSON.stringify(planned)).not.toContain('cnpg.io');

@@ -2,12 +2,12 @@
 
 import type { Deployment, KubeObject, PodTemplate } from '@windlass/kube-model';
 import type { Fields } from '../pod/fields.ts';
+import type { Operation } from '../requests/index.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSettings } from '../spec/index.ts';
 
 export type DesiredChange = {
   readonly identity: DeploymentIdentity;
-  /** Such as UPDATE or ROLLBACK. */
-  readonly operation: string;
+  readonly operation: Operation;
   /** The spec after the change. */
   readonly spec: DeploymentSpec;
   /** The change as a JSON Merge Patch of the spec; null: all fields. */

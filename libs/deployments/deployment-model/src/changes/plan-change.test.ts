@@ -149,7 +149,7 @@ describe('a change', () => {
       () => 'h',
     );
     expect(own?.spec).toMatchObject({ hostname: 'high', containers: [{ args: ['-v'] }] });
-    const change = { operation: 'ROLLBACK', patch: { image: spec.image, labels: null } };
+    const change = { operation: 'ROLLBACK', patch: { image: spec.image, labels: null } } as const;
     const back = after(change, bad, { formerTemplate: template });
     expect(back.spec.template).toEqual(template);
     expect(back.metadata.labels).toMatchObject({ tier: 'theirs' });

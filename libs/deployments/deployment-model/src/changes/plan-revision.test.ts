@@ -1,6 +1,7 @@
 /** Adopted Deployments. apps/single-pod tests the usual way on a real API server. */
 import type { Deployment } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
+import type { Operation } from '../requests/index.ts';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import type { DesiredChange } from './objects.ts';
 import { planRevision } from './plan-revision.ts';
@@ -56,7 +57,7 @@ const adoption: DesiredChange = {
   uid: null,
   applied: null,
 };
-const later = (operation: string, more: Partial<DesiredChange> = {}): DesiredChange => ({
+const later = (operation: Operation, more: Partial<DesiredChange> = {}): DesiredChange => ({
   ...adoption,
   identity: { ...identity, revision: 2 },
   operation,

@@ -29,7 +29,7 @@ describe('the Service', () => {
     }
     const opened = { ...spec, service: { ...withService.service, type: 'NodePort' as const } };
     const patch = { service: withService.service };
-    const back = { operation: 'ROLLBACK', spec: withService, patch };
+    const back = { operation: 'ROLLBACK', spec: withService, patch } as const;
     const applied = { revision: 1, spec: opened };
     expect(plan({ ...back, applied }, { service: exposed })).toMatchObject(closed);
   });

@@ -38,7 +38,7 @@ function check(running: Fields, desired: Fields, situation: Situation = {}): str
   const change = {
     ...(situation.isRollback ? rollBack(before, spec) : { spec, patch: spec }),
     identity: { ...identity, revision: 2 },
-    operation: 'UPDATE',
+    operation: 'UPDATE' as const,
     uid: 'u-1',
     applied: { revision: 1, spec: before },
     acceptedRisk,
@@ -229,7 +229,11 @@ describe('data', () => {
 
   it('is migrated if its database was created again', () => {
     const at = (host: string) => toSpec({ ...uses('db', host), release: { command: ['migrate'] } });
-    const change = { operation: 'UPDATE', patch: {}, applied: { revision: 1, spec: at('db-1') } };
+    const change = {
+      operation: 'UPDATE',
+      patch: {},
+      applied: { revision: 1, spec: at('db-1') },
+    } as const;
     expect(needsReleaseCommand({ ...change, spec: at('db-2') })).toBe(true);
     expect(needsReleaseCommand({ ...change, spec: at('db-1') })).toBe(false);
   });

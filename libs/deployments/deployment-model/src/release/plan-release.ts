@@ -4,6 +4,7 @@ import type { Job } from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { toJobLabels, toJobSpec } from '../jobs/index.ts';
+import { operationProperties } from '../requests/index.ts';
 import { isOtherDatabase } from '../spec/database-variables.ts';
 import {
   containerName,
@@ -18,12 +19,10 @@ import { readRestored } from '../spec/operation-change.ts';
 import type { ReleaseCommandFailure } from './next-step.ts';
 import type { ReleaseCommandRecord } from './record.ts';
 
-const withoutReleaseCommand: readonly string[] = ['ROLLBACK', 'ADOPT', 'UNADOPT', 'DELETE'];
-
 /** Compares specs, because any operation may be the first to succeed, and create the Deployment. */
 export function needsReleaseCommand(change: Omit<DesiredChange, 'identity' | 'uid'>): boolean {
   const { operation, spec, patch, applied } = change;
-  if (spec.release === undefined || withoutReleaseCommand.includes(operation)) return false;
+  if (spec.release === undefined || !operationProperties[operation].mayRunRelease) return false;
   // The replay of a rollback has another operation, but the same patch.
   if (readRestored(patch)) return false;
   if (applied === null || toKey(spec) !== toKey(applied.spec)) return true;

@@ -1,6 +1,7 @@
 import type { Job, Pod } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { readOwnSpec } from '../adoption/index.ts';
+import type { DesiredChange } from '../changes/index.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { planRevision } from '../changes/plan-revision.ts';
 import { type JobResult, readJobResult } from '../jobs/index.ts';
@@ -19,7 +20,7 @@ const spec: DeploymentSpec = { ...plain, release };
 const applied = { revision: 1, spec };
 const env = [{ name: 'URL', database: { name: 'orders', key: 'url' } }] as const;
 
-it.each([
+it.each<[string, boolean, Partial<DesiredChange>]>([
   ['a new image', true, { spec: { ...spec, image: 'shop:2' } }],
   ['another command', true, { spec: { ...spec, release: { command: ['other'] } } }],
   ['a new database', true, { spec: { ...spec, env } }],
@@ -61,7 +62,7 @@ describe('a creation', () => {
   const plan = (desired: DeploymentSpec) => {
     const change = {
       identity,
-      operation: 'CREATE',
+      operation: 'CREATE' as const,
       spec: desired,
       patch: null,
       uid: null,

@@ -5,4 +5,5 @@ export {
   operationType,
   type RequestState,
 } from './machine.ts';
+export { listOperations, operationProperties } from './operations.ts';
 export * from './types.ts';

@@ -18,6 +18,7 @@
  * the newest, and its result is the result of the request.
  */
 import { assert, fail, ok, type Result, unreachable } from '@windlass/base';
+import { operationProperties } from './operations.ts';
 import { Operation, RequestStatus, RequestType } from './types.ts';
 
 export type RequestState = {
@@ -101,7 +102,7 @@ function accept(
 ): Result<RequestState, RequestRejection> {
   assert(openRevisionsMax >= 1, 'openRevisionsMax must be at least 1');
   if (state === null) {
-    return operation === Operation.Create || operation === Operation.Adopt
+    return operationProperties[operation].isCreation
       ? ok(opened(RequestType.Create, 1))
       : fail({ reason: 'absent' });
   }
@@ -165,23 +166,8 @@ function assertInvariants(state: RequestState): void {
  * previous type.
  */
 export function operationType(operation: Operation, previousType: RequestType): RequestType {
-  switch (operation) {
-    case Operation.Create:
-    case Operation.Adopt:
-      return RequestType.Create;
-    case Operation.Delete:
-    case Operation.Unadopt:
-      return RequestType.Delete;
-    case Operation.Replay:
-      return previousType;
-    case Operation.Update:
-    case Operation.Scale:
-    case Operation.Restart:
-    case Operation.Pause:
-    case Operation.Resume:
-    case Operation.Rollback:
-      return RequestType.Update;
-    default:
-      return unreachable(operation);
-  }
+  if (operation === Operation.Replay) return previousType;
+  const { isCreation, isRemoval } = operationProperties[operation];
+  if (isCreation) return RequestType.Create;
+  return isRemoval ? RequestType.Delete : RequestType.Update;
 }

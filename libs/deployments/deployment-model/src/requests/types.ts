@@ -10,7 +10,7 @@ export const RequestStatus = {
 } as const;
 export type RequestStatus = (typeof RequestStatus)[keyof typeof RequestStatus];
 
-/** What one revision does; each maps to a request type (operationType). */
+/** What one revision does. operations.ts has the properties of each operation. */
 export const Operation = {
   Create: 'CREATE',
   Update: 'UPDATE',

@@ -2,6 +2,7 @@
 
 import { unreachable } from '@windlass/base';
 import { getMember, split } from '../pod/fields.ts';
+import { type Operation, operationProperties } from '../requests/index.ts';
 import { listMissingCpuRequests } from './checks/scaling.ts';
 import { findExclusiveVolumeClaim } from './checks/volume-claims.ts';
 import { applyMergePatch } from './merge-spec.ts';
@@ -84,10 +85,10 @@ export function operationChange(...[operation, current, args]: OperationCall): S
  */
 export function rebaseSpec(
   base: DeploymentSpec,
-  operation: string,
+  operation: Operation,
   { spec, patch }: SpecChange,
 ): DeploymentSpec {
-  if (operation === 'DELETE' || operation === 'UNADOPT') return base;
+  if (operationProperties[operation].isRemoval) return base;
   if (patch === null) return spec;
   // The number of replicas after the removal of an autoscaler isn't in the patch.
   const isRemoved = base.autoscale && getMember(patch, 'autoscale') === null;

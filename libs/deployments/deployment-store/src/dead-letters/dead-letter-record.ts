@@ -1,5 +1,6 @@
 /** The SQL that reads dead letters, and the conversion of their rows to records. */
 
+import { listOperations } from '@windlass/deployment-model';
 import type { Model, ScopedList } from '@windlass/postgres/sql';
 import { sql } from '@windlass/postgres/sql';
 import type { DeadLetterRecord } from './dead-letters.ts';
@@ -26,7 +27,7 @@ export const canBeReplayed = sql`coalesce((
 export const isObsolete = sql`EXISTS (
   SELECT FROM revisions r
    WHERE r.identifier = l.identifier AND r.revision > l.revision AND r.status = 'SUCCESS'
-     AND (r.created_at > l.created_at OR r.operation IN ('DELETE', 'UNADOPT')))`;
+     AND (r.created_at > l.created_at OR r.operation = ANY(${listOperations('isRemoval')})))`;
 
 /** The columns of DeadLetterRow, for SQL on dead_letters as l. */
 export const deadLetterColumns = sql`

@@ -87,5 +87,8 @@ export async function addReplay(
   return { kind: 'replayed', request };
 }
 
-type LetterRow = Pick<Model.DeadLetter, 'requestId' | 'revision'> &
-  Pick<Model.Revision, 'operation'> & { readonly waiting: boolean; readonly patch: object | null };
+type LetterRow = Pick<Model.DeadLetter, 'requestId' | 'revision'> & {
+  readonly operation: Operation;
+  readonly waiting: boolean;
+  readonly patch: object | null;
+};

@@ -5,6 +5,7 @@ import {
   findPodHash,
   findRollbackTarget,
   hasSamePodFields,
+  listOperations,
   type NewestRevision,
   Operation,
   type ReleaseCommandRecord,
@@ -63,7 +64,7 @@ export async function findRollbackSpec(
            EXISTS (SELECT FROM releasing) OR
            (SELECT status = 'FAILURE' AND spec ? 'release' AND NOT patch ? 'restores' FROM revisions
              WHERE identifier = ${identifier}
-               AND operation NOT IN ('SCALE', 'RESTART', 'PAUSE', 'RESUME')
+               AND operation <> ALL(${listOperations('keepsVersion')})
              ORDER BY revision DESC LIMIT 1) AS "isReleaseBlocked",
            jsonb_build_object('spec', CASE WHEN d.running IS NULL THEN r.spec
              ELSE ${selectVersionSpec('d')} END,

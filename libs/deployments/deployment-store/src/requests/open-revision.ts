@@ -3,7 +3,12 @@
  * writes audit, activity, and the idempotency key if there is one.
  */
 
-import { countReplicasMax, Operation, type RequestType } from '@windlass/deployment-model';
+import {
+  countReplicasMax,
+  Operation,
+  operationProperties,
+  type RequestType,
+} from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
 import { type Queryable, sql, toStrictJson } from '@windlass/postgres/sql';
 import { selectOtherForm } from './adopted.ts';
@@ -97,13 +102,10 @@ export async function openRevision(
   return opened === 0 ? null : requestById(client, id);
 }
 
-/** These operations keep their type when they are replayed, because the worker dispatches on it. */
-const repeatedAsItself: readonly Operation[] = [
-  Operation.Delete,
-  Operation.Adopt,
-  Operation.Unadopt,
-];
-
+/**
+ * The operation of the revision that repeats a request's newest one. A REPLAY applies the spec, so
+ * an operation that does something else is repeated as itself.
+ */
 export function replayOperation({ operation }: RequestRecord): Operation {
-  return repeatedAsItself.includes(operation) ? operation : Operation.Replay;
+  return operationProperties[operation].appliesSpec ? Operation.Replay : operation;
 }

@@ -4,6 +4,7 @@ import {
   type DeploymentSpec,
   isDeleted,
   listAddresses,
+  listOperations,
   listRequiredKeys,
   nextRequestState,
   Operation,
@@ -138,7 +139,7 @@ async function restart(
 
 /** The newest revision since this time that has started new pods, or will do so. */
 function findRestart(tx: Queryable, { identifier, id }: LockedRequest['record'], since: Date) {
-  const operation = { in: [Operation.Create, Operation.Restart] };
+  const operation = { in: listOperations('alwaysStartsPods') };
   const status = { not: RevisionStatus.Failure };
   const where = { identifier, requestId: id, operation, status, createdAt: { gte: since } };
   return tx.revision.findFirst({ where, orderBy: { revision: 'desc' } });

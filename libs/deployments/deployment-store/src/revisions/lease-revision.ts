@@ -4,7 +4,7 @@
  */
 
 import { required, unreachable } from '@windlass/base';
-import type { DeploymentSpec } from '@windlass/deployment-model';
+import { type DeploymentSpec, listOperations } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
@@ -175,8 +175,9 @@ SELECT o.identifier,
        a.revision AS "appliedRevision", a.spec AS "appliedSpec", d.uid,
        (SELECT x.adopted FROM identifiers x WHERE x.identifier = c.identifier) AS adopted,
        ARRAY(SELECT DISTINCT field FROM revisions r, unnest(ARRAY['release', 'files']) field
-              WHERE c.operation IN ('DELETE', 'UNADOPT') AND r.identifier = c.identifier
-                AND r.request_id = c.request_id AND r.spec ? field) AS "usedFields",
+              WHERE c.operation = ANY(${listOperations('isRemoval')})
+                AND r.identifier = c.identifier AND r.request_id = c.request_id
+                AND r.spec ? field) AS "usedFields",
        (SELECT id FROM installation WHERE singleton) AS installation,
        c.attempts, c.error_code AS "errorCode", c.error_message AS "errorMessage",
        c.created_at AS "createdAt", c.traceparent

@@ -1,6 +1,10 @@
 /** Reads and writes the release of a revision. Deployments without one don't need these queries. */
 import { required } from '@windlass/base';
-import type { ReleaseCommandRecord, ReleaseCommandState } from '@windlass/deployment-model';
+import {
+  listOperations,
+  type ReleaseCommandRecord,
+  type ReleaseCommandState,
+} from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { toSanitizedJson } from '@windlass/postgres/sql';
 import type { LeasedRevision } from './revisions.ts';
@@ -15,7 +19,7 @@ export async function readReleaseCommand(
            (extract(epoch FROM now()) * 1000)::float8 AS "nowMs",
            (SELECT jsonb_build_object('revision', s.revision, 'operation', s.operation) FROM revisions s
              WHERE s.identifier = ${identifier} AND s.revision > ${revision} AND s.status = 'OPEN'
-               AND s.operation IN ('ROLLBACK', 'DELETE', 'UNADOPT')
+               AND s.operation = ANY(${listOperations('stopsRelease')})
              ORDER BY s.revision
              LIMIT 1) AS "stoppedBy"
       FROM revisions r
