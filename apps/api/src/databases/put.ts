@@ -1,7 +1,7 @@
 /** Creates or updates a database. `planPut` decides, and the store accepts all of it or nothing. */
 
 import { splitIdentifier } from '@windlass/base';
-import { type Offer, OperationType, planPut } from '@windlass/database-model';
+import { type Offer, operationRules, planPut } from '@windlass/database-model';
 import {
   type AcceptedPut,
   createByPut,
@@ -139,8 +139,7 @@ async function updateExisting(
 ): Promise<PutDatabaseOutcome> {
   const queue = await readQueue(tx, database);
   const { open } = queue;
-  if (open.some(({ type }) => type === OperationType.Delete || type === OperationType.Unadopt))
-    return { kind: 'deleting' };
+  if (open.some(({ type }) => operationRules[type].isRemoval)) return { kind: 'deleting' };
   const isDeleted = database.status === DatabaseStatus.Deleted;
   if (isDeleted && !isOwn(database, context)) return { kind: 'name-taken', own: null };
   if (isDeleted && body.engine !== database.engine) return { kind: 'name-taken', own: database };

@@ -12,6 +12,7 @@ import {
   isCreation,
   isHandover,
   OperationType,
+  operationRules,
   type ScheduleWrite,
   type SecretReference,
   type Step,
@@ -142,7 +143,7 @@ async function finishBackups(
     return { ...done, reason: reason || done.reason };
   } catch (error) {
     // Other operations have already taken effect, so they are retried.
-    const canFail = isCreation(type) || type === OperationType.ScheduleBackups;
+    const canFail = operationRules[type].writesSchedule;
     if (!canFail || !(error instanceof KubeError) || classifyKubeError(error) !== 'permanent')
       throw error;
     return toFailure(`Kubernetes rejected the backup schedule: ${error.message}`);

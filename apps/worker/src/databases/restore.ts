@@ -3,6 +3,7 @@ import {
   type ArchiveMark,
   type Driver,
   OperationType,
+  operationRules,
   type RestoreInput,
   type RestoreReading,
   type RestoreSource,
@@ -33,7 +34,7 @@ export async function readLastMark(
     driver: { backups },
     resource,
   } = context;
-  const stopsPods = type === OperationType.Halt || type === OperationType.Delete;
+  const { stopsPods } = operationRules[type];
   if (!stopsPods || resource === null || backups.restore === null) return null;
   try {
     const log = backups.restore.findMarkLog(await readPods(cluster, context, resource));

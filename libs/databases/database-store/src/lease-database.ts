@@ -4,7 +4,7 @@
  * clock.
  */
 
-import { parseResourceKey } from '@windlass/database-model';
+import { creationTypes, parseResourceKey } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import {
   type Model,
@@ -89,7 +89,7 @@ async function nextOperation(
   // wait for the creation of the database or for overdue operations, so those are settled too.
   await client.$executeRaw`
     WITH open AS MATERIALIZED (
-      SELECT o.*, o.type IN ('create', 'recreate') AS creates,
+      SELECT o.*, o.type = ANY(${creationTypes}) AS creates,
              row_number() OVER (ORDER BY o.id) AS place,
              bool_or(o.type = 'delete' AND NOT o.cancelled)
                OVER (ORDER BY o.id ROWS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING) AS deletion_follows

@@ -1,6 +1,12 @@
 /** Converts rows of databases and operations to the records of the contract. */
 
-import { DatabaseHealth, Engine, OperationType, Operator } from '@windlass/database-model';
+import {
+  creationTypes,
+  DatabaseHealth,
+  Engine,
+  OperationType,
+  Operator,
+} from '@windlass/database-model';
 import { fromJson, type Model, oneOf, sql, toInterval } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
@@ -31,7 +37,7 @@ export const unreadSince = sql`(
 /** `wasCreated` of a lease, for SQL on databases as d. */
 export const wasCreated = sql`(d.adopted IS NOT NULL OR EXISTS (
   SELECT FROM database_operations o
-   WHERE o.database_id = d.id AND o.type IN ('create', 'recreate') AND o.settled
+   WHERE o.database_id = d.id AND o.type = ANY(${creationTypes}) AND o.settled
      AND o.status NOT IN ('cancelled', 'failed')))`;
 
 /** The columns of DatabaseRow, for SQL on databases as d. */

@@ -1,7 +1,7 @@
 /** Findings about a database that has no backups, or can't write or restore them. */
 import { toNameArguments } from '@windlass/base';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
-import { Operator } from '../spec/index.ts';
+import { Operator, operationRules } from '../spec/index.ts';
 import type { Database, DatabaseFacts } from './types.ts';
 
 /** PostgreSQL retries a failed upload, so a short outage of the bucket does no harm. */
@@ -68,7 +68,7 @@ export function checkSchedule({ database, operations }: DatabaseFacts): Finding 
   const isScheduled = spec.backupSchedule !== null;
   if (isScheduled ? !needsStore || backupStore !== null : spec.backupsDeclined) return null;
   const isBeingSet = operations.some(
-    ({ type, isSettled }) => !isSettled && ['create', 'adopt', 'schedule-backups'].includes(type),
+    ({ type, isSettled }) => !isSettled && operationRules[type].choosesSchedule,
   );
   if (isBeingSet) return null;
   const command = `windlass db schedule-backups ${toNameArguments(name)} --backup-schedule`;

@@ -7,7 +7,7 @@
  */
 import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import { parseVersion } from '../spec/choose-version.ts';
-import { isCreation, OperationType } from '../spec/operations.ts';
+import { isCreation, OperationType, operationRules } from '../spec/operations.ts';
 import { type ClusterObject, type DatabaseSpec, RequestPhase } from '../spec/types.ts';
 import type {
   Archive,
@@ -55,7 +55,7 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
   },
   store: { kind: stores, defaultName: defaultStoreName, readPath, findArchive, readArchive },
   listRequirements: ({ type, change, spec }, resource) => {
-    const writesSchedule = isCreation(type) || type === OperationType.ScheduleBackups;
+    const { writesSchedule } = operationRules[type];
     if (!writesSchedule || { ...spec, ...change }.backupSchedule === null) return [];
     const name = (resource && findArchive(resource))?.store ?? defaultStoreName;
     const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see docs/databases/backups.md).`;

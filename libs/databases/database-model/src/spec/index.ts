@@ -29,6 +29,7 @@ export {
 } from './names.ts';
 export {
   applyChange,
+  creationTypes,
   getOperationType,
   isAppliedTo,
   isCreation,

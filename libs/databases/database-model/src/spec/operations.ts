@@ -35,23 +35,61 @@ type Rule = {
   readonly kind: 'change' | 'creation' | 'handover' | 'deletion';
   /** The fields of the spec that a request can set. It needs at least one of them. */
   readonly fields: readonly (keyof DatabaseSpec)[];
+  /** The change of the spec that the operation always makes. */
   readonly sets?: SpecChange;
   /** The state that the database must have when the operation starts. */
   readonly needs: 'unhalted' | 'halted' | 'missing' | 'any';
   /** If it is stuck, it can be given up without harm to the data. See `findSuccessor`. */
   readonly canUndo?: true;
+  /** Windlass no longer runs the database afterwards. */
+  readonly isRemoval: boolean;
+  /** The database has no pods afterwards, and so no logs. */
+  readonly stopsPods: boolean;
+  /** Writing the backup schedule to the cluster is a part of its task, and it fails without that. */
+  readonly writesSchedule: boolean;
+  /** It determines whether the database has a backup schedule. `recreate` keeps the earlier choice. */
+  readonly choosesSchedule: boolean;
   readonly pastTense: string;
 };
 
-const usual = { kind: 'change', fields: [], needs: 'unhalted' } as const;
+const usual = {
+  kind: 'change',
+  fields: [],
+  needs: 'unhalted',
+  isRemoval: false,
+  stopsPods: false,
+  writesSchedule: false,
+  choosesSchedule: false,
+} as const;
 const undoable = { ...usual, canUndo: true } as const;
 
+/** Code that treats several types of operations alike reads this table. */
 export const operationRules: Readonly<Record<OperationType, Rule>> = {
-  create: { kind: 'creation', fields: [], needs: 'any', pastTense: 'created' },
-  recreate: { kind: 'creation', fields: [], needs: 'missing', pastTense: 'recreated' },
-  delete: { kind: 'deletion', fields: [], needs: 'any', pastTense: 'deleted' },
-  adopt: { kind: 'handover', fields: [], needs: 'any', pastTense: 'adopted' },
-  unadopt: { kind: 'handover', fields: [], needs: 'any', pastTense: 'unadopted' },
+  create: {
+    ...usual,
+    kind: 'creation',
+    needs: 'any',
+    writesSchedule: true,
+    choosesSchedule: true,
+    pastTense: 'created',
+  },
+  recreate: {
+    ...usual,
+    kind: 'creation',
+    needs: 'missing',
+    writesSchedule: true,
+    pastTense: 'recreated',
+  },
+  delete: {
+    ...usual,
+    kind: 'deletion',
+    needs: 'any',
+    isRemoval: true,
+    stopsPods: true,
+    pastTense: 'deleted',
+  },
+  adopt: { ...usual, kind: 'handover', needs: 'any', choosesSchedule: true, pastTense: 'adopted' },
+  unadopt: { ...usual, kind: 'handover', needs: 'any', isRemoval: true, pastTense: 'unadopted' },
   scale: { ...undoable, fields: ['replicas'], pastTense: 'scaled' },
   resize: { ...undoable, fields: ['cpu', 'memory'], pastTense: 'resized' },
   grow: { ...usual, fields: ['storage'], pastTense: 'expanded' },
@@ -64,9 +102,11 @@ export const operationRules: Readonly<Record<OperationType, Rule>> = {
   'schedule-backups': {
     ...undoable,
     fields: ['backupSchedule'],
+    writesSchedule: true,
+    choosesSchedule: true,
     pastTense: 'backup schedule changed',
   },
-  halt: { ...usual, sets: { halted: true }, pastTense: 'halted' },
+  halt: { ...usual, sets: { halted: true }, stopsPods: true, pastTense: 'halted' },
   resume: { ...usual, sets: { halted: false }, needs: 'halted', pastTense: 'resumed' },
 };
 
@@ -74,6 +114,10 @@ export const operationRules: Readonly<Record<OperationType, Rule>> = {
 export function isCreation(type: OperationType): boolean {
   return operationRules[type].kind === 'creation';
 }
+
+/** The types for which `isCreation` is true, for queries. */
+export const creationTypes: readonly OperationType[] =
+  Object.values(OperationType).filter(isCreation);
 
 export function isHandover(type: OperationType): boolean {
   return operationRules[type].kind === 'handover';
