@@ -1,6 +1,7 @@
 /** Follows accepted changes to their end, and reports each step. */
 import type { ApiClient, WaitedRequest, WaitOptions } from '@windlass/api-client';
 import { formatCount, shortName } from '@windlass/base';
+import { failureStatuses } from '@windlass/database-model';
 import { describeError } from '../data/errors.ts';
 import { capitalize, type Tone } from '../data/format.ts';
 import type { Follow } from './dialog.ts';
@@ -91,7 +92,7 @@ async function followOperation(api: ApiClient, { id }: Follow, options: WaitOpti
   const path = `/databases/${database}`;
   if (endedAt === null) return { tone: 'warning', message: unfinished, path } as const;
   if (status === 'done') return { tone: 'healthy', message: 'Completed.' } as const;
-  const tone = status === 'failed' || status === 'deadline' ? 'critical' : 'warning';
+  const tone = failureStatuses.includes(status) ? 'critical' : 'warning';
   const result = status === 'deadline' ? 'Timed out' : capitalize(status);
   return { tone, message: reason ? `${result}: ${reason}` : `${result}.`, path } as const;
 }

@@ -1,4 +1,5 @@
 import type { Schemas } from '@windlass/api-client';
+import { failureStatuses } from '@windlass/database-model';
 
 type Operation = Pick<Schemas['DatabaseOperation'], 'id' | 'type' | 'status'>;
 
@@ -11,7 +12,7 @@ type Operation = Pick<Schemas['DatabaseOperation'], 'id' | 'type' | 'status'>;
 export function findUnresolvedFailures(operations: readonly Operation[]): string[] {
   const attempted = operations.filter(({ status }) => status !== 'cancelled');
   return attempted
-    .filter(({ status }) => status === 'failed' || status === 'deadline')
+    .filter(({ status }) => failureStatuses.includes(status))
     .filter((failed) => attempted.find(({ type }) => type === failed.type) === failed)
     .map(({ id }) => id);
 }

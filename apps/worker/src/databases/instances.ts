@@ -1,5 +1,11 @@
 /** Reads the pods of databases, because an operator's status may be out of date. See `checkInstances`. */
-import { checkInstances, type Driver, expectsPods, getDriver } from '@windlass/database-model';
+import {
+  checkInstances,
+  type DatabaseHealth,
+  type Driver,
+  expectsPods,
+  getDriver,
+} from '@windlass/database-model';
 import type {
   DatabaseRecord,
   DatabaseStore,
@@ -11,6 +17,9 @@ import type { Pod } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import type { Cluster } from './observe.ts';
 
+/** A database with such a health has no instances to check. */
+const healthsWithoutPods: readonly DatabaseHealth[] = ['missing', 'halted'];
+
 /** Rows per query. */
 export const syncPageMax = 1_000;
 
@@ -20,7 +29,7 @@ export async function addInstances(
   update: DatabaseUpdate,
 ): Promise<DatabaseUpdate> {
   const { reading, operator } = update;
-  if (!reading || !operator || ['missing', 'halted'].includes(reading.health)) return update;
+  if (!reading || !operator || healthsWithoutPods.includes(reading.health)) return update;
   const { selector, nameLabel } = getDriver(engine, operator).instances;
   const labelSelector = `${selector},${nameLabel}=${resourceName}`;
   const { items } = await kube.listAll(pods, { namespace, labelSelector, signal });
@@ -44,7 +53,7 @@ export async function requestInstanceChecks({
     page = await store.listKnownResources(page.at(-1)?.id ?? null, syncPageMax);
     const due: string[] = [];
     for (const { id, namespace, resourceName, engine, operator, health } of page) {
-      if (operator === null || ['missing', 'halted'].includes(health)) continue;
+      if (operator === null || healthsWithoutPods.includes(health)) continue;
       const key = `${namespace} ${engine} ${operator}`;
       if (!lists.has(key))
         lists.set(key, await listInstances(cluster, log, getDriver(engine, operator), namespace));

@@ -1,6 +1,6 @@
 /** The read-only queries that the API uses to diagnose databases. */
 
-import { backupGraceMs, Operator } from '@windlass/database-model';
+import { backupGraceMs, failureStatuses, Operator } from '@windlass/database-model';
 import { archivingGraceMs } from '@windlass/database-model/diagnosis';
 import type { FilteredScope, Postgres } from '@windlass/postgres';
 import { inFilter, sql, toInterval } from '@windlass/postgres/sql';
@@ -60,7 +60,7 @@ export async function listCandidates(
          AND (d.id IN (SELECT o.database_id FROM database_operations o
                         WHERE NOT o.settled
                            OR (o.created_at > now() - ${toInterval(recentMs)}
-                               AND (o.status IN ('failed', 'deadline') OR o.origin = 'drift')))
+                               AND (o.status = ANY(${failureStatuses}) OR o.origin = 'drift')))
               OR (d.status = 'present'
                   AND (d.health NOT IN ('healthy', 'halted')
                        OR ${mayMissBackups} OR ${hasArchiveFailure}

@@ -4,6 +4,7 @@ export { readAdoption, toAdoptedMetadata, toUnadoptedMetadata } from './adoption
 export { findConflict } from './find-conflict.ts';
 export {
   FinalStatus,
+  failureStatuses,
   findSuccessor,
   nextStep,
   type Observation,

@@ -33,6 +33,9 @@ export const FinalStatus = {
 } as const;
 export type FinalStatus = (typeof FinalStatus)[keyof typeof FinalStatus];
 
+/** The statuses of an operation that went wrong, and that nobody has cancelled or replaced. */
+export const failureStatuses: readonly string[] = [FinalStatus.Failed, FinalStatus.Deadline];
+
 /** The database's resource in the cluster. terminating: it is being deleted. */
 type ResourceState = 'absent' | 'terminating' | 'present';
 

@@ -6,7 +6,7 @@
 import { problemThresholds } from '@windlass/diagnosis';
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { type Drift } from '../changes/index.ts';
-import type { Health } from '../health/index.ts';
+import { goneHealths, type Health } from '../health/index.ts';
 import type { CronJobStatus } from '../jobs/index.ts';
 import { timeoutSecondsDefault } from '../jobs/index.ts';
 import type { Warning } from '../preflight/index.ts';
@@ -145,7 +145,7 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
 
 /** Kubernetes deletes the other objects with their Deployment, which is then the only problem. */
 export function listDriftProblems({ deployment }: DeploymentFacts) {
-  if (deployment === null || ['Missing', 'Deleting'].includes(deployment.health)) return [];
+  if (deployment === null || goneHealths.includes(deployment.health)) return [];
   return (deployment.drift ?? []).map(
     (drift) =>
       ({
@@ -158,7 +158,7 @@ export function listDriftProblems({ deployment }: DeploymentFacts) {
 
 /** The findings of the preflight check whose cause still lasts. They don't affect the health. */
 export function listWarnings({ deployment }: DeploymentFacts) {
-  if (deployment === null || ['Missing', 'Deleting'].includes(deployment.health)) return [];
+  if (deployment === null || goneHealths.includes(deployment.health)) return [];
   return (deployment.warnings ?? []).map((each) => ({ ...each, since: deployment.healthSince }));
 }
 
@@ -170,7 +170,7 @@ export type CronJobProblem = {
 
 /** A failure is a problem until a run succeeds, or the job is suspended. */
 export function listCronJobProblems({ deployment }: DeploymentFacts): readonly CronJobProblem[] {
-  if (deployment === null || ['Missing', 'Deleting'].includes(deployment.health)) return [];
+  if (deployment === null || goneHealths.includes(deployment.health)) return [];
   return deployment.jobs.flatMap((job): CronJobProblem[] => {
     const { state, nextRunAt, lastRun } = job;
     if (state === 'overdue') {

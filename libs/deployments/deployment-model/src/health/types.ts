@@ -35,6 +35,9 @@ export const Health = {
 } as const;
 export type Health = (typeof Health)[keyof typeof Health];
 
+/** The Deployment is gone, or soon will be. Kubernetes deletes its other objects with it. */
+export const goneHealths: readonly Health[] = [Health.Missing, Health.Deleting];
+
 /** What users see. Stopped: it has 0 replicas. Unknown: the cluster data is out of date. */
 export const ShownHealth = { ...Health, Stopped: 'Stopped', Unknown: 'Unknown' } as const;
 export type ShownHealth = (typeof ShownHealth)[keyof typeof ShownHealth];

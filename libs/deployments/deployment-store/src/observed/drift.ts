@@ -4,6 +4,7 @@ import {
   type DeploymentSpec,
   type Drift,
   dependentRows,
+  goneHealths,
   type Warning,
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
@@ -34,7 +35,7 @@ const candidates = sql`
     ON d.drift <> '[]' OR d.warnings <> '[]' OR d.cron_job_results IS NOT NULL OR q.status = 'FAILURE'
        OR a.spec ?| ${dependentRows.map(({ field }) => field)}
        OR a.spec::text ~ '(Ref|database|volumes|imagePullSecrets|serviceAccountName)":'
-  WHERE NOT d.tombstone AND d.health NOT IN ('Missing', 'Deleting')`;
+  WHERE NOT d.tombstone AND d.health <> ALL(${goneHealths})`;
 
 export async function listDriftNamespaces({ prisma }: Postgres): Promise<readonly string[]> {
   const rows = await prisma.$queryRaw<
