@@ -22,6 +22,7 @@ import {
   toEndPatch,
   toStopPatch,
 } from '../jobs/index.ts';
+import type { Operation } from '../requests/index.ts';
 import type { ReleaseCommandRecord } from './record.ts';
 
 /** The codes are public, as `error.code` of a request. */
@@ -33,17 +34,23 @@ export type ReleaseCommandFailure = {
 export type ReleaseCommandState = {
   readonly record: ReleaseCommandRecord | null;
   /** The first rollback, deletion or unadoption that is queued behind the revision. */
-  readonly stoppedBy: { readonly revision: number; readonly operation: string } | null;
+  readonly stoppedBy: { readonly revision: number; readonly operation: Operation } | null;
   readonly nowMs: number;
 };
 
 export type ReleaseCommandStep =
-  | { readonly kind: 'start' | 'done' }
+  | { readonly kind: 'start' }
+  | { readonly kind: 'done' }
   | { readonly kind: 'delete'; readonly job: Job }
   /** `patch` is a merge patch for the Job. It is sent after the record is stored. */
   | { readonly kind: 'wait'; readonly patch?: object }
   | { readonly kind: 'record'; readonly record: ReleaseCommandRecord; readonly patch?: object }
   | { readonly kind: 'fail'; readonly error: ReleaseCommandFailure };
+
+/** Why a release has failed. */
+type Cause = Pick<ReleaseCommandRecord, 'reason' | 'message'> & {
+  readonly exitCode?: number | null;
+};
 
 /** Ending an injected sidecar deletes the pod. Until then, a waiting client can read the log. */
 const logKeptSeconds = 30;
@@ -54,6 +61,9 @@ const versionPattern = /^[\w.+-]{1,64}$/;
 /** Keeps a Job until its result is stored. Only set if a webhook has shortened the Job's life. */
 const resultFinalizer = 'windlass.dev/result';
 
+const jobDeleted: Cause = { reason: 'JobDeleted', message: 'failed, because its Job was deleted' };
+const jobSuspended: Cause = { reason: 'Suspended', message: 'was suspended outside of Windlass' };
+
 const stopNames: Readonly<Record<string, string>> = { DELETE: 'deletion', UNADOPT: 'unadoption' };
 
 /** @param found the Job with the record's name */
@@ -61,63 +71,119 @@ export function nextReleaseCommandStep(
   state: ReleaseCommandState,
   found: ObservedJob | undefined,
 ): ReleaseCommandStep {
-  const { record, stoppedBy, nowMs } = state;
-  const stop = stoppedBy && {
-    reason: 'Stopped',
-    message: `was stopped by the ${stopNames[stoppedBy.operation] ?? 'rollback'} in revision ${stoppedBy.revision}`,
-  };
-  if (!record?.uid) return stop === null ? { kind: 'start' } : toFailStep(stop);
+  const { record } = state;
+  if (!record?.uid) {
+    const stop = findStop(state);
+    return stop === null ? { kind: 'start' } : toFailStep(stop);
+  }
+  // A Job with another UID only has the same name.
   const own = found?.job.metadata.uid === record.uid ? found : undefined;
-  const patch = own && record.status !== 'running' && toFinalizePatch(own.job);
-  if (patch) return { kind: 'record', record, patch };
-  if (record.status === 'succeeded') return { kind: 'done' };
-  if (record.status === 'failed') {
-    // A pod on a lost node is never reported as ended.
-    if (!own?.result.active || own.result.reason === 'PodLost') return toFailStep(record);
-    if (own.job.metadata.deletionTimestamp) return toFailStep(record);
-    if (own.job.spec?.suspend) return { kind: 'delete', job: own.job };
-    if (own.job.spec?.activeDeadlineSeconds === 1) return { kind: 'wait' };
-    return { kind: 'wait', patch: toStopPatch(record.message ?? 'was stopped') };
-  }
-  // Record a failure before the Job is stopped, which removes its pod, and with it the cause.
-  const recordFailure = (cause: Partial<ReleaseCommandRecord>): ReleaseCommandStep => ({
-    kind: 'record',
-    record: { ...record, ...cause, status: 'failed' },
-  });
-  if (own === undefined || (own.job.metadata.deletionTimestamp && own.result.active))
-    return recordFailure({ reason: 'JobDeleted', message: 'failed, because its Job was deleted' });
+  if (record.status === 'running') return nextStepWhileRunning(state, record, own);
+
+  // The result is stored, so the finalizer no longer has to keep the Job.
+  const patch = own === undefined ? null : toFinalizePatch(own.job);
+  if (patch !== null) return { kind: 'record', record, patch };
+  return record.status === 'succeeded' ? { kind: 'done' } : nextStepAfterFailure(record, own);
+}
+
+/** Null unless a later revision stops the release. */
+function findStop({ stoppedBy }: ReleaseCommandState): Cause | null {
+  if (stoppedBy === null) return null;
+  const name = stopNames[stoppedBy.operation] ?? 'rollback';
+  return {
+    reason: 'Stopped',
+    message: `was stopped by the ${name} in revision ${stoppedBy.revision}`,
+  };
+}
+
+function nextStepWhileRunning(
+  state: ReleaseCommandState,
+  record: ReleaseCommandRecord,
+  own: ObservedJob | undefined,
+): ReleaseCommandStep {
+  if (own === undefined) return recordFailure(record, jobDeleted);
   const { job, result } = own;
-  const { exitCode, reason, message } = result;
-  if (result.state === 'failed') return recordFailure({ exitCode, reason, message });
-  if (result.state === 'succeeded') {
-    const schemaVersion = versionPattern.exec(result.terminationMessage?.trim() ?? '')?.[0] ?? null;
-    const end = toEndPatch(own);
-    const ageSeconds = Math.ceil((nowMs - Date.parse(job.status?.startTime ?? '')) / 1_000) || 0;
-    const spec = { activeDeadlineSeconds: Math.max(ageSeconds, 0) + logKeptSeconds };
-    const succeeded = { ...record, status: 'succeeded', exitCode, schemaVersion } as const;
-    return { kind: 'record', record: succeeded, ...(end && { patch: { ...end, spec } }) };
+  if (job.metadata.deletionTimestamp && result.active) return recordFailure(record, jobDeleted);
+  if (result.state === 'failed') {
+    const { exitCode, reason, message } = result;
+    return recordFailure(record, { exitCode, reason, message });
   }
-  if (stop !== null) return recordFailure(stop);
+  if (result.state === 'succeeded') return recordSuccess(record, own, state.nowMs);
+
+  const stop = findStop(state);
+  if (stop !== null) return recordFailure(record, stop);
   if (!job.spec?.suspend) return { kind: 'wait' };
-  const { generation, resourceVersion, finalizers = [] } = job.metadata;
-  const expiresEarly = (job.spec.ttlSecondsAfterFinished ?? keptSeconds) < keptSeconds;
-  const held = expiresEarly && { finalizers: [...finalizers, resultFinalizer] };
-  const resume = { metadata: { resourceVersion, ...held }, spec: { suspend: false } };
-  // After a suspension by somebody else, the command would run again.
-  if (generation === 1) return { kind: 'wait', patch: resume };
-  return recordFailure({ reason: 'Suspended', message: 'was suspended outside of Windlass' });
+  // If somebody else has suspended the Job after its start, resuming it would run the command again.
+  const isAsCreated = job.metadata.generation === 1;
+  return isAsCreated
+    ? { kind: 'wait', patch: toResumePatch(job) }
+    : recordFailure(record, jobSuspended);
 }
 
-/** A merge patch that removes our finalizer. Null if there is none. */
-export function toFinalizePatch({ metadata: { resourceVersion, finalizers: all } }: KubeObject) {
-  const finalizers = all?.filter((name) => name !== resultFinalizer);
-  return all?.includes(resultFinalizer) ? { metadata: { resourceVersion, finalizers } } : null;
+/** The revision only fails when its command can no longer run. Until then, this stops the Job. */
+function nextStepAfterFailure(
+  record: ReleaseCommandRecord,
+  own: ObservedJob | undefined,
+): ReleaseCommandStep {
+  if (own === undefined) return toFailStep(record);
+  const { job, result } = own;
+  // A pod on a lost node is never reported as ended.
+  const hasEnded = !result.active || result.reason === 'PodLost';
+  if (hasEnded || job.metadata.deletionTimestamp) return toFailStep(record);
+  if (job.spec?.suspend) return { kind: 'delete', job };
+  const hasStopPatch = job.spec?.activeDeadlineSeconds === 1;
+  if (hasStopPatch) return { kind: 'wait' };
+  return { kind: 'wait', patch: toStopPatch(record.message ?? 'was stopped') };
 }
 
-function toFailStep({
-  reason,
-  message,
-}: Pick<ReleaseCommandRecord, 'reason' | 'message'>): ReleaseCommandStep {
+/** A failure is recorded before the Job is stopped, which removes its pod, and with it the cause. */
+function recordFailure(record: ReleaseCommandRecord, cause: Cause): ReleaseCommandStep {
+  return { kind: 'record', record: { ...record, ...cause, status: 'failed' } };
+}
+
+/** Also ends the injected sidecars, if there are any, after `logKeptSeconds`. */
+function recordSuccess(
+  record: ReleaseCommandRecord,
+  own: ObservedJob,
+  nowMs: number,
+): ReleaseCommandStep {
+  const { exitCode, terminationMessage } = own.result;
+  const text = terminationMessage?.trim() ?? '';
+  const schemaVersion = versionPattern.test(text) ? text : null;
+  const succeeded = { ...record, status: 'succeeded', exitCode, schemaVersion } as const;
+  const endPatch = toEndPatch(own);
+  if (endPatch === null) return { kind: 'record', record: succeeded };
+  // The deadline of a Job counts from its start.
+  const spec = { activeDeadlineSeconds: getAgeSeconds(own.job, nowMs) + logKeptSeconds };
+  return { kind: 'record', record: succeeded, patch: { ...endPatch, spec } };
+}
+
+/** Zero if the Job has no start time, or one in the future. */
+function getAgeSeconds(job: Job, nowMs: number): number {
+  const startMs = Date.parse(job.status?.startTime ?? '');
+  if (Number.isNaN(startMs)) return 0;
+  return Math.max(Math.ceil((nowMs - startMs) / 1_000), 0);
+}
+
+/** A merge patch that starts a suspended Job, and adds our finalizer if the Job needs it. */
+function toResumePatch(job: Job): object {
+  const { resourceVersion, finalizers = [] } = job.metadata;
+  const expiresEarly = (job.spec?.ttlSecondsAfterFinished ?? keptSeconds) < keptSeconds;
+  const metadata = expiresEarly
+    ? { resourceVersion, finalizers: [...finalizers, resultFinalizer] }
+    : { resourceVersion };
+  return { metadata, spec: { suspend: false } };
+}
+
+/** A merge patch that removes our finalizer. Null if the object doesn't have that finalizer. */
+export function toFinalizePatch({ metadata }: KubeObject): object | null {
+  const { resourceVersion, finalizers = [] } = metadata;
+  if (!finalizers.includes(resultFinalizer)) return null;
+  const others = finalizers.filter((name) => name !== resultFinalizer);
+  return { metadata: { resourceVersion, finalizers: others } };
+}
+
+function toFailStep({ reason, message }: Cause): ReleaseCommandStep {
   const code = reason === 'Stopped' ? 'release-stopped' : 'release-failed';
   const text = `The release ${(message ?? 'failed').replace(/\.$/, '')}. The change was not applied.`;
   return { kind: 'fail', error: { code, message: text } };
@@ -138,6 +204,6 @@ export function findActiveReleaseCommand(
   const live = pods.filter((pod) => !isStuckTerminating(pod, nowMs));
   const isActive = (job: Job) =>
     !job.spec?.suspend && !job.status?.failed && readJobResult(job, live, nowMs).active;
-  return (jobs.find(isActive) ?? live.find((pod) => !isTerminated(pod) && !hasExited(pod)))
-    ?.metadata.name;
+  const active = jobs.find(isActive) ?? live.find((pod) => !isTerminated(pod) && !hasExited(pod));
+  return active?.metadata.name;
 }
