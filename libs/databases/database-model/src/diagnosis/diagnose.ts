@@ -1,32 +1,20 @@
 /** The only rule for what counts as a problem of a database. The store only preselects candidates. */
-import {
-  canonicalJson,
-  formatCount,
-  formatIdentifier,
-  shortName,
-  toNameArguments,
-} from '@windlass/base';
+import { canonicalJson, formatCount, formatIdentifier } from '@windlass/base';
 import {
   addCause,
-  type ChangeSummary,
   capitalize,
   type Diagnosis,
-  describeDeletedNamespace,
-  describeUnknownHealth,
   type Finding,
   formatSince,
   formatTotals,
-  type NextStep,
   namespaceDeletedState,
   problemThresholds,
   runbook,
   type Suspect,
-  showEvents,
-  showLogs,
   toDiagnosis,
   toTile,
 } from '@windlass/diagnosis';
-import { describeSchedule, isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
+import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
 import {
@@ -35,9 +23,9 @@ import {
   checkRestore,
   checkSchedule,
 } from './backup-findings.ts';
-import type { Database, DatabaseFacts, Operation } from './types.ts';
-
-type Context = DatabaseFacts & { readonly nowMs: number };
+import { describeOperation, summarizeOperation } from './describe-operation.ts';
+import { checkHealth, suggestEvents } from './health-finding.ts';
+import { type Context, type Database, type DatabaseFacts, type Operation } from './types.ts';
 
 const hourMs = 3_600_000;
 /** A single missed backup may have a transient cause, such as a restart. */
@@ -129,125 +117,10 @@ export function describeLastRestore(databases: readonly Database[], nowMs: numbe
   return `; last restore: ${formatIdentifier(last.name)}, ${formatSince(last.at, nowMs)} ago`;
 }
 
-/** Such as `resize (cpu 4)`, or `restart`. */
-export function describeOperation(
-  operation: Pick<Operation, 'type' | 'change' | 'origin'>,
-): string {
-  const { type, origin } = operation;
-  const details = summarizeOperation(operation)
-    .fields.map(({ field, after }) => `${field} ${after}`)
-    .concat(origin === 'drift' ? ['drift repair'] : []);
-  return details.length === 0 ? type : `${type} (${details.join(', ')})`;
-}
-
-/** Omits the values of the engine's configuration. An operation doesn't record the old values. */
-export function summarizeOperation(
-  operation: Pick<Operation, 'type' | 'change' | 'origin'>,
-): ChangeSummary {
-  const { type, change, origin } = operation;
-  const fields = Object.entries(change)
-    .filter(([field]) => field !== 'config' && field !== 'halted')
-    .map(([field, value]) => {
-      const after = typeof value === 'string' ? value : JSON.stringify(value);
-      return { field, type: 'changed', before: null, after } as const;
-    });
-  return { action: origin === 'drift' ? 'drift repair' : type, fields, fieldsOmitted: 0 };
-}
-
 function describeAvailability({ health, status, unreadSince }: Database): string | null {
   if (status !== 'present' || unreadSince !== null) return null;
   if (health === 'degraded') return 'Its primary is still ready';
   return health === 'healthy' ? 'The database is healthy' : null;
-}
-
-function checkHealth({ database, operations, nowMs }: Context): Finding {
-  const { name, namespace, health, healthSince: since, unreadSince } = database;
-  if (database.status === 'deleted') {
-    return {
-      severity: 'none',
-      state: 'deleted',
-      since: null,
-      title: 'Deleted',
-      summary: 'Its data is retained, and is reused if you create the database again',
-      advice: adviseCreateAgain(database),
-    };
-  }
-  if (unreadSince !== null) return describeUnknownHealth(health, unreadSince, nowMs);
-  const ageMs = nowMs - since.getTime();
-  if (database.healthReason === namespaceDeletedReason) {
-    return {
-      ...describeDeletedNamespace(namespace, since, nowMs),
-      severity: ageMs < problemThresholds.namespaceDeletedMs ? 'warning' : 'none',
-      causes: [
-        'Its volumes were in that namespace. Backups that are stored elsewhere are retained.',
-        'If you have restored the namespace with its volumes, recreate the database instead of deleting it',
-      ],
-      ...(database.deletionProtection && { next: [] }),
-    };
-  }
-  const running = operations.find(({ status }) => status === 'running');
-  const finding = {
-    state: health,
-    since,
-    title: `${capitalize(health)} for ${formatSince(since, nowMs)}`,
-    ...(database.healthMessage !== '' && { summary: database.healthMessage }),
-    causes: running === undefined ? [] : [describeRunning(running, nowMs)],
-  };
-  // An operation restarts the pods one by one. Its deadline detects if that takes too long.
-  const hasLostNode = isNodeReason(database.healthReason);
-  // CloudNativePG reports the first start of an instance like an outage.
-  const isStarting = running?.type === 'create' && ageMs < problemThresholds.pendingMs;
-  const isExpected =
-    running !== undefined && (health !== 'unhealthy' || isStarting) && !hasLostNode;
-  // KubeDB is also provisioning while its operator hasn't seen an edit, whatever the pods do.
-  const isUnexplained = health === 'provisioning' && (operations[0]?.status ?? 'done') === 'done';
-  const isLongUnknown =
-    (health === 'unknown' || isUnexplained) && ageMs >= problemThresholds.pendingMs;
-  const isDown = health === 'unhealthy' || health === 'missing';
-  if (isExpected || !(isDown || isLongUnknown || health === 'degraded')) {
-    return { ...finding, severity: 'none' };
-  }
-  // CloudNativePG deletes the volumes together with the resource.
-  const hasArchive =
-    database.operator === 'cloudnative-pg' && database.spec.backupSchedule !== null;
-  if (health === 'missing' && hasArchive && database.healthReason === 'NotFound') {
-    const advice = `To get its data from the backups, run \`windlass db restore ${shortName(name)} NEW-NAME -n ${namespace}\`. If its volumes were kept, \`db recreate\` uses them.`;
-    return { ...finding, severity: 'critical', advice, next: [runbook('database-unhealthy')] };
-  }
-  if (health === 'missing' && database.adopted?.isForeign)
-    return { ...finding, severity: 'critical', advice: adviseRecreate(database) };
-  // After a failed creation, the finding about that operation has the next steps.
-  const [newest] = operations;
-  const recreate: NextStep[] =
-    newest !== undefined && isCreation(newest.type) && newest.status !== 'done'
-      ? []
-      : [{ action: 'recreate', label: 'Recreate with existing data' }];
-  const next = [
-    ...suggestEvents(database),
-    ...(health === 'missing' ? recreate : [showLogs]),
-    runbook(hasLostNode ? 'node-lost' : 'database-unhealthy'),
-  ];
-  const correction = running?.type === 'resize' && {
-    advice: "If its pod can't start with the new size, send another resize.",
-  };
-  return { ...finding, ...correction, severity: isDown ? 'critical' : 'warning', next };
-}
-
-/** For a deleted database whose data is kept. */
-export function adviseCreateAgain({ name, engine, namespace }: Database): string {
-  return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\``;
-}
-
-/** What to do if the resource of a database is missing. */
-export function adviseRecreate({ name, adopted }: Pick<Database, 'name' | 'adopted'>): string {
-  return adopted?.isForeign
-    ? `A spec can't hold all settings of an adopted resource. Apply its manifest with kubectl, run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`
-    : `\`windlass db recreate ${toNameArguments(name)}\` creates it again, with the remaining data.`;
-}
-
-/** A database without an operator has no objects in the cluster, and so no events. */
-function suggestEvents({ operator }: Database): readonly NextStep[] {
-  return operator === null ? [] : [showEvents];
 }
 
 /** An operation that doesn't start, or that is past its deadline and blocks later ones. */
@@ -387,11 +260,6 @@ function checkDrift({ operations, nowMs }: Context): Finding | null {
     causes: [`Last repair: ${describeOperation({ ...newest, origin: 'user' })}`],
     next: [runbook('drift-storm')],
   };
-}
-
-function describeRunning(operation: Operation, nowMs: number): string {
-  const age = formatSince(operation.startedAt ?? operation.createdAt, nowMs);
-  return `The operation ${describeOperation(operation)}, requested by ${operation.createdBy}, has been running for ${age}`;
 }
 
 function toSuspect(operation: Operation, nowMs: number): Suspect {

@@ -1,12 +1,6 @@
 /** What is wrong with a database. Read next: diagnose.ts. */
 export { archivingGraceMs } from './backup-findings.ts';
-export {
-  adviseCreateAgain,
-  adviseRecreate,
-  describeLastRestore,
-  describeOperation,
-  diagnoseDatabase,
-  summarizeDatabases,
-  summarizeOperation,
-} from './diagnose.ts';
+export { describeOperation, summarizeOperation } from './describe-operation.ts';
+export { describeLastRestore, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';
+export { adviseCreateAgain, adviseRecreate } from './health-finding.ts';
 export type { Database, Operation } from './types.ts';

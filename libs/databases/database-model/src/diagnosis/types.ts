@@ -82,3 +82,6 @@ export type DatabaseFacts = {
   /** Those that are open, or newer than `problemThresholds.failureMs`. Newest first. */
   readonly operations: readonly Operation[];
 };
+
+/** What each check of a diagnosis gets. */
+export type Context = DatabaseFacts & { readonly nowMs: number };

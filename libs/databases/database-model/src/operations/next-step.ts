@@ -153,25 +153,13 @@ export function nextStep(observation: Observation): Step {
 
 function nextRequestStep(observation: Observation, request: RequestReading | null): Step {
   if (observation.resource !== 'present') return missing;
-  if (request === null) {
-    if (observation.wasSubmitted) {
-      // Either the step `withdraw-request` or another tool has deleted it.
-      if (observation.isCancelled) return cancelled;
-      return supersede(observation) ?? finishBeforeStart(observation) ?? requestDeleted;
-    }
-    if (observation.isReached && observation.isRepair) return done;
-    return finishBeforeStart(observation) ?? { kind: 'make-request' };
-  }
+  if (request === null) return nextStepWithoutRequest(observation);
   const { phase, message } = request;
   switch (phase) {
     case RequestPhase.Pending:
-      if (observation.successor !== null || finishBeforeStart(observation) !== null)
-        return { kind: 'withdraw-request' };
-      return observation.isHaltedByOthers ? resume : { kind: 'wait', isPending: true };
+      return nextStepWhilePending(observation);
     case RequestPhase.Progressing:
-      if (observation.successor !== null) return { kind: 'withdraw-request' };
-      if (observation.isHaltedByOthers) return resume;
-      return reportDeadline(observation) ?? wait;
+      return nextStepWhileProgressing(observation);
     case RequestPhase.Successful:
       return done;
     case RequestPhase.Failed:
@@ -185,6 +173,32 @@ function nextRequestStep(observation: Observation, request: RequestReading | nul
     default:
       return unreachable(phase);
   }
+}
+
+/** The request hasn't been created yet, or has been deleted since. */
+function nextStepWithoutRequest(observation: Observation): Step {
+  if (observation.wasSubmitted) {
+    // Either the step `withdraw-request` or another tool has deleted the request.
+    if (observation.isCancelled) return cancelled;
+    return supersede(observation) ?? finishBeforeStart(observation) ?? requestDeleted;
+  }
+  if (observation.isReached && observation.isRepair) return done;
+  return finishBeforeStart(observation) ?? { kind: 'make-request' };
+}
+
+/** The operator hasn't started, so a cancellation or the deadline still withdraws the request. */
+function nextStepWhilePending(observation: Observation): Step {
+  const isSuperseded = observation.successor !== null;
+  const finishesEarly = finishBeforeStart(observation) !== null;
+  if (isSuperseded || finishesEarly) return { kind: 'withdraw-request' };
+  return observation.isHaltedByOthers ? resume : { kind: 'wait', isPending: true };
+}
+
+/** The operator has started, so the request is only withdrawn if it is stuck and has a successor. */
+function nextStepWhileProgressing(observation: Observation): Step {
+  if (observation.successor !== null) return { kind: 'withdraw-request' };
+  if (observation.isHaltedByOthers) return resume;
+  return reportDeadline(observation) ?? wait;
 }
 
 function nextChangeStep(

@@ -1,0 +1,150 @@
+/** The finding about a database's health: whether it is a problem, and what the user can do. */
+import { shortName, toNameArguments } from '@windlass/base';
+import {
+  capitalize,
+  describeDeletedNamespace,
+  describeUnknownHealth,
+  type Finding,
+  formatSince,
+  type NextStep,
+  problemThresholds,
+  runbook,
+  showEvents,
+  showLogs,
+} from '@windlass/diagnosis';
+import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
+import { isCreation } from '../spec/index.ts';
+import { describeOperation } from './describe-operation.ts';
+import type { Context, Database, Operation } from './types.ts';
+
+/** Every database has this finding. Its severity is `none` if the health is no problem. */
+export function checkHealth(context: Context): Finding {
+  const { database, operations, nowMs } = context;
+  const { health, healthSince: since, unreadSince } = database;
+  if (database.status === 'deleted') return describeDeleted(database);
+  if (unreadSince !== null) return describeUnknownHealth(health, unreadSince, nowMs);
+  if (database.healthReason === namespaceDeletedReason) return describeWithoutNamespace(context);
+
+  const running = operations.find(({ status }) => status === 'running');
+  const finding = {
+    state: health,
+    since,
+    title: `${capitalize(health)} for ${formatSince(since, nowMs)}`,
+    ...(database.healthMessage !== '' && { summary: database.healthMessage }),
+    causes: running === undefined ? [] : [describeRunning(running, nowMs)],
+  };
+  const isExpected = running !== undefined && isExpectedDuring(running, context);
+  if (isExpected || !isBadHealth(context)) return { ...finding, severity: 'none' };
+  const severity = isDown(database) ? 'critical' : 'warning';
+  return { ...finding, severity, ...chooseRemedy(context, running) };
+}
+
+function describeDeleted(database: Database): Finding {
+  return {
+    severity: 'none',
+    state: 'deleted',
+    since: null,
+    title: 'Deleted',
+    summary: 'Its data is retained, and is reused if you create the database again',
+    advice: adviseCreateAgain(database),
+  };
+}
+
+function describeWithoutNamespace(context: Context): Finding {
+  const { database, nowMs } = context;
+  const isRecent = getHealthAgeMs(context) < problemThresholds.namespaceDeletedMs;
+  return {
+    ...describeDeletedNamespace(database.namespace, database.healthSince, nowMs),
+    severity: isRecent ? 'warning' : 'none',
+    causes: [
+      'Its volumes were in that namespace. Backups that are stored elsewhere are retained.',
+      'If you have restored the namespace with its volumes, recreate the database instead of deleting it',
+    ],
+    ...(database.deletionProtection && { next: [] }),
+  };
+}
+
+function describeRunning(operation: Operation, nowMs: number): string {
+  const age = formatSince(operation.startedAt ?? operation.createdAt, nowMs);
+  return `The operation ${describeOperation(operation)}, requested by ${operation.createdBy}, has been running for ${age}`;
+}
+
+/**
+ * Whether a running operation explains the health. An operation restarts the pods one by one, and
+ * its deadline detects if that takes too long.
+ */
+function isExpectedDuring(running: Operation, context: Context): boolean {
+  const { health, healthReason } = context.database;
+  if (isNodeReason(healthReason)) return false;
+  if (health !== 'unhealthy') return true;
+  // CloudNativePG reports the first start of an instance like an outage.
+  return running.type === 'create' && getHealthAgeMs(context) < problemThresholds.pendingMs;
+}
+
+/** Whether the database is down or degraded, or its health has been unclear for too long. */
+function isBadHealth(context: Context): boolean {
+  const { database, operations } = context;
+  const { health } = database;
+  if (isDown(database) || health === 'degraded') return true;
+  // KubeDB also reports provisioning until its operator has seen an edit, whatever the pods do.
+  const [newest] = operations;
+  const isIdle = newest === undefined || newest.status === 'done';
+  const isUnclear = health === 'unknown' || (health === 'provisioning' && isIdle);
+  return isUnclear && getHealthAgeMs(context) >= problemThresholds.pendingMs;
+}
+
+function isDown({ health }: Database): boolean {
+  return health === 'unhealthy' || health === 'missing';
+}
+
+function getHealthAgeMs({ database, nowMs }: Context): number {
+  return nowMs - database.healthSince.getTime();
+}
+
+/** What the user can do about a bad health. */
+function chooseRemedy(
+  { database, operations }: Context,
+  running: Operation | undefined,
+): Pick<Finding, 'advice' | 'next'> {
+  const { name, namespace, health, healthReason, operator, spec, adopted } = database;
+  const isMissing = health === 'missing';
+  // CloudNativePG deletes the volumes together with the resource.
+  const hasArchive = operator === 'cloudnative-pg' && spec.backupSchedule !== null;
+  if (isMissing && hasArchive && healthReason === 'NotFound') {
+    const advice = `To get its data from the backups, run \`windlass db restore ${shortName(name)} NEW-NAME -n ${namespace}\`. If its volumes were kept, \`db recreate\` uses them.`;
+    return { advice, next: [runbook('database-unhealthy')] };
+  }
+  if (isMissing && adopted?.isForeign) return { advice: adviseRecreate(database) };
+
+  const next = [
+    ...suggestEvents(database),
+    ...(isMissing ? suggestRecreate(operations) : [showLogs]),
+    runbook(isNodeReason(healthReason) ? 'node-lost' : 'database-unhealthy'),
+  ];
+  if (running?.type !== 'resize') return { next };
+  return { advice: "If its pod can't start with the new size, send another resize.", next };
+}
+
+/** After a failed creation, the finding about that operation has the next steps. */
+function suggestRecreate([newest]: readonly Operation[]): readonly NextStep[] {
+  const isCreationIncomplete =
+    newest !== undefined && isCreation(newest.type) && newest.status !== 'done';
+  return isCreationIncomplete ? [] : [{ action: 'recreate', label: 'Recreate with existing data' }];
+}
+
+/** For a deleted database whose data is kept. */
+export function adviseCreateAgain({ name, engine, namespace }: Database): string {
+  return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\``;
+}
+
+/** What to do if the resource of a database is missing. */
+export function adviseRecreate({ name, adopted }: Pick<Database, 'name' | 'adopted'>): string {
+  return adopted?.isForeign
+    ? `A spec can't hold all settings of an adopted resource. Apply its manifest with kubectl, run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`
+    : `\`windlass db recreate ${toNameArguments(name)}\` creates it again, with the remaining data.`;
+}
+
+/** A database without an operator has no objects in the cluster, and so no events. */
+export function suggestEvents({ operator }: Database): readonly NextStep[] {
+  return operator === null ? [] : [showEvents];
+}
