@@ -1,46 +1,85 @@
+/** The last step of a deletion with `data=delete`: deletes the volume claims that nothing else uses. */
+
 import { readVolumeClaims } from '@windlass/deployment-cluster';
 import { Obstacle } from '@windlass/deployment-model';
 import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
-import { deployments, isDenied, persistentVolumeClaims } from '@windlass/kube';
+import { deployments, isDenied, type KubeClient, persistentVolumeClaims } from '@windlass/kube';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome } from './outcome.ts';
-import type { ReleaseCommandDeps } from './run-release.ts';
 
-export type VolumeClaimDeps = Pick<ReleaseCommandDeps, 'kube' | 'signal'> & {
+export type VolumeClaimDeps = {
+  readonly kube: KubeClient;
+  readonly signal: AbortSignal;
   readonly revisions: Pick<RevisionQueue, 'listSpecs' | 'addWarnings'>;
   /** Confirms that this worker still holds the lease on the revision. */
   readonly holdsLease: () => Promise<boolean>;
 };
 
-/** Ends a deletion with `data=delete`. Waits, so that the next deployment gets new volume claims. */
+type FoundClaim = {
+  readonly name: string;
+  readonly uid: string;
+  readonly usedBy: readonly string[];
+};
+
+/**
+ * The outcome is transient until the claims are gone, so that the next deployment with this name
+ * gets new ones. A claim that can't be deleted only causes a warning.
+ */
 export async function deleteVolumeClaims(
-  { kube, signal, revisions, holdsLease }: VolumeClaimDeps,
-  revision: LeasedRevision,
+  deps: VolumeClaimDeps,
+  lease: LeasedRevision,
 ): Promise<AttemptOutcome> {
-  const { deletesVolumeClaims: names }: { deletesVolumeClaims?: string[] } = revision.patch ?? {};
-  if (!names?.length) return nothingToDo;
-  const scope = { namespace: revision.namespace, signal };
-  const left: string[] = [];
-  const warn = (message: string) =>
-    revisions.addWarnings(revision, [{ field: 'volumeClaims', message }]);
+  const { deletesVolumeClaims: names = [] }: { deletesVolumeClaims?: string[] } = lease.patch ?? {};
+  if (names.length === 0) return nothingToDo;
+
+  const { kube, signal, revisions } = deps;
+  const scope = { namespace: lease.namespace, signal };
+  const terminating: string[] = [];
   try {
     const { items } = await kube.listAll(deployments, scope);
     const claims = await readVolumeClaims(
       { ...revisions, kube },
-      { ...revision, names },
+      { ...lease, names },
       scope,
       items,
     );
-    for (const { name, uid, usedBy } of claims) {
-      if (usedBy[0]) await warn(`The volume claim ${name} was not deleted: ${usedBy[0]} uses it.`);
-      if (usedBy[0] || !(await holdsLease())) continue;
-      const options = { signal, preconditions: { uid } };
-      if (await kube.delete(persistentVolumeClaims, { ...scope, name }, options)) left.push(name);
+    for (const claim of claims) {
+      const isTerminating = await deleteIfUnused(deps, lease, claim);
+      if (isTerminating) terminating.push(claim.name);
     }
   } catch (error) {
     if (!isDenied(error)) throw error;
-    await warn(`These volume claims stay: ${names.join(', ')}. ${error.message}`);
+    await warn(deps, lease, `These volume claims stay: ${names.join(', ')}. ${error.message}`);
   }
-  if (left.length === 0) return nothingToDo;
-  const message = `The PersistentVolumeClaim ${left[0]} is being deleted.`;
+  if (terminating.length === 0) return nothingToDo;
+  const message = `The PersistentVolumeClaim ${terminating[0]} is being deleted.`;
   return toObstacleOutcome({ kind: 'obstacle', obstacle: Obstacle.Terminating, message });
+}
+
+/** @returns whether Kubernetes has accepted the deletion, but the claim still exists */
+async function deleteIfUnused(
+  deps: VolumeClaimDeps,
+  lease: LeasedRevision,
+  { name, uid, usedBy }: FoundClaim,
+): Promise<boolean> {
+  const [user] = usedBy;
+  if (user !== undefined) {
+    await warn(deps, lease, `The volume claim ${name} was not deleted: ${user} uses it.`);
+    return false;
+  }
+  if (!(await deps.holdsLease())) return false;
+  const { kube, signal } = deps;
+  const key = { namespace: lease.namespace, name };
+  const remaining = await kube.delete(persistentVolumeClaims, key, {
+    signal,
+    preconditions: { uid },
+  });
+  return remaining !== null;
+}
+
+function warn(
+  { revisions }: VolumeClaimDeps,
+  lease: LeasedRevision,
+  message: string,
+): Promise<void> {
+  return revisions.addWarnings(lease, [{ field: 'volumeClaims', message }]);
 }

@@ -20,6 +20,10 @@ export type AttemptOutcome =
       readonly counts: boolean;
     };
 
+/**
+ * Also ends an attempt that has lost its lease. The revision isn't finished then, because finishing
+ * needs the lease too.
+ */
 export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 
 /** The values are public, as `error.code` of a request. `obstacleCodes` has the others. */

@@ -1,0 +1,123 @@
+/**
+ * Everything that precedes the writes of a revision: reads the cluster, plans the calls, checks the
+ * plan, and confirms the lease. The only objects that it writes are the Secrets with database URLs.
+ */
+
+import {
+  createPreflight,
+  type DeploymentState,
+  type PreflightSources,
+} from '@windlass/deployment-cluster';
+import {
+  type DesiredChange,
+  operationProperties,
+  type PlannedCall,
+  type Preflight,
+  planRevision,
+  type Warning,
+} from '@windlass/deployment-model';
+import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
+import type { Deployment } from '@windlass/kube-model';
+import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
+import { checkTakenOverSecrets } from './check-backup-secret.ts';
+import { checkIngress, type IngressCheckDeps } from './check-ingress.ts';
+import { checkRecords, type RecordChecks } from './check-records.ts';
+import { type AttemptOutcome, nothingToDo, toObstacleOutcome, toPermanent } from './outcome.ts';
+import { addUnexpectedSpec, type ReadDeps, readChange, readState } from './read-change.ts';
+
+export type PrepareDeps = ReadDeps &
+  RecordChecks &
+  IngressCheckDeps &
+  PreflightSources & {
+    readonly databases: UrlSecretDeps['databases'];
+    readonly revisions: Pick<RevisionQueue, 'addWarnings'>;
+    /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
+    readonly backupSecret: string | null;
+    /** Records a version of the Deployment without waiting for the watcher. Never rejects. */
+    readonly recordFound: (object: Deployment) => Promise<void>;
+    /** Confirms that this worker still holds the lease on the revision. */
+    readonly holdsLease: () => Promise<boolean>;
+  };
+
+/** A change that has passed all checks, and can be sent. */
+export type Planned = {
+  readonly kind: 'planned';
+  readonly change: DesiredChange;
+  /** The objects on which the calls are based. */
+  readonly state: DeploymentState;
+  readonly calls: readonly PlannedCall[];
+  /** The warnings whose cause remains after the change. */
+  readonly lasting: readonly Warning[];
+};
+
+type Proposal = Pick<Planned, 'change' | 'state' | 'calls'>;
+
+/**
+ * @param isFirstPass true if nothing can have written this revision to the cluster yet
+ * @returns an outcome if the attempt ends here
+ * @throws KubeError
+ */
+export async function prepareChange(
+  deps: PrepareDeps,
+  lease: LeasedRevision,
+  isFirstPass: boolean,
+): Promise<Planned | AttemptOutcome> {
+  if (!operationProperties[lease.operation].isRemoval) {
+    const blocked = await writeUrlSecrets(deps, lease);
+    if (blocked !== null) return blocked;
+  }
+
+  const change = await readChange(deps, lease);
+  const found = await readState(deps, change, isFirstPass);
+  const outdated = await checkRecords(deps, lease, found, isFirstPass);
+  if (outdated !== null) return outdated;
+  const state = await addUnexpectedSpec(deps, change, found);
+
+  const plan = planRevision(change, state);
+  if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
+
+  const checked = await checkPlan(deps, lease, { change, state, calls: plan.calls });
+  if (checked.kind !== 'planned') return checked;
+
+  // The watcher may not have reported the last kubectl edit yet, and a rollback must know the
+  // version that this change replaces.
+  if (lease.operation !== 'ADOPT' && state.deployment !== null) {
+    await deps.recordFound(state.deployment);
+  }
+  // This comes last, so that the worker held the lease after all its reads.
+  const holdsLease = await deps.holdsLease();
+  return holdsLease ? checked : nothingToDo;
+}
+
+/** Rejects the plan, or accepts it and saves its warnings on the revision. */
+async function checkPlan(
+  deps: PrepareDeps,
+  lease: LeasedRevision,
+  proposal: Proposal,
+): Promise<Planned | AttemptOutcome> {
+  const { state, calls } = proposal;
+  const rejection =
+    checkTakenOverSecrets(lease, state, deps.backupSecret) ??
+    (await checkIngress(deps, lease, state, calls));
+  if (rejection !== null) return rejection;
+
+  const { refusals, warnings, lasting } = await runPreflight(deps, lease, proposal);
+  const [firstRefusal] = refusals;
+  if (firstRefusal !== undefined) {
+    return toPermanent(firstRefusal.code, refusals.map(({ message }) => message).join(' '));
+  }
+  if (warnings.length > 0) await deps.revisions.addWarnings(lease, warnings);
+  return { kind: 'planned', ...proposal, lasting };
+}
+
+/** Finds what would harm the application, such as a missing Secret. */
+async function runPreflight(
+  deps: PrepareDeps,
+  { namespace, operation }: LeasedRevision,
+  proposal: Proposal,
+): Promise<Preflight> {
+  if (!operationProperties[operation].appliesSpec)
+    return { refusals: [], warnings: [], lasting: [] };
+  const check = createPreflight(deps, { namespace, signal: deps.signal });
+  return check(proposal);
+}
