@@ -43,8 +43,9 @@ import { DeploymentWakeSchema, RelistWakeSchema } from '@windlass/proto/deployme
 import type { Log, Metrics } from '@windlass/telemetry';
 import { createBulkhead, slowAfterMs } from './bulkhead.ts';
 import type { WorkerSettings } from './config.ts';
-import { requestMissedChecks, startDatabaseConsumer } from './databases/consumer.ts';
+import { startDatabaseConsumer } from './databases/consumer.ts';
 import { requestInstanceChecks } from './databases/instances.ts';
+import { requestMissedChecks } from './databases/status-sync.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
 import { createWorkerMetrics } from './metrics.ts';
 import { runRecoveryLoop } from './recovery/check-loop.ts';
@@ -149,7 +150,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
   const runEvery = (
     name: string,
     { intervalMs, backoffMaxMs = 30_000 }: { intervalMs: number; backoffMaxMs?: number },
-    run: (signal: AbortSignal) => Promise<void>,
+    run: (signal: AbortSignal) => Promise<unknown>,
   ) => {
     const loop = superviseLoop(
       name,
@@ -179,12 +180,12 @@ export function startWorker(givenDeps: WorkerDeps): void {
     ping(bus, subjects.watcherPing(prefix)).catch(() => compareWithCluster({ ...sync, signal })),
   );
   runEvery('status sync', { intervalMs }, (signal) => requestMissedChecks(databaseDeps, signal));
-  const { driftMs, pollMs } = getCheckTimes(intervalMs);
-  const sharePods = shareChecks(observed, intervalMs, intervalMs - pollMs);
+  const { databasePodsMs, driftMs, pollMs } = getCheckTimes(intervalMs);
+  const sharePods = shareChecks(observed, intervalMs, databasePodsMs);
   runEvery('database pods', { intervalMs: pollMs }, (signal) =>
     sharePods(['database pods'], () => requestInstanceChecks({ ...databaseDeps, signal })),
   );
-  const drift = { ...settings, ...toPreflightSources(deps), ...sync, known: new Map() };
+  const drift = { ...settings, ...toPreflightSources(deps), ...sync, referenceCache: new Map() };
   const shareDrift = shareChecks(observed, intervalMs, driftMs);
   runEvery('drift', { intervalMs: pollMs }, async (signal) =>
     shareDrift(await observed.listDriftNamespaces(), checkDrift.bind(null, { ...drift, signal })),

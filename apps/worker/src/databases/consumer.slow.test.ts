@@ -8,8 +8,9 @@ import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testNats, testPostgres } from '@windlass/testkit';
 import { afterEach, expect, it } from 'vitest';
 import { leaseMs } from './advance-database.ts';
-import { type ConsumerDeps, requestMissedChecks, startDatabaseConsumer } from './consumer.ts';
+import { type ConsumerDeps, startDatabaseConsumer } from './consumer.ts';
 import { requestInstanceChecks } from './instances.ts';
+import { requestMissedChecks } from './status-sync.ts';
 
 const stops: (() => unknown)[] = [];
 afterEach(async () => {

@@ -1,10 +1,13 @@
-/** Reads the pods of databases, because an operator's status may be out of date. See `checkInstances`. */
+/**
+ * Reads the pods of databases, because an operator's status may be out of date: for example, if the
+ * operator ran on a lost node itself. `checkInstances` decides what the pods mean for the health.
+ */
 import {
   checkInstances,
-  type DatabaseHealth,
-  type Driver,
+  DatabaseHealth,
   expectsPods,
   getDriver,
+  type Operator,
 } from '@windlass/database-model';
 import type {
   DatabaseRecord,
@@ -15,67 +18,88 @@ import type {
 import { KubeError, pods } from '@windlass/kube';
 import type { Pod } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
+import { readKnownResources } from './known-resources.ts';
 import type { Cluster } from './observe.ts';
 
-/** A database with such a health has no instances to check. */
-const healthsWithoutPods: readonly DatabaseHealth[] = ['missing', 'halted'];
+type InstanceCheckDeps = Cluster & { readonly store: DatabaseStore; readonly log: Log };
 
-/** Rows per query. */
-export const syncPageMax = 1_000;
+/** The pods of one namespace and driver, by the name of their database's resource. */
+type PodsByResource = ReadonlyMap<string | undefined, readonly Pod[]>;
 
+/** Corrects the health in an update of one database with the state of the database's pods. */
 export async function addInstances(
   { kube, signal }: Cluster,
   { namespace, resourceName, engine, healthReason }: DatabaseRecord,
   update: DatabaseUpdate,
 ): Promise<DatabaseUpdate> {
   const { reading, operator } = update;
-  if (!reading || !operator || healthsWithoutPods.includes(reading.health)) return update;
+  if (!reading || !operator || !shouldBeRunning(reading.health)) return update;
   const { selector, nameLabel } = getDriver(engine, operator).instances;
   const labelSelector = `${selector},${nameLabel}=${resourceName}`;
   const { items } = await kube.listAll(pods, { namespace, labelSelector, signal });
   if (items.length === 0 && !expectsPods(operator, healthReason)) return update;
-  return { ...update, reading: { ...reading, ...checkInstances(reading, items, Date.now()) } };
+  const corrected = checkInstances(reading, items, Date.now());
+  return { ...update, reading: { ...reading, ...corrected } };
 }
 
 /**
- * Requests a check of each database whose pods may have changed its health, although its resource is
- * the same. Lists once per namespace and driver, because the worker may not watch pods.
- * False if a namespace can't be read.
+ * Requests a check of each database whose pods may have changed its health, although its resource
+ * is the same. Lists the pods once per namespace and driver, because the worker has no permission
+ * to watch pods.
+ *
+ * @returns false if a namespace can't be read
  */
-export async function requestInstanceChecks({
-  store,
-  log,
-  ...cluster
-}: Cluster & { readonly store: DatabaseStore; readonly log: Log }): Promise<boolean> {
+export async function requestInstanceChecks(deps: InstanceCheckDeps): Promise<boolean> {
+  /** By namespace and driver. Null if the list has failed. */
   const lists = new Map<string, PodsByResource | null>();
-  let page: readonly KnownResource[] = [];
-  do {
-    page = await store.listKnownResources(page.at(-1)?.id ?? null, syncPageMax);
-    const due: string[] = [];
-    for (const { id, namespace, resourceName, engine, operator, health } of page) {
-      if (operator === null || healthsWithoutPods.includes(health)) continue;
-      const key = `${namespace} ${engine} ${operator}`;
-      if (!lists.has(key))
-        lists.set(key, await listInstances(cluster, log, getDriver(engine, operator), namespace));
-      const list = lists.get(key);
-      const own = list?.get(resourceName) ?? (list && expectsPods(operator) ? [] : null);
-      const checked = own && checkInstances({ health, reason: '', message: '' }, own, Date.now());
-      if (['degraded', 'unhealthy'].includes(checked?.health ?? health)) due.push(id);
+
+  async function listPodsOnce(database: KnownResource, operator: Operator) {
+    const key = `${database.namespace} ${database.engine} ${operator}`;
+    if (!lists.has(key)) lists.set(key, await listPods(deps, database, operator));
+    return lists.get(key) ?? null;
+  }
+
+  for await (const page of readKnownResources(deps.store)) {
+    const dueIds: string[] = [];
+    for (const database of page) {
+      const { operator } = database;
+      if (operator === null || !shouldBeRunning(database.health)) continue;
+      const list = await listPodsOnce(database, operator);
+      if (hasProblem(estimateHealth(database, operator, list))) dueIds.push(database.id);
     }
-    await store.requestChecks(due);
-  } while (page.length === syncPageMax);
-  return ![...lists.values()].includes(null);
+    await deps.store.requestChecks(dueIds);
+  }
+  return [...lists.values()].every((list) => list !== null);
 }
 
-type PodsByResource = ReadonlyMap<string | undefined, readonly Pod[]>;
+function shouldBeRunning(health: DatabaseHealth): boolean {
+  return health !== DatabaseHealth.Missing && health !== DatabaseHealth.Halted;
+}
 
-/** Null if the namespace can't be read. */
-async function listInstances(
-  { kube, signal }: Cluster,
-  log: Log,
-  { instances: { selector, nameLabel } }: Driver,
-  namespace: string,
-) {
+/** Such a database gets a check: its problem may be new, or the database may have recovered. */
+function hasProblem(health: DatabaseHealth): boolean {
+  return health === DatabaseHealth.Degraded || health === DatabaseHealth.Unhealthy;
+}
+
+/** The stored health of the database, or a worse one if its pods show that. */
+function estimateHealth(
+  { resourceName, health }: KnownResource,
+  operator: Operator,
+  list: PodsByResource | null,
+): DatabaseHealth {
+  if (list === null) return health;
+  const ownPods = list.get(resourceName) ?? [];
+  if (ownPods.length === 0 && !expectsPods(operator)) return health;
+  return checkInstances({ health, reason: '', message: '' }, ownPods, Date.now()).health;
+}
+
+/** The pods of all databases with the same namespace and driver. Null if they can't be read. */
+async function listPods(
+  { kube, signal, log }: InstanceCheckDeps,
+  { namespace, engine }: KnownResource,
+  operator: Operator,
+): Promise<PodsByResource | null> {
+  const { selector, nameLabel } = getDriver(engine, operator).instances;
   try {
     const { items } = await kube.listAll(pods, { namespace, labelSelector: selector, signal });
     return Map.groupBy(items, (pod) => pod.metadata.labels?.[nameLabel]);

@@ -1,4 +1,8 @@
-/** Checks the objects that belong to the Deployments. It only reports: `apply` repairs. See ADR 0074. */
+/**
+ * Finds drift: objects of a deployment, such as its Service, that differ from the spec that was
+ * applied last. The check only reports drift, and `windlass apply` repairs it. See ADR 0074.
+ * The same check updates the warnings of each deployment, and the results of its cron jobs.
+ */
 
 import { setImmediate } from 'node:timers/promises';
 import { canonicalJson } from '@windlass/base';
@@ -10,27 +14,43 @@ import {
 } from '@windlass/deployment-cluster';
 import {
   type ClusterState,
+  type Drift,
   findAutoscalerProblem,
   findDrift,
   findPartialChange,
   type Referenced,
   type Warning,
 } from '@windlass/deployment-model';
-import type { LeasedRevision } from '@windlass/deployment-store';
+import type { DriftCandidate, LeasedRevision } from '@windlass/deployment-store';
 import { KubeError } from '@windlass/kube';
 import { checkCronJobs, listRuns } from './check-jobs.ts';
 import type { SyncDeps } from './handle-sync.ts';
 
-type DriftDeps = SyncDeps & { readonly ignoreMissingMetrics: boolean };
-type CheckDeps = DriftDeps & PreflightSources & { readonly known: Map<string, Referenced | null> };
-type Checked = Parameters<typeof toIdentity>[0] & Pick<LeasedRevision, 'spec' | 'uid'>;
+type SaveDriftDeps = SyncDeps & { readonly ignoreMissingMetrics: boolean };
+
+type CheckDriftDeps = SaveDriftDeps &
+  PreflightSources & {
+    /** The objects that specs refer to, by UID and resource version. It outlives a check. */
+    readonly referenceCache: Map<string, Referenced | null>;
+  };
+
+/** A Deployment, and the objects that belong to it, as they are in the cluster. */
+type LiveObjects = Pick<ClusterState, 'deployment' | 'dependents'>;
+
+/** A deployment with the spec that was applied last. */
+type AppliedDeployment = Parameters<typeof toIdentity>[0] &
+  Pick<LeasedRevision, 'spec' | 'uid'> & {
+    /** The stored result of the last check, if the caller has read it. */
+    readonly drift?: unknown;
+    readonly warnings?: unknown;
+  };
 
 /** The cache also keeps outdated versions, so it is emptied at this size. */
-const knownMax = 20_000;
+const referenceCacheSizeMax = 20_000;
 
-/** False if the namespace can't be read. */
-export async function checkDrift(deps: CheckDeps, namespace: string): Promise<boolean> {
-  if (deps.known.size > knownMax) deps.known.clear();
+/** Checks the deployments of one namespace. False if the namespace can't be read. */
+export async function checkDrift(deps: CheckDriftDeps, namespace: string): Promise<boolean> {
+  if (deps.referenceCache.size > referenceCacheSizeMax) deps.referenceCache.clear();
   try {
     await checkNamespace(deps, namespace);
     return true;
@@ -41,52 +61,71 @@ export async function checkDrift(deps: CheckDeps, namespace: string): Promise<bo
   }
 }
 
-async function checkNamespace(deps: CheckDeps, namespace: string): Promise<void> {
-  const { kube, store, signal } = deps;
-  const candidates = await store.listDriftCandidates(namespace);
+/** Lists each kind of object once for the whole namespace, then checks each deployment. */
+async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<void> {
+  const candidates = await deps.store.listDriftCandidates(namespace);
   if (candidates.length === 0) return;
-  const findObjects = await listNamespace(
-    kube,
-    candidates.map(({ spec }) => spec),
-    { namespace, signal },
-  );
-  const runs = candidates.some(({ spec }) => spec.jobs) ? await listRuns(deps, namespace) : null;
-  const preflight = createPreflight(deps, { namespace, signal }, deps.known);
-  for (const each of candidates) {
-    const change = { ...each, identity: toIdentity(each), patch: null, applied: null };
-    const objects = findObjects(change.identity, each.spec);
-    if (objects.deployment?.metadata.uid !== each.uid) continue;
-    const { lasting } = await preflight({ change, state: objects, calls: [] }).catch(
-      (error: unknown) => {
-        if (!(error instanceof KubeError)) throw error;
-        // The drift is known, even if a list of Secrets has timed out.
-        return { lasting: each.warnings };
-      },
-    );
-    await saveDrift(deps, each, objects, lasting);
-    await checkCronJobs(deps, each, objects, runs?.get(each.request));
-    // Thousands of comparisons must not keep leases from being renewed.
+
+  const scope = { namespace, signal: deps.signal };
+  const specs = candidates.map(({ spec }) => spec);
+  const findObjects = await listNamespace(deps.kube, specs, scope);
+  const hasCronJobs = specs.some((spec) => spec.jobs !== undefined);
+  const runsByRequest = hasCronJobs ? await listRuns(deps, namespace) : null;
+  const preflight = createPreflight(deps, scope, deps.referenceCache);
+
+  for (const candidate of candidates) {
+    const objects = findObjects(toIdentity(candidate), candidate.spec);
+    // The sync reports a Deployment that was deleted or replaced.
+    const isSameDeployment = objects.deployment?.metadata.uid === candidate.uid;
+    if (!isSameDeployment) continue;
+    const warnings = await findWarnings(preflight, candidate, objects);
+    await saveDrift(deps, candidate, objects, warnings);
+    await checkCronJobs(deps, candidate, objects, runsByRequest?.get(candidate.request));
+    // Yields to the event loop, so that thousands of comparisons don't delay the renewal of leases.
     await setImmediate();
   }
 }
 
-/** @param checked with `drift`, an unchanged result needs no query */
+/** The warnings that apply to the deployment as it is, such as a Secret that is missing. */
+async function findWarnings(
+  preflight: ReturnType<typeof createPreflight>,
+  candidate: DriftCandidate,
+  objects: LiveObjects,
+): Promise<readonly Warning[]> {
+  const change = { ...candidate, identity: toIdentity(candidate), patch: null, applied: null };
+  try {
+    const { lasting } = await preflight({ change, state: objects, calls: [] });
+    return lasting;
+  } catch (error) {
+    if (!(error instanceof KubeError)) throw error;
+    // Keeps the stored warnings, so that the drift is saved even if a list of Secrets times out.
+    return candidate.warnings;
+  }
+}
+
+/** Compares the objects with the spec, and stores the drift and the warnings if they have changed. */
 export async function saveDrift(
-  { store, wakeActivity, ignoreMissingMetrics }: DriftDeps,
-  checked: Checked & { readonly drift?: unknown; readonly warnings?: unknown },
-  objects: Pick<ClusterState, 'deployment' | 'dependents'>,
-  lasting: readonly Warning[],
+  { store, wakeActivity, ignoreMissingMetrics }: SaveDriftDeps,
+  deployment: AppliedDeployment,
+  objects: LiveObjects,
+  allWarnings: readonly Warning[],
 ): Promise<void> {
-  const applied = { ...checked, identity: toIdentity(checked) };
+  const applied = { ...deployment, identity: toIdentity(deployment) };
   const drift = [
     ...findDrift(applied, objects),
     ...findPartialChange(applied, objects),
     ...findAutoscalerProblem(applied, objects, Date.now(), ignoreMissingMetrics),
   ];
-  const warnings = lasting.filter(
-    ({ field }) => !drift.some((it) => field === `${it.kind}/${it.name}`),
-  );
-  const stored = [checked.drift ?? null, checked.warnings ?? null];
-  if (canonicalJson([drift, warnings]) === canonicalJson(stored)) return;
-  if (await store.recordDrift(checked, drift, warnings)) wakeActivity(checked.identifier);
+  const warnings = allWarnings.filter((warning) => !isReportedAsDrift(warning, drift));
+
+  const stored = [deployment.drift ?? null, deployment.warnings ?? null];
+  const isAlreadyStored = canonicalJson([drift, warnings]) === canonicalJson(stored);
+  if (isAlreadyStored) return;
+  const hasChanged = await store.recordDrift(deployment, drift, warnings);
+  if (hasChanged) wakeActivity(deployment.identifier);
+}
+
+/** Whether the drift already names the object that the warning is about. */
+function isReportedAsDrift(warning: Warning, drift: readonly Drift[]): boolean {
+  return drift.some(({ kind, name }) => warning.field === `${kind}/${name}`);
 }

@@ -88,7 +88,7 @@ it('continues after an object that causes an unexpected error', async () => {
   const { deps, recorded } = syncDeps(new TypeError('unexpected content'));
   await compareWithCluster(deps);
   expect(recorded).toEqual(['web-open']);
-  await recheckDue(deps, 2);
+  expect(await recheckDue(deps, 2)).toBe(false);
 });
 
 it('never reads objects of other installations', async () => {
@@ -106,7 +106,7 @@ it('rechecks a Deployment that its controller has not seen only if no watcher re
   await recheckDue(deps, 2);
   expect(requested.delete('open')).toBe(true);
   await handleSync(deps, { namespace: 'open', name: 'web', resourceVersion: '7' });
-  await recheckDue(deps, 2);
+  expect(await recheckDue(deps, 2)).toBe(true);
   expect([...requested]).toEqual([]);
   due.isObserved = true;
   await recheckDue(deps, 2);

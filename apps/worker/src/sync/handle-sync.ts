@@ -67,31 +67,39 @@ export function matchesDeployment(target: DeploymentName, { metadata }: Deployme
   return isManaged(metadata) && belongsTo(metadata, target);
 }
 
-/** Rechecks unsettled rollouts until none is due. PostgreSQL gives each one to a single worker. */
-export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<void> {
+/**
+ * Rechecks unsettled rollouts until none is due. PostgreSQL gives each one to a single worker.
+ *
+ * @returns false if a recheck has failed
+ */
+export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<boolean> {
+  let isComplete = true;
   for (;;) {
     const due = await deps.store.takeDueRechecks(concurrency);
     // After a burst, the controller needs minutes to reach them all. Until then, pods say nothing.
     const needed = due.filter(
       (each) => each.isObserved || !deps.recorded.isWatched(each.namespace, objectName(each)),
     );
-    await Promise.all(needed.map((each) => recheckIfPossible(deps, each)));
-    if (due.length < concurrency || deps.signal.aborted) return;
+    const results = await Promise.all(needed.map((each) => recheckIfPossible(deps, each)));
+    if (results.includes(false)) isComplete = false;
+    if (due.length < concurrency || deps.signal.aborted) return isComplete;
   }
 }
 
 /**
  * Checks an unsettled rollout again, because its pods can change without its Deployment. Only throws
- * for a PostgreSQL outage. Other failures are logged, and retried later.
+ * for a PostgreSQL outage. After any other failure, it returns false, and is retried later.
  */
-async function recheckIfPossible(deps: SyncDeps, target: DeploymentName): Promise<void> {
+async function recheckIfPossible(deps: SyncDeps, target: DeploymentName): Promise<boolean> {
   try {
     const object = await find(deps, target);
     await (object === null ? syncAbsent(deps, target) : syncPresent(deps, target, object));
+    return true;
   } catch (error) {
     if (!(error instanceof KubeError) && isTransient(error)) throw error;
     const { namespace, identifier } = target;
     deps.log.warn('sync_failed', { namespace, identifier, error });
+    return false;
   }
 }
 

@@ -1,5 +1,6 @@
 import { bindAll, periodicChecks } from '@windlass/postgres/sql';
 import { openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
+import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { getCheckTimes, shareChecks } from './share-checks.ts';
 
@@ -55,6 +56,28 @@ it('leaves a failed check to another worker', async () => {
   await pass(leaseMs);
   expect(await cutOff()).toEqual([]);
   expect(await startWorker()()).toEqual(['shop']);
+});
+
+it('reports a failed check in each poll, although it runs the check only once', async () => {
+  const runDue = shareChecks(bindAll(db.postgres, periodicChecks), intervalMs, driftMs);
+  const check = async (name: string) => name !== 'closed';
+  expect(await runDue(['open'], check)).toBe(true);
+  expect(await runDue(['open', 'closed'], check)).toBe(false);
+  expect(await runDue(['open', 'closed'], async () => true)).toBe(false);
+});
+
+it('reports a check that has thrown in the next poll too', async () => {
+  const runDue = shareChecks(bindAll(db.postgres, periodicChecks), intervalMs, driftMs);
+  await expect(runDue(['shop'], () => Promise.reject(new Error('bug')))).rejects.toThrow('bug');
+  expect(await runDue(['shop'], async () => true)).toBe(false);
+});
+
+it('forgets a failure after a period, also if another worker has taken over', async () => {
+  const runDue = shareChecks(bindAll(db.postgres, periodicChecks), intervalMs, 1);
+  expect(await runDue(['shop'], async () => false)).toBe(false);
+  await pass(leaseMs);
+  expect(await startWorker()()).toEqual(['shop']);
+  await eventually(async () => expect(await runDue(['shop'], async () => false)).toBe(true));
 });
 
 it('applies a shorter interval at once', async () => {
