@@ -1,9 +1,8 @@
 /** Copies the namespaces of teams from the cluster to PostgreSQL, where the API reads them. */
-import { pause } from '@windlass/base';
 import { type KubeClient, KubeError, namespaces } from '@windlass/kube';
-import { superviseLoop } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
+import type { Round } from '../loops/loop.ts';
 import { findRejectedEntries, teamLabel, toTeamNamespace } from './team-namespace.ts';
 
 export type TeamsDeps = {
@@ -12,31 +11,21 @@ export type TeamsDeps = {
   readonly log: Log;
 };
 
-/** The API reads the copy every 2 s, and a change must take effect within 10 s. */
-const listIntervalMs = 5_000;
 /** Kubernetes itself is tested with up to this many namespaces. */
 const namespacesMax = 10_000;
 
-/** Resolves when the signal has aborted. */
-export function runTeamSyncLoop(deps: TeamsDeps, stopping: AbortSignal): Promise<void> {
-  const { log } = deps;
+/** An installation without teams doesn't need the permission, so a denial isn't a failure. */
+export function createTeamsRound(deps: TeamsDeps): Round {
   let wasForbidden = false;
   const reported = new Map<string, string>();
-  return superviseLoop(
-    'teams',
-    async (signal) => {
-      while (!signal.aborted) {
-        const isForbidden = (await copyTeams(deps, signal, reported)) === 'forbidden';
-        // Logged only once, because an installation without teams doesn't need this permission.
-        if (isForbidden && !wasForbidden) {
-          log.warn('teams_not_listed', { reason: 'no permission to list namespaces' });
-        }
-        wasForbidden = isForbidden;
-        await pause(listIntervalMs, signal);
-      }
-    },
-    { signal: stopping, log, backoff: { initialMs: 500, maxMs: listIntervalMs } },
-  );
+  return async (signal) => {
+    const isForbidden = (await copyTeams(deps, signal, reported)) === 'forbidden';
+    if (isForbidden && !wasForbidden) {
+      deps.log.warn('teams_not_listed', { reason: 'no permission to list namespaces' });
+    }
+    wasForbidden = isForbidden;
+    return true;
+  };
 }
 
 /**

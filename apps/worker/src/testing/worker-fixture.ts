@@ -39,7 +39,8 @@ import {
 import { DeploymentWakeSchema } from '@windlass/proto/deployment/v1';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testKubernetes, testNats, testPostgres } from '@windlass/testkit';
-import { startWorker, type WorkerDeps } from '../app.ts';
+import { startWorker } from '../app.ts';
+import type { WorkerDeps } from '../context.ts';
 
 export type WorkerFixture = DeploymentStores & {
   readonly installation: () => Promise<string>;

@@ -1,0 +1,101 @@
+/** What a worker is given, and what its consumers and loops share. */
+import type { BackoffPolicy } from '@windlass/base';
+import { type DatabaseStore, readConnections } from '@windlass/database-store';
+import type { PreflightSources } from '@windlass/deployment-cluster';
+import type { DeploymentStores } from '@windlass/deployment-store';
+import type { KubeClient } from '@windlass/kube';
+import type { Lifetime } from '@windlass/lifecycle';
+import { type Bus, createWorkQueues, type WorkQueues } from '@windlass/nats';
+import type { RecoveryStore, TeamStore } from '@windlass/postgres';
+import type { Log, Metrics } from '@windlass/telemetry';
+import type { WorkerSettings } from './config.ts';
+import type { ConsumerDeps } from './databases/consumer.ts';
+import { withDeletedNamespaces } from './deleted-namespaces.ts';
+import { createWorkerMetrics } from './metrics.ts';
+import type { SyncDeps } from './sync/handle-sync.ts';
+import { createRecordedVersions } from './sync/recorded-versions.ts';
+
+type Timing = {
+  /** Delays the retries of a revision. */
+  readonly backoff: BackoffPolicy;
+  readonly sweepIntervalMs: number;
+};
+
+export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
+  readonly settings: Pick<
+    WorkerSettings,
+    | 'natsSubjectPrefix'
+    | 'revisionConcurrency'
+    | 'attemptsMax'
+    | 'leaseMs'
+    | 'shutdownGraceMs'
+    | 'operationWorkers'
+    | 'statusSyncIntervalSeconds'
+    | 'backupEncryptionSecret'
+    | 'otherInstallations'
+    | 'ingressClass'
+    | 'certificateIssuer'
+    | 'ignoreMissingMetrics'
+  >;
+  /** Tests pass shorter times. */
+  readonly timing?: Timing;
+  readonly databases: DatabaseStore;
+  readonly teams: TeamStore;
+  readonly recovery: RecoveryStore;
+  readonly bus: Bus;
+  readonly kube: KubeClient;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  readonly lifetime: Lifetime;
+};
+
+export type WorkerContext = Required<WorkerDeps> & {
+  readonly queues: WorkQueues;
+  /** Each message and each round adds its own signal. */
+  readonly syncDeps: Omit<SyncDeps, 'signal'>;
+  readonly databaseDeps: ConsumerDeps;
+  readonly preflightSources: PreflightSources;
+};
+
+const defaultTiming: Timing = {
+  backoff: { initialMs: 1_000, maxMs: 60_000 },
+  sweepIntervalMs: 1_000,
+};
+
+/** @param wakeActivity wakes the readers of the activity feed */
+export function createWorkerContext(
+  deps: WorkerDeps,
+  wakeActivity: (name: string) => void,
+): WorkerContext {
+  const { settings, bus, databases, observed, revisions, secretUsers, log } = deps;
+  const kube = withDeletedNamespaces(deps.kube);
+  const queues = createWorkQueues(bus, settings.natsSubjectPrefix);
+  return {
+    ...deps,
+    timing: deps.timing ?? defaultTiming,
+    kube,
+    queues,
+    syncDeps: {
+      kube,
+      store: observed,
+      log,
+      metrics: createWorkerMetrics(deps.metrics),
+      recorded: createRecordedVersions(),
+      wakeActivity,
+    },
+    databaseDeps: {
+      settings,
+      store: databases,
+      secretUsers,
+      queue: queues.databases,
+      kube,
+      log,
+      wakeActivity,
+    },
+    preflightSources: {
+      kube,
+      readDatabases: (names, from) => readConnections(databases, { userId: null }, names, from),
+      findHealthySpec: revisions.findHealthySpec,
+    },
+  };
+}

@@ -1,0 +1,164 @@
+/** All periodic loops of the worker. Its README lists them too, and loop.ts explains the fields. */
+import { ping, subjects } from '@windlass/nats';
+import type { WorkerContext } from '../context.ts';
+import { requestInstanceChecks } from '../databases/instances.ts';
+import { requestMissedChecks } from '../databases/status-sync.ts';
+import { createRecordsRound } from '../recovery/check-loop.ts';
+import { checkDrift } from '../sync/check-drift.ts';
+import { getReadingValidMs, readDeployments } from '../sync/cluster-reading.ts';
+import { compareWithCluster } from '../sync/compare.ts';
+import { getSyncConcurrency } from '../sync/consumer.ts';
+import { recheckDue } from '../sync/handle-sync.ts';
+import { getCheckTimes, shareChecks } from '../sync/share-checks.ts';
+import { createTeamsRound } from '../teams/copy-teams.ts';
+import type { Loop, Round } from './loop.ts';
+
+/** Short, so that work resumes within seconds after an outage of NATS or PostgreSQL. */
+const sweepBackoffMaxMs = 2_000;
+/** For the loops without which the API serves stale data. */
+const shortBackoffMaxMs = 5_000;
+const longBackoffMaxMs = 30_000;
+
+export function createLoops(context: WorkerContext): readonly Loop[] {
+  const { settings, timing, kube, observed, syncDeps, databaseDeps } = context;
+  const syncIntervalMs = settings.statusSyncIntervalSeconds * 1_000;
+  const { pollMs, databasePodsMs, driftMs } = getCheckTimes(syncIntervalMs);
+  return [
+    {
+      name: 'sweeper of revisions',
+      doneBy: 'every worker',
+      intervalMs: timing.sweepIntervalMs,
+      backoffMaxMs: sweepBackoffMaxMs,
+      run: () => sweep(context, 'revisions'),
+    },
+    {
+      name: 'sweeper of databases',
+      doneBy: 'every worker',
+      intervalMs: timing.sweepIntervalMs,
+      backoffMaxMs: sweepBackoffMaxMs,
+      run: () => sweep(context, 'databases'),
+    },
+    {
+      name: 'rechecks',
+      doneBy: 'one worker',
+      intervalMs: 500,
+      backoffMaxMs: longBackoffMaxMs,
+      run: (signal) => recheckDue({ ...syncDeps, signal }, getSyncConcurrency(settings)),
+    },
+    {
+      name: 'cluster readings',
+      doneBy: 'every worker',
+      intervalMs: syncIntervalMs,
+      backoffMaxMs: shortBackoffMaxMs,
+      run: (signal) => readDeployments(kube, observed, getReadingValidMs(settings), signal),
+    },
+    {
+      name: 'polling',
+      doneBy: 'every worker',
+      intervalMs: syncIntervalMs,
+      backoffMaxMs: longBackoffMaxMs,
+      run: (signal) => pollWithoutWatcher(context, signal),
+    },
+    {
+      name: 'status sync',
+      doneBy: 'every worker',
+      intervalMs: syncIntervalMs,
+      backoffMaxMs: longBackoffMaxMs,
+      run: (signal) => requestMissedChecks(databaseDeps, signal),
+    },
+    {
+      name: 'database pods',
+      doneBy: 'one worker',
+      intervalMs: pollMs,
+      periodMs: databasePodsMs,
+      backoffMaxMs: longBackoffMaxMs,
+      run: createDatabasePodsRound(context, syncIntervalMs, databasePodsMs),
+    },
+    {
+      name: 'drift',
+      doneBy: 'one worker',
+      intervalMs: pollMs,
+      periodMs: driftMs,
+      backoffMaxMs: longBackoffMaxMs,
+      run: createDriftRound(context, syncIntervalMs, driftMs),
+    },
+    {
+      name: 'teams',
+      doneBy: 'every worker',
+      // The API reads the copy every 2 s, and a change must take effect within 10 s.
+      intervalMs: 5_000,
+      backoffMaxMs: shortBackoffMaxMs,
+      run: createTeamsRound(context),
+    },
+    {
+      name: 'records',
+      doneBy: 'every worker',
+      // The API serves stale records until a restore is noticed. Most rounds read only one row.
+      intervalMs: 500,
+      backoffMaxMs: shortBackoffMaxMs,
+      run: createRecordsRound(context, (signal) => compareAllRecords(context, signal)),
+    },
+  ];
+}
+
+/** Publishes a message for the work that is due, unless the queue already has one. */
+async function sweep(context: WorkerContext, queue: 'revisions' | 'databases'): Promise<boolean> {
+  const dueKeys = await context[queue].findDue();
+  const count = await context.queues[queue].wakeMissing(dueKeys);
+  if (count > 0) context.log.debug('due_work_published', { queue, count });
+  return true;
+}
+
+/** A lost node can take the watchers or NATS with it, and its deployments must not stay healthy. */
+async function pollWithoutWatcher(
+  { settings, bus, syncDeps }: WorkerContext,
+  signal: AbortSignal,
+): Promise<boolean> {
+  try {
+    await ping(bus, subjects.watcherPing(settings.natsSubjectPrefix));
+  } catch {
+    await compareWithCluster({ ...syncDeps, signal });
+  }
+  return true;
+}
+
+/** A single shared check covers the pods of all databases. */
+function createDatabasePodsRound(
+  { observed, databaseDeps }: WorkerContext,
+  syncIntervalMs: number,
+  periodMs: number,
+): Round {
+  const runDueChecks = shareChecks(observed, syncIntervalMs, periodMs);
+  // The other checks are named after namespaces, whose names have no spaces.
+  const names = ['database pods'];
+  return (signal) => runDueChecks(names, () => requestInstanceChecks({ ...databaseDeps, signal }));
+}
+
+/** Each namespace is a shared check of its own. */
+function createDriftRound(
+  { settings, observed, syncDeps, preflightSources }: WorkerContext,
+  syncIntervalMs: number,
+  periodMs: number,
+): Round {
+  const runDueChecks = shareChecks(observed, syncIntervalMs, periodMs);
+  const deps = {
+    ...preflightSources,
+    ...syncDeps,
+    ignoreMissingMetrics: settings.ignoreMissingMetrics,
+    referenceCache: new Map(),
+  };
+  return async (signal) => {
+    const namespaces = await observed.listDriftNamespaces();
+    return runDueChecks(namespaces, (namespace) => checkDrift({ ...deps, signal }, namespace));
+  };
+}
+
+async function compareAllRecords(
+  { syncDeps, databaseDeps }: WorkerContext,
+  signal: AbortSignal,
+): Promise<void> {
+  await Promise.all([
+    compareWithCluster({ ...syncDeps, signal }),
+    requestMissedChecks(databaseDeps, signal),
+  ]);
+}
