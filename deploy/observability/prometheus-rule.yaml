@@ -275,6 +275,14 @@ spec:
           annotations:
             summary: An accepted change has waited for a worker for {{ $value | humanizeDuration }}.
             runbook_url: https://windlass.example.com/runbooks/changes-not-applied
+        - alert: WindlassLoopStalled
+          expr: count by (cluster, region, namespace, job) (max by (cluster, region, namespace, job, loop) (windlass_loop_overdue_seconds) > 600)
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $value }} periodic loop(s) of the workers hang or keep failing."
+            runbook_url: https://windlass.example.com/runbooks/loop-stalled
         - alert: WindlassServerErrors
           expr: sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*",status=~"5.."}[2m])) / sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*"}[2m])) > 0.05
           for: 3m

@@ -350,6 +350,17 @@ const windlass: readonly Alert[] = [
     runbook: 'changes-not-applied',
   },
   {
+    name: 'WindlassLoopStalled',
+    // An outage of PostgreSQL or Kubernetes stalls most loops. So this is one warning for all of
+    // them, and it comes after the alerts that name the cause.
+    severity: 'warning',
+    // The metric already allows for the period of each loop. The threshold allows for long rounds.
+    expr: `count by (${release}) (max by (${release}, loop) (windlass_loop_overdue_seconds) > 600)`,
+    for: '5m',
+    summary: '{{ $value }} periodic loop(s) of the workers hang or keep failing.',
+    runbook: 'loop-stalled',
+  },
+  {
     name: 'WindlassServerErrors',
     severity: 'critical',
     // By method, so that many reads don't hide that all writes fail.

@@ -108,7 +108,18 @@ it('an alert has a summary, the labels of its release, and a runbook', async () 
     'consumer windlass_stream_recommended_replicas': 4,
   });
   const series = buildSeries({ 'api windlass_changes_stalled_seconds{kind="revision"}': 150 });
+  const stalledLoops = expectedAlert(
+    'WindlassLoopStalled',
+    { severity: 'warning', cluster: 'east', namespace: 'windlass', job: 'worker' },
+    '2 periodic loop(s) of the workers hang or keep failing.',
+    'loop-stalled',
+  );
+  const outage = buildSeries({
+    'worker windlass_loop_overdue_seconds{loop="drift"}': 700,
+    'worker windlass_loop_overdue_seconds{loop="teams"}': 700,
+  });
   const tests = [
+    { interval, input_series: outage, alert_rule_test: [stalledLoops] },
     { interval, input_series: series, alert_rule_test: [lag] },
     { interval, input_series: crowded, alert_rule_test: [unread] },
     { interval, input_series: [], alert_rule_test: [notScraped] },

@@ -91,6 +91,7 @@ const mayBeLost = (region: string) =>
 const lag = 'consumer-0 windlass_stream_lag_seconds{shard="1"}';
 const handedOver = 'consumer-0 windlass_stream_lease_moves_total{kind="handed-over"}';
 const stalled = (kind: string) => `api windlass_changes_stalled_seconds{kind="${kind}"}`;
+const overdue = (loop: string) => `windlass_loop_overdue_seconds{loop="${loop}"}`;
 const retention = 'consumer windlass_stream_retention_seconds';
 
 export const incidents: readonly Incident[] = [
@@ -240,6 +241,17 @@ export const incidents: readonly Incident[] = [
     what: 'no worker takes the next step of an operation',
     faults: { [stalled('operation')]: 61 },
     fires: { WindlassChangesNotApplied: 120 },
+  },
+  ...above('WindlassLoopStalled', 300, `worker ${overdue('drift')}`, 600),
+  {
+    what: 'a loop hangs in one of two workers',
+    faults: { [`worker-0 ${overdue('drift')}`]: (seconds) => seconds },
+    fires: { WindlassLoopStalled: 930 },
+  },
+  {
+    what: 'each round of a loop takes 14 minutes',
+    faults: { [`worker ${overdue('drift')}`]: (seconds) => seconds % 840 },
+    fires: {},
   },
   ...about(
     'WindlassServerErrors',

@@ -55,7 +55,11 @@ const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly 
       [responses('PUT', 500)]: 0,
       [responses('GET', 503, '/ready')]: 0,
     },
-    worker: histogram('windlass_sync_seconds', ['1', '2.5', '+Inf']),
+    worker: {
+      ...histogram('windlass_sync_seconds', ['1', '2.5', '+Inf']),
+      'windlass_loop_overdue_seconds{loop="drift"}': 0,
+      'windlass_loop_overdue_seconds{loop="teams"}': 0,
+    },
     watcher: {
       'windlass_kube_watch_signal_age_seconds{resource="deployments"}': 5,
       windlass_watcher_waiting: 0,
