@@ -3,7 +3,8 @@
  * start a run in the deployment, or read the credentials of the database.
  */
 import { WindlassError } from '@windlass/errors';
-import { formatSelector, type KubeClient, type Pod, services } from '@windlass/kube';
+import { formatSelector, type KubeClient, services } from '@windlass/kube';
+import type { Pod } from '@windlass/kube-model';
 import { clusterDeadlineMs, orNull, requireKube } from '../common/cluster/connection.ts';
 import { isReady, listPods } from '../common/cluster/pods.ts';
 import type { Grant } from '../common/cluster/supervise.ts';
