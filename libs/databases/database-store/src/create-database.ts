@@ -39,15 +39,16 @@ export async function create(
   const { actor, quota, name, namespace, resourceName, adoption } = input;
   // Waits for any transaction that is taking the name, such as an earlier attempt of this request.
   // A namespace can't have both `orders` and `orders.shop`.
-  const rest = sql`d.status <> 'gone' AND ${matchName(name, namespace)} FOR UPDATE`;
-  const holder = await queryDatabase(client, rest);
+  const lockByName = sql`d.status <> 'gone' AND ${matchName(name, namespace)} FOR UPDATE`;
+  const holder = await queryDatabase(client, lockByName);
   const retry = await findCreationRetry(client, input);
   if (retry !== null) return retry;
-  const user =
-    adoption && (await client.database.findFirst({ where: { resourceName, namespace } }));
-  if (user) {
-    const status = oneOf(DatabaseStatus, user.status);
-    return { kind: 'resource-taken', holder: { name: user.name, status } };
+  const resourceHolder = adoption
+    ? await client.database.findFirst({ where: { resourceName, namespace } })
+    : null;
+  if (resourceHolder !== null) {
+    const status = oneOf(DatabaseStatus, resourceHolder.status);
+    return { kind: 'resource-taken', holder: { name: resourceHolder.name, status } };
   }
   if (holder !== null) {
     return { kind: 'name-taken', own: isOwn(holder, input) ? holder : null };

@@ -50,7 +50,7 @@ export function leaseDatabase(
              check_at = NULL
        WHERE id = ${found.id}
       RETURNING ${databaseColumns}, d.leases, ${wasCreated} AS "wasCreated"`;
-    const next = await nextOperation(client, row.id);
+    const next = await startNextOperation(client, row.id);
     const { leases, wasCreated: hasData, ...columns } = row;
     const database = toDatabaseRecord(columns);
     const lease = { token: String(leases), database, ...next, wasCreated: hasData };
@@ -81,12 +81,23 @@ function hasKey(key: string) {
   return sql`resource_name = ${name} AND namespace = ${namespace}`;
 }
 
-async function nextOperation(
+async function startNextOperation(
   client: Queryable,
   databaseId: string,
 ): Promise<Pick<DatabaseLease, 'operation' | 'later'>> {
-  // Settles queued operations that were cancelled or have waited for too long. A deletion doesn't
-  // wait for the creation of the database or for overdue operations, so those are settled too.
+  await settleSkippedOperations(client, databaseId);
+  const [oldest = null, ...rest] = await listUnsettled(client, databaseId);
+  const later = rest.filter(({ isCancelled }) => !isCancelled);
+  if (oldest?.status !== 'queued') return { operation: oldest, later };
+  const row = await client.databaseOperation.update({
+    where: { id: oldest.id },
+    data: { status: 'running', step: 'starting' },
+    include: withDatabase,
+  });
+  return { operation: toOperationRecord(row), later };
+}
+
+async function settleSkippedOperations(client: Queryable, databaseId: string): Promise<void> {
   await client.$executeRaw`
     WITH open AS MATERIALIZED (
       SELECT o.*, o.type = ANY(${creationTypes}) AS creates,
@@ -116,16 +127,6 @@ async function nextOperation(
            jsonb_build_object('operation', c.type, 'status', c.status, 'reason', c.reason)
       FROM cleared c JOIN databases d ON d.id = c.database_id
      WHERE c.ended_at = now()`;
-  const [oldest = null, ...rest] = await listUnsettled(client, databaseId);
-  const later = rest.filter(({ isCancelled }) => !isCancelled);
-  if (oldest?.status !== 'queued') return { operation: oldest, later };
-  // Returns the row, because a caller may have cancelled it in between.
-  const row = await client.databaseOperation.update({
-    where: { id: oldest.id },
-    data: { status: 'running', step: 'starting' },
-    include: withDatabase,
-  });
-  return { operation: toOperationRecord(row), later };
 }
 
 /**
@@ -137,10 +138,11 @@ export async function renewLease(
   { database, token }: DatabaseLease,
   leaseMs: number,
 ): Promise<boolean> {
+  const markJson = database.archiveMark ? toSanitizedJson(database.archiveMark) : null;
   const count = await prisma.$executeRaw`
     UPDATE databases
        SET leased_until = clock_timestamp() + ${toInterval(leaseMs)},
-           archive_mark = ${database.archiveMark && toSanitizedJson(database.archiveMark)}::jsonb
+           archive_mark = ${markJson}::jsonb
      WHERE id = ${database.id} AND leases = ${token} AND leased_until IS NOT NULL`;
   return count > 0;
 }

@@ -1,5 +1,6 @@
 /** Records the result of a worker's check, and releases its lease of the database. */
 
+import { unreachable } from '@windlass/base';
 import { type SpecChange, storageBytes } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import {
@@ -10,7 +11,13 @@ import {
   toSanitizedJson,
   truncateMessage,
 } from '@windlass/postgres/sql';
-import type { DatabaseLease, DatabaseUpdate, OperationProgress } from './contract.ts';
+import type {
+  DatabaseLease,
+  DatabaseOperation,
+  DatabaseUpdate,
+  OperationProgress,
+  OperationStep,
+} from './contract.ts';
 
 /**
  * Records the result of a check, and releases the lease. `isDue`: a queued operation can start
@@ -31,20 +38,28 @@ export function recordAndRelease(
       if (update.isCorrected) await startCorrection(client, operation.id);
     }
     const bytes = update.status === 'gone' ? 0 : storageBytes(update.spec ?? database.spec);
-    // When all operations are settled, only the storage that the database has counts for the quota.
-    const [released] = await client.$queryRaw<[{ isDue: boolean }]>`
-      WITH open AS MATERIALIZED (
-        SELECT bool_or(status = 'queued') AS queued, bool_or(status <> 'queued') AS working
-          FROM database_operations
-         WHERE database_id = ${database.id} AND NOT settled
-      ), released AS (
-        UPDATE databases SET storage_bytes = ${bytes}
-         WHERE id = ${database.id} AND storage_bytes <> ${bytes} AND (SELECT queued IS NULL FROM open)
-      )
-      SELECT coalesce((queued AND NOT working) OR d.check_at <= clock_timestamp(), false) AS "isDue"
-        FROM open, databases d WHERE d.id = ${database.id}`;
-    return update.isCorrected ? { isDue: true } : released;
+    const isDue = await updateStorageAndCheckDue(client, database.id, bytes);
+    return { isDue: isDue || update.isCorrected === true };
   });
+}
+
+async function updateStorageAndCheckDue(
+  client: Queryable,
+  databaseId: string,
+  bytes: number,
+): Promise<boolean> {
+  const [{ isDue }] = await client.$queryRaw<[{ isDue: boolean }]>`
+    WITH open AS MATERIALIZED (
+      SELECT bool_or(status = 'queued') AS queued, bool_or(status <> 'queued') AS working
+        FROM database_operations
+       WHERE database_id = ${databaseId} AND NOT settled
+    ), released AS (
+      UPDATE databases SET storage_bytes = ${bytes}
+       WHERE id = ${databaseId} AND storage_bytes <> ${bytes} AND (SELECT queued IS NULL FROM open)
+    )
+    SELECT coalesce((queued AND NOT working) OR d.check_at <= clock_timestamp(), false) AS "isDue"
+      FROM open, databases d WHERE d.id = ${databaseId}`;
+  return isDue;
 }
 
 /** False if the lease is lost. */
@@ -52,13 +67,16 @@ async function recordState(
   client: Queryable,
   { database, token }: DatabaseLease,
   update: DatabaseUpdate,
-) {
-  const { operator, status, reading, isUnadopted = false, archiveMark = null } = update;
+): Promise<boolean> {
+  const { operator, status, reading, isUnadopted = false, archiveMark } = update;
+  const markJson = archiveMark ? toSanitizedJson(archiveMark) : null;
   const spec = toSanitizedJson(update.spec ?? database.spec);
-  const { health = database.health, reason = database.healthReason } = reading ?? {};
+  const health = reading?.health ?? database.health;
+  const reason = reading?.reason ?? database.healthReason;
   const message = truncateMessage(reading?.message ?? database.healthMessage);
   const shown = sql`(${operator}, ${spec}::jsonb, ${status}, ${health}, ${reason}, ${message})`;
-  const { store = null, failsSince = null } = reading?.archiving ?? {};
+  const store = reading?.archiving?.store ?? null;
+  const failsSince = reading?.archiving?.failsSince ?? null;
   const observed =
     reading === null
       ? empty
@@ -73,7 +91,7 @@ async function recordState(
              ${observed}
              restore_failed_at = CASE WHEN NOT ${spec}::jsonb @> '{"backupsDeclined": true}'
                                       THEN b.restore_failed_at END,
-             archive_mark = coalesce(${archiveMark && toSanitizedJson(archiveMark)}::jsonb, d.archive_mark),
+             archive_mark = coalesce(${markJson}::jsonb, d.archive_mark),
              leased_until = NULL,
              resource_name = CASE WHEN ${isUnadopted} THEN d.id::text ELSE d.resource_name END,
              version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,
@@ -100,17 +118,12 @@ async function recordRestore(
   update: DatabaseUpdate,
 ) {
   const { config, extensions, memory, restoredFrom, storage } = update.spec ?? database.spec;
-  const {
-    archive,
-    backupId,
-    databaseId,
-    isIncomplete = false,
-    provenUntil,
-    time,
-  } = restoredFrom ?? {};
   const progress = update.operation;
-  if (operation?.type !== 'create' || progress?.kind !== 'settled' || !databaseId) return;
-  // An earlier state proves nothing about the latest, and a time can fail although all is well.
+  const hasCreationEnded = operation?.type === 'create' && progress?.kind === 'settled';
+  if (!hasCreationEnded || !restoredFrom?.databaseId) return;
+  const { archive, backupId, databaseId, isIncomplete = false, provenUntil, time } = restoredFrom;
+  // Restoring an earlier state doesn't prove that the latest state can be restored. And a restore to
+  // a point in time can fail even though the backups are intact.
   const isLatest = time === undefined && backupId === undefined;
   const hasStarted = operation.step === 'pending' || operation.step === 'progressing';
   const isProven = archive === undefined || provenUntil !== undefined;
@@ -149,9 +162,8 @@ export async function recordProgress(
   progress: OperationProgress,
   change?: SpecChange,
 ) {
-  const unset = { step: 'ended', recheckMs: 0, hasFailed: false };
-  const { kind, step, recheckMs, hasFailed } = { ...unset, ...progress };
-  const { status } = { status: kind === 'overdue' ? 'deadline' : null, ...progress };
+  const { status, step, recheckMs, hasFailed } = toProgressColumns(progress);
+  const isSettled = progress.kind === 'settled';
   const reason = truncateMessage(progress.reason);
   // Keeps the status and reason of an operation that users already see as finished.
   await client.$executeRaw`
@@ -162,10 +174,10 @@ export async function recordProgress(
          SET status = CASE WHEN b.ended_at IS NULL THEN coalesce(${status}, b.status) ELSE b.status END,
              reason = CASE WHEN b.ended_at IS NULL THEN ${reason} ELSE b.reason END,
              ended_at = CASE WHEN ${status}::text IS NULL THEN b.ended_at
-             ELSE coalesce(b.ended_at, now()) END,
+                             ELSE coalesce(b.ended_at, now()) END,
              step = CASE WHEN b.ended_at IS NULL THEN ${step} ELSE b.step END,
-             settled = ${kind === 'settled'}, failures = b.failures + CASE WHEN ${hasFailed} THEN 1
-             ELSE 0 END,
+             settled = ${isSettled},
+             failures = b.failures + CASE WHEN ${hasFailed} THEN 1 ELSE 0 END,
              change = b.change || ${toSanitizedJson(change ?? {})}::jsonb,
              recheck_at = now() + ${toInterval(recheckMs)}
         FROM before b
@@ -178,4 +190,27 @@ export async function recordProgress(
                               'reason', w.reason)
       FROM written w JOIN databases d ON d.id = w.database_id
      WHERE w.changed`;
+}
+
+type ProgressColumns = {
+  /** The status with which the operation ends. Null if it continues. */
+  readonly status: DatabaseOperation['status'] | null;
+  readonly step: OperationStep;
+  readonly recheckMs: number;
+  readonly hasFailed: boolean;
+};
+
+function toProgressColumns(progress: OperationProgress): ProgressColumns {
+  switch (progress.kind) {
+    case 'open': {
+      const { step, recheckMs, hasFailed } = progress;
+      return { status: null, step, recheckMs, hasFailed };
+    }
+    case 'overdue':
+      return { status: 'deadline', step: 'ended', recheckMs: progress.recheckMs, hasFailed: false };
+    case 'settled':
+      return { status: progress.status, step: 'ended', recheckMs: 0, hasFailed: false };
+    default:
+      return unreachable(progress);
+  }
 }

@@ -10,6 +10,7 @@ import { reserveAddresses } from '../requests/addresses.ts';
 import { replaceAdopted } from '../requests/adopted.ts';
 import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision } from '../requests/open-revision.ts';
+import type { RequestRecord } from '../requests/requests.ts';
 import type { NewerObject } from './observed.ts';
 import { system } from './reopen-revision.ts';
 
@@ -21,41 +22,18 @@ export function catchUp({ prisma }: Postgres, newer: NewerObject): Promise<boole
 }
 
 async function recordNewer(client: Queryable, newer: NewerObject): Promise<boolean> {
-  const { identifier, revision, lease, uid, podHash } = newer;
+  const { identifier, revision, uid, podHash } = newer;
   const everything = { userId: null };
   const locked = await lockRequest(client, everything, { identifier });
   if (locked?.record.id !== newer.requestId) return false;
   const { record } = locked;
   const { spec: base, adopted } = locked.current;
-  const isBehind =
-    lease === null
-      ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')
-      : await holdsLease(client, identifier, lease);
-  if (!isBehind) return false;
+  if (!(await isBehind(client, record, newer))) return false;
   const spec = restoreDatabases(newer.spec, base);
   // The Ingress already exists, so ignore it if the records assign its address to another
   // deployment.
   await reserveAddresses(client, everything, record.id, spec);
-  await client.$executeRaw`
-    WITH failed AS (
-      UPDATE revisions
-         SET status = 'FAILURE', ended_at = now(), leased_by = NULL, leased_until = NULL,
-             not_before = NULL, error_code = 'records-outdated',
-             error_message = 'Windlass was restored from a backup, and the cluster is newer. ' ||
-               'The live state was kept. If this change is missing there, send it again.'
-       WHERE identifier = ${identifier} AND status = 'OPEN'
-      RETURNING *
-    ), announced AS (
-      INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
-      SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',
-             jsonb_build_object('operation', f.operation, 'status', f.status, 'revision', f.revision,
-                                'newest', false, 'deadLettered', false,
-                                'error', jsonb_build_object('code', f.error_code, 'message',
-                                  f.error_message))
-        FROM failed f JOIN identifiers x ON x.identifier = ${identifier}
-    )
-    UPDATE identifiers SET last_revision = greatest(last_revision, ${revision})
-     WHERE identifier = ${identifier}`;
+  await failOpenRevisions(client, newer);
   if (adopted !== null) await replaceAdopted(client, identifier, { ...adopted, uid, podHash });
   await openRevision(client, {
     request: record,
@@ -72,10 +50,19 @@ async function recordNewer(client: Queryable, newer: NewerObject): Promise<boole
   return true;
 }
 
-/**
- * Revisions are applied in order, so a later revision in the cluster means that PostgreSQL has lost
- * it.
- */
+/** Whether PostgreSQL has lost the revision that the object has. */
+async function isBehind(
+  client: Queryable,
+  record: RequestRecord,
+  { identifier, revision, lease }: NewerObject,
+): Promise<boolean> {
+  // Revisions are applied in order. So while a worker holds its lease, a later revision in the
+  // cluster can only be one that PostgreSQL has lost.
+  if (lease !== null) return holdsLease(client, identifier, lease);
+  const wasDeleted = isDeleted(record) && record.status === 'SUCCESS';
+  return record.revision < revision && !wasDeleted;
+}
+
 async function holdsLease(
   client: Queryable,
   identifier: string,
@@ -83,4 +70,30 @@ async function holdsLease(
 ): Promise<boolean> {
   const where = { identifier, revision, leases: attempt, status: 'OPEN' };
   return (await client.revision.count({ where })) > 0;
+}
+
+async function failOpenRevisions(
+  client: Queryable,
+  { identifier, revision }: NewerObject,
+): Promise<void> {
+  await client.$executeRaw`
+    WITH failed AS (
+      UPDATE revisions
+         SET status = 'FAILURE', ended_at = now(), leased_by = NULL, leased_until = NULL,
+             not_before = NULL, error_code = 'records-outdated',
+             error_message = 'Windlass was restored from a backup, and the cluster is newer. ' ||
+               'The live state was kept. If this change is missing there, send it again.'
+       WHERE identifier = ${identifier} AND status = 'OPEN'
+      RETURNING *
+    ), announced AS (
+      INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
+      SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',
+             jsonb_build_object('operation', f.operation, 'status', f.status, 'revision', f.revision,
+                                'newest', false, 'deadLettered', false,
+                                'error', jsonb_build_object('code', f.error_code,
+                                                            'message', f.error_message))
+        FROM failed f JOIN identifiers x ON x.identifier = ${identifier}
+    )
+    UPDATE identifiers SET last_revision = greatest(last_revision, ${revision})
+     WHERE identifier = ${identifier}`;
 }

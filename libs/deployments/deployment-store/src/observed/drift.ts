@@ -85,7 +85,7 @@ export async function recordCronJobResults(
   { identifier, request }: Checked,
   results: readonly CronJobStatus[] | null,
 ): Promise<void> {
-  const json = results && toSanitizedJson(results);
+  const json = results === null ? null : toSanitizedJson(results);
   await prisma.$executeRaw`
     UPDATE deployments SET cron_job_results = ${json}::jsonb
      WHERE identifier = ${identifier} AND request_id = ${request}

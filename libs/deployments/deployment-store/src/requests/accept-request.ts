@@ -21,7 +21,6 @@ import {
   limitItems,
   lockUsers,
   type Model,
-  type RawQueryable,
   retryRaces,
   sql,
   toStrictJson,
@@ -50,10 +49,11 @@ export function createAcceptRequest(postgres: Postgres) {
   });
   return async (input: AcceptInput): Promise<AcceptOutcome> => {
     const item = { input, json: toStrictJson(toInputRow(input)) };
+    const needsOwnLocks = input.spec.ingress !== undefined || input.check !== undefined;
     for (let round = 1; round <= roundsMax; round += 1) {
-      const accepted = await (input.spec.ingress === undefined && input.check === undefined
-        ? batcher.add(item)
-        : retryRaces(() => acceptAlone(postgres, item)));
+      const accepted = needsOwnLocks
+        ? await retryRaces(() => acceptAlone(postgres, item))
+        : await batcher.add(item);
       if (accepted !== null) {
         return { kind: 'accepted', request: toAcceptedRecord(input, accepted) };
       }
@@ -72,22 +72,27 @@ async function acceptItems(
   items: readonly Item[],
 ): Promise<readonly Accepted[]> {
   const firsts = withoutDuplicates(items);
-  const limitedUsers = firsts
-    .filter(({ input }) => input.quota.deploymentsMax > 0 || input.quota.replicasMax > 0)
-    .map(({ input }) => input.actor.userId);
-  const insert = (target: RawQueryable) => target.$queryRaw<AcceptedRow[]>(insertRequests(firsts));
-  const rows =
-    limitedUsers.length === 0
-      ? await insert(postgres.hotPath)
-      : await postgres.hotPath.$transaction(async (client) => {
-          await lockUsers(client, limitedUsers);
-          return insert(client);
-        });
+  const rows = await insertBatch(postgres, firsts);
   const byId = new Map(rows.map((row) => [row.id, row]));
   return items.map((item) => {
     const row = byId.get(item.input.id);
     if (row === undefined || !firsts.includes(item)) return null;
     return { revision: Number(row.revision), createdAt: row.createdAt };
+  });
+}
+
+async function insertBatch(
+  { hotPath }: Postgres,
+  items: readonly Item[],
+): Promise<readonly AcceptedRow[]> {
+  const usersWithQuota = items
+    .filter(({ input }) => input.quota.deploymentsMax > 0 || input.quota.replicasMax > 0)
+    .map(({ input }) => input.actor.userId);
+  if (usersWithQuota.length === 0) return hotPath.$queryRaw<AcceptedRow[]>(insertRequests(items));
+  return hotPath.$transaction(async (client) => {
+    // In an earlier statement, so that the insert's snapshot has the users' current usage.
+    await lockUsers(client, usersWithQuota);
+    return client.$queryRaw<AcceptedRow[]>(insertRequests(items));
   });
 }
 

@@ -18,6 +18,8 @@ import { fromJson, type Queryable } from '@windlass/postgres/sql';
 import { hasCrashed, selectVersionSpec } from '../observed/working-specs.ts';
 import type { RequestRecord } from './requests.ts';
 
+type RollbackSpec = Restored & { readonly spec: DeploymentSpec };
+
 /**
  * Only finds revisions of the same request, so a rollback can't restore a deleted deployment.
  *
@@ -26,34 +28,51 @@ import type { RequestRecord } from './requests.ts';
  */
 export async function findRollbackSpec(
   tx: Queryable,
-  { identifier, id }: RequestRecord,
+  request: RequestRecord,
   revision: number | null,
-): Promise<(Restored & { readonly spec: DeploymentSpec }) | 'unreleased' | null> {
-  const versions = await tx.$queryRaw<Version[]>`
+): Promise<RollbackSpec | 'unreleased' | null> {
+  const versions = await listVersions(tx, request);
+  if (revision !== null) return findNamedSpec(tx, request, revision, versions);
+  const newest = await readNewestRevision(tx, request);
+  return newest === null ? null : chooseLastWorkingSpec(newest, versions);
+}
+
+/** The specs with which the request's pods were ready, newest first. */
+function listVersions(tx: Queryable, { id }: RequestRecord): Promise<readonly Version[]> {
+  return tx.$queryRaw<Version[]>`
     SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrashed} AS "hasCrashed",
            coalesce(annotations, '{}') AS "ownAnnotations", edited AS "isEdited"
       FROM working_specs s
      WHERE request_id = ${id}
      ORDER BY number DESC`;
-  if (revision !== null) {
-    const row = await tx.revision.findUnique({
-      where: {
-        identifier_revision: { identifier, revision },
-        requestId: id,
-        operation: { not: Operation.Delete },
-      },
-      select: { spec: true, status: true, release: true },
-    });
-    if (row === null) return null;
-    const spec: DeploymentSpec = fromJson(row.spec);
-    const release: ReleaseCommandRecord | null = fromJson(row.release);
-    if (spec.release && row.status !== 'SUCCESS' && release?.status !== 'succeeded')
-      return 'unreleased';
-    return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision };
-  }
-  // `running` includes changes made outside of Windlass if the cluster shows this revision, or an
-  // earlier one that was restored with kubectl. A running release doesn't count: the rollback stops
-  // it.
+}
+
+async function findNamedSpec(
+  tx: Queryable,
+  { identifier, id }: RequestRecord,
+  revision: number,
+  versions: readonly Version[],
+): Promise<RollbackSpec | 'unreleased' | null> {
+  const row = await tx.revision.findUnique({
+    where: {
+      identifier_revision: { identifier, revision },
+      requestId: id,
+      operation: { not: Operation.Delete },
+    },
+    select: { spec: true, status: true, release: true },
+  });
+  if (row === null) return null;
+  const spec: DeploymentSpec = fromJson(row.spec);
+  const release: ReleaseCommandRecord | null = fromJson(row.release);
+  const isReleased = row.status === 'SUCCESS' || release?.status === 'succeeded';
+  if (spec.release && !isReleased) return 'unreleased';
+  return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision };
+}
+
+async function readNewestRevision(
+  tx: Queryable,
+  { identifier, id }: RequestRecord,
+): Promise<NewestRevision | null> {
   const [newest] = await tx.$queryRaw<NewestRevision[]>`
     WITH releasing AS (
       SELECT revision FROM revisions WHERE identifier = ${identifier} AND status = 'OPEN'
@@ -79,7 +98,13 @@ export async function findRollbackSpec(
        AND r.operation <> 'DELETE' AND r.revision < ALL (SELECT revision FROM releasing)
      ORDER BY r.revision DESC
      LIMIT 1`;
-  if (newest === undefined) return null;
+  return newest ?? null;
+}
+
+function chooseLastWorkingSpec(
+  newest: NewestRevision,
+  versions: readonly Version[],
+): RollbackSpec | null {
   const target = findRollbackTarget(
     newest,
     versions.filter((each) => !each.hasCrashed),

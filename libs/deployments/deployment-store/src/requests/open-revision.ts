@@ -44,7 +44,9 @@ export async function openRevision(
   revision: NewRevision,
 ): Promise<RequestRecord | null> {
   const { request, type, operation, spec, patch, actor, action, outcome, traceparent } = revision;
-  const { key = null, payloadHash = null } = revision.key ?? {};
+  const key = revision.key?.key ?? null;
+  const payloadHash = revision.key?.payloadHash ?? null;
+  const patchJson = patch === null ? null : toStrictJson(patch);
   const { id, identifier } = request;
   const replicas = countReplicasMax(spec);
   // Takes back a released identifier, which only happens when a deletion is repeated. `before` is
@@ -79,7 +81,7 @@ export async function openRevision(
       INSERT INTO revisions
              (identifier, revision, request_id, operation, spec, patch, traceparent, created_by, accepted_risk)
       SELECT identifier, revision, id, ${operation}, ${toStrictJson(spec)}::jsonb,
-             ${patch && toStrictJson(patch)}::jsonb, ${traceparent}, ${actor.userId},
+             ${patchJson}::jsonb, ${traceparent}, ${actor.userId},
              ${revision.acceptedRisk ?? null} FROM changed
     ), keys AS (
       INSERT INTO idempotency_keys (user_id, key, request_id, revision, operation, payload_hash)
@@ -93,9 +95,8 @@ export async function openRevision(
     ), announced AS (
       INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
       SELECT user_id, namespace, identifier, id, 'request.changed',
-             jsonb_build_object('type', ${type}::text, 'operation', ${operation}::text, 'status',
-               'CREATED',
-                                'revision', revision)
+             jsonb_build_object('type', ${type}::text, 'operation', ${operation}::text,
+                                'status', 'CREATED', 'revision', revision)
         FROM changed
     )
     SELECT id FROM changed`;

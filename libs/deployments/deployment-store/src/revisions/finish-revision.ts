@@ -37,11 +37,13 @@ async function finishItems(
   { prisma, hotPath }: Postgres,
   items: readonly FinishInput[],
 ): Promise<readonly FinishOutcome[]> {
-  const done = items.filter(({ outcome }) => outcome.kind === 'success');
+  const succeeded = items.filter(({ outcome }) => outcome.kind === 'success');
   const finished = new Map<FinishInput, FinishOutcome>();
-  if (done.length > 0) {
-    const outcomes = await finishTogether(hotPath, done);
-    done.forEach((item, index) => finished.set(item, outcomes[index] ?? { kind: 'lost' }));
+  if (succeeded.length > 0) {
+    const outcomes = await finishTogether(hotPath, succeeded);
+    for (const [index, item] of succeeded.entries()) {
+      finished.set(item, outcomes[index] ?? { kind: 'lost' });
+    }
   }
   for (const item of items) {
     if (item.outcome.kind === 'failure') finished.set(item, await finishFailed(prisma, item));

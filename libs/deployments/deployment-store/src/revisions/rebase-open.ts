@@ -8,13 +8,31 @@ import {
 import { type Model, type Queryable } from '@windlass/postgres/sql';
 import type { LeasedRevision } from './revisions.ts';
 
-/** Removes the failed change from the request's open revisions. Needs the request's lock. */
-export async function rebaseOpen(
+type RebasedRevision = { readonly revision: number; readonly spec: DeploymentSpec };
+
+/** The new specs of the open revisions, and what the deployment then counts for the quota. */
+type Rebase = {
+  readonly rebased: readonly RebasedRevision[];
+  readonly replicas: number;
+  /** False if the deployment was never created, and no revision can still create it. */
+  readonly isCounted: boolean;
+};
+
+/**
+ * Removes the failed change from the request's open revisions, and corrects the quota, which counts
+ * what exists and what may still be created. The caller must hold the request's lock.
+ */
+export async function rebaseOpen(client: Queryable, failed: LeasedRevision): Promise<void> {
+  const rows = await readEffectiveRevisions(client, failed);
+  await saveRebase(client, failed, planRebase(rows));
+}
+
+/** The last applied revision, the open ones, and a dead letter that may have been applied. */
+function readEffectiveRevisions(
   client: Queryable,
   { identifier, request }: LeasedRevision,
-): Promise<void> {
-  // The last applied revision, the open ones, and a dead letter that may have been applied.
-  const rows = await client.$queryRaw<Row[]>`
+): Promise<readonly Row[]> {
+  return client.$queryRaw<Row[]>`
     SELECT r.revision, r.operation, r.status, r.spec, r.patch
       FROM revisions r
      WHERE r.identifier = ${identifier} AND r.request_id = ${request}
@@ -26,21 +44,35 @@ export async function rebaseOpen(
             OR EXISTS (SELECT 1 FROM deployment_requests q
                         WHERE q.id = ${request} AND q.dead_lettered AND q.revision = r.revision))
      ORDER BY r.revision`;
+}
+
+/** @param rows oldest first. Each open revision is rebased on the spec before it. */
+function planRebase(rows: readonly Row[]): Rebase {
   // If nothing was ever applied, open revisions keep their full spec, with the failed change.
-  const isApplied = rows.some(({ status }) => status === RevisionStatus.Success);
-  const rebased: { readonly revision: number; readonly spec: DeploymentSpec }[] = [];
+  const wasApplied = rows.some(({ status }) => status === RevisionStatus.Success);
+  const rebased: RebasedRevision[] = [];
   let newest: DeploymentSpec | null = null;
   for (const row of rows) {
-    const waits = isApplied && row.status === RevisionStatus.Open;
-    newest = waits && newest !== null ? rebaseSpec(newest, row.operation, row) : row.spec;
-    if (waits) rebased.push({ revision: Number(row.revision), spec: newest });
+    if (wasApplied && row.status === RevisionStatus.Open) {
+      newest = newest === null ? row.spec : rebaseSpec(newest, row.operation, row);
+      rebased.push({ revision: Number(row.revision), spec: newest });
+    } else {
+      newest = row.spec;
+    }
   }
-  // A dead letter may or may not have reached the cluster.
-  const isUncertain = rows.at(-1)?.status === RevisionStatus.Failure;
-  const replicas = isUncertain
-    ? Math.max(...rows.map(({ spec }) => countReplicasMax(spec)))
-    : newest && countReplicasMax(newest);
-  // The quota counts what exists, and what may still be created.
+  if (newest === null) return { rebased, replicas: 0, isCounted: false };
+  // A dead letter may or may not have reached the cluster, so the larger spec counts.
+  const endsInDeadLetter = rows.at(-1)?.status === RevisionStatus.Failure;
+  const possibleSpecs = endsInDeadLetter ? rows.map(({ spec }) => spec) : [newest];
+  const replicas = Math.max(...possibleSpecs.map((spec) => countReplicasMax(spec)));
+  return { rebased, replicas, isCounted: true };
+}
+
+async function saveRebase(
+  client: Queryable,
+  { identifier, request }: LeasedRevision,
+  { rebased, replicas, isCounted }: Rebase,
+): Promise<void> {
   await client.$executeRaw`
     WITH rebased AS (
       UPDATE revisions r SET spec = i.spec
@@ -50,13 +82,13 @@ export async function rebaseOpen(
       SELECT user_id, replicas, counted FROM identifiers
        WHERE identifier = ${identifier} AND request_id = ${request} AND released_at IS NULL
     ), held AS (
-      UPDATE identifiers SET replicas = ${replicas ?? 0}, counted = ${newest !== null}
+      UPDATE identifiers SET replicas = ${replicas}, counted = ${isCounted}
        WHERE identifier = ${identifier} AND request_id = ${request} AND released_at IS NULL
       RETURNING identifier
     )
     UPDATE users u
-       SET deployments = u.deployments + ${newest !== null}::boolean::int - b.counted::int,
-           replicas = u.replicas + ${replicas ?? 0}::int - b.replicas
+       SET deployments = u.deployments + ${isCounted}::boolean::int - b.counted::int,
+           replicas = u.replicas + ${replicas}::int - b.replicas
       FROM before b, held
      WHERE u.id = b.user_id`;
 }
