@@ -8,7 +8,14 @@ import type { CancelOutcome } from './contract.ts';
 import { getOperation } from './read-databases.ts';
 import { type OperationRow, operationColumns, toOperationRecord } from './records.ts';
 
-/** @throws `not-found`; `conflict` if the operator has started it, or it has finished */
+/**
+ * `d` locks the database and requests a check, so that a worker acts on the cancellation soon. `o`
+ * reads the row of `d`, so the database is locked before its operation, as workers do. If a worker
+ * has advanced the operation in the meantime, PostgreSQL checks the step on the new row. A deletion
+ * can only be cancelled while it is queued, because it doesn't wait for the operator.
+ *
+ * @returns `too-late` if the operator has started the operation, or the operation has finished
+ */
 export async function cancelOperation(
   postgres: Postgres,
   scope: Scope,
@@ -16,7 +23,6 @@ export async function cancelOperation(
   { userId, role, remoteAddress, pipeline }: Actor,
 ): Promise<CancelOutcome> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  // Locks the database before its operation, as workers do.
   const [row] = await postgres.prisma.$queryRaw<OperationRow[]>`
     WITH d AS (
       UPDATE databases d SET check_at = least(d.check_at, now())

@@ -11,6 +11,16 @@ import type { DatabaseLease } from './contract.ts';
 /**
  * Saves the spec that was read from a resource with a lost operation. The lease stays valid, but
  * its copy of the database is then outdated. False if the lease is lost.
+ *
+ * 1. `d` locks the database and saves the spec, if `leases` still has the worker's token.
+ * 2. `superseded` settles the operations that are older than the lost one, and later repairs, which
+ *    are based on the outdated spec. Users' operations with a later ID were accepted after the
+ *    restore, and still run.
+ * 3. `found` inserts the lost operation as done.
+ * 4. `audited` and `announced` write the audit entry and the activity.
+ *
+ * All later steps depend on the row of `d`. So the database is locked before its operations, and
+ * nothing is written without the lease. Steps 2 and 3 write different rows, in any order.
  */
 export async function catchUp(
   { prisma }: Postgres,
@@ -23,7 +33,6 @@ export async function catchUp(
       toSanitizedJson(value) !== toSanitizedJson(Reflect.get(database.spec, field)),
   );
   const change = toSanitizedJson(Object.fromEntries(changed));
-  // Users' operations with a later ID were accepted after the restore, and still run.
   const count = await prisma.$executeRaw`
     WITH d AS (
       UPDATE databases

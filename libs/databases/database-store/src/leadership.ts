@@ -139,7 +139,13 @@ async function startFix(
   }
 }
 
-/** Accepts a change from the cluster. False if the term is over, or the database has changed. */
+/**
+ * Accepts a change from the cluster. False if the term is over, or the database has changed.
+ *
+ * `led` checks the term, and locks its row for sharing, so that no new term can begin before the
+ * commit. `d` depends on `led`, and is a compare-and-swap on the database's version. `announced`
+ * writes activity for the row that `d` returns.
+ */
 async function acceptDrift(
   { prisma }: Postgres,
   term: string,

@@ -27,14 +27,23 @@ import {
   withDatabase,
 } from './records.ts';
 
-/** @param key the result of `toResourceKey` */
+/**
+ * The transaction locks the database's row first, and keeps the lock while it changes operations.
+ * So it takes turns with other workers, and with the API, which locks the same row to add or cancel
+ * an operation. The row lock ends with the transaction, and the lease lasts beyond it. Each lease
+ * increases `leases`, which is its fencing token.
+ *
+ * If another worker holds the lease, this only requests another check. That worker needs the row
+ * lock to release its lease, so `recordAndRelease` is certain to see the request.
+ *
+ * @param key the result of `toResourceKey`
+ */
 export function leaseDatabase(
   { prisma }: Postgres,
   key: string,
   leaseMs: number,
 ): Promise<LeaseOutcome> {
   return prisma.$transaction(async (client) => {
-    // With the lock, the lease can't be released before the request below is recorded.
     const [found] = await client.$queryRaw<{ id: string; isLeased: boolean | null }[]>`
       SELECT id, leased_until > clock_timestamp() AS "isLeased" FROM databases
        WHERE ${hasKey(key)} FOR NO KEY UPDATE`;
@@ -63,7 +72,8 @@ export async function requestChecks(
   { prisma }: { readonly prisma: Queryable },
   ids: readonly string[],
 ): Promise<void> {
-  // Whoever has locked a row is checking or changing it. Waiting could deadlock with another call.
+  // Skips locked rows: whoever holds the lock is already checking or changing that database. Two
+  // calls that waited for each other's rows could deadlock.
   await prisma.$executeRaw`
     UPDATE databases SET check_at = now()
      WHERE id IN (SELECT id FROM databases WHERE id = ANY(${ids}::uuid[]) AND check_at IS NULL
@@ -81,6 +91,7 @@ function hasKey(key: string) {
   return sql`resource_name = ${name} AND namespace = ${namespace}`;
 }
 
+/** Returns the operation that the worker continues or starts, and those that wait behind it. */
 async function startNextOperation(
   client: Queryable,
   databaseId: string,
@@ -97,6 +108,17 @@ async function startNextOperation(
   return { operation: toOperationRecord(row), later };
 }
 
+/**
+ * Settles the operations that need no further step. The caller must hold the database's lock.
+ *
+ * 1. `open` lists the unsettled operations in their order, and notes whether a deletion follows.
+ * 2. `cleared` settles two kinds. A deletion doesn't wait for the creation of the database or for
+ *    an overdue operation, so those are settled if a deletion follows. So is a queued operation
+ *    that was cancelled or has waited for too long, unless it is the first: the worker ends that
+ *    one.
+ * 3. The INSERT writes activity for the rows of `cleared` that have just ended. An overdue
+ *    operation had already ended for its user, and keeps its status and reason.
+ */
 async function settleSkippedOperations(client: Queryable, databaseId: string): Promise<void> {
   await client.$executeRaw`
     WITH open AS MATERIALIZED (
@@ -130,8 +152,8 @@ async function settleSkippedOperations(client: Queryable, databaseId: string): P
 }
 
 /**
- * Extends the lease right before a write to the cluster, and saves the mark, whose log that write may
- * delete. False if the lease is lost.
+ * Extends the lease right before a write to the cluster. It also saves the archive mark, because
+ * that write may delete the log that the mark was read from. False if the lease is lost.
  */
 export async function renewLease(
   { prisma }: Postgres,
@@ -148,17 +170,19 @@ export async function renewLease(
 }
 
 /**
- * Starts or stops the deadline clock of the leased operation, which only runs while the cluster
- * is reachable. Returns the operation with its new deadline; null if nothing was written.
+ * Starts or stops the deadline clock of the leased operation, which only runs while the cluster is
+ * reachable. Returns the operation with its new deadline; null if nothing was written.
+ *
+ * While the clock is stopped, `started_at` is null, and `deadline - created_at` is the remaining
+ * time. Starting the clock adds that time to now. After `waitMax`, the clock can't be stopped any
+ * more, so that every operation finishes. The statement only locks the operation, and reads the
+ * lease's token from its snapshot.
  */
 export async function setDeadlineClock(
   { prisma }: Postgres,
   { database, operation, token }: DatabaseLease,
   isRunning: boolean,
 ): Promise<DatabaseOperation | null> {
-  // While the clock is stopped, `started_at` is null, and the remaining time is stored as a
-  // deadline after the creation. After waitMax, the clock always runs, so that every operation
-  // finishes.
   const [row] = await prisma.$queryRaw<OperationRow[]>`
     WITH o AS (
       UPDATE database_operations

@@ -36,14 +36,29 @@ export async function openOperation(client: Queryable, operation: NewOperation) 
   return required(await addOperation(client, operation), 'the operation that was added');
 }
 
-/** Null if the term is over, or another operation is open. */
+/**
+ * Adds the operation in one statement. A user's operation is always added, and the caller must hold
+ * the database's lock. The reconciler passes its `term` instead, and holds no lock. It gets null if
+ * the term is over, the database has changed or is locked, or another operation is open.
+ *
+ * 1. `led` checks the term, and locks its row for sharing. So no new term can begin before the
+ *    commit.
+ * 2. `locked` locks the database, and returns its current version. It returns no row while another
+ *    transaction changes the database, and the repair is then skipped. Accepting a user's operation
+ *    increases the version, so this also detects one that is too new for the statement's snapshot.
+ * 3. `o` inserts the operation. Only a repair depends on steps 1 and 2. If two repairs race, the
+ *    index `database_operations_drift_idx` rejects the second one.
+ * 4. `d` requests a check of the database.
+ *
+ * `d` and `keys` read the row of `o`, and `audited` and `announced` read that of `d`. So without an
+ * operation, nothing is written.
+ */
 export async function addOperation(
   client: Queryable,
   { database, planned, origin, actor, ...more }: NewOperation,
 ): Promise<DatabaseOperation | null> {
   const { after, key, payloadHash, deadlineMs, traceparent, term = null } = more;
   const id = after === undefined ? newUuid() : newUuidAfter(after);
-  // `locked` is empty while another transaction changes the database. A repair is then skipped.
   const [row] = await client.$queryRaw<OperationRow[]>`
     WITH led AS MATERIALIZED (
       SELECT term FROM reconciler_leadership WHERE term = ${term}::bigint FOR SHARE

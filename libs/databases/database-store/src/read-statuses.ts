@@ -44,8 +44,10 @@ const mayMissBackups = sql`(d.spec ->> 'backupSchedule' IS NOT NULL AND (
               ELSE ${toInterval(backupGraceMs)} END))`;
 
 /**
- * Databases that may have a problem, judging by health, recent operations or backups. Of those that
- * only lack a backup schedule, it returns `unscheduledMax`, and counts the others as `omitted`.
+ * Databases that may have a problem, judging by health, recent operations or backups (`unusual`).
+ * Many others may only lack a backup schedule (`unscheduled`). Of those, it returns the first
+ * `unscheduledMax`, and counts the rest as `omitted`. Both steps only collect IDs, so that whole
+ * rows are read just for the databases that are returned.
  */
 export async function listCandidates(
   postgres: Postgres,

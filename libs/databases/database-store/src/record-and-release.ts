@@ -20,9 +20,12 @@ import type {
 } from './contract.ts';
 
 /**
- * Records the result of a check, and releases the lease. `isDue`: a queued operation can start
- * now, or another check was requested meanwhile. Null if the lease is lost, and nothing was
- * written.
+ * Records the result of a check, and releases the lease. `isDue`: a queued operation can start now,
+ * or another check was requested meanwhile. Null if the lease is lost, and nothing was written.
+ *
+ * `recordState` comes first, because it locks the database's row and checks the lease. The lock
+ * lasts until the commit. So no other worker can take the lease, and no operation can be added or
+ * cancelled, while the later statements run.
  */
 export function recordAndRelease(
   { prisma }: Postgres,
@@ -43,6 +46,13 @@ export function recordAndRelease(
   });
 }
 
+/**
+ * Returns whether the database needs another check right away.
+ *
+ * `open` summarizes the unsettled operations. `queued` is null if there are none. Only then does
+ * `released` set the storage that counts for the quota to what the database has. Until then, the
+ * largest size that an accepted operation needs counts. The SELECT doesn't depend on `released`.
+ */
 async function updateStorageAndCheckDue(
   client: Queryable,
   databaseId: string,
@@ -62,7 +72,16 @@ async function updateStorageAndCheckDue(
   return isDue;
 }
 
-/** False if the lease is lost. */
+/**
+ * Writes the database's state, and ends the lease. False if the lease is lost.
+ *
+ * 1. `before` locks the row, if `leases` still has the worker's token. Because it locks, it returns
+ *    the current row, even if it had to wait for another transaction.
+ * 2. `written` updates that row, and compares it with `before`. `version` and `updated_at` only
+ *    change if a column that users see has changed. After an unadoption, the row gives up its
+ *    resource name, so that the resource can be adopted again.
+ * 3. `announced` writes activity if `written` has found such a change.
+ */
 async function recordState(
   client: Queryable,
   { database, token }: DatabaseLease,
@@ -111,7 +130,10 @@ async function recordState(
   return count > 0;
 }
 
-/** Records what a restore that has just ended shows about the backups of its source. */
+/**
+ * Records what a restore that has just ended shows about the backups of its source. This also locks
+ * the source's row, after that of the copy.
+ */
 async function recordRestore(
   client: Queryable,
   { database, operation }: DatabaseLease,
@@ -144,7 +166,11 @@ async function recordRestore(
   }
 }
 
-/** It overtakes the queue, which would hang too. The spec only changes if it succeeds. */
+/**
+ * Starts the next queued operation of the same type as the superseded one. It overtakes the rest of
+ * the queue, which would hang too. It inherits the fields of the superseded change that it doesn't
+ * set itself, because that change never reached the spec.
+ */
 async function startCorrection(client: Queryable, supersededId: string) {
   await client.$executeRaw`
     UPDATE database_operations o
@@ -156,6 +182,14 @@ async function startCorrection(client: Queryable, supersededId: string) {
                       AND NOT cancelled ORDER BY id LIMIT 1)`;
 }
 
+/**
+ * Writes the progress of an operation. The caller must hold the database's lock, which is why
+ * `before` can read the operation without locking it.
+ *
+ * `written` keeps the status, step and reason of an operation that has `ended_at`, because users
+ * already see it as finished. An overdue operation has ended in this sense, but isn't settled yet.
+ * The INSERT writes activity if the status or the step differs from `before`.
+ */
 export async function recordProgress(
   client: Queryable,
   id: string,
@@ -165,7 +199,6 @@ export async function recordProgress(
   const { status, step, recheckMs, hasFailed } = toProgressColumns(progress);
   const isSettled = progress.kind === 'settled';
   const reason = truncateMessage(progress.reason);
-  // Keeps the status and reason of an operation that users already see as finished.
   await client.$executeRaw`
     WITH before AS MATERIALIZED (
       SELECT * FROM database_operations WHERE id = ${id}

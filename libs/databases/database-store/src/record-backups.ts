@@ -26,9 +26,10 @@ export async function recordBackups(
     .filter(({ resourceName }) => /^[\w.-]+$/.test(resourceName))
     .map(({ namespace, resourceName, at }) => [`${namespace}/${resourceName}`, at]);
   const byResource = JSON.stringify(Object.fromEntries(times));
-  // Skips locked rows instead of waiting, because it holds the locks of all other rows. A skipped
-  // row keeps its previous values. The term isn't locked, because its renewal would then wait for
-  // all rows.
+  // The subquery locks the rows of almost all databases. It skips a row that is already locked,
+  // because everybody who needs one of the other rows would have to wait too. A skipped row keeps
+  // its previous values. The term is checked but not locked: its renewal would otherwise wait until
+  // all rows are written.
   await prisma.$executeRaw`
     UPDATE databases
        SET last_backup_at = (${byResource}::jsonb ->> (namespace || '/' || resource_name))::timestamptz,

@@ -3,7 +3,14 @@
 import type { RawQueryable } from './hot-path.ts';
 import { type Queryable } from './query.ts';
 
-/** Creates missing users, and locks the rows of all of them, so that their quotas stay exact. */
+/**
+ * Creates missing users, and locks the rows of all of them, so that their quotas stay exact. Read
+ * their usage in a later statement, whose snapshot has the changes of the previous lock holder.
+ *
+ * Both statements go through the users in the order of their IDs, so that concurrent calls take the
+ * locks in the same order. Locking needs a statement of its own, because ON CONFLICT DO NOTHING
+ * doesn't lock an existing row.
+ */
 export async function lockUsers(client: RawQueryable, userIds: readonly string[]): Promise<void> {
   const distinct = [...new Set(userIds)];
   await client.$queryRaw`

@@ -30,7 +30,7 @@ export const catchUpActions = {
   database: 'database.catch-up',
 } as const;
 
-/** About 2 MB. After these are taken over, the next list has the others. */
+/** About 2 MB. If there are more objects, they are listed after these have been taken over. */
 const unknownObjectsMax = 10_000;
 
 export function createRecoveryStore(postgres: Postgres) {
@@ -54,10 +54,15 @@ async function findNewEpoch({ prisma }: Postgres): Promise<string | null> {
   return row?.epoch ?? null;
 }
 
-/** Call this after the comparison. */
+/**
+ * Call this after the records have been compared with the cluster.
+ *
+ * The two parts of the statement are independent. The UPDATE saves the epoch. If several workers
+ * save the same one, only the first changes `epoch_since`. `forgotten` deletes activity with
+ * transaction IDs that this server hasn't reached yet, which come from the dump of another server.
+ * The feed would otherwise send those rows as new events when it gets there.
+ */
 async function saveEpoch({ prisma }: Postgres, epoch: string): Promise<void> {
-  // A dump from another server has transaction IDs that this one hasn't reached yet. The feed would
-  // send those rows as new events when it gets there.
   await prisma.$executeRaw`
     WITH forgotten AS (
       DELETE FROM activity WHERE txid > pg_snapshot_xmax(pg_current_snapshot())

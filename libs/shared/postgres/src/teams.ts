@@ -39,6 +39,14 @@ async function listVersion({ prisma }: Postgres): Promise<string> {
  * older list never replaces a newer one. Resource versions can't be used for this, because they
  * are lower after a restore of the cluster.
  *
+ * 1. `swapped` locks the row of `team_list`, and increases the version if it is still the expected
+ *    one. Both writes below require its row, so of two concurrent calls, only the first one writes.
+ * 2. `desired` has the labelled namespaces, and an empty row for each stored one without the label.
+ * 3. `audited` lists each member once for the new list (`team.join`) and once for the stored one
+ *    (`team.leave`). A member that appears only once has joined or left. It reads the statement's
+ *    snapshot, so it sees the old rows even if the INSERT runs first.
+ * 4. The INSERT writes the rows of `desired` that differ from the stored ones.
+ *
  * @returns the rows that have changed; none if another list was saved since `version` was read
  */
 function saveList(

@@ -4,7 +4,15 @@ import type { Actor, Postgres, Scope } from '@windlass/postgres';
 import { inScope } from '@windlass/postgres/sql';
 import { lettersWithNamespace } from './dead-letter-record.ts';
 
-/** False if the scope has no such waiting dead letter. */
+/**
+ * False if the scope has no such waiting dead letter.
+ *
+ * `dropped` locks and closes the dead letter. If a replay holds that lock, PostgreSQL waits, and
+ * then finds that the dead letter is closed. The other two steps read the row that `dropped`
+ * returns. So the dead letter is locked before its request, as in a replay. `requests` makes the
+ * request an ordinary FAILURE (event dead-letter-dropped of the state machine), unless it has a
+ * newer revision.
+ */
 export async function dropDeadLetter(
   { prisma }: Postgres,
   scope: Scope,
@@ -12,7 +20,6 @@ export async function dropDeadLetter(
   actor: Actor,
 ): Promise<boolean> {
   if (!isUuid(id)) return false;
-  // The request is then an ordinary FAILURE (event dead-letter-dropped of the state machine).
   const rows = await prisma.$queryRaw<unknown[]>`
     WITH dropped AS (
       UPDATE dead_letters l SET dropped_at = now()

@@ -30,7 +30,11 @@ export type ReplayOutcome =
   | { readonly kind: 'replayed'; readonly request: RequestRecord }
   | NoReplay;
 
-/** Locks the dead letter and its request, and returns the change that a replay would make. */
+/**
+ * Locks the dead letter and then its request, and returns the change that a replay would make. The
+ * first lock ensures that a dead letter is replayed or dropped only once. The second one ensures
+ * that no newer revision is accepted before the replay.
+ */
 export async function lockDeadLetter(
   tx: Queryable,
   scope: Scope,

@@ -30,8 +30,8 @@ async function recordNewer(client: Queryable, newer: NewerObject): Promise<boole
   const { spec: base, adopted } = locked.current;
   if (!(await isBehind(client, record, newer))) return false;
   const spec = restoreDatabases(newer.spec, base);
-  // The Ingress already exists, so ignore it if the records assign its address to another
-  // deployment.
+  // The Ingress already exists in the cluster. So the catch-up continues even if the records assign
+  // its address to another deployment.
   await reserveAddresses(client, everything, record.id, spec);
   await failOpenRevisions(client, newer);
   if (adopted !== null) await replaceAdopted(client, identifier, { ...adopted, uid, podHash });
@@ -72,6 +72,16 @@ async function holdsLease(
   return (await client.revision.count({ where })) > 0;
 }
 
+/**
+ * `failed` ends all open revisions. Their workers lose their leases, because a lease needs an open
+ * revision. `announced` writes an event for each one. Independently of both, the main UPDATE raises
+ * the identifier's last revision number to the cluster's, so that the next revision is newer than
+ * the object.
+ *
+ * The caller holds the request's lock, and this locks the revisions. A worker that finishes a
+ * revision takes these locks in the opposite order. If they deadlock, PostgreSQL aborts one of the
+ * two transactions, and `retryRaces` repeats it.
+ */
 async function failOpenRevisions(
   client: Queryable,
   { identifier, revision }: NewerObject,

@@ -52,7 +52,14 @@ export function listDriftCandidates({ prisma }: Postgres, namespace: string) {
       FROM ${candidates} AND d.namespace = ${namespace}`;
 }
 
-/** True if it has changed. The result is dropped if a worker has leased a later revision since. */
+/**
+ * Saves the result of a check for drift. True if it differs from the stored one.
+ *
+ * `written` updates the deployment's row, and the INSERT writes activity for the row that it
+ * returns. The result is dropped if a worker has leased a later revision since, because the check
+ * may have seen a part of that revision. If a healthy deployment gains its first drift or loses its
+ * last, the health that users see changes, so `health_since` starts again.
+ */
 export async function recordDrift(
   { prisma }: Postgres,
   { identifier, request, revision }: Checked,

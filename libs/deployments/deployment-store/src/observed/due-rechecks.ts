@@ -9,8 +9,11 @@ export const firstRecheckSeconds = 2;
 const recheckSecondsMax = 300;
 
 /**
- * Taking a deployment postpones its next recheck. If the caller fails, another worker takes it
- * then.
+ * Returns the deployments whose recheck is due, and postpones their next recheck in the same
+ * statement. If the caller fails, another worker takes them at that time.
+ *
+ * The subquery locks the rows, and skips those that are already locked. So concurrent workers get
+ * different deployments, and this statement never waits for a batch of observations.
  */
 export function takeDueRechecks(
   { prisma }: Postgres,

@@ -5,10 +5,14 @@ import type { Postgres } from '@windlass/postgres';
 import { holderColumns, listReadingColumns, writeNewer } from './deployment-row.ts';
 
 /**
- * Records that a list at this resource version didn't contain the object. Leaves a tombstone with
- * that version, so that an older observation can't restore the row. If the deployment should
- * still exist, the row stays, as Missing. True if it changed. Its values come from the newest
- * revision, so that the result doesn't depend on earlier observations.
+ * Records that a list at this resource version didn't contain the object. True if the row changed.
+ *
+ * `written` inserts or updates the deployment's row, which is the only row that it locks for
+ * writing. If the request is a deletion, the row becomes a tombstone. Otherwise, the deployment
+ * should still exist, and the row stays, as Missing. Either way it keeps the list's resource
+ * version, so that `writeNewer` rejects an older observation that would restore it. Its values come
+ * from the newest revision, so that the result doesn't depend on earlier observations. `announced`
+ * reads the row that `written` returns, and writes activity if users see a difference.
  */
 export async function recordAbsent(
   { prisma }: Postgres,

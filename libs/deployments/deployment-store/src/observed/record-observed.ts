@@ -99,6 +99,22 @@ function toInputRow(observed: ObservedDeployment) {
   };
 }
 
+/**
+ * Writes the observations, and returns the names of the rows that have changed.
+ *
+ * 1. `written` drops observations of other installations, of released identifiers, and of a
+ *    previous owner's revisions. It inserts or updates the others, and `writeNewer` rejects those
+ *    that are outdated. It locks the rows of `deployments` in the order of their identifiers, so
+ *    two such batches can't deadlock on them. For an unsettled deployment, it also sets the next
+ *    recheck. While the resource version stays the same, a recheck that is already planned is never
+ *    delayed.
+ * 2. The steps of `recordWorkingSpecs` remember which specs have worked.
+ * 3. `announced` writes activity for the rows in which a column that users see has changed.
+ *
+ * Steps 2 and 3 read the rows that `written` returns. So they ignore outdated observations, and run
+ * after the deployment's row is locked. The identifier is read without a lock. If a deletion
+ * finishes at the same time, the tombstone's `first_revision` rejects the observation.
+ */
 const upsertObserved = (rows: readonly ObservedDeployment[]) => sql`
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset(${toSanitizedJson(rows.map(toInputRow))}::jsonb) AS i(

@@ -1,6 +1,6 @@
 /**
  * Repeats the newest revision if the cluster shows an older state, because a worker was paused and
- * wrote late. After a deletion, the identifier is reserved again until the object is deleted again.
+ * wrote late. After a deletion, the identifier is in use again until the object is deleted again.
  */
 import { nextRequestState } from '@windlass/deployment-model';
 import type { Actor, Postgres } from '@windlass/postgres';
@@ -12,9 +12,13 @@ import { openRevision, replayOperation } from '../requests/open-revision.ts';
 export const system: Actor = { userId: 'windlass', role: 'admin', remoteAddress: null };
 
 /**
- * For a finished revision, when the cluster shows an older one. Creates a new revision (operation
- * REPLAY, or DELETE for a deletion) with the same spec. Also works for a
- * released identifier, unless it was taken again. False if the revision is no longer the newest.
+ * For a finished revision, when the cluster shows an older one. Adds a revision with the same spec,
+ * and the operation that `replayOperation` chooses. False if the finished revision is no longer the
+ * newest, or if another request has taken the identifier.
+ *
+ * The request's lock ensures that no change is accepted between the check and the new revision.
+ * That lock doesn't stop a new request from taking a released identifier. `openRevision` decides
+ * that race on the identifier's row.
  */
 export function reopenRevision(
   { prisma }: Postgres,

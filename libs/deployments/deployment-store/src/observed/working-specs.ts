@@ -61,7 +61,22 @@ const hasSamePods = sql`(
 
 /**
  * Parts of a WITH clause. They read `input`, and the new rows of `deployments` in `written`.
- * `confirmed` has the revision if this observation is the first in which it works.
+ *
+ * 1. `seen` has the spec that each deployment runs, and whether it works now. Its column
+ *    `confirmed` has the revision if this observation is the first in which the revision works.
+ * 2. `judged` adds the state of these pods, from the rows of `working_specs` with the same pods.
+ * 3. `confirmed` marks that revision as healthy.
+ * 4. `followed` updates the rows that aren't proven yet. Those with the same pods get the state of
+ *    step 2. The others no longer run, so their `ready_since` is cleared. They become proven if
+ *    they have run long enough.
+ * 5. `kept` adds a row if the spec works, and is another version than the newest row.
+ * 6. `forgotten` then deletes the rows beyond `workingSpecsMax`.
+ * 7. `withdrawn` marks the revisions of a deleted row as not healthy, if that row had crashed.
+ *
+ * Steps 3 to 5 read `judged`, and run in any order. They share one snapshot, so `followed` doesn't
+ * see the row that `kept` adds. Two statements for one deployment take turns, because `written`
+ * locks its row. But the second one keeps the snapshot from before it waited, and may choose the
+ * same number as the first. Its row then replaces that of the first (ON CONFLICT).
  */
 export const recordWorkingSpecs = sql`
 seen AS MATERIALIZED (

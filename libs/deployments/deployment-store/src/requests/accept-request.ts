@@ -40,7 +40,7 @@ type Item = { readonly input: AcceptInput; readonly json: string };
 /** A request only loses this many races if many callers compete for its key or identifier. */
 const roundsMax = 5;
 
-/** Conflicts are outcomes. The result throws `unavailable` if it keeps losing races. */
+/** Conflicts are outcomes. The returned function throws `unavailable` if it keeps losing races. */
 export function createAcceptRequest(postgres: Postgres) {
   const batcher = createStatementBatcher<Item, Accepted>({
     name: 'accept',
@@ -96,13 +96,17 @@ async function insertBatch(
   });
 }
 
-/** Not in a batch, so that other requests don't wait for its locks. */
+/**
+ * For a request with an Ingress or a check of its own. It isn't part of a batch, so that other
+ * requests don't wait for its locks. It takes the locks of the check first, and then those of the
+ * addresses, the user and the identifier.
+ */
 function acceptAlone({ prisma }: Postgres, { input, json }: Item): Promise<Accepted> {
   return prisma.$transaction(async (client) => {
     const error = await input.check?.(client);
     if (error) throw error;
     const taken = await reserveAddresses(client, input.scope, input.id, input.spec);
-    // Also for a rejection: `explainRejection` needs the user's row.
+    // This also creates the user's row, which `explainRejection` needs even if the address is taken.
     await lockUsers(client, [input.actor.userId]);
     if (taken !== null) return null;
     const [row] = await client.$queryRaw<AcceptedRow[]>(insertRequests([{ input, json }]));
@@ -182,10 +186,25 @@ function toJsonArray(items: readonly Item[]): string {
 type AcceptedRow = Pick<Model.DeploymentRequest, 'id' | 'revision' | 'createdAt'>;
 
 /**
- * The scalar sub-selects always use an index, whatever table size the planner assumes. Rows that
- * other batches may also need are locked in the order of their keys. If another transaction commits
- * the same key in between, the unique index fails the statement, and the next attempt skips that
- * item.
+ * Inserts the requests that have no conflict, and returns a row for each one. Four steps narrow
+ * down the batch, and each reads the result of the previous one:
+ *
+ * 1. `free` keeps the items whose idempotency key, identifier and Deployment are unused in the
+ *    statement's snapshot. Its scalar subqueries always use an index, whatever table size the
+ *    planner assumes.
+ * 2. `within` keeps those that fit their user's quota. The caller has locked these users.
+ * 3. `held` inserts each identifier, or takes over a released one and continues its revision
+ *    numbers. This step decides a race for an identifier: it waits for the other transaction, and
+ *    returns no row if the identifier is then in use.
+ * 4. `accepted` has the items that got their identifier.
+ *
+ * The other six steps only read `accepted`, and run in any order. They write the user's usage, the
+ * key, the request, its first revision, the audit entry and the activity.
+ *
+ * `held`, `users_used` and `keys` write rows that other batches may also need. Each sorts its rows,
+ * so that two batches lock them in the same order. If another transaction commits the same key or
+ * takes the same Deployment in between, a unique index fails the whole statement. `retryRaces` then
+ * repeats the statement, and `free` leaves out that item.
  */
 const insertRequests = (rows: readonly Item[]) => sql`
 WITH input AS MATERIALIZED (

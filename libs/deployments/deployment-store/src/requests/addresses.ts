@@ -1,9 +1,9 @@
 /**
  * Ensures that only one deployment at a time uses an Ingress host and path.
  *
- * A row of `ingress_addresses` names the request that reserved the address last. Reservations are never
- * removed: the next reservation checks whether that request still uses the address. So requests without
- * an Ingress never touch the table.
+ * A row of `ingress_addresses` names the request that reserved the address last. Reservations are
+ * never removed: the next request that wants the address checks whether that request still uses it.
+ * So requests without an Ingress never touch the table.
  */
 import { type DeploymentSpec, type IngressSpec, listAddresses } from '@windlass/deployment-model';
 import { isInScope, type Scope } from '@windlass/postgres';
@@ -11,8 +11,13 @@ import { type Model, type Queryable } from '@windlass/postgres/sql';
 import type { AddressTaken } from './requests.ts';
 
 /**
- * Null if the request now has its addresses, or needs none. They stay locked, so add the revision
- * in the same transaction. Call this after locking the request, and before locking the user.
+ * Null if the request now has its addresses, or needs none. Otherwise, the first address that is
+ * taken. Call this after locking the request, and before locking the user.
+ *
+ * For each address, one statement locks its row, and a second one looks for the holder. The second
+ * statement has a new snapshot, so it sees the revision of a transaction that the first one waited
+ * for. The rows stay locked until the commit. Add the revision in the same transaction, so that the
+ * next request that gets the lock sees that the address is in use.
  */
 export async function reserveAddresses(
   transaction: Queryable,

@@ -69,6 +69,15 @@ async function findNamedSpec(
   return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision };
 }
 
+/**
+ * Reads the revision that a rollback starts from: the newest one that hasn't failed, and isn't a
+ * deletion. `releasing` has the open revision whose release command has started. That revision and
+ * all later ones don't count, because the rollback stops the command.
+ *
+ * `running` includes changes made outside of Windlass if the cluster shows this revision, or an
+ * earlier one that was restored with kubectl. Otherwise, the join finds no row of `deployments`,
+ * and `running` has the revision's own spec.
+ */
 async function readNewestRevision(
   tx: Queryable,
   { identifier, id }: RequestRecord,
@@ -130,7 +139,7 @@ export async function findHealthySpec({ prisma }: Postgres, requestId: string) {
   return spec;
 }
 
-/** A version that was made with kubectl has no revision, so it gets that of an older one, or 0. */
+/** A version that was made with kubectl has no revision. It gets that of an older version, or 0. */
 function findRevision({ spec }: RunningSpec, versions: readonly Version[]): number {
   const index = versions.findIndex((each) => hasSamePodFields(each.spec, spec));
   return versions.slice(Math.max(index, 0)).flatMap(({ revisions }) => revisions)[0] ?? 0;

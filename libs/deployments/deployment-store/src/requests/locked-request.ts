@@ -1,6 +1,7 @@
 /**
- * Locks a request, so that only one transaction at a time can change it, and then reads it. Changes
- * always take locks in this order: request, address, user, identifier.
+ * Locks a request, so that only one transaction at a time can change it, and then reads it. Every
+ * change of a deployment takes this lock before those of addresses, identifier and user. "Locks" in
+ * docs/schema.md has the order for each transaction.
  */
 
 import { isUuid } from '@windlass/base';
@@ -27,7 +28,14 @@ export type LockedRequest = {
 };
 
 /**
- * Null if the scope has no such request. Reads after locking, to see the previous holder's changes.
+ * Null if the scope has no such request.
+ *
+ * Locking and reading are separate statements. A statement that waits for a lock keeps its
+ * snapshot, so it would miss the revisions that the previous holder of the lock has added.
+ *
+ * The last statement always returns one row, even if the deployment was never observed or its
+ * identifier is released. `base` is the spec that the next change builds on: the newest one that
+ * hasn't failed. `fallbackSpec` is the one that was applied last.
  */
 export async function lockRequest(
   client: Queryable,

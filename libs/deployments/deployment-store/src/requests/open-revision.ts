@@ -34,10 +34,29 @@ export type NewRevision = {
 };
 
 /**
- * The caller must hold the request's lock.
+ * Adds the revision in one statement with eight steps. The caller must hold the request's lock.
  *
- * @returns the request with its new revision; null if another request has taken the identifier,
- *   in either form
+ * 1. `before` reads what the identifier counted for the quota until now. It reads the statement's
+ *    snapshot, so it never sees the update of step 2. It needs no lock of its own: while an
+ *    identifier is in use, these columns only change under the request's lock.
+ * 2. `held` locks the identifier's row, and takes the next revision number from it. It also takes
+ *    back a released identifier, which only happens when a deletion is repeated. It returns no row
+ *    if another request has taken the identifier since, or its other form (`web` and `web.shop`).
+ * 3. `changed` makes the new revision the request's newest one.
+ * 4. `users_used` adds the difference from `before` to the user's usage. If there is no difference,
+ *    it doesn't lock the user's row, so most changes of one user don't wait for each other.
+ * 5. `opened` inserts the revision.
+ * 6. `keys` inserts the idempotency key, if there is one.
+ * 7. `audited` writes the audit entry.
+ * 8. `announced` writes the event for the activity feed.
+ *
+ * Step 3 reads the row that step 2 returns, and steps 4 to 8 read the row of step 3. So the
+ * identifier is locked before the user, and nothing is written if step 2 returns no row. Steps 4 to
+ * 8 run in any order. If a concurrent transaction takes the same idempotency key or the other form,
+ * a unique index fails the statement, and `retryRaces` repeats the transaction.
+ *
+ * @returns the request with its new revision; null if another request has taken the identifier, in
+ *   either form
  */
 export async function openRevision(
   client: Queryable,
@@ -49,9 +68,6 @@ export async function openRevision(
   const patchJson = patch === null ? null : toStrictJson(patch);
   const { id, identifier } = request;
   const replicas = countReplicasMax(spec);
-  // Takes back a released identifier, which only happens when a deletion is repeated. `before` is
-  // the identifier's row. While the identifier is in use, its row only changes under the request's
-  // lock.
   const opened = await client.$executeRaw`
     WITH before AS MATERIALIZED (
       SELECT replicas, released_at IS NOT NULL AS released,

@@ -32,7 +32,10 @@ export function createFinishRevision(postgres: Postgres) {
   return batcher.add;
 }
 
-/** Failures are rare, and affect the revisions behind them. Each has its own transaction. */
+/**
+ * Successes share one statement. Failures are rare, and change the revisions behind them, so each
+ * failure has its own transaction.
+ */
 async function finishItems(
   { prisma, hotPath }: Postgres,
   items: readonly FinishInput[],
@@ -53,7 +56,8 @@ async function finishItems(
 
 function finishFailed(prisma: Postgres['prisma'], item: FinishInput): Promise<FinishOutcome> {
   return prisma.$transaction(async (client) => {
-    // Takes the locks in the same order as a change.
+    // `rebaseOpen` needs the request's lock, which `finishRevisions` only takes for the newest
+    // revision. Like a change, this transaction takes that lock first.
     await client.$executeRaw`
       SELECT id FROM deployment_requests WHERE id = ${item.lease.request} FOR NO KEY UPDATE`;
     const [outcome = { kind: 'lost' }] = await finishTogether(client, [item]);
@@ -91,9 +95,26 @@ function toInputRow({ lease, outcome }: FinishInput, ordinal: number) {
 type FinishedRow = { readonly ordinal: number; readonly more: boolean };
 
 /**
- * Order of locks: revision, request, identifier, user, deployment. `first_revision` of a deployment
- * is the first revision of its owner. After a release it is the next owner's first revision, so
- * that late observations of the deleted deployment are ignored.
+ * Finishes the revisions, and returns a row for each one whose lease was still valid.
+ *
+ * 1. `finished` locks and ends each revision, if `leases` still has the worker's token. All other
+ *    steps depend on its rows, so a worker that has lost its lease writes nothing.
+ * 2. `completed` locks the request and gives it the revision's status, if the revision is the
+ *    newest one. If a change holds the request's lock, PostgreSQL waits, and then compares the
+ *    revision numbers again. So a request with a new open revision never looks finished.
+ * 3. `released` frees the identifier if `completed` has a successful deletion.
+ * 4. `users_used` subtracts the released identifiers from the usage of their users.
+ * 5. `gone` makes their rows in `deployments` tombstones. `first_revision` is normally the first
+ *    revision of the row's owner. Here it becomes the next owner's first revision, so that late
+ *    observations of the deleted deployment are ignored.
+ * 6. `taken_over` clears `adopted` after the adoption of a Deployment that Windlass itself had
+ *    created, so that it counts as an ordinary one.
+ * 7. `letters` inserts the dead letters.
+ * 8. `news` and `announced` write the activity: the request's event, and then the deletion's.
+ *
+ * Steps 1 to 3 each read the rows of the previous step, and steps 4 and 5 read those of step 3. So
+ * for one deployment, the order of locks is revision, request, identifier, and then user and
+ * deployment in any order. Steps 6 and 7 only need step 1.
  */
 const finishRevisions = (rows: readonly FinishInput[]) => sql`
 WITH input AS MATERIALIZED (

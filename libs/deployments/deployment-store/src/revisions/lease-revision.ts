@@ -20,7 +20,9 @@ import type { LeasedRevision, LeaseInput, LeaseOutcome } from './revisions.ts';
 /** `raced`: another transaction changed the revision between reading and leasing it. */
 type Lease = LeaseOutcome | { readonly kind: 'raced' };
 
-/** Another worker made progress each time. After this many lost races, the rest is left to it. */
+/**
+ * Each lost race means that another worker made progress. After this many, the rest is left to it.
+ */
 const roundsMax = 3;
 
 export function createLeaseRevision(postgres: Postgres) {
@@ -43,6 +45,7 @@ async function leaseItems(
   { hotPath }: Postgres,
   items: readonly LeaseInput[],
 ): Promise<readonly Lease[]> {
+  // A statement can update a row only once. Further calls for an identifier try the next round.
   const firstIndex = new Map<string, number>();
   for (const [index, { identifier }] of items.entries()) {
     if (!firstIndex.has(identifier)) firstIndex.set(identifier, index);
@@ -125,10 +128,24 @@ type LeaseRow = Pick<LeasedRevision, 'identifier' | 'patch' | 'uid' | 'adopted' 
   };
 
 /**
+ * Leases the oldest open revision of each identifier, and returns one row for each identifier. Each
+ * step reads the result of the previous one:
+ *
+ * 1. `oldest` finds that revision without locking it. The revision is `waiting` while another
+ *    worker holds a lease or a retry isn't due. It is `exhausted` if it has used up its attempts or
+ *    is too old. A revision that was never leased has only waited for a worker, so it is never too
+ *    old.
+ * 2. `leased` is a compare-and-swap, and takes the statement's only row locks. If another
+ *    transaction is changing the revision, PostgreSQL waits, and then checks the conditions on the
+ *    new row. If `leases` or the status has changed, or the revision has been postponed, there is
+ *    no lease, and the result is `raced`.
+ * 3. The SELECT adds what the worker needs, such as the revision that was applied last. This comes
+ *    from the statement's snapshot, but is still current: all earlier revisions had finished in
+ *    that snapshot, and no later one can start.
+ *
  * `leases` counts all leases, and is the fencing token of the newest one. `attempts` counts only
- * attempts, up to `attemptsMax`. A revision that was never leased has only waited for a worker, so
- * it never expires. A lease only succeeds if `leases` and the status are unchanged, so the data
- * that was read before is still valid.
+ * attempts, up to `attemptsMax`. An exhausted revision is leased without an attempt, so that
+ * exactly one worker writes its dead letter.
  */
 const leaseOldest = (rows: readonly LeaseInput[]) => sql`
 WITH input AS MATERIALIZED (

@@ -7,7 +7,8 @@ import { fromJson, type Model, sql } from '@windlass/postgres/sql';
 /**
  * The oldest open revision of each deployment. It is due when the one before it has finished, and
  * its lease or the delay of its retry has expired. Postponing its first attempt doesn't change
- * `due_at`, so that the wait stays visible. OFFSET makes PostgreSQL compute it only once.
+ * `due_at`, so that the wait stays visible. OFFSET 0 keeps PostgreSQL from copying the expression
+ * of `due_at` into the outer query, where it would be computed again.
  */
 const dueRevisions = sql`
   SELECT * FROM (

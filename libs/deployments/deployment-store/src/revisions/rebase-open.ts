@@ -68,6 +68,12 @@ function planRebase(rows: readonly Row[]): Rebase {
   return { rebased, replicas, isCounted: true };
 }
 
+/**
+ * `rebased` writes the specs, independently of the other steps. `before` reads what the identifier
+ * counted until now, from the statement's snapshot, and `held` writes the new values. The main
+ * UPDATE adds the difference to the user's usage. It uses no column of `held`, but the join makes
+ * PostgreSQL lock the identifier before the user, as `openRevision` does.
+ */
 async function saveRebase(
   client: Queryable,
   { identifier, request }: LeasedRevision,

@@ -19,8 +19,11 @@ export async function renewLease(
 }
 
 /**
- * Opens the revision again with this delay, after a transient error or to wait. `counts`: whether it
- * counts as an attempt. False if the lease is lost.
+ * Gives up the lease, and makes the revision due again after this delay: after a transient error,
+ * or to wait for the cluster. False if the lease is lost.
+ *
+ * @param counts whether this was an attempt. If not, the attempt that the lease added is taken
+ *   back.
  */
 export async function requeueRevision(
   { prisma }: Postgres,
@@ -41,7 +44,10 @@ export async function requeueRevision(
   return count > 0;
 }
 
-/** Keeps those of earlier attempts, whose writes may have removed the cause. */
+/**
+ * Adds the warnings that the revision doesn't have yet. Those of earlier attempts stay, because the
+ * writes of those attempts may have removed the cause.
+ */
 export async function addWarnings(
   { prisma }: Postgres,
   lease: LeasedRevision,
@@ -68,6 +74,10 @@ export async function postpone(
        AND coalesce(greatest(leased_until, not_before) <= now(), true)`;
 }
 
+/**
+ * SQL: the worker's lease is still the newest one. It may have expired, as long as no other worker
+ * has leased the revision.
+ */
 const isLeased = ({ identifier, revision, attempt }: LeasedRevision) => sql`
   identifier = ${identifier} AND revision = ${revision} AND leases = ${attempt}
   AND status = 'OPEN' AND leased_by IS NOT NULL`;

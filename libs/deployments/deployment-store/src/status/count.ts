@@ -4,7 +4,11 @@ import { isObsolete, waitingLetters } from '../dead-letters/dead-letter-record.t
 import { shownHealth } from '../requests/deployment-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
-/** Healthy deployments are only counted in an index. */
+/**
+ * Counts the deployments by health. `unusual` reads the few rows that may not be shown as healthy.
+ * The healthy ones are the total minus those, so PostgreSQL counts them in an index, without
+ * reading their rows. They count as Unknown while no worker has read the cluster recently.
+ */
 export async function countDeployments({ hotPath }: Postgres, scope: FilteredScope) {
   const [row] = await hotPath.$queryRaw<[DeploymentCounts]>`
     WITH unusual AS (

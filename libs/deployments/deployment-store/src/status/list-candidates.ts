@@ -12,7 +12,14 @@ type Row = DeploymentFacts['request'] &
   (Observed | { readonly health: null }) &
   (Omit<DeploymentFacts['revisions'][number], 'status'> | { readonly createdAt: null });
 
-/** Deployments that may have a problem, with the few fields that the model needs to decide. */
+/**
+ * Deployments that may have a problem, with the few fields that the model needs to decide.
+ *
+ * `candidates` collects identifiers from three sources: an unusual row in `deployments`, a failed
+ * request, and an open revision. Each source has a partial index, so that PostgreSQL needn't read
+ * healthy deployments. The SELECT then adds each identifier's current request, observed state,
+ * oldest open revision and dead letter.
+ */
 export async function listCandidates(
   { hotPath }: Postgres,
   scope: FilteredScope,

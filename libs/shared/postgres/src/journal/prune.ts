@@ -19,7 +19,15 @@ export async function prune({ prisma }: Postgres, ageMs: number): Promise<number
   return total;
 }
 
-/** Moves the horizon in the same statement: a reader either sees the rows or learns of the gap. */
+/**
+ * Deletes one batch, and moves the horizon in the same statement. So a reader either sees the rows
+ * or learns of the gap.
+ *
+ * `oldest` has the first rows of the feed, and `deleted` deletes those that are old enough.
+ * `newest` finds the last deleted row, and `moved` makes it the horizon. The horizon only moves
+ * forward, even if two workers prune at the same time. The exception is a horizon in the future,
+ * which comes from the server where a dump was made.
+ */
 const pruneActivity = (ageMs: number) => sql`
 WITH oldest AS MATERIALIZED (
   SELECT txid, id, at FROM activity ORDER BY txid, id LIMIT ${batchRows}
