@@ -8,6 +8,8 @@ import { findExceededQuota } from './quotas.ts';
 import { requestById } from './read-requests.ts';
 import type { AcceptInput, AcceptOutcome } from './requests.ts';
 
+type Rejection = Exclude<AcceptOutcome, { readonly kind: 'accepted' }>;
+
 export function firstOperation({ adopted }: AcceptInput): Operation {
   return adopted === undefined ? Operation.Create : Operation.Adopt;
 }
@@ -16,7 +18,7 @@ export function firstOperation({ adopted }: AcceptInput): Operation {
 export async function explainRejection(
   target: Queryable,
   input: AcceptInput,
-): Promise<Exclude<AcceptOutcome, { readonly kind: 'accepted' }> | null> {
+): Promise<Rejection | null> {
   const [found] = await target.$queryRaw<[RejectionRow]>`
     SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
            ${selectManagingByName(input.namespace, input)} AS managing,
@@ -26,13 +28,7 @@ export async function explainRejection(
             AND k.key = ${input.idempotencyKey} AND k.kind = 'deployment'
       LEFT JOIN identifiers x ON x.identifier = ${input.identifier} AND x.released_at IS NULL`;
   if (found.keyRequest !== null) {
-    // Compare only the hash, not the operation: the first attempt of a PUT may have been an update.
-    if (found.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
-    const request = await requestById(target, found.keyRequest);
-    // A user who has left the team must not read the request with an old key.
-    if (!isInScope(input.scope, request)) return { kind: 'payload-mismatch' };
-    if (isDeleted(request)) return { kind: 'deleted-since', oldRequest: request.id };
-    return { kind: 'replayed', request };
+    return explainUsedKey(target, input, found.keyRequest, found.payloadHash);
   }
   const { managing } = found;
   if (managing !== null && (input.adopted !== undefined || managing !== input.identifier)) {
@@ -50,6 +46,22 @@ export async function explainRejection(
     replicas: countReplicasMax(input.spec),
   });
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec: input.spec };
+}
+
+/** The idempotency key was used before: for this request, or for one with another payload. */
+async function explainUsedKey(
+  target: Queryable,
+  input: AcceptInput,
+  requestId: string,
+  payloadHash: string | null,
+): Promise<Rejection> {
+  // Compare only the hash, not the operation: the first attempt of a PUT may have been an update.
+  if (payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
+  const request = await requestById(target, requestId);
+  // A user who has left the team must not read the request with an old key.
+  if (!isInScope(input.scope, request)) return { kind: 'payload-mismatch' };
+  if (isDeleted(request)) return { kind: 'deleted-since', oldRequest: request.id };
+  return { kind: 'replayed', request };
 }
 
 type RejectionRow = OuterJoined<
