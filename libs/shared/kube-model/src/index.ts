@@ -10,7 +10,7 @@ export {
   isOnLostNode,
   isStuckTerminating,
   isTerminated,
-  listClaims,
+  listMountedVolumeClaims,
   NodeReason,
 } from './lost-nodes.ts';
 export { namespaceDeletedReason } from './namespaces.ts';

@@ -89,7 +89,7 @@ export function findNodeProblem(
     const message = `its node ${node} has not confirmed that it has stopped`;
     return { reason: NodeReason.StuckTerminating, message };
   }
-  const claims = listClaims(pod);
+  const claims = listMountedVolumeClaims(pod);
   if (pod.status?.phase !== 'Pending' || claims.length === 0) return null;
   const scheduled = findPodCondition(pod, 'PodScheduled');
   // Such as `0/3 nodes are available: 1 Insufficient cpu, 2 node(s) had …. preemption: …`
@@ -110,12 +110,12 @@ export function describeLostUser(pod: Pod, others: readonly Pod[], nowMs: number
   const user = others.find(
     (other) =>
       isOnLostNode(other, nowMs) &&
-      listClaims(other).some((each) => listClaims(pod).includes(each)),
+      listMountedVolumeClaims(other).some((each) => listMountedVolumeClaims(pod).includes(each)),
   );
   return user ? `was last used on node ${user.spec?.nodeName}, which is not responding` : null;
 }
 
-export function listClaims({ spec }: Pod): string[] {
+export function listMountedVolumeClaims({ spec }: Pod): string[] {
   return (spec?.volumes ?? []).flatMap((each) => each.persistentVolumeClaim?.claimName ?? []);
 }
 

@@ -5,7 +5,7 @@ import {
   findPodCondition,
   isTerminated,
   type KubeEvent,
-  listClaims,
+  listMountedVolumeClaims,
   NodeReason,
   type Pod,
 } from '@windlass/kube-model';
@@ -148,7 +148,7 @@ function listStartProblems(
   const warning = findNewestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
   const user = warning?.message.includes('Multi-Attach') && describeLostUser(pod, others, nowMs);
   if (user) {
-    const message = `its volume ${listClaims(pod).join(', ')} is still attached, and ${user}`;
+    const message = `its volume ${listMountedVolumeClaims(pod).join(', ')} is still attached, and ${user}`;
     return [{ reason: NodeReason.VolumeUnreachable, message, stuck: true }];
   }
   return warning === null ? [] : [{ ...warning, stuck: false }];
