@@ -1,17 +1,16 @@
 /** Reads and writes the objects of deployments in Kubernetes. README.md lists the files. */
+export { isWindlassRevision, toIdentity } from './identity.ts';
+export { expireJob, makeRoomForJob } from './job-quota.ts';
+export { listNamespace } from './list-namespace.ts';
+export { listReplicaSets } from './list-replica-sets.ts';
+export { computePodHash, hashPodSpec } from './pod-hashes.ts';
+export { createPreflight, type PreflightSources } from './preflight.ts';
 export {
-  computePodHash,
   type DeploymentState,
-  hashPodSpec,
-  isWindlassRevision,
-  listNamespace,
-  listReplicaSets,
   readDeploymentState,
   readRunningSpec,
-  sendPlanned,
-  toIdentity,
-} from './cluster.ts';
-export { expireJob, makeRoomForJob } from './job-quota.ts';
-export { createPreflight, type PreflightSources, toReferenced } from './preflight.ts';
+} from './read-deployment-state.ts';
 export { readJobs } from './read-jobs.ts';
+export { toReferenced } from './read-references.ts';
 export { readVolumeClaims } from './read-volume-claims.ts';
+export { sendPlanned } from './send-planned.ts';

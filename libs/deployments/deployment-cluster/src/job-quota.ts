@@ -1,20 +1,24 @@
-/** Finished Jobs stay for their logs, but must not keep a new one from starting. */
+/** Finished Jobs are kept for their logs, but they must not use up the quota that a new Job needs. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jobLabelNames } from '@windlass/deployment-model';
 import { type CallOptions, fieldManager, jobs, type KubeClient, KubeError } from '@windlass/kube';
 import type { Job } from '@windlass/kube-model';
 
-/** A worker checks a release command every 2 s, and must see its result first. */
+/** A Job is kept at least this long, so that the worker, which checks every 2 s, sees its result. */
 const resultReadMs = 10_000;
 /** Kubernetes updates a quota's usage within a second of a deletion. */
 const retryMs = 2_000;
 const retriesMax = 7;
 
+/** Kubernetes has no `reason` code for quota errors, so this matches the message. */
+const jobQuotaExceeded = /exceeded quota.* count\/jobs\.batch/;
+
 /**
- * Creates the Job as a dry run. While the namespace's quota of Jobs is full, this deletes a finished
- * one: the oldest of the same deployment, or else of another.
+ * Makes sure that the namespace's quota of Jobs has room for this Job, by creating it as a dry run.
+ * While the quota is full, this deletes a finished Job: the oldest of the same deployment, or else
+ * the oldest of another deployment.
  *
- * @param options `dryRun` deletes nothing, and succeeds if there is a Job to delete
+ * @param options with `dryRun`, this deletes nothing, and succeeds if there is a Job to delete
  * @throws KubeError if the Job is still rejected
  */
 export async function makeRoomForJob(
@@ -22,33 +26,60 @@ export async function makeRoomForJob(
   job: Job,
   { dryRun, ...options }: CallOptions & { readonly dryRun?: boolean },
 ): Promise<void> {
-  const { namespace = '', labels } = job.metadata;
-  const isOwn = ({ metadata }: Job) =>
-    metadata.labels?.[jobLabelNames.request] === labels?.[jobLabelNames.request];
-  for (let retries = 0, hasDeleted = false; ; retries += 1) {
-    try {
-      await kube.create(jobs, job, { ...options, fieldManager, dryRun: true });
-      return;
-    } catch (error) {
-      const isFull =
-        error instanceof KubeError && /exceeded quota.* count\/jobs\.batch/.test(error.message);
-      if (!isFull || retries === retriesMax) throw error;
-      const { items } = await kube.listAll(jobs, {
-        ...options,
-        namespace,
-        labelSelector: jobLabelNames.type,
-      });
-      const finished = items.filter(getEndMs).toSorted((a, b) => getEndMs(a) - getEndMs(b));
-      if (finished.length === 0 && !hasDeleted) throw error;
-      if (dryRun) return;
-      const oldest = finished.find(isOwn) ?? finished[0];
-      if (oldest && Date.now() - getEndMs(oldest) > resultReadMs) {
-        await expireJob(kube, oldest, options);
-        hasDeleted = true;
-      }
-      await sleep(retryMs, undefined, { signal: options.signal });
+  let hasExpiredJob = false;
+  for (let retries = 0; ; retries += 1) {
+    const quotaError = await findQuotaError(kube, job, options);
+    if (quotaError === null) return;
+    if (retries === retriesMax) throw quotaError;
+
+    const finishedJobs = await listFinishedJobs(kube, job.metadata.namespace ?? '', options);
+    // After a deletion, it is worth waiting even if no finished Job is left: the quota lags behind.
+    if (finishedJobs.length === 0 && !hasExpiredJob) throw quotaError;
+    if (dryRun) return;
+    const expendable = chooseJobToExpire(finishedJobs, job, Date.now());
+    if (expendable !== null) {
+      await expireJob(kube, expendable, options);
+      hasExpiredJob = true;
     }
+    await sleep(retryMs, undefined, { signal: options.signal });
   }
+}
+
+/** Creates the Job as a dry run. Returns null if it is accepted, and throws all other errors. */
+async function findQuotaError(
+  kube: KubeClient,
+  job: Job,
+  options: CallOptions,
+): Promise<KubeError | null> {
+  try {
+    await kube.create(jobs, job, { ...options, fieldManager, dryRun: true });
+    return null;
+  } catch (error) {
+    if (error instanceof KubeError && jobQuotaExceeded.test(error.message)) return error;
+    throw error;
+  }
+}
+
+/** The finished Jobs of all deployments in the namespace, starting with the one that ended first. */
+async function listFinishedJobs(
+  kube: KubeClient,
+  namespace: string,
+  options: CallOptions,
+): Promise<readonly Job[]> {
+  const labelSelector = jobLabelNames.type;
+  const { items } = await kube.listAll(jobs, { ...options, namespace, labelSelector });
+  const finished = items.filter((job) => getEndMs(job) !== 0);
+  return finished.toSorted((left, right) => getEndMs(left) - getEndMs(right));
+}
+
+/** Null if there is no finished Job, or if the worker may not have read its result yet. */
+function chooseJobToExpire(oldestFirst: readonly Job[], newJob: Job, nowMs: number): Job | null {
+  const getRequestId = ({ metadata }: Job) => metadata.labels?.[jobLabelNames.request];
+  const oldestOwn = oldestFirst.find((job) => getRequestId(job) === getRequestId(newJob));
+  const oldest = oldestOwn ?? oldestFirst[0];
+  if (oldest === undefined) return null;
+  const wasResultRead = nowMs - getEndMs(oldest) > resultReadMs;
+  return wasResultRead ? oldest : null;
 }
 
 /** Lets Kubernetes delete the Job and its pod once it has finished. */
@@ -58,14 +89,15 @@ export async function expireJob(
   options: CallOptions,
 ): Promise<void> {
   const patch = { spec: { ttlSecondsAfterFinished: 0 } };
-  await kube
-    .mergePatch(jobs, { namespace, name }, patch, { ...options, fieldManager })
-    .catch((error: unknown) => {
-      if (!(error instanceof KubeError && error.status === 404)) throw error;
-    });
+  try {
+    await kube.mergePatch(jobs, { namespace, name }, patch, { ...options, fieldManager });
+  } catch (error) {
+    const isAlreadyDeleted = error instanceof KubeError && error.status === 404;
+    if (!isAlreadyDeleted) throw error;
+  }
 }
 
-/** 0 until it has finished. */
+/** When the Job finished; 0 if it hasn't. */
 function getEndMs(job: Job): number {
   const end = job.status?.conditions?.find(
     ({ type, status }) => status === 'True' && (type === 'Complete' || type === 'Failed'),

@@ -5,9 +5,9 @@ import {
   objectName,
   volumeClaimLabel,
 } from '@windlass/deployment-model';
-import type { CallOptions, KubeClient } from '@windlass/kube';
-import { persistentVolumeClaims, pods } from '@windlass/kube';
+import { type KubeClient, persistentVolumeClaims, pods } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
+import type { NamespaceScope } from './resources.ts';
 
 type Sources = {
   readonly kube: KubeClient;
@@ -25,22 +25,40 @@ type StoredSpec = {
   readonly isDeleting: boolean;
 };
 
-/** Those of the named volume claims that Windlass has created, and who else uses them. */
+type VolumeClaimUse = {
+  readonly name: string;
+  readonly uid: string;
+  /** Who still needs the claim once the deployment is deleted, such as `pod backup`. */
+  readonly usedBy: string[];
+};
+
+/**
+ * Finds the volume claims of a deployment that Windlass has created, and who else uses them.
+ *
+ * @param own the deployment, with the names of its volume claims
+ * @param workloads Deployments in the namespace, which count as users even if they have no pod
+ */
 export async function readVolumeClaims(
   { kube, listSpecs }: Sources,
   own: DeploymentNames & { readonly names: readonly string[] },
-  scope: CallOptions & { readonly namespace: string },
+  scope: NamespaceScope,
   workloads: readonly Deployment[] = [],
-) {
-  const labelled = { ...scope, labelSelector: `${volumeClaimLabel}=true` };
-  const claims = await kube.listMetadata(persistentVolumeClaims, labelled);
-  const { items } = await kube.listAll(pods, scope);
-  const all = await listSpecs([scope.namespace], own.names);
-  const specs = all.filter((each) => each.identifier !== own.identifier && !each.isDeleting);
-  const others = { specs, workloads, pods: items };
-  return claims.flatMap(({ metadata: { name = '', uid = '' } }) =>
-    own.names.includes(name)
-      ? { name, uid, usedBy: listVolumeClaimUsers(name, objectName(own), others) }
-      : [],
+): Promise<VolumeClaimUse[]> {
+  const labelSelector = `${volumeClaimLabel}=true`;
+  const createdClaims = await kube.listMetadata(persistentVolumeClaims, {
+    ...scope,
+    labelSelector,
+  });
+  const podList = await kube.listAll(pods, scope);
+  const storedSpecs = await listSpecs([scope.namespace], own.names);
+
+  const otherSpecs = storedSpecs.filter(
+    ({ identifier, isDeleting }) => identifier !== own.identifier && !isDeleting,
   );
+  const others = { specs: otherSpecs, workloads, pods: podList.items };
+  const ownClaims = createdClaims.filter(({ metadata }) => own.names.includes(metadata.name ?? ''));
+  return ownClaims.map(({ metadata: { name = '', uid = '' } }) => {
+    const usedBy = listVolumeClaimUsers(name, objectName(own), others);
+    return { name, uid, usedBy };
+  });
 }

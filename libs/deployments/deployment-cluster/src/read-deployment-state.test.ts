@@ -1,7 +1,7 @@
 import { type DeploymentSpec, Operation } from '@windlass/deployment-model';
 import { type KubeClient, KubeError } from '@windlass/kube';
 import { describe, expect, it } from 'vitest';
-import { readDeploymentState, readRunningSpec } from './cluster.ts';
+import { readDeploymentState, readRunningSpec } from './read-deployment-state.ts';
 
 const owner = { userId: 'ada', userLabel: 'ada', requestId: 'r', installation: 'i' };
 const identity = { identifier: 'web', namespace: 'shop', revision: 1, ...owner };

@@ -1,0 +1,88 @@
+/** Reads the objects that a spec refers to, such as Secrets, for the preflight check. */
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import type { Reference, Referenced } from '@windlass/deployment-model';
+import { findObject, isDenied, type KubeClient } from '@windlass/kube';
+import type { ConfigMap, KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
+import { type NamespaceScope, resources } from './resources.ts';
+
+type Reader = Pick<KubeClient, 'get' | 'listAll' | 'listMetadata'>;
+
+/** The objects that were read earlier, by UID and resource version. */
+export type ReferenceCache = Map<string, Referenced | null>;
+
+/**
+ * Returns a function that reads an object, or returns null if the object doesn't exist.
+ *
+ * @param cache with it, each kind costs one list of metadata, and only changed objects are read
+ */
+export function createReferenceReader(
+  kube: Reader,
+  scope: NamespaceScope,
+  cache?: ReferenceCache,
+): (reference: Reference) => Promise<Referenced | null> {
+  if (cache === undefined) return (reference) => readReferenced(kube, reference, scope);
+
+  const metadataLists = new Map<Reference['kind'], Promise<readonly KubeObject[]>>();
+  return async (reference) => {
+    const { kind, name } = reference;
+    const list = metadataLists.get(kind) ?? kube.listMetadata(resources[kind], scope);
+    metadataLists.set(kind, list);
+    const listed = (await list).find(({ metadata }) => metadata.name === name);
+    if (listed === undefined) return null;
+
+    const version = `${listed.metadata.uid} ${listed.metadata.resourceVersion}`;
+    const object = cache.get(version) ?? (await readReferenced(kube, reference, scope));
+    cache.set(version, object);
+    return object;
+  };
+}
+
+async function readReferenced(
+  kube: Reader,
+  { kind, name }: Reference,
+  scope: NamespaceScope,
+): Promise<Referenced | null> {
+  const resource = resources[kind];
+  try {
+    const object = await findObject(kube, resource, { ...scope, name });
+    return object === null ? null : toReferenced(object);
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+  }
+  // With `rbac.databases` alone, a worker may list Secrets, but not get them.
+  const { items } = await kube.listAll(resource, {
+    ...scope,
+    fieldSelector: `metadata.name=${name}`,
+  });
+  const [listed] = items;
+  return listed === undefined ? null : toReferenced(listed);
+}
+
+/**
+ * For `catch`. If the permission is missing, the result is unknown, and the check continues. All other
+ * errors end the attempt, which is then repeated.
+ */
+export function ignoreDenial(error: unknown): undefined {
+  if (!isDenied(error)) throw error;
+}
+
+/** Keeps what the check needs to know about an object. That includes no value of a Secret. */
+export function toReferenced(object: ConfigMap & PersistentVolumeClaim): Referenced {
+  const { metadata, data = {}, binaryData, spec } = object;
+  return {
+    keys: Object.keys({ ...data, ...binaryData }),
+    isDeleting: metadata.deletionTimestamp !== undefined,
+    accessModes: spec?.accessModes,
+    certificate: parseCertificate(data['tls.crt'], data['tls.key']),
+  };
+}
+
+/** Undefined unless the key belongs to the certificate. Both are PEM, in base64. */
+function parseCertificate(certificate = '', key = ''): X509Certificate | undefined {
+  try {
+    const parsed = new X509Certificate(atob(certificate));
+    return parsed.checkPrivateKey(createPrivateKey(atob(key))) ? parsed : undefined;
+  } catch {
+    return undefined;
+  }
+}
