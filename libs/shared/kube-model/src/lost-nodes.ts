@@ -1,133 +1,68 @@
 /**
- * What a pod shows about a lost node. Windlass may not read nodes or volumes, and events expire, so
- * this only uses the pod. When a node stops reporting, Kubernetes does the following:
+ * Recognizes the pods of a lost node: a node that has stopped reporting to the API server. Windlass
+ * has no permission to read nodes, and events expire, so the pods are the only evidence.
  *
- * 1. After about 50 s, it sets `Ready` of its pods to False. Unlike a kubelet, it gives no reason,
- *    and leaves `ContainersReady` and the containers as they were. A pod that wasn't ready doesn't change.
- * 2. After 5 more minutes, it evicts them. They stay terminating until the node confirms that they have stopped.
+ * Kubernetes changes the pods of a lost node in two steps:
+ *
+ * 1. After about 50 seconds, the node controller sets the `Ready` condition of each pod to False.
+ *    A pod that wasn't ready doesn't change.
+ * 2. After 5 more minutes, the pods are evicted. They stay terminating until the node confirms that
+ *    they have stopped.
+ *
+ * Read next: node-problems.ts, which explains the consequences to users.
  */
-import type { ObjectCondition, Pod } from './objects.ts';
+import type { Pod } from './objects.ts';
+import { findPodCondition, isStuckTerminating, isTerminated } from './pods.ts';
 
-export const NodeReason = {
-  NotResponding: 'NodeNotResponding',
-  /** The pod is long past its grace period, or blocks others until its node responds. */
-  StuckTerminating: 'StuckTerminating',
-  /** No node can run the pod with its volume. */
-  VolumeUnreachable: 'VolumeUnreachable',
-} as const;
-
-export type NodeProblem = {
-  readonly reason: (typeof NodeReason)[keyof typeof NodeReason];
-  /** Follows `Pod NAME: `. */
-  readonly message: string;
-};
-
-export function isNodeReason(reason: string): boolean {
-  return Object.values<string>(NodeReason).includes(reason);
-}
-
-/** A working node confirms within seconds that a pod has stopped. */
-const confirmationMsMax = 60_000;
-
-/** The scheduler's words for a node that a volume rules out. They depend on its version. */
-const volumeConflict =
-  /volume node affinity|PersistentVolume's node affinity|no available volume zone|\[VolumeBinding\]/;
-
-export function findPodCondition(pod: Pod, type: string): ObjectCondition | undefined {
-  return pod.status?.conditions?.find((each) => each.type === type);
-}
-
-/** Such a pod was replaced. Kubernetes keeps it until it is deleted or garbage-collected. */
-export function isTerminated({ status }: Pod): boolean {
-  return status?.phase === 'Failed' || status?.phase === 'Succeeded';
-}
-
-/** `deletionTimestamp` is the end of the grace period. */
-export function isStuckTerminating(pod: Pod, nowMs: number): boolean {
-  const endMs = Date.parse(pod.metadata.deletionTimestamp ?? '');
-  return !isTerminated(pod) && nowMs > endMs + confirmationMsMax;
-}
-
-/** @param others pods that may show the loss of its node, if this one wasn't ready at that time */
+/**
+ * True if the pod's node has stopped responding.
+ *
+ * @param others a pod that wasn't ready when its node was lost shows nothing until it is evicted.
+ *   One of these pods may be on the same node, and show the loss earlier
+ */
 export function isOnLostNode(pod: Pod, nowMs: number, others: readonly Pod[] = []): boolean {
-  if (showsLostNode(pod, nowMs)) return true;
-  const node = pod.spec?.nodeName;
-  if (!node || isTerminated(pod) || findPodCondition(pod, 'Ready')?.status === 'True') return false;
-  const createdMs = Date.parse(pod.metadata.creationTimestamp ?? '');
-  // A node that takes new pods is back.
-  const isOutdated = (other: Pod) =>
-    Date.parse(findPodCondition(other, 'Ready')?.lastTransitionTime ?? '') <= createdMs;
-  return others.some(
-    (other) => other.spec?.nodeName === node && showsLostNode(other, nowMs) && !isOutdated(other),
-  );
+  return showsLostNode(pod, nowMs) || isLostWithNeighbor(pod, others, nowMs);
 }
 
+/** True if the pod itself shows one of the two steps. */
 function showsLostNode(pod: Pod, nowMs: number): boolean {
-  const ready = findPodCondition(pod, 'Ready');
-  const isMarked =
-    ready?.status === 'False' &&
-    !ready.reason &&
-    findPodCondition(pod, 'ContainersReady')?.status === 'True';
-  const isEvicted = findPodCondition(pod, 'DisruptionTarget')?.reason === 'DeletionByTaintManager';
-  return (isMarked && !isTerminated(pod)) || (isEvicted && isStuckTerminating(pod, nowMs));
+  if (isTerminated(pod)) return false;
+  return isMarkedByNodeController(pod) || isStuckAfterEviction(pod, nowMs);
 }
 
 /**
- * Null if the pod shows no such problem.
- *
- * @param others the pods of the same workload. One of them may show where the pod's volume is
+ * Step 1. A kubelet always gives a reason why a pod isn't ready. The node controller gives none, and
+ * leaves `ContainersReady` as it was.
  */
-export function findNodeProblem(
-  pod: Pod,
-  nowMs: number,
-  others: readonly Pod[] = [],
-): NodeProblem | null {
+function isMarkedByNodeController(pod: Pod): boolean {
+  const ready = findPodCondition(pod, 'Ready');
+  const isNotReadyWithoutReason = ready?.status === 'False' && !ready.reason;
+  const areContainersReady = findPodCondition(pod, 'ContainersReady')?.status === 'True';
+  return isNotReadyWithoutReason && areContainersReady;
+}
+
+/** Step 2. Other taints evict pods too, but a working node then confirms that they have stopped. */
+function isStuckAfterEviction(pod: Pod, nowMs: number): boolean {
+  const disruption = findPodCondition(pod, 'DisruptionTarget');
+  const isEvictedByTaint = disruption?.reason === 'DeletionByTaintManager';
+  return isEvictedByTaint && isStuckTerminating(pod, nowMs);
+}
+
+/** True if the pod isn't ready, and another pod on the same node shows that the node is lost. */
+function isLostWithNeighbor(pod: Pod, others: readonly Pod[], nowMs: number): boolean {
   const node = pod.spec?.nodeName;
-  if (isOnLostNode(pod, nowMs, others))
-    return { reason: NodeReason.NotResponding, message: `its node ${node} is not responding` };
-  if (isStuckTerminating(pod, nowMs)) {
-    const message = `its node ${node} has not confirmed that it has stopped`;
-    return { reason: NodeReason.StuckTerminating, message };
-  }
-  const claims = listMountedVolumeClaims(pod);
-  if (pod.status?.phase !== 'Pending' || claims.length === 0) return null;
-  const scheduled = findPodCondition(pod, 'PodScheduled');
-  // Such as `0/3 nodes are available: 1 Insufficient cpu, 2 node(s) had …. preemption: …`
-  const [, list = ''] = /: (.*?)(?:\. |\.?$)/.exec(scheduled?.message ?? '') ?? [];
-  if (!volumeConflict.test(list)) return null;
-  // A lost node has a taint, but so has a control plane. Other reasons may apply to the volume's node.
-  const rest = list.split(', ').filter((each) => !volumeConflict.test(each) && !/taint/.test(each));
-  const volume = `${claims.length === 1 ? 'its volume' : 'one of its volumes'} ${claims.join(', ')}`;
-  const where =
-    describeLostUser(pod, others, nowMs) ??
-    `none of them can take the pod${rest.length === 0 ? '' : ` (${rest.join(', ')})`}`;
-  const message = `${volume} can only be used on certain nodes, and ${where}`;
-  return { reason: NodeReason.VolumeUnreachable, message };
-}
-
-/** Such as `was last used on node a, which is not responding`. Null if no lost pod shares a volume. */
-export function describeLostUser(pod: Pod, others: readonly Pod[], nowMs: number): string | null {
-  const user = others.find(
-    (other) =>
-      isOnLostNode(other, nowMs) &&
-      listMountedVolumeClaims(other).some((each) => listMountedVolumeClaims(pod).includes(each)),
+  const isReady = findPodCondition(pod, 'Ready')?.status === 'True';
+  if (!node || isReady || isTerminated(pod)) return false;
+  const lostNeighbors = others.filter(
+    (other) => other.spec?.nodeName === node && showsLostNode(other, nowMs),
   );
-  return user ? `was last used on node ${user.spec?.nodeName}, which is not responding` : null;
+  // If the node has taken this pod since the loss, it is back, and the neighbor is out of date.
+  return lostNeighbors.some((neighbor) => !wasCreatedSinceLoss(pod, neighbor));
 }
 
-export function listMountedVolumeClaims({ spec }: Pod): string[] {
-  return (spec?.volumes ?? []).flatMap((each) => each.persistentVolumeClaim?.claimName ?? []);
-}
-
-/** The first terminating pod that won't go away by itself, with the way out. Null if there is none. */
-export function describeStuckPod(pods: readonly Pod[], nowMs: number): string | null {
-  const stuck = pods.filter((pod) => pod.metadata.deletionTimestamp && findNodeProblem(pod, nowMs));
-  const [first] = stuck;
-  if (first === undefined) return null;
-  const { name, namespace } = first.metadata;
-  const more = stuck.length === 1 ? '' : ` (and ${stuck.length - 1} more)`;
-  const cause = findNodeProblem(first, nowMs)?.message;
-  const repair = isOnLostNode(first, nowMs) ? 'Bring the node back' : 'Check the node';
-  // A pod that still runs after a forced deletion could write to the same data as its replacement.
-  return `Pod ${name}${more} is stuck terminating: ${cause}. ${repair}, or make sure that it is switched off and run \`kubectl delete pod ${name} -n ${namespace} --force\``;
+/** False if one of the two times is unknown. */
+function wasCreatedSinceLoss(pod: Pod, lostNeighbor: Pod): boolean {
+  const createdMs = Date.parse(pod.metadata.creationTimestamp ?? '');
+  const lossMs = Date.parse(findPodCondition(lostNeighbor, 'Ready')?.lastTransitionTime ?? '');
+  return createdMs >= lossMs;
 }

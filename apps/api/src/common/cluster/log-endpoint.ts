@@ -7,7 +7,7 @@ import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 import { integer, label, subdomain } from '../http/schemas/primitives.ts';
 import { eventStreamContent, problemResponses, responseHeader } from '../http/schemas/responses.ts';
-import { allPodsMax, chooseLogs } from './choose-logs.ts';
+import { allPodsMax, chooseLogs, type LogTarget } from './choose-logs.ts';
 import type { Follow, LogStreams } from './log-streams.ts';
 import { isNodeFailure, readLogs } from './logs.ts';
 
@@ -87,17 +87,39 @@ export async function sendLogs(
   streams: LogStreams,
   reply: FastifyReply,
   query: LogQuery & { readonly hasEnded?: boolean },
-  { kube, namespace, pods, mainContainer, isVisible }: LogSource,
+  source: LogSource,
 ): Promise<FastifyReply> {
+  rejectContradictions(query);
+  const { kube, namespace, isVisible } = source;
+  // The remaining options are the same for each pod that is read.
   const {
-    pod,
+    pod: _pod,
     allPods = false,
     container: _container,
     previous: _previous,
     follow = false,
     ...options
   } = query;
-  if (pod !== undefined && allPods) {
+  const open = async (chosen: readonly LogTarget[]) => {
+    const read = { kube, namespace, targets: chosen, options, prefixWithPod: allPods };
+    const { caller } = reply.request;
+    if (!follow) return readLogs(read);
+    return streams.open({ caller, read, isVisible, signal: whenClosed(reply) });
+  };
+  const { body, targets, notices } = await openOnRespondingNode(query, source, open);
+  if (notices.length > 0) reply.header('x-notice', notices.join(' '));
+  // Otherwise, buffering proxies would delay the lines.
+  if (follow) reply.header('x-accel-buffering', 'no');
+  return reply
+    .header('x-pod', targets.map((target) => target.pod).join(','))
+    .header('x-container', targets.map((target) => target.container).join(','))
+    .header('x-pod-count', source.pods.length)
+    .type(`${follow ? 'text/event-stream' : 'text/plain'}; charset=utf-8`)
+    .send(body);
+}
+
+function rejectContradictions(query: LogQuery): void {
+  if (query.pod !== undefined && query.allPods) {
     throw new WindlassError('validation-failed', 'Select either one pod or all pods.', {
       fields: [{ field: 'query.allPods', message: 'cannot be combined with a pod name' }],
     });
@@ -107,48 +129,64 @@ export async function sendLogs(
       fields: [{ field: 'query.sinceTime', message: 'cannot be combined with sinceSeconds' }],
     });
   }
-  const lost = pods.filter((each) => isOnLostNode(each, Date.now()));
-  const lostNodes = new Set(lost.map(({ spec }) => spec?.nodeName));
-  const choose = () => chooseLogs(pods, { ...query, lostNodes }, mainContainer);
-  let targets = choose();
-  if (targets.length === 0) {
-    throw new WindlassError('not-found', 'The pod or container was not found.');
-  }
-  const open = async () => {
-    const read = { kube, namespace, targets, options, prefixWithPod: allPods };
-    const { caller } = reply.request;
-    if (!follow) return readLogs(read);
-    return streams.open({ caller, read, isVisible, signal: whenClosed(reply) });
-  };
-  let notice = pod === undefined ? describeSkipped(pods, lostNodes) : '';
-  // Kubernetes needs about a minute to notice a lost node, and only marks pods that were ready.
-  const body = await open().catch((error: unknown) => {
-    if (!(error instanceof WindlassError && isNodeFailure(error.cause)) || allPods) throw error;
-    const [failed] = targets;
-    lostNodes.add(failed?.node);
-    targets = choose();
-    if (targets[0]?.absence) throw error;
-    // Only this request has failed, which doesn't prove that the node is down.
-    notice =
-      `${notice} Skipped pod ${failed?.pod}, because its log could not be read from node ${failed?.node}.`.trim();
-    return open();
-  });
-  if (notice !== '') reply.header('x-notice', notice);
-  // Otherwise, buffering proxies would delay the lines.
-  if (follow) reply.header('x-accel-buffering', 'no');
-  return reply
-    .header('x-pod', targets.map((target) => target.pod).join(','))
-    .header('x-container', targets.map((target) => target.container).join(','))
-    .header('x-pod-count', pods.length)
-    .type(`${follow ? 'text/event-stream' : 'text/plain'}; charset=utf-8`)
-    .send(body);
 }
 
-function describeSkipped(pods: readonly Pod[], lostNodes: ReadonlySet<unknown>): string {
+type OpenedLogs<Body> = {
+  readonly body: Body;
+  readonly targets: readonly LogTarget[];
+  /** Sentences about the pods that were skipped. */
+  readonly notices: readonly string[];
+};
+
+/**
+ * Chooses the pods to read, avoiding lost nodes, and opens their logs.
+ *
+ * Kubernetes needs about a minute to notice a lost node, and only marks the pods that were ready.
+ * So the chosen pod's node may still fail. In that case, this tries one pod on another node.
+ */
+async function openOnRespondingNode<Body>(
+  query: LogQuery,
+  { pods, mainContainer }: LogSource,
+  open: (targets: readonly LogTarget[]) => Promise<Body>,
+): Promise<OpenedLogs<Body>> {
+  const lostNodes = findLostNodes(pods);
+  const targets = chooseLogs(pods, { ...query, lostNodes }, mainContainer);
+  const [first] = targets;
+  if (first === undefined) {
+    throw new WindlassError('not-found', 'The pod or container was not found.');
+  }
+  const notices = query.pod === undefined ? describeSkippedPods(pods, lostNodes) : [];
+  try {
+    return { body: await open(targets), targets, notices };
+  } catch (error) {
+    const hasNodeFailed = error instanceof WindlassError && isNodeFailure(error.cause);
+    if (!hasNodeFailed || query.allPods) throw error;
+
+    const avoided = new Set([...lostNodes, first.node]);
+    const fallback = chooseLogs(pods, { ...query, lostNodes: avoided }, mainContainer);
+    const hasNoOtherLog = fallback.some(({ absence }) => absence !== null);
+    if (hasNoOtherLog) throw error;
+    // Only this request has failed, so the notice doesn't claim that the node is down.
+    const notice = `Skipped pod ${first.pod}, because its log could not be read from node ${first.node}.`;
+    return { body: await open(fallback), targets: fallback, notices: [...notices, notice] };
+  }
+}
+
+type NodeNames = ReadonlySet<string | undefined>;
+
+function findLostNodes(pods: readonly Pod[]): NodeNames {
+  const lostPods = pods.filter((pod) => isOnLostNode(pod, Date.now()));
+  return new Set(lostPods.map(({ spec }) => spec?.nodeName));
+}
+
+/** One sentence for all pods on lost nodes, or none if there is no such pod. */
+function describeSkippedPods(pods: readonly Pod[], lostNodes: NodeNames): readonly string[] {
   const [first, ...rest] = pods.filter(({ spec }) => lostNodes.has(spec?.nodeName));
-  if (first === undefined) return '';
+  if (first === undefined) return [];
   const more = rest.length === 0 ? '' : ` (and ${rest.length} more)`;
-  return `Skipped pod ${first.metadata.name}${more}, because its node ${first.spec?.nodeName} is not responding.`;
+  return [
+    `Skipped pod ${first.metadata.name}${more}, because its node ${first.spec?.nodeName} is not responding.`,
+  ];
 }
 
 /** Unlike `request.signal`, this also detects a client that has already disconnected. */

@@ -34,10 +34,6 @@ export function presentPod(
 ): Pod {
   const { containers = [], initContainers } = pod.spec ?? {};
   const statuses = getActiveStatuses(pod);
-  const failing = statuses.find((status) => getReason(status) !== null);
-  const unscheduled = pod.status?.conditions?.find(
-    (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
-  );
   return {
     name: pod.metadata.name ?? '',
     revision,
@@ -47,10 +43,7 @@ export function presentPod(
     image: (containers.find(({ name }) => name === container) ?? containers[0])?.image ?? '',
     node: pod.spec?.nodeName ?? null,
     podIp: pod.status?.podIP ?? null,
-    reason: pod.status?.reason ?? getReason(failing) ?? unscheduled?.reason ?? null,
-    message: pod.status?.message ?? getMessage(failing) ?? unscheduled?.message ?? null,
-    // On a lost node, the status of the containers is out of date.
-    ...findNodeProblem(pod, Date.now(), others),
+    ...explainPod(pod, others),
     containers: statuses.map((status) => ({
       name: status.name,
       ready: status.ready,
@@ -64,6 +57,21 @@ export function presentPod(
     ...(initContainers && { initContainers: initContainers.map(({ name }) => name) }),
     createdAt: getCreatedAt(pod),
     deletedAt: pod.metadata.deletionTimestamp ?? null,
+  };
+}
+
+/** Why the pod isn't running normally. Both fields are null if nothing is wrong. */
+function explainPod(pod: KubePod, others: readonly KubePod[]): Pick<Pod, 'reason' | 'message'> {
+  // This comes first, because the status of the containers on a lost node is out of date.
+  const nodeProblem = findNodeProblem(pod, Date.now(), others);
+  if (nodeProblem !== null) return nodeProblem;
+  const failing = getActiveStatuses(pod).find((status) => getReason(status) !== null);
+  const unscheduled = pod.status?.conditions?.find(
+    (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
+  );
+  return {
+    reason: pod.status?.reason ?? getReason(failing) ?? unscheduled?.reason ?? null,
+    message: pod.status?.message ?? getMessage(failing) ?? unscheduled?.message ?? null,
   };
 }
 

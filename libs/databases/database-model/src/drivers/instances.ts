@@ -1,6 +1,7 @@
 /**
- * Corrects the operator's health with the pods. An operator counts ready instances, whether or not
- * one is the primary. And its status stays as it was if it ran on a lost node itself.
+ * Uses a database's pods to correct the health that its operator reports. That health can be too good
+ * for two reasons. An operator counts ready instances, whether or not one of them is the primary.
+ * And if the operator itself ran on a lost node, its status is out of date.
  */
 import { problemThresholds } from '@windlass/diagnosis';
 import {
@@ -9,6 +10,7 @@ import {
   findPodCondition,
   isNodeReason,
   isTerminated,
+  type NodeProblem,
   type Pod,
 } from '@windlass/kube-model';
 import { DatabaseHealth, type Reading } from '../spec/types.ts';
@@ -31,44 +33,82 @@ function isServing(pod: Pod): boolean {
 const noPrimary = 'NoPrimary';
 
 /**
- * Whether a database without any pod is down. KubeDB may label its pods in ways that we haven't
- * seen, so their absence only counts if they were the reason for the last health.
+ * Whether a database is down if none of its pods is found. KubeDB may label its pods in ways that we
+ * haven't seen. So missing pods only count for KubeDB if its pods were found before, which the reason
+ * of the last health shows.
  */
 export function expectsPods(operator: string, lastReason = ''): boolean {
-  return operator === 'cloudnative-pg' || lastReason === noPrimary || isNodeReason(lastReason);
+  const hasFoundPodsBefore = lastReason === noPrimary || isNodeReason(lastReason);
+  return operator === 'cloudnative-pg' || hasFoundPodsBefore;
 }
 
-/** Never reports a better health than the operator. @param instances the database's pods */
+/**
+ * The state that the pods show. It is never better than the reported one.
+ *
+ * @param reported the operator's view
+ * @param instances the database's pods
+ */
 export function checkInstances(reported: State, instances: readonly Pod[], nowMs: number): State {
-  const { health } = reported;
   const pods = instances.filter((pod) => !isTerminated(pod));
-  const hasRoles = pods.some(getRole);
-  const hasPrimary = pods.some((pod) => isServing(pod) && (isPrimary(pod) || !hasRoles));
-  const [lost] = pods
-    .toSorted((left, right) => Number(isPrimary(right)) - Number(isPrimary(left)))
-    .flatMap((pod) => {
-      const found = findNodeProblem(pod, nowMs);
-      if (found === null) return [];
-      const message =
-        describeStuckPod([pod], nowMs) ?? `Pod ${pod.metadata.name}: ${found.message}`;
-      return [{ ...found, message }];
-    });
-  if (hasPrimary) {
-    const worst = health === DatabaseHealth.Unhealthy ? health : DatabaseHealth.Degraded;
-    return lost ? { ...lost, health: worst } : reported;
+  const nodeProblem = findFirstNodeProblem(pods, nowMs);
+  if (hasServingPrimary(pods)) {
+    if (nodeProblem === null) return reported;
+    const isUnhealthy = reported.health === DatabaseHealth.Unhealthy;
+    return { ...nodeProblem, health: isUnhealthy ? reported.health : DatabaseHealth.Degraded };
   }
-  const down = { health: DatabaseHealth.Unhealthy, reason: lost?.reason ?? noPrimary };
-  if (lost) return { ...down, message: `No primary is ready. ${lost.message}` };
-  // A working operator soon notices a pod that isn't ready, and knows better what that means.
-  const isOutdated =
-    (health === DatabaseHealth.Healthy || health === DatabaseHealth.Unknown) &&
-    pods.some((pod) => {
-      const since = findPodCondition(pod, 'Ready')?.lastTransitionTime;
-      const sinceMs = Date.parse(since ?? pod.metadata.creationTimestamp ?? '');
-      return !isServing(pod) && nowMs - sinceMs >= problemThresholds.pendingMs;
-    });
-  // The primary's pod was deleted, and nothing has replaced it.
-  const isGone = health === DatabaseHealth.Healthy && pods.every(isServing);
-  if (!isOutdated && !isGone && health !== DatabaseHealth.Degraded) return reported;
-  return { ...down, message: ['No primary is ready', reported.message].filter(Boolean).join('. ') };
+  if (nodeProblem !== null) return toOutage(nodeProblem.reason, nodeProblem.message);
+  if (hasOperatorMissedOutage(reported, pods, nowMs)) return toOutage(noPrimary, reported.message);
+  return reported;
+}
+
+/** If no pod has a role label, any pod counts as the primary. */
+function hasServingPrimary(pods: readonly Pod[]): boolean {
+  const hasRoles = pods.some((pod) => Boolean(getRole(pod)));
+  const primaries = hasRoles ? pods.filter(isPrimary) : pods;
+  return primaries.some(isServing);
+}
+
+/** The problem of the primary, or else of another pod. Its message names the pod. */
+function findFirstNodeProblem(pods: readonly Pod[], nowMs: number): NodeProblem | null {
+  const primaryFirst = [...pods.filter(isPrimary), ...pods.filter((pod) => !isPrimary(pod))];
+  for (const pod of primaryFirst) {
+    const problem = findNodeProblem(pod, nowMs);
+    if (problem === null) continue;
+    const stuckMessage = describeStuckPod([pod], nowMs);
+    return { ...problem, message: stuckMessage ?? `Pod ${pod.metadata.name}: ${problem.message}` };
+  }
+  return null;
+}
+
+/**
+ * Decides whether to overrule the operator while no primary is serving. A working operator soon
+ * notices a pod that isn't ready, and knows better what that means, so it gets some time.
+ */
+function hasOperatorMissedOutage({ health }: State, pods: readonly Pod[], nowMs: number): boolean {
+  const isOperatorLate = pods.some((pod) => isLongNotServing(pod, nowMs));
+  // Only replicas are left: the primary's pod was deleted, and nothing has replaced it.
+  const isPrimaryGone = pods.every(isServing);
+  switch (health) {
+    case DatabaseHealth.Healthy:
+      return isOperatorLate || isPrimaryGone;
+    case DatabaseHealth.Unknown:
+      return isOperatorLate;
+    // The operator has counted the ready replicas, but they accept no writes.
+    case DatabaseHealth.Degraded:
+      return true;
+    default:
+      return false;
+  }
+}
+
+function isLongNotServing(pod: Pod, nowMs: number): boolean {
+  if (isServing(pod)) return false;
+  const since =
+    findPodCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp;
+  return nowMs - Date.parse(since ?? '') >= problemThresholds.pendingMs;
+}
+
+function toOutage(reason: string, details: State['message']): State {
+  const message = details ? `No primary is ready. ${details}` : 'No primary is ready';
+  return { health: DatabaseHealth.Unhealthy, reason, message };
 }

@@ -17,6 +17,8 @@ type Cause = {
 /** Removed from paths for readability. Label keys contain dots, so the last segment isn't enough. */
 const podPathPrefix = /^spec\.template\.(?:spec\.|metadata\.)?(?:containers\[[^\]]*\]\.)?/;
 
+const noCause: Cause = { causes: [], next: [] };
+
 const rollBackPods: NextStep = { action: 'rollback', label: 'Roll back the pods' };
 
 export function findCause(
@@ -26,8 +28,9 @@ export function findCause(
 ): Cause {
   const applied = revisions.filter(({ status }) => status === 'SUCCESS');
   const [current] = applied;
+  if (current === undefined) return noCause;
   // No change has caused a lost node, and no rollback repairs it.
-  if (current === undefined || isNodeReason(observed.healthReason)) return { causes: [], next: [] };
+  if (isNodeReason(observed.healthReason)) return noCause;
   const blame = (each: Revision) => {
     const wasDown = observed.downSince !== null && observed.downSince < each.createdAt;
     return toSuspect(wasDown ? 'The outage began before' : 'This started with', each, nowMs);

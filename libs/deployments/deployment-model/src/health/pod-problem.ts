@@ -1,6 +1,6 @@
 import { compareText } from '@windlass/base';
 import {
-  describeLostUser,
+  describeLostVolumeUser,
   findNodeProblem,
   findPodCondition,
   isTerminated,
@@ -12,7 +12,8 @@ import {
 import { findRecheckEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';
-import { getProblemRank, type PodProblem } from './problem.ts';
+import { getName } from './newest-pods.ts';
+import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './problem.ts';
 
 /** Matches the events of a volume whose ConfigMap, Secret or key doesn't exist. */
 const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;
@@ -31,16 +32,53 @@ export function findPodProblem(
   nowMs: number,
   others: readonly Pod[] = [],
 ): PodProblem | null {
-  // On a lost node, the status of the containers is out of date. Kubernetes replaces such a pod.
-  const lost = findNodeProblem(pod, nowMs, others);
-  if (lost !== null) return { ...lost, stuck: lost.reason === NodeReason.VolumeUnreachable };
+  // This comes first, because the status of the containers on a lost node is out of date.
+  const nodeProblem = findNodeProblem(pod, nowMs, others);
+  if (nodeProblem !== null) {
+    // Kubernetes replaces a pod on a lost node by itself, but it can't move a volume.
+    return { ...nodeProblem, stuck: nodeProblem.reason === NodeReason.VolumeUnreachable };
+  }
   const containers = getContainers(pod, events).map((each) => findContainerProblem(each, nowMs));
   if (pod.status?.phase === 'Failed') return toFailedPodProblem(pod.status, findWorst(containers));
   return findWorst([
     ...listConditionProblems(pod),
     ...containers,
-    ...listStartProblems(pod, events, nowMs, others),
+    findStartProblem(pod, events, nowMs, others),
   ]);
+}
+
+/** The worst problem of these pods. If several pods have it, the message names the first. */
+export function findWorstPodProblem(
+  pods: readonly Pod[],
+  events: readonly KubeEvent[],
+  nowMs: number,
+  others: readonly Pod[] = [],
+): PodProblem | null {
+  const isInGracePeriod = (problem: PodProblem) => Number(nowMs < getGracePeriodEndMs(problem));
+  const unhealthy = pods
+    .flatMap((pod) => {
+      const problem = findPodProblem(pod, events, nowMs, others);
+      if (problem === null) return [];
+      return [
+        { name: getName(pod), problem: { since: pod.metadata.creationTimestamp, ...problem } },
+      ];
+    })
+    // The sort is stable, so pods with the same rank stay sorted by name.
+    .toSorted(
+      (left, right) =>
+        isInGracePeriod(left.problem) - isInGracePeriod(right.problem) ||
+        getProblemRank(left.problem) - getProblemRank(right.problem),
+    );
+  const first = unhealthy[0];
+  if (first === undefined) return null;
+  const alike = unhealthy.filter(({ problem }) => problem.reason === first.problem.reason);
+  const more = alike.length === 1 ? '' : ` (and ${alike.length - 1} more)`;
+  const ends = alike.flatMap(({ problem }) => problem.untilMs ?? []);
+  return {
+    ...first.problem,
+    message: `Pod ${first.name}${more}: ${first.problem.message}`,
+    untilMs: ends.length === 0 ? undefined : Math.max(...ends),
+  };
 }
 
 /** The pods whose events can change the health, those with the worst problems first. */
@@ -120,38 +158,64 @@ function listConditionProblems(pod: Pod): readonly PodProblem[] {
 }
 
 /** If a pod doesn't start, only its events have the reason, such as FailedMount. */
-function listStartProblems(
+function findStartProblem(
   pod: Pod,
   events: readonly KubeEvent[],
   nowMs: number,
   others: readonly Pod[],
-): readonly PodProblem[] {
-  const started = (pod.status?.containerStatuses ?? []).some(
-    (status) => status.state?.running !== undefined || status.state?.terminated !== undefined,
+): PodProblem | null {
+  if (pod.status?.phase !== 'Pending' || hasStartedContainer(pod)) return null;
+  if (isFirstReportOverdue(pod, nowMs)) {
+    const message = `its node ${pod.spec?.nodeName} has not reported on it`;
+    return { reason: 'NotStarted', message, stuck: false };
+  }
+  // The warning about a volume stays after the volume was mounted, and a pull can take minutes.
+  if (hasMountedVolumes(pod, events)) return null;
+
+  const aboutMissingSources = events.filter(({ message = '' }) => missingSource.test(message));
+  const failedMount = findNewestWarning(
+    pod,
+    aboutMissingSources,
+    (reason) => reason === 'FailedMount',
   );
-  if (pod.status?.phase !== 'Pending' || started) return [];
+  if (failedMount !== null) return { ...failedMount, stuck: true };
+
+  const warning = findNewestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
+  if (warning === null) return null;
+  const isAttachedElsewhere = warning.message.includes('Multi-Attach');
+  const lostVolume = isAttachedElsewhere ? findVolumeOnLostNode(pod, others, nowMs) : null;
+  return lostVolume ?? { ...warning, stuck: false };
+}
+
+function hasStartedContainer({ status }: Pod): boolean {
+  const containers = status?.containerStatuses ?? [];
+  return containers.some(
+    ({ state }) => state?.running !== undefined || state?.terminated !== undefined,
+  );
+}
+
+/** True if the pod was assigned to a node, whose kubelet hasn't reported any container in time. */
+function isFirstReportOverdue(pod: Pod, nowMs: number): boolean {
+  const containers = pod.status?.containerStatuses ?? [];
+  if (!pod.spec?.nodeName || containers.length > 0) return false;
   const scheduledMs = Date.parse(findPodCondition(pod, 'PodScheduled')?.lastTransitionTime ?? '');
-  const node = pod.spec?.nodeName;
-  if (node && !pod.status.containerStatuses?.length && nowMs > scheduledMs + firstReportMsMax)
-    return [
-      { reason: 'NotStarted', message: `its node ${node} has not reported on it`, stuck: false },
-    ];
-  // The kubelet pulls images after it has mounted all volumes. A pull can take minutes, and the warning stays.
-  const isMounted = events.some(
+  return nowMs > scheduledMs + firstReportMsMax;
+}
+
+/** The kubelet only pulls images after it has mounted all volumes. */
+function hasMountedVolumes(pod: Pod, events: readonly KubeEvent[]): boolean {
+  return events.some(
     ({ reason, involvedObject }) =>
       involvedObject?.uid === pod.metadata.uid && (reason === 'Pulling' || reason === 'Pulled'),
   );
-  if (isMounted) return [];
-  const missing = events.filter(({ message = '' }) => missingSource.test(message));
-  const mount = findNewestWarning(pod, missing, (reason) => reason === 'FailedMount');
-  if (mount !== null) return [{ ...mount, stuck: true }];
-  const warning = findNewestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
-  const user = warning?.message.includes('Multi-Attach') && describeLostUser(pod, others, nowMs);
-  if (user) {
-    const message = `its volume ${listMountedVolumeClaims(pod).join(', ')} is still attached, and ${user}`;
-    return [{ reason: NodeReason.VolumeUnreachable, message, stuck: true }];
-  }
-  return warning === null ? [] : [{ ...warning, stuck: false }];
+}
+
+/** A volume that is attached to another node is normal during a rollout, unless that node is lost. */
+function findVolumeOnLostNode(pod: Pod, others: readonly Pod[], nowMs: number): PodProblem | null {
+  const lastUse = describeLostVolumeUser(pod, others, nowMs);
+  if (lastUse === null) return null;
+  const message = `its volume ${listMountedVolumeClaims(pod).join(', ')} is still attached, and ${lastUse}`;
+  return { reason: NodeReason.VolumeUnreachable, message, stuck: true };
 }
 
 function findWorst(problems: readonly (PodProblem | null)[]): PodProblem | null {

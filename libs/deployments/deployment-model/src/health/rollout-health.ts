@@ -28,20 +28,23 @@
 import { formatCount } from '@windlass/base';
 import {
   type Deployment,
-  describeStuckPod,
-  findNodeProblem,
-  isNodeReason,
-  isOnLostNode,
   isTerminated,
   type KubeEvent,
-  NodeReason,
   type ObjectCondition,
   type Pod,
 } from '@windlass/kube-model';
 import { findNewestWarning } from './events.ts';
 import { findNewestPods, findOwnPods, getName, type NewestPods } from './newest-pods.ts';
-import { findEvictionLoop, findPodProblem, findRecheckMs } from './pod-problem.ts';
-import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './problem.ts';
+import {
+  findBlockedDeletion,
+  findBlockedRecreation,
+  findNodeLoss,
+  findWorstNodeProblem,
+  mentionNodeLoss,
+} from './node-loss.ts';
+import { findEvictionLoop, findRecheckMs, findWorstPodProblem } from './pod-problem.ts';
+import { getGracePeriodEndMs, type PodProblem } from './problem.ts';
+import { getReplicaCounts } from './replica-counts.ts';
 import { Health, type RolloutHealth, type RolloutInput, stoppedMessage } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
@@ -62,27 +65,38 @@ export function assessRollout(input: RolloutInput, nowMs: number): RolloutHealth
   const { deployment } = input;
   if (deployment === null) return missing;
   const settled = getHealthWithoutPods(deployment);
-  const all = findOwnPods(deployment, input);
-  if (settled !== null)
-    return needsPods(deployment, nowMs) ? addNodeProblem(settled, all, nowMs) : settled;
+  if (settled !== null) {
+    if (!needsPods(deployment, nowMs)) return settled;
+    return addNodeProblem(settled, findOwnPods(deployment, input), nowMs);
+  }
   const newest = findNewestPods(deployment, input);
   if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
-  const pastDeadline = findExceededDeadline(newest, deployment);
-  const lost = all.filter((pod) => isOnLostNode(pod, nowMs, all));
-  const isDown = getReplicaCounts(deployment).ready === 0;
-  const loss = findWorstPodProblem(lost, [], nowMs, all);
+  return incompleteHealth(deployment, newest, input, nowMs);
+}
+
+/** The health of a Deployment whose replicas are not all new and available. */
+function incompleteHealth(
+  deployment: Deployment,
+  newest: NewestPods,
+  input: RolloutInput,
+  nowMs: number,
+): RolloutHealth {
+  const ownPods = findOwnPods(deployment, input);
+  const loss = findNodeLoss(deployment, newest, ownPods, nowMs);
   const problem =
     findCreationFailure(deployment) ??
     findReplicaFailure(deployment) ??
     findBlockedRecreation(deployment, input, nowMs) ??
     findEvictionLoop(newest.pods, nowMs) ??
-    findWorstPodProblem(newest.pods, input.events, nowMs, all) ??
-    (isDown ? loss : null) ??
+    findWorstPodProblem(newest.pods, input.events, nowMs, ownPods) ??
+    // Old pods on a lost node only matter while no other pod is ready.
+    (loss?.isDown ? loss.problem : null) ??
     explainMissingPods(deployment, newest, input.events);
-  const isOutage =
-    isLongUnavailable(deployment, newest, nowMs) || (isDown && isAllLost(deployment, newest, lost));
-  if (problem !== null)
-    return toHealth(addLoss(problem, loss, isDown), pastDeadline !== null || isOutage, nowMs);
+  const pastDeadline = findExceededDeadline(newest, deployment);
+  const isOutage = loss?.isOutage === true || isLongUnavailable(deployment, newest, nowMs);
+  if (problem !== null) {
+    return toHealth(mentionNodeLoss(problem, loss), pastDeadline !== null || isOutage, nowMs);
+  }
   if (pastDeadline !== null) {
     const message = truncate(pastDeadline.message ?? 'The rollout exceeded its progress deadline');
     return { health: Health.Degraded, reason: 'ProgressDeadlineExceeded', message };
@@ -103,46 +117,17 @@ export function needsPods(deployment: Deployment | null, nowMs: number): boolean
   return deployment.spec?.paused ? ready < desired : getHealthWithoutPods(deployment) === null;
 }
 
-/** A new pod's own problem must not hide why no pod serves, or why the cluster has no room. */
-function addLoss(problem: PodProblem, loss: PodProblem | null, isDown: boolean): PodProblem {
-  const matters = isDown ? !isNodeReason(problem.reason) : problem.reason === 'Unschedulable';
-  return loss && matters ? { ...problem, message: `${loss.message}. ${problem.message}` } : problem;
-}
-
 /** A deletion or a pause determines the health, but must not hide a lost node. */
-function addNodeProblem(known: RolloutHealth, pods: readonly Pod[], nowMs: number): RolloutHealth {
-  const affected = pods.filter((pod) => findNodeProblem(pod, nowMs) !== null);
-  const stuck = known.health === Health.Deleting ? describeStuckPod(pods, nowMs) : null;
-  const live = affected.filter((pod) => pod.metadata.deletionTimestamp === undefined);
-  const problem = stuck
-    ? { reason: NodeReason.StuckTerminating, message: stuck }
-    : findWorstPodProblem(live.length > 0 ? live : affected, [], nowMs, pods);
-  if (problem === null) return known;
-  const message = truncate(`${known.message}. ${problem.message}`);
-  return { ...known, reason: problem.reason, message };
-}
-
-/** False if a rollout or a scale-up is about to start a pod on another node. */
-function isAllLost(deployment: Deployment, { pods }: NewestPods, lost: readonly Pod[]): boolean {
-  const { desired, updated } = getReplicaCounts(deployment);
-  const live = pods.filter((pod) => !isTerminated(pod));
-  const isFull = desired > 0 && Math.min(updated, live.length) >= desired;
-  return isFull && live.every((pod) => lost.includes(pod));
-}
-
-/** Kubernetes waits for the pods of all replica sets that it has scaled down, without any deadline. */
-function findBlockedRecreation(
-  deployment: Deployment,
-  input: RolloutInput,
+function addNodeProblem(
+  settled: RolloutHealth,
+  ownPods: readonly Pod[],
   nowMs: number,
-): PodProblem | null {
-  const { desired, updated } = getReplicaCounts(deployment);
-  if (deployment.spec?.strategy?.type !== 'Recreate' || updated > 0 || desired === 0) return null;
-  const old = findOwnPods(deployment, input, ({ spec }) => spec?.replicas === 0);
-  const stuck = describeStuckPod(old, nowMs);
-  if (stuck === null) return null;
-  const message = `With the strategy Recreate, no pod starts until the old ones are gone. ${stuck}`;
-  return { reason: NodeReason.StuckTerminating, message, stuck: true };
+): RolloutHealth {
+  const blocked = settled.health === Health.Deleting ? findBlockedDeletion(ownPods, nowMs) : null;
+  const problem = blocked ?? findWorstNodeProblem(ownPods, nowMs);
+  if (problem === null) return settled;
+  const message = truncate(`${settled.message}. ${problem.message}`);
+  return { ...settled, reason: problem.reason, message };
 }
 
 const missing: RolloutHealth = {
@@ -230,24 +215,6 @@ function progress(deployment: Deployment): RolloutHealth {
   return { health, reason: 'WaitingForReplicas', message };
 }
 
-type Counts = {
-  readonly desired: number;
-  readonly current: number;
-  readonly updated: number;
-  readonly available: number;
-  readonly ready: number;
-};
-
-function getReplicaCounts({ spec, status }: Deployment): Counts {
-  return {
-    desired: spec?.replicas ?? 1,
-    current: status?.replicas ?? 0,
-    updated: status?.updatedReplicas ?? 0,
-    available: status?.availableReplicas ?? 0,
-    ready: status?.readyReplicas ?? 0,
-  };
-}
-
 function deadlineCondition(deployment: Deployment): ObjectCondition | null {
   const progressing = condition(deployment, 'Progressing');
   const past = progressing?.status === 'False' && progressing.reason === 'ProgressDeadlineExceeded';
@@ -316,40 +283,6 @@ function toProblem(failure: ObjectCondition): PodProblem {
 
 function condition(deployment: Deployment, type: string): ObjectCondition | undefined {
   return deployment.status?.conditions?.find((candidate) => candidate.type === type);
-}
-
-/** The worst problem of the new pods. If several pods have it, the message names the first. */
-function findWorstPodProblem(
-  pods: readonly Pod[],
-  events: readonly KubeEvent[],
-  nowMs: number,
-  others: readonly Pod[] = [],
-): PodProblem | null {
-  const isInGracePeriod = (problem: PodProblem) => Number(nowMs < getGracePeriodEndMs(problem));
-  const unhealthy = pods
-    .flatMap((pod) => {
-      const problem = findPodProblem(pod, events, nowMs, others);
-      if (problem === null) return [];
-      return [
-        { name: getName(pod), problem: { since: pod.metadata.creationTimestamp, ...problem } },
-      ];
-    })
-    // The sort is stable, so pods with the same rank stay sorted by name.
-    .toSorted(
-      (left, right) =>
-        isInGracePeriod(left.problem) - isInGracePeriod(right.problem) ||
-        getProblemRank(left.problem) - getProblemRank(right.problem),
-    );
-  const first = unhealthy[0];
-  if (first === undefined) return null;
-  const alike = unhealthy.filter(({ problem }) => problem.reason === first.problem.reason);
-  const more = alike.length === 1 ? '' : ` (and ${alike.length - 1} more)`;
-  const ends = alike.flatMap(({ problem }) => problem.untilMs ?? []);
-  return {
-    ...first.problem,
-    message: `Pod ${first.name}${more}: ${first.problem.message}`,
-    untilMs: ends.length === 0 ? undefined : Math.max(...ends),
-  };
 }
 
 /** If new pods are missing: the newest warning about the replica set or the deployment. */

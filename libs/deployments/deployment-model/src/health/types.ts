@@ -59,10 +59,16 @@ export function getShownHealth({
   return replicas === 0 ? ShownHealth.Stopped : health;
 }
 
-/** Once the pod that used a local volume is gone, only Windlass's record tells where that was. */
+/**
+ * Adds the node to the message about an unreachable volume. Once the pod that used a local volume is
+ * gone, only Windlass's record shows on which node the volume is.
+ *
+ * @param node where a pod of the deployment last ran; null if that is unknown
+ */
 export function addLastNode(reason: string, message: string, node: string | null): string {
-  const isMissing = reason === NodeReason.VolumeUnreachable && !message.includes(' on node ');
-  return isMissing && node !== null ? `${message}. A pod last ran on node ${node}` : message;
+  if (reason !== NodeReason.VolumeUnreachable || node === null) return message;
+  const alreadyNamesNode = message.includes(' on node ');
+  return alreadyNamesNode ? message : `${message}. A pod last ran on node ${node}`;
 }
 
 export type RolloutHealth = {

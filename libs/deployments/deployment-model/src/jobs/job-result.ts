@@ -6,6 +6,7 @@ import {
   isTerminated,
   type Job,
   type KubeEvent,
+  type ObjectCondition,
   type Pod,
 } from '@windlass/kube-model';
 import { findNewestWarning } from '../health/events.ts';
@@ -105,31 +106,53 @@ export function readJobResult(
   const main = pod?.status?.containerStatuses?.find(({ name }) => name === getJobContainer(job));
   const { running, terminated } = main?.state ?? {};
   if (pod && terminated && !isPhaseLate(pod)) return readExit(job, pod, terminated);
-  // Its node enforces the timeout, so nothing else would end it.
-  if (pod && isStuckTerminating(pod, nowMs)) {
-    const { name, deletionTimestamp: finishedAt = null } = pod.metadata;
-    // This text is stored, so it must stay true after the node is back.
-    const message = `lost its pod ${name}: node ${pod.spec?.nodeName} did not confirm that it had stopped. Before you retry, make sure that this pod is gone`;
-    const startedAt = running?.startedAt ?? null;
-    return { ...pending, state: 'failed', reason: 'PodLost', message, startedAt, finishedAt };
-  }
+  if (pod && isStuckTerminating(pod, nowMs)) return toLostPodResult(pod, running?.startedAt);
   const isPodActive = pod !== undefined && !isTerminated(pod);
-  const started = isPodActive && (running ?? terminated);
-  if (started) return { ...pending, state: 'running', startedAt: started.startedAt ?? null };
-  const end = job.status?.conditions?.find(
+  const started = running ?? terminated;
+  if (isPodActive && started !== undefined) {
+    return { ...pending, state: 'running', startedAt: started.startedAt ?? null };
+  }
+  const end = findEndCondition(job);
+  const problem = findStartProblem(job, pod, events, nowMs);
+  const awaitsPod = pod === undefined && end === undefined;
+  if (isPodActive || awaitsPod) {
+    return { ...pending, ...problem?.cause, state: problem?.isStuck ? 'failed' : 'pending' };
+  }
+  return readEndWithoutExit(job, end, problem?.cause);
+}
+
+/**
+ * The pod's node enforces the timeout, so a Job on a lost node would never end. It counts as failed,
+ * but stays active, because the command may still be running.
+ */
+function toLostPodResult(pod: Pod, startedAt: string | null = null): JobResult {
+  const { name, deletionTimestamp: finishedAt = null } = pod.metadata;
+  // This text is stored, so it must stay true after the node is back.
+  const message = `lost its pod ${name}: node ${pod.spec?.nodeName} did not confirm that it had stopped. Before you retry, make sure that this pod is gone`;
+  return { ...pending, state: 'failed', reason: 'PodLost', message, startedAt, finishedAt };
+}
+
+function findEndCondition(job: Job): ObjectCondition | undefined {
+  return job.status?.conditions?.find(
     ({ type, status }) => status === 'True' && endConditions.includes(type),
   );
-  const { cause, isStuck } = findStartProblem(job, pod, events, nowMs) ?? {};
-  if (pod ? isPodActive : !end)
-    return { ...pending, ...cause, ...(isStuck && { state: 'failed' }) };
+}
+
+/** The result of a Job that has ended, if no pod shows how its command has exited. */
+function readEndWithoutExit(
+  job: Job,
+  end: ObjectCondition | undefined,
+  startProblem: Cause | undefined,
+): JobResult {
   const ended = { ...pending, active: false, finishedAt: end?.lastTransitionTime ?? null };
-  const kept = end?.type === 'Complete' ? 0 : job.metadata.annotations?.[exitCodeAnnotation];
-  if (kept !== undefined) return { ...ended, ...toOutcome(Number(kept)) };
-  const lost =
+  if (end?.type === 'Complete') return { ...ended, ...toOutcome(0) };
+  const keptExitCode = job.metadata.annotations?.[exitCodeAnnotation];
+  if (keptExitCode !== undefined) return { ...ended, ...toOutcome(Number(keptExitCode)) };
+  const defaultCause =
     end?.reason === 'DeadlineExceeded'
       ? { reason: end.reason, message: 'did not finish in time' }
       : { reason: 'PodDeleted', message: 'failed, and its pod no longer exists' };
-  return { ...ended, state: 'failed', ...(findStop(job) ?? cause ?? lost) };
+  return { ...ended, state: 'failed', ...(findStop(job) ?? startProblem ?? defaultCause) };
 }
 
 /** The kubelet reports the exit of the last container before the phase, which reveals an eviction. */
