@@ -212,17 +212,18 @@ describe('name.namespace', () => {
   });
 });
 
+const call = (method: string, path: string, body?: object, user = 'ada') =>
+  api.call(user, method, `/api/v1/${path}`, { body });
+const site = (name: string) => ({
+  namespace: 'shop',
+  image: 'nginx:1.27',
+  service: { ports: [{ port: 80 }] },
+  ingress: { host: `${name}.shop.example.com` },
+});
+
 describe('a revoked permission', () => {
-  const call = (method: string, path: string, body?: object, user = 'ada') =>
-    api.call(user, method, `/api/v1/${path}`, { body });
   const setShop = (more: object) => api.setTeams([{ ...shop, ...more }, blog]);
   const hostRejection = { status: 422, body: { errors: [{ field: 'ingress.host' }] } };
-  const site = (name: string) => ({
-    namespace: 'shop',
-    image: 'nginx:1.27',
-    service: { ports: [{ port: 80 }] },
-    ingress: { host: `${name}.shop.example.com` },
-  });
   afterEach(() => setShop({}));
 
   it('stops the replay of a dead letter', async () => {
@@ -305,7 +306,9 @@ describe('a revoked permission', () => {
       });
     }
   });
+});
 
+describe('the quota of a member', () => {
   it("members can't free their quota by unadopting what Windlass has created", async () => {
     await call('PUT', 'deployments/miner', site('miner'));
     expect((await call('POST', 'deployments/miner/unadopt')).status).toBe(403);
@@ -319,5 +322,16 @@ describe('a revoked permission', () => {
     await call('PUT', 'deployments/taken', site('taken'));
     await finishOldestRevision(api, 'taken', { kind: 'failure' });
     expect((await call('POST', 'deployments/taken/unadopt')).status).toBe(202);
+  });
+
+  it('pods count towards the quota until the change that removes them has succeeded', async () => {
+    const scale = (replicas: number) => call('POST', 'deployments/big/scale', { replicas }, 'bob');
+    const used = async () => (await api.requests.countUsage('bob')).replicas;
+    const before = await used();
+    await call('PUT', 'deployments/big', { image: 'nginx:1.27', replicas: 9 }, 'bob');
+    await finishOldestRevision(api, 'big');
+    await scale(0);
+    await finishOldestRevision(api, 'big', { kind: 'failure', deadLetter: true });
+    expect(await used()).toBe(before + 9);
   });
 });

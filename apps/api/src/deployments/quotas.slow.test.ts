@@ -45,18 +45,6 @@ describe('quotas', () => {
       await own.stop();
     }
   });
-
-  it('pods count towards the quota until the change that removes them has succeeded', async () => {
-    const scale = (replicas: number) =>
-      api.call('bob', 'POST', `${deployments}/big/scale`, { body: { replicas } });
-    const used = async () => (await api.requests.countUsage('bob')).replicas;
-    const before = await used();
-    await put('big', { image: 'nginx:1.27', replicas: 9 }, {}, 'bob');
-    await finishOldestRevision(api, 'big');
-    await scale(0);
-    await finishOldestRevision(api, 'big', { kind: 'failure', deadLetter: true });
-    expect(await used()).toBe(before + 9);
-  });
 });
 
 describe('autoscale', () => {
