@@ -323,13 +323,20 @@ function headerModeProblems(given: {
 
 function addressProblems(given: { readonly trustedProxies: readonly string[] }): SettingProblem[] {
   return given.trustedProxies.flatMap((range) => {
-    const message = !isAddressRange(range)
-      ? `must contain address ranges such as 10.0.0.0/8, not ${JSON.stringify(range)}`
-      : /\/0$|^::ffff:.*\/96$/i.test(range)
-        ? `must contain only the addresses of your proxies: with ${range}, any client would be trusted`
-        : null;
+    const message = findProxyRangeProblem(range);
     return message === null ? [] : [{ env: 'TRUSTED_PROXIES', message }];
   });
+}
+
+function findProxyRangeProblem(range: string): string | null {
+  if (!isAddressRange(range)) {
+    return `must contain address ranges such as 10.0.0.0/8, not ${JSON.stringify(range)}`;
+  }
+  const includesEveryAddress = /\/0$|^::ffff:.*\/96$/i.test(range);
+  if (includesEveryAddress) {
+    return `must contain only the addresses of your proxies: with ${range}, any client would be trusted`;
+  }
+  return null;
 }
 
 function imagePatternProblems(given: {

@@ -118,7 +118,7 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   const { env, file, contexts, localUrl } = sources;
   const { WINDLASS_URL: url, WINDLASS_TOKEN: token, WINDLASS_USER: user } = env;
   const base = url ? parseBase(url, 'WINDLASS_URL') : null;
-  const own = token ? { token: token.trim() } : user ? { user } : null;
+  const own = toLogin(token, user);
   const login = 'Check WINDLASS_TOKEN or WINDLASS_USER.';
   if (url && contextName === undefined) {
     const same = contexts.find((each) => toBase(each.url) === base);
@@ -161,6 +161,12 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   if (contextName.includes(','))
     notes.push('Only apply, deploy and promote take several contexts.');
   throw new Failure('usage', `${file} has no context "${contextName}".`, { notes });
+}
+
+/** The credentials from the environment. A token takes precedence over a user name. */
+function toLogin(token: string | undefined, user: string | undefined): Login | null {
+  if (token) return { token: token.trim() };
+  return user ? { user } : null;
 }
 
 export function parseContexts(file: string, read: () => string): readonly Context[] {

@@ -7,8 +7,8 @@ import { connectAppToNats } from '@windlass/nats';
 import { startLeaseConsumer } from './app.ts';
 import { settings as definition, type LeaseConsumerSettings } from './config.ts';
 
-const settings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
-await bootApp('lease-consumer', settings, start);
+const loadedSettings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
+await bootApp('lease-consumer', loadedSettings, start);
 
 async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> {
   const { settings, lifetime, log, metrics } = context;

@@ -107,31 +107,31 @@ function checkPeerTokens(tokens: readonly string[]) {
 
 /** Requires peer authentication. Otherwise, anyone who can connect could act as a node. */
 function checkPeerAuthentication(
-  settings: NodeCertificates & Pick<LockmgrSettings, 'grpcHost' | 'peerToken'>,
+  given: NodeCertificates & Pick<LockmgrSettings, 'grpcHost' | 'peerToken'>,
 ) {
-  const { grpcHost, peerToken } = settings;
-  if (isLoopbackHost(grpcHost) || peerToken !== null || hasNodeCertificates(settings)) return [];
+  const { grpcHost, peerToken } = given;
+  if (isLoopbackHost(grpcHost) || peerToken !== null || hasNodeCertificates(given)) return [];
   const message = `must be set, because other machines can connect (GRPC_HOST is ${grpcHost}). With GRPC_TLS_CLIENT_CERTIFICATES, PEER_CERTIFICATE_NAMES is enough`;
   return [{ env: 'PEER_TOKEN', message }];
 }
 
 /** Without peer authentication, a client could pose as a node that forwards another one's call. */
 function checkClientAuth(
-  settings: NodeCertificates &
+  given: NodeCertificates &
     Pick<LockmgrSettings, 'clientAuthMode' | 'kubernetesUrl' | 'oidcIssuer' | 'peerToken'>,
 ) {
   const env = 'CLIENT_AUTH_MODE';
-  if (settings.clientAuthMode === 'off') return [];
-  if (settings.kubernetesUrl === null && settings.oidcIssuer === null) {
+  if (given.clientAuthMode === 'off') return [];
+  if (given.kubernetesUrl === null && given.oidcIssuer === null) {
     return [{ env, message: 'needs CLIENT_AUTH_KUBERNETES_URL or CLIENT_AUTH_OIDC_ISSUER' }];
   }
-  if (settings.peerToken !== null || hasNodeCertificates(settings)) return [];
+  if (given.peerToken !== null || hasNodeCertificates(given)) return [];
   return [{ env, message: 'needs PEER_TOKEN, or mutual TLS with PEER_CERTIFICATE_NAMES' }];
 }
 
 /** Members of the global group are named `<region>/<node>`. */
-function checkRegions(settings: Pick<LockmgrSettings, 'nodeName' | 'regionId' | 'regionPeers'>) {
-  const { nodeName, regionId, regionPeers } = settings;
+function checkRegions(given: Pick<LockmgrSettings, 'nodeName' | 'regionId' | 'regionPeers'>) {
+  const { nodeName, regionId, regionPeers } = given;
   const env = 'REGION_PEERS';
   if (regionPeers.length === 0) return [];
   const malformed = regionPeers.filter((peer) => !isPeer(peer) || peer.includes('/'));

@@ -28,16 +28,24 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   const { postgres, stores, health, kube } = await connectApi(context);
   const shared = { ...stores, settings, metrics };
 
-  const log = context.log.child({ part: 'api' });
+  const apiLog = context.log.child({ part: 'api' });
   const connectBus = createBusConnector(context);
   const hasWorkers = kube !== null;
-  const api = await startApi({ ...shared, lifetime, log, health, connectBus, kube, hasWorkers });
+  const api = await startApi({
+    ...shared,
+    lifetime,
+    log: apiLog,
+    health,
+    connectBus,
+    kube,
+    hasWorkers,
+  });
   if (!hasWorkers) return;
 
   const startPart = (
     name: string,
     part: string,
-    start: (own: Pick<typeof context, 'lifetime' | 'log'>, health: Health) => Promise<void>,
+    run: (own: Pick<typeof context, 'lifetime' | 'log'>, health: Health) => Promise<void>,
   ) => {
     const log = context.log.child({ part });
     return startComponent({
@@ -45,7 +53,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
       lifetime,
       health,
       log,
-      start: (lifetime, health) => start({ lifetime, log }, health),
+      start: (ownLifetime, ownHealth) => run({ lifetime: ownLifetime, log }, ownHealth),
     });
   };
   // A restart doesn't fix NATS, and would stop the API too. So these components wait instead of
@@ -59,8 +67,9 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   startPart('watcher', 'watcher', async (own, componentHealth) => {
     const bus = await usableBus;
     // Without the cluster, the API still accepts requests. So it must stay ready.
-    const health = { ...componentHealth, readiness: componentHealth.optional };
-    if (bus !== null) startWatcher({ ...own, settings, metrics, bus, kube, health });
+    const optionalHealth = { ...componentHealth, readiness: componentHealth.optional };
+    if (bus !== null)
+      startWatcher({ ...own, settings, metrics, bus, kube, health: optionalHealth });
   });
   startPart('reconciler', 'reconciler', async (own) => {
     startReconciler({ ...own, settings, metrics, store: createReconcilerStore(postgres), kube });

@@ -7,8 +7,8 @@ import { connectAppToNats, ensureStreams, workerStreams } from '@windlass/nats';
 import { startWatcher } from './app.ts';
 import { settings as definition, type WatcherSettings } from './config.ts';
 
-const settings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
-await bootApp('watcher', settings, start);
+const loadedSettings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
+await bootApp('watcher', loadedSettings, start);
 
 async function start(context: AppContext<WatcherSettings>): Promise<void> {
   const { settings, lifetime, log, metrics } = context;

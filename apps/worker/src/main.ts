@@ -15,8 +15,8 @@ import {
 import { startWorker } from './app.ts';
 import { settings as definition, type WorkerSettings } from './config.ts';
 
-const settings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
-await bootApp('worker', settings, start);
+const loadedSettings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
+await bootApp('worker', loadedSettings, start);
 
 async function start(context: AppContext<WorkerSettings>): Promise<void> {
   const { settings, lifetime, log, metrics } = context;

@@ -133,10 +133,10 @@ export function admitPod(
   if (problems.length > 0) throw toPolicyError(problems);
 }
 
-/** @param recent starts in the audit trail. They count before their Jobs exist */
+/** @param recent the audit entries of recent starts, so that a run counts before its Job exists */
 function checkLimits(listed: readonly Run[], recent: readonly AuditData[], job?: string): void {
   const starting = recent
-    .map(({ name, job = null }) => ({ name, job, type: 'run' }))
+    .map((start) => ({ name: start['name'], job: start['job'] ?? null, type: 'run' }))
     .filter(({ name }) => !listed.some((run) => run.name === name));
   const active = [...listed.filter((run) => run.active), ...starting];
   const same = active.find((run) => run.job === job);

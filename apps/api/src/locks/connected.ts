@@ -67,13 +67,14 @@ export function connectLocks(deps: LockConnectionDeps): LockDeps {
   });
   const cluster = watchCluster(nodes, lifetime.signal);
   const connection = { ...deps, nodes, cluster };
-  // Each team's namespace has its own limit, so that no team can lock out others, or those on call.
+  // Each team's namespace has its own limit, so that one team's requests can't block those of other
+  // teams, or of the people on call.
   const pages = new Map<string, ReturnType<typeof createSharedCalls<LockList>>>();
   const getPages = ({ isMember, prefixes: [prefix = ''] }: LocksQuery) => {
     const namespace = isMember ? prefix.slice(0, prefix.indexOf('/')) : '';
-    const own = pages.get(namespace) ?? createSharedCalls<LockList>(systemClock.monotonicMs);
-    pages.set(namespace, own);
-    return own;
+    const calls = pages.get(namespace) ?? createSharedCalls<LockList>(systemClock.monotonicMs);
+    pages.set(namespace, calls);
+    return calls;
   };
   return {
     isConnected: true,

@@ -14,7 +14,7 @@ const tlsType = 'kubernetes.io/tls';
 
 /**
  * @param changes from `planSecret`
- * @throws WindlassError `validation-failed` if the values don't fit the type. It quotes none of them
+ * @throws WindlassError `validation-failed` if the values don't fit the type. The error quotes no value
  */
 export function chooseType(
   live: Secret | null,
@@ -24,7 +24,7 @@ export function chooseType(
   const [config = '', certificate = '', key = ''] = [pullKey, 'tls.crt', 'tls.key'].map((name) =>
     atob(data.get(name) ?? ''),
   );
-  const type = live?.type ?? (config ? pullType : certificate && key ? tlsType : 'Opaque');
+  const type = live?.type ?? chooseNewType(config, certificate, key);
   if (changes.get(pullKey) && type !== pullType)
     throw invalid(pullKey, `needs a new secret, because this one has the type ${type}`);
   if (
@@ -46,6 +46,12 @@ export function chooseType(
       'must be the unencrypted key of the certificate in tls.crt, both in PEM. Set them together',
     );
   return type;
+}
+
+/** The type of a new Secret. A value is empty if the Secret doesn't have its key. */
+function chooseNewType(dockerConfig: string, certificate: string, privateKey: string): string {
+  if (dockerConfig !== '') return pullType;
+  return certificate !== '' && privateKey !== '' ? tlsType : 'Opaque';
 }
 
 const parse = (base64?: string | null) =>

@@ -134,9 +134,14 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
   earlier.scalesDown ||= dryRun.changes.some(
     ({ field, before, after }) => countsReplicas(field) && Number(after) < Number(before),
   );
-  // The API lists no changes for a document that it rejects.
-  const verb = request === null ? 'created' : dryRun.valid ? 'updated' : 'changed';
+  const verb = chooseVerb(request === null, dryRun);
   return dryRunView(name, verb, { ...dryRun, problems, warnings, valid: problems.length === 0 });
+}
+
+function chooseVerb(isNew: boolean, dryRun: Schemas['DryRun']): 'created' | 'updated' | 'changed' {
+  if (isNew) return 'created';
+  // The API lists no changes for a document that it rejects, so `updated` would read as unchanged.
+  return dryRun.valid ? 'updated' : 'changed';
 }
 
 /** Only for `apply`, because the other commands can't add a probe. */

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ExitCode } from '@windlass/errors';
 import { toFailure } from '../failure.ts';
-import type { View } from '../output.ts';
+import type { Output, View } from '../output.ts';
 import type { Session } from '../session.ts';
 
 /** The API caches some responses for this long. */
@@ -12,7 +12,7 @@ const WATCH_INTERVAL_MS = 2_000;
 export async function watch(session: Session, read: () => Promise<View>): Promise<never> {
   const { io, out, advice } = session;
   const redraws = io.isTerminal && out.format === undefined;
-  const separator = out.format === 'yaml' ? '---\n' : out.format === undefined ? '\n' : '';
+  const separator = chooseSeparator(out.format);
   let last: string | null = null;
   for (; ; await sleep(WATCH_INTERVAL_MS)) {
     try {
@@ -31,6 +31,12 @@ export async function watch(session: Session, read: () => Promise<View>): Promis
       last = failure.message;
     }
   }
+}
+
+/** What is printed between two views. */
+function chooseSeparator(format: Output['format']): string {
+  if (format === 'yaml') return '---\n';
+  return format === undefined ? '\n' : '';
 }
 
 function withoutReadingTimes(field: string, value: unknown): unknown {

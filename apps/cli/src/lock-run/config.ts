@@ -46,7 +46,7 @@ export function readConfig(
   const problems: string[] = [];
   const { context, ttl: ttlMs, wait = options.atLeast === undefined } = options;
   const scope = options.scope === 'GLOBAL' ? 'global' : 'regional';
-  const waitMs = typeof wait === 'number' ? wait : wait ? Infinity : 0;
+  const waitMs = toWaitMs(wait);
   if (ttlMs < ttlMsMin) problems.push(`--ttl: must be at least 10s, got ${ttlMs / 1_000}s`);
 
   const given = (env['LOCKS_ADDRESS'] ?? '').split(/[\s,]+/).filter((each) => each !== '');
@@ -73,6 +73,12 @@ export function readConfig(
   if (!tls.ok || problems.length > 0) return fail(problems);
   const proxy = findLockProxy(given, env);
   return ok({ addresses, isLocal, tls: tls.value, tokenFile, proxy, scope, ttlMs, waitMs, env });
+}
+
+/** @param wait a limit in milliseconds, true to wait without a limit, or false not to wait */
+function toWaitMs(wait: number | boolean): number {
+  if (typeof wait === 'number') return wait;
+  return wait ? Infinity : 0;
 }
 
 function readTls(env: Environment): Result<TlsOptions | null, string> {

@@ -40,7 +40,7 @@ export function diagnosisLines(diagnosis: Diagnosis, region: Endpoint, prefix = 
 }
 
 export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint): Line[] {
-  const { summary, problems, problemCount, parts, changes } = overview;
+  const { problems, problemCount, parts, changes } = overview;
   const nowMs = Date.parse(overview.at);
   const hidden = problemCount - problems.length;
   const changed = changes.items.map((each) => [
@@ -50,7 +50,7 @@ export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint)
     each.summary,
   ]);
   return [
-    toned(summary, 'heading'),
+    toned(overview.summary, 'heading'),
     ...problems.flatMap((problem) => [
       '',
       ...diagnosisLines(problem, endpoint, `${marks[problem.severity]} `),

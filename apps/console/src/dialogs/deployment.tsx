@@ -105,7 +105,7 @@ export function DeploymentDialog(change: Change) {
           inputMode="numeric"
           w="10rem"
           value={typed}
-          onChange={({ target }) => setTyped(target.value.trim())}
+          onChange={(event) => setTyped(event.target.value.trim())}
         />
       )}
       {notes[action] && <div>{notes[action]}</div>}

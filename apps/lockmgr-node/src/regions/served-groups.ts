@@ -19,11 +19,9 @@ export function routeToGroups(regional: ServedService, regions: ServedService): 
       const other = regions.implementation(log, observe);
       const chosen = Object.keys(own).map((name) => {
         // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both are of one service
-        const [regional, global] = [own[name], other[name]] as [Handler, Handler];
-        return [
-          name,
-          name === 'session' ? routeSession(regional, global) : routeUnary(regional, global),
-        ];
+        const [regionalHandler, globalHandler] = [own[name], other[name]] as [Handler, Handler];
+        const route = name === 'session' ? routeSession : routeUnary;
+        return [name, route(regionalHandler, globalHandler)];
       });
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- as grpc-js calls them
       return Object.fromEntries(chosen) as UntypedServiceImplementation;

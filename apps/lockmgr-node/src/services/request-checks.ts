@@ -108,8 +108,8 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
   function requireSession(sessionId: number): void {
     const own = getSessionScope(sessionId);
     if (own === scope) return;
-    const name = own === LockScope.Global ? 'GLOBAL' : 'REGIONAL';
-    const message = `the session is unknown, closed or expired; if its ID is correct, scope must be ${name}`;
+    const ownName = own === LockScope.Global ? 'GLOBAL' : 'REGIONAL';
+    const message = `the session is unknown, closed or expired; if its ID is correct, scope must be ${ownName}`;
     throw new LockFailure(LockCode.SessionExpired, message);
   }
 

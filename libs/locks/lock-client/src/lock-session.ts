@@ -71,7 +71,7 @@ export class LockSession {
     if (outer !== null && outer.remainingMs > 0) return Promise.resolve(this.#hold(outer.grant));
     return new Promise((resolve, reject) => {
       const task = new AcquireTask(request, {
-        cancel: (cancelled, error) => this.#giveUp(cancelled, error),
+        cancel: (cancelled, reason) => this.#giveUp(cancelled, reason),
         end: (ended, outcome) => {
           this.#tasks.delete(ended);
           if (outcome.kind === 'granted') {

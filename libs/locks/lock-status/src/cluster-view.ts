@@ -113,7 +113,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
   // A learner never starts an election, so it doesn't notice that its leader is gone.
   const isDeposed = best.role === 'learner' || (scope === 'REGIONAL' && lacksQuorum(best));
   const leaderId = isStopped || isDeposed ? 0n : best.leaderId;
-  const state = isStopped ? 'stopped' : leaderId === 0n ? 'no-leader' : 'working';
+  const state = getClusterState(isStopped, leaderId);
   const isLeader = ({ id }: Member) => Number(id === leaderId);
   const nodes = best.members
     .toSorted(
@@ -134,6 +134,12 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
       ? describeNodeQuorum(state, nodes, best)
       : describeRegionQuorum(state, best)),
   };
+}
+
+/** @param leaderId 0 if there is no leader */
+function getClusterState(isStopped: boolean, leaderId: bigint): ClusterView['state'] {
+  if (isStopped) return 'stopped';
+  return leaderId === 0n ? 'no-leader' : 'working';
 }
 
 /** Such a leader grants no locks, and is about to step down. */

@@ -163,12 +163,9 @@ export function reportLocks(regional: LockCluster, globalCluster: LockCluster | 
     regional.state === 'working'
       ? `${formatUp(up, total, 'node')}, ${describeQueue(waiters)}`
       : 'Unavailable';
+  const globalState = globalCluster?.state === 'working' ? 'available' : 'unavailable';
   const globalLine =
-    regionsAvailable > 0
-      ? formatUp(regionsAvailable, regions.length, 'region')
-      : globalCluster?.state === 'working'
-        ? 'available'
-        : 'unavailable';
+    regionsAvailable > 0 ? formatUp(regionsAvailable, regions.length, 'region') : globalState;
   return {
     summary:
       globalCluster === null || globalCluster.state === 'off'

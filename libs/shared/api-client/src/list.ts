@@ -33,8 +33,8 @@ export type ListOptions<Path extends ListPath> = {
   /** Filters, and `limit`: the number of items per page. */
   readonly query?: ListQuery<Path>;
   readonly signal?: AbortSignal;
-} & (Get<Path> extends { parameters: { path: infer Path } }
-  ? { readonly path: Path }
+} & (Get<Path> extends { parameters: { path: infer PathParameters } }
+  ? { readonly path: PathParameters }
   : { readonly path?: never });
 
 /** Options aren't necessary if the path has no parameter. */

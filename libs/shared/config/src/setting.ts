@@ -220,17 +220,11 @@ function build<Value, Options extends Common & Presence<Value>>(
   show: (value: Value) => string,
   parse: (text: string) => Result<Value, string>,
 ): Setting<ValueType<Value, Options>> {
-  const absent =
-    options.default !== undefined
-      ? { kind: 'value' as const, value: options.default }
-      : options.optional === true
-        ? { kind: 'value' as const, value: null }
-        : { kind: 'required' as const };
   const built: Setting<Value | null> = {
     ...shape,
     env: options.env,
     description: options.description,
-    absent,
+    absent: toAbsent<Value>(options),
     defaultText: options.default === undefined ? '' : show(options.default),
     secret: isSecret,
     needs: options.needs ?? [],
@@ -239,6 +233,13 @@ function build<Value, Options extends Common & Presence<Value>>(
   // The value can only be null if `optional` is true, which matches ValueType.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- not expressible otherwise
   return built as Setting<ValueType<Value, Options>>;
+}
+
+/** What the setting results in if its variable is unset or empty. */
+function toAbsent<Value>(presence: Presence<Value>): Setting<Value | null>['absent'] {
+  if (presence.default !== undefined) return { kind: 'value', value: presence.default };
+  if (presence.optional === true) return { kind: 'value', value: null };
+  return { kind: 'required' };
 }
 
 function buildNumber<Options extends NumberOptions>(

@@ -52,8 +52,9 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
         log[level]('readiness_changed', { ready: report.ok, ...failed });
       }
       const ready = report.ok && !isStopping;
+      const readiness = ready ? 'ready' : 'not-ready';
       return reply.code(ready ? 200 : 503).send({
-        status: isStopping ? 'stopping' : ready ? 'ready' : 'not-ready',
+        status: isStopping ? 'stopping' : readiness,
         dependencies: toStates(report, 'ready', 'unavailable'),
       });
     });

@@ -154,8 +154,10 @@ function parseValues(text: string, field: Field): readonly number[] | null {
     if (parts === null) return null;
     const [, low, high, step] = parts;
     const first = low === undefined ? min : parseNumber(low, field);
-    const isOne = low !== undefined && step === undefined;
-    const last = high === undefined ? (isOne ? first : max) : parseNumber(high, field);
+    // `10` is a single value, but `*` and `10/15` continue to the end of the field.
+    const isSingleValue = low !== undefined && step === undefined;
+    const impliedLast = isSingleValue ? first : max;
+    const last = high === undefined ? impliedLast : parseNumber(high, field);
     const isValid = first >= min && first <= last && last <= max && Number(step ?? 1) > 0;
     if (!isValid) return null;
     for (let value = first; value <= last; value += Number(step ?? 1)) values.add(value);

@@ -106,7 +106,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
     }
   };
 
-  const call: Transport['call'] = (call, limits) => {
+  const runCall: Transport['call'] = (call, limits) => {
     const { method, subject } = call;
     const { verb, resource, target } = subject;
     return withSpan(
@@ -171,7 +171,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
       throw end(cause);
     }
   };
-  return { call, stream };
+  return { call: runCall, stream };
 }
 
 /** The other side has closed or reset the connection. */

@@ -86,7 +86,7 @@ export function invalidCursor(): WindlassError {
 }
 
 /** Query of a list: its filters, the page size and the cursor. Unknown parameters are errors. */
-export function listQuery<Filters extends TProperties>(filters: Filters) {
+export function listQuery<FilterSchemas extends TProperties>(filters: FilterSchemas) {
   return Type.Object(
     {
       ...filters,

@@ -19,7 +19,10 @@ export type JsonSchema = {
 };
 export type Properties = Readonly<Record<string, JsonSchema>>;
 
-/** For each list and map. Some checks compare each item with all others. */
+/**
+ * The most items that any list or map in a pod's fields may have. Some checks compare each item
+ * with every other one, so without a limit, a single request could keep the API busy for long.
+ */
 const itemsMax = 500;
 
 export function mapProperties(

@@ -39,14 +39,17 @@ export function consoleRegionProblems(given: {
   readonly consoleRegions: readonly string[];
 }): readonly SettingProblem[] {
   const regions = given.consoleRegions.map(parseRegion);
-  return regions.flatMap(({ name, url }, index) => {
-    const parsed = URL.parse(url);
-    const isPlain = parsed !== null && parsed.href === `${parsed.origin}${parsed.pathname}`;
-    const message = !isPlain
-      ? `must have only a scheme, a host, a port and a path in the address of ${name}`
-      : regions.findIndex((each) => each.name === name) < index
-        ? `must name ${name} only once`
-        : null;
+  return regions.flatMap((region, index) => {
+    const message = findRegionProblem(region, regions.slice(0, index));
     return message === null ? [] : [{ env: 'CONSOLE_REGIONS', message }];
   });
+}
+
+function findRegionProblem({ name, url }: Region, earlier: readonly Region[]): string | null {
+  const parsed = URL.parse(url);
+  const isPlain = parsed !== null && parsed.href === `${parsed.origin}${parsed.pathname}`;
+  if (!isPlain)
+    return `must have only a scheme, a host, a port and a path in the address of ${name}`;
+  const isRepeated = earlier.some((each) => each.name === name);
+  return isRepeated ? `must name ${name} only once` : null;
 }

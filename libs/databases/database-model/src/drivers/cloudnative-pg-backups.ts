@@ -261,7 +261,7 @@ function readBackup(backup: ClusterObject): Backup {
   return {
     reference: { namespace: metadata.namespace ?? '', repository, name: metadata.name ?? '' },
     resourceName,
-    status: phase === 'successful' ? 'done' : phase === 'failed' ? 'failed' : 'running',
+    status: toBackupStatus(phase),
     reason: message,
     size: null,
     createdAt: asString(field(status, 'startedAt')) || (metadata.creationTimestamp ?? ''),
@@ -270,4 +270,9 @@ function readBackup(backup: ClusterObject): Backup {
     majorVersion: Number(field(status, 'majorVersion')) || null,
     archive,
   };
+}
+
+function toBackupStatus(phase: string): Backup['status'] {
+  if (phase === 'successful') return 'done';
+  return phase === 'failed' ? 'failed' : 'running';
 }

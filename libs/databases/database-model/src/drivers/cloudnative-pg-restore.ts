@@ -185,13 +185,13 @@ export function explainFailedRecovery(
   { store, archive, time }: RestoreSource,
   logs: readonly string[],
 ): string {
-  // The Job's own container comes last, so that it wins.
+  // The log of the Job's own container comes last, so `findLast` prefers it to the sidecar's.
   const entries = logs
     .toReversed()
     .flatMap((log) => log.split('\n'))
     .map(parseJson);
-  const findLast = (read: (entry: unknown) => unknown) =>
-    entries.map((entry) => asString(read(entry)).trim()).findLast((text) => text !== '');
+  const findLast = (getText: (entry: unknown) => unknown) =>
+    entries.map((entry) => asString(getText(entry)).trim()).findLast((text) => text !== '');
   const cause =
     findLast((entry) => {
       const record = field(entry, 'record');

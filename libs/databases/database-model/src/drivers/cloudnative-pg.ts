@@ -117,7 +117,7 @@ export const cloudNativePgDriver: Driver = {
 function toResource(identity: DatabaseIdentity, spec: DatabaseSpec, recreatedAt?: Date): Manifest {
   const clusterSpec = {
     ...toInstances(spec),
-    ...image(spec.version),
+    ...toImageFields(spec.version),
     storage: {
       size: spec.storage,
       ...(spec.storageClass === null ? {} : { storageClass: spec.storageClass }),
@@ -143,7 +143,7 @@ function hibernation({ halted }: Pick<DatabaseSpec, 'halted'>): string {
 /** `17-postgresql-standard`: major version 17 of this catalogue. Any other text is an image name. */
 const catalogued = /^(\d+)-([a-z0-9][a-z0-9.-]*)$/;
 
-function image(version: string | null): Readonly<Record<string, unknown>> {
+function toImageFields(version: string | null): Readonly<Record<string, unknown>> {
   if (version === null) return {};
   const [, major, name] = catalogued.exec(version) ?? [];
   if (name === undefined) return { imageName: version };
@@ -267,7 +267,7 @@ function imageOperations(
   { spec }: ClusterObject,
   version: string | null,
 ): readonly PatchOperation[] {
-  const desired = image(version);
+  const desired = toImageFields(version);
   return ['imageName', 'imageCatalogRef'].flatMap((name): readonly PatchOperation[] => {
     const path = `/spec/${name}`;
     if (name in desired) return [{ op: 'add', path, value: desired[name] }];

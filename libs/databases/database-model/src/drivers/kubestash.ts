@@ -184,7 +184,7 @@ function readBackup({ metadata, spec, status }: ClusterObject): Backup {
       name: metadata.name ?? '',
     },
     resourceName: asString(field(spec, 'appRef', 'name')),
-    status: phase === 'Succeeded' ? 'done' : phase === 'Failed' ? 'failed' : 'running',
+    status: toBackupStatus(phase),
     reason: phase === 'Failed' ? error : '',
     size: asString(field(status, 'size')) || null,
     createdAt: asString(field(status, 'snapshotTime')) || (metadata.creationTimestamp ?? ''),
@@ -193,4 +193,9 @@ function readBackup({ metadata, spec, status }: ClusterObject): Backup {
     majorVersion: null,
     archive: null,
   };
+}
+
+function toBackupStatus(phase: string): Backup['status'] {
+  if (phase === 'Succeeded') return 'done';
+  return phase === 'Failed' ? 'failed' : 'running';
 }

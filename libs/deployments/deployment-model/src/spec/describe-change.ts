@@ -104,7 +104,7 @@ function summarizeField({ field, before, after }: SpecDifference): FieldSummary 
   const name = field
     .replace(/(?<=^|^(?:initC|c)ontainers\.[^.]+\.)env\./, 'env ')
     .replace(/^files\./, 'file ');
-  const type = after === null ? 'removed' : before === null ? 'added' : 'changed';
+  const type = getChangeType(before, after);
   if (field === 'image' && before !== null && after !== null) {
     const [old = before, next = after] = shortenImages(before, after);
     return { field, type, before: old, after: next };
@@ -112,6 +112,11 @@ function summarizeField({ field, before, after }: SpecDifference): FieldSummary 
   const isShort = [before, after].every((value) => (value?.length ?? 0) <= valueLengthMax);
   if (name === field && isShort) return { field, type, before, after };
   return { field: name, type, before: null, after: null };
+}
+
+function getChangeType(before: string | null, after: string | null): FieldSummary['type'] {
+  if (after === null) return 'removed';
+  return before === null ? 'added' : 'changed';
 }
 
 function toPhrase({ field, type, before, after }: FieldSummary): string {

@@ -73,17 +73,17 @@ export async function publish(bus: Bus, publication: Publication): Promise<Publi
           window.leave(),
         )
       : fail(notEntered[entry]);
-  const label = outcome.ok
-    ? outcome.value.duplicate
-      ? 'duplicate'
-      : 'stored'
-    : outcome.error.kind;
   // The first three tokens identify the stream.
   const target = publication.subject.split('.', 3).join('.');
   if (outcome.ok || outcome.error.kind === 'subject-taken') link.faults.clear(target);
   else link.faults.report(target, `can't publish to ${target}: ${outcome.error.reason}`);
-  metrics.published(label, (performance.now() - startedMs) / 1_000);
+  metrics.published(toOutcomeLabel(outcome), (performance.now() - startedMs) / 1_000);
   return outcome;
+}
+
+function toOutcomeLabel(outcome: PublishResult): 'stored' | 'duplicate' | PublishFailure['kind'] {
+  if (!outcome.ok) return outcome.error.kind;
+  return outcome.value.duplicate ? 'duplicate' : 'stored';
 }
 
 const notEntered: Readonly<Record<Exclude<Entry, 'entered'>, PublishFailure>> = {
