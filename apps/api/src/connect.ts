@@ -1,20 +1,40 @@
 /** Connects to PostgreSQL and the cluster, for main.ts and the single pod. */
-import { createDatabaseStore } from '@windlass/database-store';
-import { createDeploymentStores } from '@windlass/deployment-store';
+import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
+import { createDeploymentStores, type DeploymentStores } from '@windlass/deployment-store';
 import { connectKube, type KubeClient, KubeconfigError, toKubeconfigSource } from '@windlass/kube';
-import { type AppContext, createHealth } from '@windlass/lifecycle';
+import { type AppContext, createHealth, type Health } from '@windlass/lifecycle';
 import {
   connectPostgres,
   createJournal,
   createRecoveryStore,
   createTeamStore,
+  type Journal,
+  type Postgres,
+  type RecoveryStore,
   readInstallation,
+  type TeamStore,
   toPostgresOptions,
 } from '@windlass/postgres';
 import type { ApiSettings } from './config.ts';
 
+type ApiStores = DeploymentStores & {
+  readonly installation: () => Promise<string>;
+  readonly recovery: RecoveryStore;
+  readonly journal: Journal;
+  readonly databases: DatabaseStore;
+  readonly teams: TeamStore;
+};
+
+type ApiConnections = {
+  readonly postgres: Postgres;
+  readonly stores: ApiStores;
+  readonly health: Health;
+  /** Null if the API runs without a cluster. */
+  readonly kube: KubeClient | null;
+};
+
 /** Returns the stores and clients that `startApi` needs, except for NATS. The scope closes them. */
-export async function connectApi(context: AppContext<ApiSettings>) {
+export async function connectApi(context: AppContext<ApiSettings>): Promise<ApiConnections> {
   const { settings, lifetime, log, metrics } = context;
   const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
   lifetime.onStop('postgres', postgres.close);

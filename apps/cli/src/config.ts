@@ -86,7 +86,11 @@ function findLogin({ url, as: { name } }: Target, file: string, env: Io['env']):
   return { login: `Run \`${command}\`, or set WINDLASS_TOKEN or WINDLASS_USER.` };
 }
 
-export function chooseNamespace(options: CommonOptions, env: Io['env'], target: Target) {
+export function chooseNamespace(
+  options: CommonOptions,
+  env: Io['env'],
+  target: Target,
+): string | null {
   const namespace = options.namespace ?? (env['WINDLASS_NAMESPACE'] || target.namespace) ?? null;
   return namespace === null ? null : parseNamespace(namespace);
 }

@@ -80,7 +80,10 @@ async function ping(baseUrl: string, fetch: Fetch): Promise<void> {
 const confirmation = /"(?:id|valid|summary|replayed|changedKeys|active)"\s*:/;
 
 /** A gateway's `{"error": "Log in"}` with the status 200 must not count as a success. */
-export async function requireConfirmation(call: { request: Request; response: Response }) {
+export async function requireConfirmation(call: {
+  request: Request;
+  response: Response;
+}): Promise<void> {
   const { request, response } = call;
   if (request.method === 'GET' || !response.ok || response.status === 204) return;
   if (confirmation.test(await response.clone().text())) return;
@@ -100,8 +103,20 @@ function asHeader(value: string, what: string): string {
   throw new Failure('usage', `${what} must be printable ASCII without spaces.`);
 }
 
+type TokenRenewal = {
+  /** The current token. */
+  readonly token: () => Promise<string>;
+  /** Renews the token first if it is about to expire. */
+  readonly getFreshToken: () => Promise<string>;
+  readonly fetch: Fetch;
+};
+
 /** A 401 after a successful request means that the token expired: renews it, and retries once. */
-export function withTokenRenewal(first: string, renew: () => Promise<string>, fetch: Fetch) {
+export function withTokenRenewal(
+  first: string,
+  renew: () => Promise<string>,
+  fetch: Fetch,
+): TokenRenewal {
   let token = Promise.resolve(first);
   let hasWorked = false;
   return {

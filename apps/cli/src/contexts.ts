@@ -16,7 +16,11 @@ export type ContextOptions = CommonOptions & {
 type RunOne = (io: Io, options: CommonOptions) => Promise<number>;
 
 /** A list of contexts stops at the first failure. --all-contexts, which only reads, continues. */
-export async function runInContexts(io: Io, options: ContextOptions, runOne: RunOne) {
+export async function runInContexts(
+  io: Io,
+  options: ContextOptions,
+  runOne: RunOne,
+): Promise<number> {
   const out = createOutput(protectTerminal(io), options.output);
   let contexts: readonly string[];
   try {

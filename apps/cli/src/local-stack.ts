@@ -5,8 +5,14 @@ import { parseEnv } from 'node:util';
 import { isObject } from '@windlass/base';
 import type { Io } from './io.ts';
 
-/** `ports` is by component, and empty if the stack isn't running. As for make, STACK can also be set in .env. */
-export function readLocalStack(checkout: string, env: Io['env']) {
+type LocalStack = {
+  readonly name: string;
+  /** By component. Empty if the stack isn't running. */
+  readonly ports: Readonly<Record<string, unknown>>;
+};
+
+/** STACK selects the stack. As with make, it can be set in the environment or in .env. */
+export function readLocalStack(checkout: string, env: Io['env']): LocalStack {
   const dotEnv = join(checkout, '.env');
   const defaults = existsSync(dotEnv) ? parseEnv(readFileSync(dotEnv, 'utf8')) : {};
   const name = (env['STACK'] ?? defaults['STACK']) || 'default';

@@ -5,8 +5,9 @@
  */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { type ClientRequest, type IncomingMessage } from 'node:http';
+import { type Agent, type ClientRequest, type IncomingMessage } from 'node:http';
 import { type RequestOptions } from 'node:https';
+import type { Socket } from 'node:net';
 import { delimiter, join } from 'node:path';
 import tls from 'node:tls';
 import { isObject } from '@windlass/base';
@@ -80,8 +81,22 @@ async function viaSocks(proxy: URL) {
   return { agent: new SocksProxyAgent(proxy.href.replace(/^socks5:/, 'socks5h:')) };
 }
 
+/** Without a proxy, it has only the fields of `Trust`. */
+type SocketOptions = Trust & {
+  /** For a SOCKS proxy. */
+  readonly agent?: Agent;
+  /** A tunnel through an HTTP proxy, on which TLS is started. */
+  readonly socket?: Socket;
+  /** A tunnel through an HTTP proxy, for a URL without TLS. */
+  readonly createConnection?: () => Socket;
+};
+
 /** The options with which a WebSocket takes the same route as the requests before it. */
-export async function routeSocket({ proxy, trust }: Route, url: URL, signal: AbortSignal) {
+export async function routeSocket(
+  { proxy, trust }: Route,
+  url: URL,
+  signal: AbortSignal,
+): Promise<SocketOptions> {
   if (proxy === null) return trust;
   if (proxy.protocol.startsWith('socks')) return { ...trust, ...(await viaSocks(proxy)) };
   const { socket } = await openTunnel(proxy, url, { ...trust, signal });

@@ -77,7 +77,12 @@ export async function withSession<Result>(
 }
 
 /** Prints a failure, and returns the exit code. */
-export async function runTask(io: Io, options: CommonOptions, task: Task, terms: Terms) {
+export async function runTask(
+  io: Io,
+  options: CommonOptions,
+  task: Task,
+  terms: Terms,
+): Promise<number> {
   try {
     return (await task(protectTerminal(io))) ?? 0;
   } catch (error) {

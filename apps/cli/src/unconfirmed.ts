@@ -4,7 +4,7 @@ import { Failure } from './failure.ts';
 import { commandLine, type Endpoint } from './text/next-steps.ts';
 
 /** Returns a function that adds this to a failure, if the last change is unconfirmed. */
-export function trackChanges(api: ApiClient, endpoint: Endpoint) {
+export function trackChanges(api: ApiClient, endpoint: Endpoint): (failure: Failure) => Failure {
   let open: { readonly id: string; readonly path: string; readonly name: string } | null = null;
   api.use({
     onRequest: ({ id, request, schemaPath: path, params }) => {

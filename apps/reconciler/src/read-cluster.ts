@@ -43,7 +43,10 @@ const readConcurrency = 8;
 
 const labelSelector = `${labelNames.managedBy}=${managerName}`;
 
-export function formatKind({ engine, operator }: Pick<DatabaseRecord, 'engine' | 'operator'>) {
+export function formatKind({
+  engine,
+  operator,
+}: Pick<DatabaseRecord, 'engine' | 'operator'>): string {
   return `${engine} on ${operator}`;
 }
 

@@ -6,7 +6,10 @@ export const perUserMax = 10;
 export const outsidersMax = 50;
 
 /** @returns a function that counts the calls with each key, and is true while they are within the limit */
-export function createRateCheck(nowMs: () => number, perSecondMax: number) {
+export function createRateCheck(
+  nowMs: () => number,
+  perSecondMax: number,
+): (key?: string) => boolean {
   let second = 0;
   const counts = new Map<string, number>();
   return (key = ''): boolean => {

@@ -5,10 +5,12 @@ import {
   type BackupDriver,
   findRecoveryWindow,
   getDriver,
+  type RecoveryWindow,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, orNull, orUnserved } from '../common/cluster/connection.ts';
 
 /** @throws WindlassError if the database's operator isn't known yet */
@@ -17,8 +19,18 @@ export function requireBackupDriver({ engine, operator, name }: DatabaseRecord):
   throw new WindlassError('conflict', `The database ${shortName(name)} has no operator yet.`);
 }
 
+type DatabaseBackups = {
+  readonly backups: readonly Backup[];
+  readonly window: RecoveryWindow | null;
+  /** The database's resource. Null if it is gone, or if `window` is null. */
+  readonly resource: KubeObject | null;
+};
+
 /** Newest first. The database may be deleted. `window` is null if its operator has no archives. */
-export async function readBackups(kube: KubeClient, database: DatabaseRecord) {
+export async function readBackups(
+  kube: KubeClient,
+  database: DatabaseRecord,
+): Promise<DatabaseBackups> {
   const { kind, backupSelector, readBackup, store } = requireBackupDriver(database);
   const { engine, operator, namespace, resourceName: name, status, spec } = database;
   const options = { namespace, deadlineMs: clusterDeadlineMs };

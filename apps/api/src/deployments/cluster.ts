@@ -3,6 +3,7 @@
 import { listReplicaSets } from '@windlass/deployment-cluster';
 import {
   containerName,
+  type DeploymentNames,
   getPodRevision,
   objectName,
   readOwnership,
@@ -33,12 +34,17 @@ type DeploymentObjects = {
   readonly pods: readonly Pod[];
 };
 
+type LiveDeployment = {
+  readonly names: DeploymentNames;
+  readonly live: Deployment | null;
+};
+
 /** `live` is null if the Deployment doesn't exist, or is another object with the same name. */
 export async function readLiveDeployment(
   deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
   known: Pick<DeploymentRecord, 'namespace' | 'identifier' | 'requestId'> & { uid?: string },
   options = { deadlineMs: clusterDeadlineMs },
-) {
+): Promise<LiveDeployment> {
   const { namespace, identifier, uid, requestId } = known;
   const names = { identifier, adopted: await deps.requests.getAdopted(identifier) };
   const key = { namespace, name: objectName(names), ...options };
@@ -88,7 +94,10 @@ export async function readPods(
   return presentPods(await readDeploymentObjects(deps, record, signal), record.requestId);
 }
 
-export function presentPods({ pods, replicaSets, container }: DeploymentObjects, request: string) {
+export function presentPods(
+  { pods, replicaSets, container }: DeploymentObjects,
+  request: string,
+): ShownPod[] {
   return pods.map((pod) => {
     const owners = pod.metadata.ownerReferences ?? [];
     const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));

@@ -82,7 +82,11 @@ export function toProposal(
 }
 
 /** The rules that depend on other deployments. Add the revision in the same transaction. */
-export async function checkSharing(deps: DeploymentDeps, tx: Transaction, proposal: Proposal) {
+export async function checkSharing(
+  deps: DeploymentDeps,
+  tx: Transaction,
+  proposal: Proposal,
+): Promise<WindlassError | null> {
   return (await checkStorage(deps, tx, proposal)) ?? checkIngress(deps, tx, proposal);
 }
 

@@ -52,19 +52,26 @@ const payloadHashName = 'windlass.dev/payload-hash';
 const options = { fieldManager, deadlineMs: clusterDeadlineMs };
 
 /** Finds the request, and not the Deployment: the first release runs before that exists. */
-export async function findRunContext(deps: DeploymentDeps, caller: Caller, identifier: string) {
+export async function findRunContext(
+  deps: DeploymentDeps,
+  caller: Caller,
+  identifier: string,
+): Promise<RunContext> {
   const request = await requireRequest(deps.requests, toScope(caller), { identifier });
   return { deps, caller, request };
 }
 
 /** The deployment's Jobs of all types, or the one with this name. Newest first. */
-export function readRuns({ deps, request: { id, namespace } }: RunContext, name?: string) {
+export function readRuns(
+  { deps, request: { id, namespace } }: RunContext,
+  name?: string,
+): Promise<ObservedJob[]> {
   const filter = { namespace, requestId: id, name };
   return fromCluster(readJobs(requireKube(deps.kube), filter, deps.nowMs(), options));
 }
 
 /** @throws `not-found` */
-export async function requireRun(context: RunContext, name: string) {
+export async function requireRun(context: RunContext, name: string): Promise<ObservedJob> {
   const [run] = await readRuns(context, name);
   if (run !== undefined) return run;
   throw new WindlassError('not-found', `There is no run ${name}. Old runs are deleted.`);
@@ -79,8 +86,18 @@ export function presentRun({ job: { metadata }, pod, result }: ObservedJob) {
   return { name, type, job, startedBy, node, createdAt, ...shown };
 }
 
+type StartedRun = {
+  readonly run: Run;
+  /** False if an earlier attempt with the same key has started the run. */
+  readonly isNew: boolean;
+};
+
 /** @param key the X-Request-ID. It names the Job, so a retry finds that of the first attempt */
-export async function startRun(context: RunContext, key: string, body: RunBody) {
+export async function startRun(
+  context: RunContext,
+  key: string,
+  body: RunBody,
+): Promise<StartedRun> {
   const { deps, caller, request } = context;
   const suffix = hash('sha256', canonicalJson([request.id, caller.userId, key])).slice(0, 12);
   const name = `${shortName(request.identifier).slice(0, 46)}-run-${suffix}`;
@@ -210,7 +227,7 @@ async function removeOldRuns(context: RunContext, all: readonly ObservedJob[]) {
 }
 
 /** A finished run keeps its pod and its log, unless an injected sidecar still runs. */
-export async function stopRun(context: RunContext, name: string) {
+export async function stopRun(context: RunContext, name: string): Promise<Run> {
   const run = await requireRun(context, name);
   const { active, state, message } = run.result;
   // The reason why a pod couldn't start would disappear with it.

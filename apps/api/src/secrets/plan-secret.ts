@@ -58,8 +58,18 @@ function countBytes(data: Iterable<readonly [string, string | null]>): number {
   );
 }
 
+export type ShownSecret = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly type: string;
+  /** Sorted. The values are never shown. */
+  readonly keys: string[];
+  readonly changedAt: string;
+  readonly changedBy: string | null;
+};
+
 /** All that users may see of a Secret. */
-export function presentSecret({ metadata, type = 'Opaque', data = {} }: Secret) {
+export function presentSecret({ metadata, type = 'Opaque', data = {} }: Secret): ShownSecret {
   const { name = '', namespace = '', annotations = {}, creationTimestamp = '' } = metadata;
   // A Secret that was labelled with kubectl has no annotations.
   const changedAtMs = Date.parse(annotations[changedAtName] ?? '') || Date.parse(creationTimestamp);

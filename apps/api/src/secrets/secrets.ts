@@ -4,7 +4,7 @@
  */
 
 import { formatNames, required, shortName } from '@windlass/base';
-import type { SecretUserStore } from '@windlass/deployment-store';
+import type { SecretUserRestart, SecretUserStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,
@@ -32,6 +32,7 @@ import {
   changedByName,
   planSecret,
   presentSecret,
+  type ShownSecret,
   secretLabel,
   type Values,
 } from './plan-secret.ts';
@@ -63,7 +64,7 @@ export async function listSecrets(
   caller: Caller,
   namespace: string,
   { after, limit }: PageInput,
-): Promise<Page<ReturnType<typeof presentSecret> & { usedBy: string[]; restarts: string[] }>> {
+): Promise<Page<ShownSecret & { usedBy: string[]; restarts: string[] }>> {
   const kube = connect(deps, caller, namespace);
   const options = { namespace, labelSelector: `${secretLabel}=true`, deadlineMs };
   const names = (await fromCluster(kube.listMetadata(secrets, options)))
@@ -80,8 +81,20 @@ export async function listSecrets(
   return { items, next: names.length > limit ? { after: names[limit - 1] ?? '', id: '0' } : null };
 }
 
+type ChangedSecret = ShownSecret & {
+  readonly usedBy: string[];
+  readonly changedKeys: string[];
+  /** Empty unless the patch requests restarts. */
+  readonly deployments: SecretUserRestart[];
+};
+
 /** Merges the values, then restarts the deployments whose pods are older than the last change. */
-export async function patchSecret(deps: SecretDeps, caller: Caller, key: Key, patch: Patch) {
+export async function patchSecret(
+  deps: SecretDeps,
+  caller: Caller,
+  key: Key,
+  patch: Patch,
+): Promise<ChangedSecret> {
   const { secretUsers, openRevisionsMax } = deps;
   const { secret, changedKeys } = await writeSecret(deps, caller, key, patch);
   const getUsers = await secretUsers.list(key.namespace, [key.name]);

@@ -33,7 +33,11 @@ export type ApplyOptions = SoakOptions & {
 
 const READY_INTERVAL_MS = 1_000;
 
-export async function apply(session: Session, read: readonly Document[], options: ApplyOptions) {
+export async function apply(
+  session: Session,
+  read: readonly Document[],
+  options: ApplyOptions,
+): Promise<void> {
   const { out } = session;
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
   const documents = await resolveDocuments(session, read);

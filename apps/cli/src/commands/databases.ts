@@ -67,7 +67,7 @@ export async function create(
   session: Session,
   fields: Schemas['CreateDatabase'],
   options: WaitOptions,
-) {
+): Promise<void> {
   // Without a namespace, the same name in another one is no obstacle.
   const name =
     session.namespace === null ? fields.name : await resolveName(session, 'database', fields.name);
@@ -81,7 +81,7 @@ export type AdoptOptions = WaitOptions &
     readonly dryRun?: true;
   };
 
-export async function adopt(session: Session, text: string, options: AdoptOptions) {
+export async function adopt(session: Session, text: string, options: AdoptOptions): Promise<void> {
   const { namespace, name: resource } = parseObjectName(session, text);
   const { as = resource, engine, owner } = options;
   const id = await resolveName(inNamespace(session, namespace), 'database', as);
@@ -98,7 +98,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   session.out.print({ data, names: [`database/${id}`], lines });
 }
 
-export async function unadopt(session: Session, text: string, options: WaitOptions) {
+export async function unadopt(session: Session, text: string, options: WaitOptions): Promise<void> {
   const id = await resolveName(session, 'database', text);
   await warnOfDependents(session, id);
   const call = session.api.POST('/api/v1/databases/{id}/unadopt', { ...withId(id), body: {} });
@@ -111,7 +111,7 @@ export async function operate(
   name: string,
   body: Schemas['StartOperation'],
   options: WaitOptions,
-) {
+): Promise<void> {
   const id = await resolveName(session, 'database', name);
   await warnIfArchiveEnds(session, id, body);
   const init = { ...withId(id), body };
@@ -119,7 +119,11 @@ export async function operate(
   await report(session, await bodyOf(call), options);
 }
 
-export async function remove(session: Session, text: string, options: DeleteOptions) {
+export async function remove(
+  session: Session,
+  text: string,
+  options: DeleteOptions,
+): Promise<void> {
   const id = await resolveName(session, 'database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
   const database = await warnOfDependents(session, id);
@@ -128,7 +132,11 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   session.out.print(await deleteDatabase(session, id, options));
 }
 
-export async function deleteDatabase(session: Session, id: string, options: DeleteOptions) {
+export async function deleteDatabase(
+  session: Session,
+  id: string,
+  options: DeleteOptions,
+): Promise<View> {
   const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
   const { operation } = await bodyOf(session.api.DELETE('/api/v1/databases/{id}', { params }));
   return toView(await finishOperation(session, operation, options));
@@ -139,7 +147,7 @@ export async function warnIfArchiveEnds(
   session: Session,
   id: string,
   { version, backupSchedule }: Pick<Schemas['StartOperation'], 'version' | 'backupSchedule'>,
-) {
+): Promise<void> {
   if (version === undefined && backupSchedule !== null) return;
   const database = await fetchDatabase(session, id);
   if (database?.operator !== 'cloudnative-pg' || !database.spec.backupSchedule) return;
@@ -180,7 +188,7 @@ export async function warnOfDependents(
   { api, out }: Session,
   id: string,
   except: readonly string[] = [],
-) {
+): Promise<Schemas['DatabaseDetails']> {
   const database = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
   const users = database.usedBy
     .filter((each) => !except.includes(each))
@@ -193,7 +201,11 @@ export async function warnOfDependents(
   return database;
 }
 
-export async function protect(session: Session, text: string, deletionProtection: boolean) {
+export async function protect(
+  session: Session,
+  text: string,
+  deletionProtection: boolean,
+): Promise<void> {
   const { api, out } = session;
   const name = await resolveName(session, 'database', text);
   const init = { ...withId(name), body: { deletionProtection } };
@@ -202,12 +214,12 @@ export async function protect(session: Session, text: string, deletionProtection
   out.print({ data, names: [`database/${data.name}`], lines: [line] });
 }
 
-export async function retry(session: Session, id: string, options: WaitOptions) {
+export async function retry(session: Session, id: string, options: WaitOptions): Promise<void> {
   const call = session.api.POST('/api/v1/operations/{id}/retry', { ...withId(id), body: {} });
   await report(session, await bodyOf(call), options);
 }
 
-export async function cancel(session: Session, id: string, options: WaitOptions) {
+export async function cancel(session: Session, id: string, options: WaitOptions): Promise<void> {
   const { api } = session;
   const call = api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} });
   const cancelling = await bodyOf(call);

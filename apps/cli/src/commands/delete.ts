@@ -16,7 +16,10 @@ import { confirm } from './wait.ts';
 /** What happens to a document. The notes say what stays. */
 type Step = { readonly document: Document; readonly deletes: boolean; readonly notes: string[] };
 
-export async function deleteAll(session: Session, options: DeleteOptions & FileOptions) {
+export async function deleteAll(
+  session: Session,
+  options: DeleteOptions & FileOptions,
+): Promise<void> {
   const documents = await resolveDocuments(session, await readFiles(session, options, 'delete'));
   const steps: Step[] = [];
   const plan = (each: Document) => planDeletion(session, each, options);

@@ -40,11 +40,19 @@ function toChange(response: ChangeResponse): Change {
   return { request: response, changed: true };
 }
 
-export async function report(session: Session, response: ChangeResponse, options: WaitOptions) {
+export async function report(
+  session: Session,
+  response: ChangeResponse,
+  options: WaitOptions,
+): Promise<void> {
   session.out.print(await finish(session, toChange(response), options));
 }
 
-export async function deploy(session: Session, text: string, options: DeployOptions) {
+export async function deploy(
+  session: Session,
+  text: string,
+  options: DeployOptions,
+): Promise<void> {
   const match = await findMatch(session, 'deployment', parseName('deployment', text));
   const name = await resolveName(session, 'deployment', text, 'change', match);
   const known = match?.isDeleted ? undefined : match?.request;
@@ -113,7 +121,7 @@ export async function operate(
   operation: 'restart' | 'pause' | 'resume' | 'unadopt',
   name: string,
   options: WaitOptions,
-) {
+): Promise<void> {
   const path = { id: await resolveName(session, 'deployment', name) };
   const init = { params: { path, query: session.risk }, body: {} };
   const call = session.api.POST(`/api/v1/deployments/{id}/${operation}`, init);
@@ -125,14 +133,18 @@ export async function scale(
   name: string,
   replicas: number,
   options: WaitOptions,
-) {
+): Promise<void> {
   const path = { id: await resolveName(session, 'deployment', name) };
   const init = { params: { path, query: session.risk }, body: { replicas } };
   const call = session.api.POST('/api/v1/deployments/{id}/scale', init);
   await report(session, await bodyOf(call), options);
 }
 
-export async function remove(session: Session, text: string, options: DeleteOptions) {
+export async function remove(
+  session: Session,
+  text: string,
+  options: DeleteOptions,
+): Promise<void> {
   const name = await resolveName(session, 'deployment', text);
   await noteVolumeClaims(session, [name], options.deleteData);
   const data = options.deleteData ? ' and its data permanently' : '';
@@ -140,13 +152,17 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   session.out.print(await deleteDeployment(session, name, options));
 }
 
-export async function deleteDeployment(session: Session, id: string, options: DeleteOptions) {
+export async function deleteDeployment(
+  session: Session,
+  id: string,
+  options: DeleteOptions,
+): Promise<View> {
   const params = { path: { id }, query: options.deleteData ? { data: 'delete' as const } : {} };
   const response = await bodyOf(session.api.DELETE('/api/v1/deployments/{id}', { params }));
   return finish(session, toChange(response), options);
 }
 
-export async function adopt(session: Session, text: string, options: AdoptOptions) {
+export async function adopt(session: Session, text: string, options: AdoptOptions): Promise<void> {
   const { namespace, name } = parseObjectName(session, text);
   const { container, from, as = name } = options;
   if (as.includes('.') && options.as === undefined) {
@@ -210,7 +226,11 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
   };
 }
 
-export function replay(session: Session, ids: readonly string[], options: WaitOptions) {
+export function replay(
+  session: Session,
+  ids: readonly string[],
+  options: WaitOptions,
+): Promise<void> {
   return session.out.printEach(
     (async function* () {
       // Start all replays first, so that one failed rollout doesn't block the rest.
@@ -227,7 +247,7 @@ export function replay(session: Session, ids: readonly string[], options: WaitOp
   );
 }
 
-export function drop({ api, out }: Session, ids: readonly string[]) {
+export function drop({ api, out }: Session, ids: readonly string[]): Promise<void> {
   return out.printEach(
     (async function* () {
       for (const id of ids) {

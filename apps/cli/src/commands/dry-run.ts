@@ -40,7 +40,7 @@ export async function checkFirst(
   documents: readonly Document[],
   { wait }: WaitOptions,
   dryRun: (document: Document) => Promise<unknown>,
-) {
+): Promise<void> {
   const check = (document: Document) =>
     dryRun(document).catch((error: unknown) => {
       // With `rbac.dryRun: false`, the cluster denies the API what it allows the workers.

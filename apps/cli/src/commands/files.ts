@@ -70,7 +70,10 @@ async function checkLink(file: string, root: FileRoot): Promise<void> {
 }
 
 /** Replaces the names with identifiers, and puts databases first. */
-export async function resolveDocuments(session: Session, documents: readonly Document[]) {
+export async function resolveDocuments(
+  session: Session,
+  documents: readonly Document[],
+): Promise<Document[]> {
   const resolve = async (each: Document) => {
     const name = await resolveDocument(session, each);
     const namespace = splitIdentifier(each.name).namespace ?? session.namespace;
@@ -107,7 +110,10 @@ export async function* mapDocuments<Result>(
 }
 
 /** For actions that change nothing: continues after a rejection, and throws all at the end. */
-export async function* tryEach<In, Out>(items: readonly In[], action: (item: In) => Promise<Out>) {
+export async function* tryEach<In, Out>(
+  items: readonly In[],
+  action: (item: In) => Promise<Out>,
+): AsyncGenerator<Out> {
   const failures: Failure[] = [];
   for (const each of items) {
     try {
@@ -122,7 +128,10 @@ export async function* tryEach<In, Out>(items: readonly In[], action: (item: In)
   throwIfAny(failures);
 }
 
-export function withPlace<Out>({ advice }: Session, action: (each: Document) => Promise<Out>) {
+export function withPlace<Out>(
+  { advice }: Session,
+  action: (each: Document) => Promise<Out>,
+): (each: Document) => Promise<Out> {
   return (each: Document) =>
     action(each).catch((error: unknown) => {
       const failure = addHints(toFailure(error, advice), each);

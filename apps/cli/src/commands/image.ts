@@ -27,7 +27,7 @@ export async function patchImage(
   { api, out, risk: query }: Session,
   known: Request,
   body: { readonly image: string },
-) {
+): Promise<Request | Schemas['DryRun']> {
   const path = '/api/v1/deployments/requests/{id}';
   if (findSameImage(known.spec).length === 0) {
     return bodyOf(api.PATCH(path, { params: { path: { id: known.id }, query }, body }));

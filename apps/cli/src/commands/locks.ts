@@ -10,14 +10,22 @@ export type ReleaseOptions = {
   readonly scope?: Scope;
 };
 
-export async function findLock({ api }: Session, scope: Scope, key: string) {
+export async function findLock(
+  { api }: Session,
+  scope: Scope,
+  key: string,
+): Promise<Schemas['Lock']> {
   for await (const lock of api.list('/api/v1/locks', { query: { scope, prefix: key } })) {
     if (lock.key === key) return lock;
   }
   throw new Failure('not-found', `The ${scope} lock "${key}" is not held.`);
 }
 
-export async function release(session: Session, key: string, options: ReleaseOptions) {
+export async function release(
+  session: Session,
+  key: string,
+  options: ReleaseOptions,
+): Promise<void> {
   const { reason, scope = 'REGIONAL' } = options;
   const token = options.token ?? onlyToken(await findLock(session, scope, key));
   const body = { scope, key, token, reason };

@@ -22,13 +22,20 @@ export type LogsOptions = {
 
 type Source = { pods: readonly string[]; podCount: number; notice?: string | undefined };
 
+/** The lines of a log, and where they come from. */
+type Log = Source & { readonly container: string | null; readonly lines: readonly string[] };
+
 function toLogQuery(options: LogsOptions) {
   const { previous, allPods, timestamps, pod, run, container, tail: tailLines, since } = options;
   const sinceSeconds = since === undefined ? undefined : Math.ceil(since / 1_000);
   return defined({ previous, allPods, timestamps, pod, run, container, tailLines, sinceSeconds });
 }
 
-export async function readLog({ api }: Session, { kind, name }: Owner, options: LogsOptions) {
+export async function readLog(
+  { api }: Session,
+  { kind, name }: Owner,
+  options: LogsOptions,
+): Promise<Log> {
   const { data = '', response } = await api.GET(`/api/v1/${kind}s/{id}/logs`, {
     params: { path: { id: name }, query: toLogQuery(options) },
     parseAs: 'text',

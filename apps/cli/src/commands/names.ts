@@ -36,8 +36,10 @@ export function parseName(expectedKind: Owner['kind'] | 'stream', text: string):
  */
 export const preferWait = { header: { Prefer: 'wait=6' } };
 
+type IdParameters = { readonly params: { readonly path: { readonly id: string } } };
+
 /** The parameters of a request whose path has this name or ID. */
-export function withId(id: string) {
+export function withId(id: string): IdParameters {
   return { params: { path: { id } } };
 }
 
@@ -94,7 +96,11 @@ async function* listMatches(
  *
  * @throws Failure if the name exists in several namespaces, and the session has none
  */
-export async function findMatch(session: Session, kind: Owner['kind'], text: string) {
+export async function findMatch(
+  session: Session,
+  kind: Owner['kind'],
+  text: string,
+): Promise<Match | null> {
   const { name, namespace: written } = splitIdentifier(text);
   if (written !== null) assertNamespace(session, written);
   const namespace = written ?? session.namespace ?? undefined;
@@ -118,8 +124,10 @@ export function assertNamespace(session: Session, namespace: string): void {
   throw new Failure('usage', detail);
 }
 
+type ObjectName = { readonly namespace: string; readonly name: string };
+
 /** An object in Kubernetes: NAMESPACE/NAME, or a name in the session's namespace. */
-export function parseObjectName(session: Session, text: string) {
+export function parseObjectName(session: Session, text: string): ObjectName {
   const [, namespace = session.namespace, name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(text) ?? [];
   if (namespace === null || name === undefined) {
     throw new Failure('usage', `"${text}" must be NAMESPACE/NAME, such as shop/cart, or have -n.`);

@@ -24,7 +24,11 @@ function select(session: Session, namespace: string | undefined): Session {
   return { ...inNamespace(session, parseNamespace(namespace)), hasNamespaceOption: true };
 }
 
-export function findSource(session: Session, text: string, options: PromoteOptions) {
+export function findSource(
+  session: Session,
+  text: string,
+  options: PromoteOptions,
+): Promise<Source> {
   const { from, fromContext: context } = options;
   if (context === undefined && options.to === undefined && session.namespace === null)
     throw new Failure('usage', 'The target is missing. Add --to NAMESPACE.');
@@ -70,7 +74,7 @@ export async function promote(
   text: string,
   source: Source,
   options: PromoteOptions,
-) {
+): Promise<void> {
   const target = select(session, options.to);
   const name = await resolveName(target, 'deployment', text);
   if (name === source.name && target.endpoint.url === source.url) {

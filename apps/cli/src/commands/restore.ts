@@ -29,7 +29,7 @@ export async function restore(
   names: readonly string[],
   { time, store, archive, ...fields }: RestoreFields,
   options: WaitOptions,
-) {
+): Promise<void> {
   const [from, backup] = names.slice(0, -1);
   const name = names.at(-1) ?? '';
   if ((from ?? store ?? archive) === undefined) {
@@ -51,7 +51,11 @@ export async function restore(
   await create(target, { ...fields, name, engine, restore: request }, options);
 }
 
-export async function verify(session: Session, text: string, { timeout }: WaitOptions) {
+export async function verify(
+  session: Session,
+  text: string,
+  { timeout }: WaitOptions,
+): Promise<void> {
   const { api, io, out, endpoint } = session;
   const options = { wait: true, timeout };
   const id = await resolveName(session, 'database', text);

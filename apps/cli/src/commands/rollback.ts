@@ -17,7 +17,7 @@ export async function rollback(
   name: string,
   revision: number | undefined,
   options: RollbackOptions,
-) {
+): Promise<void> {
   const { api, io, out } = session;
   const id = await resolveName(session, 'deployment', name);
   const body = defined({ revision });

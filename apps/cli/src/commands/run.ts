@@ -14,7 +14,12 @@ export type RunOptions = {
   readonly stop?: string;
 };
 
-export async function run(session: Session, text: string, words: string[], options: RunOptions) {
+export async function run(
+  session: Session,
+  text: string,
+  words: string[],
+  options: RunOptions,
+): Promise<number | void> {
   const { api, io, out, endpoint, advice } = session;
   const id = await resolveName(session, 'deployment', text);
   const stop = async (name: string) => {

@@ -31,7 +31,7 @@ export async function set(
   name: string,
   key: string | undefined,
   options: SetOptions,
-) {
+): Promise<void> {
   const path = { namespace: requireNamespace(session), name };
   const entries: Entry[] = [];
   for (const file of options.fromEnvFile ?? []) {
@@ -56,18 +56,22 @@ export function unset(
   name: string,
   keys: readonly string[],
   options: ChangeOptions,
-) {
+): Promise<void> {
   const values = Object.fromEntries(keys.map((key) => [key, null]));
   return change(session, { namespace: requireNamespace(session), name }, values, options);
 }
 
-export async function list(session: Session) {
+export async function list(session: Session): Promise<void> {
   const path = { namespace: requireNamespace(session) };
   const items = session.api.list('/api/v1/secrets/{namespace}', { path });
   session.out.print(await toListView(secrets, items));
 }
 
-export async function remove(session: Session, name: string, yes: boolean | undefined) {
+export async function remove(
+  session: Session,
+  name: string,
+  yes: boolean | undefined,
+): Promise<void> {
   const path = { namespace: requireNamespace(session), name };
   const secret = `secret ${name} in ${path.namespace}`;
   await confirm(session, `delete ${secret}`, yes);

@@ -19,7 +19,11 @@ type Pods = readonly Schemas['Pod'][];
 const CHECK_INTERVAL_MS = 5_000;
 
 /** @throws Failure if a deployment degrades or is replaced, or if a container restarts, or a pod is evicted */
-export async function soak(session: Session, changes: readonly Change[], options: SoakOptions) {
+export async function soak(
+  session: Session,
+  changes: readonly Change[],
+  options: SoakOptions,
+): Promise<void> {
   if (options.soak === undefined) return;
   const duration = formatAge(options.soak);
   const seen = new Map<string, Pods>();

@@ -21,7 +21,10 @@ function fullName({ kind, name }: Schemas['Diagnosis']): string {
   return `${kind}/${name.replaceAll(' ', '-')}`;
 }
 
-export async function status(session: Session, options: { readonly watch?: true }) {
+export async function status(
+  session: Session,
+  options: { readonly watch?: true },
+): Promise<number> {
   const read = async () => {
     const all = await bodyOf(session.api.GET('/api/v1/overview', { params: preferWait }));
     // A default namespace must not hide a problem.
@@ -103,7 +106,11 @@ function isInNamespace(
   return namespace === null || namespace === (selected ?? namespace);
 }
 
-export async function whoami({ api, out, endpoint }: Pick<Session, 'api' | 'out' | 'endpoint'>) {
+export async function whoami({
+  api,
+  out,
+  endpoint,
+}: Pick<Session, 'api' | 'out' | 'endpoint'>): Promise<void> {
   const me = await api.me();
   const lines = aligned([
     ['API', endpoint.url],

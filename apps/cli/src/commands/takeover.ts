@@ -14,7 +14,11 @@ type Unknown = Schemas['UnknownObjectList']['items'][number];
 /** The API allows 20 adoptions per second. */
 const SPACING_MS = 60;
 
-export async function takeover(session: Session, installation: string, options: TakeoverOptions) {
+export async function takeover(
+  session: Session,
+  installation: string,
+  options: TakeoverOptions,
+): Promise<void> {
   const { items } = await bodyOf(session.api.GET('/api/v1/unknown-objects'));
   const objects = items.filter((each) => each.installation === installation);
   if (objects.length === 0) {

@@ -17,8 +17,17 @@ function backgroundHint({ endpoint }: Session, owner: Owner): string {
   return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', owner)}`;
 }
 
+type FailureAdvice = {
+  readonly causes: readonly string[];
+  /** The causes, followed by the next steps. */
+  readonly notes: readonly string[];
+};
+
 /** The causes after a failed change. `notes` adds the next steps. Empty if they can't be fetched. */
-export async function readAdvice({ api, endpoint }: Session, { kind, name }: Owner) {
+export async function readAdvice(
+  { api, endpoint }: Session,
+  { kind, name }: Owner,
+): Promise<FailureAdvice> {
   const params = { ...preferWait, path: { name } };
   const why = await bodyOf(api.GET('/api/v1/why/{name}', { params })).catch(() => null);
   const found = why?.items.filter((each) => each.kind === kind) ?? [];
@@ -73,7 +82,7 @@ export async function confirm(
   { io, endpoint }: Pick<Session, 'io' | 'endpoint'>,
   action: string,
   yes: boolean | undefined,
-) {
+): Promise<void> {
   if (yes) return;
   if (io.prompt === null)
     throw new Failure('usage', `Not running interactively: add --yes to ${action}.`);

@@ -32,7 +32,7 @@ export type LoginOptions = CommonOptions & {
 };
 
 /** Saves nothing unless the API recognizes the user. */
-export async function login(io: Io, url: string | undefined, options: LoginOptions) {
+export async function login(io: Io, url: string | undefined, options: LoginOptions): Promise<void> {
   const file = getConfigPath(io.env);
   const context = chooseContext(readContexts(file), url, options);
   const advice = {

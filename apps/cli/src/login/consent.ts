@@ -14,7 +14,12 @@ export function createAsk(url: string, io: Io, yes: boolean | undefined): Ask {
 }
 
 /** Asks unless the token is only valid at this URL, or is like the one that the user has accepted. */
-export async function confirmToken(url: string, tokens: Tokens, saved: Tokens | null, ask: Ask) {
+export async function confirmToken(
+  url: string,
+  tokens: Tokens,
+  saved: Tokens | null,
+  ask: Ask,
+): Promise<void> {
   const { audiences, text } = readClaims(tokens);
   if (audiences.length === 1 && [url, `${url}/`].includes(audiences[0])) return;
   if (saved?.parties && audiences.length > 0 && readClaims(saved).text === text) return;

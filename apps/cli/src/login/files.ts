@@ -24,7 +24,10 @@ export function writePrivate(file: string, text: string): void {
 }
 
 /** Creates the folder. The file needn't exist. */
-export async function withLock<Value>(file: string, task: () => Value | Promise<Value>) {
+export async function withLock<Value>(
+  file: string,
+  task: () => Value | Promise<Value>,
+): Promise<Value> {
   const acquire = async () => {
     const { default: locks } = await import('proper-lockfile');
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });

@@ -24,7 +24,14 @@ const RESPONSE_BYTES_MAX = 2 ** 20;
 /** A token is renewed early, so that it doesn't expire on its way to the API. */
 const RENEWAL_MARGIN_MS = 30_000;
 
-export function getRequestOptions(io: Io) {
+/** The options for every request of oauth4webapi. */
+type RequestOptions = {
+  readonly signal: () => AbortSignal;
+  readonly [oauth.allowInsecureRequests]: boolean;
+  readonly [oauth.customFetch]: (url: string, init: object) => Promise<Response>;
+};
+
+export function getRequestOptions(io: Io): RequestOptions {
   return {
     signal: () => AbortSignal.timeout(REQUEST_DEADLINE_MS),
     // Replaced by a check that allows loopback.

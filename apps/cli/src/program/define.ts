@@ -67,7 +67,12 @@ export function withCommonOptions(command: Command): Command {
 }
 
 /** A command that calls the API. The first line of `help` is its summary. */
-export function define(parent: Command, usage: string, help: string, ...examples: string[]) {
+export function define(
+  parent: Command,
+  usage: string,
+  help: string,
+  ...examples: string[]
+): Command {
   const [summary = ''] = help.split('\n');
   const command = parent.command(usage).summary(summary).description(help);
   const lines = examples.map((example) => `  windlass ${example}`);
@@ -82,7 +87,12 @@ export function timeoutOption(): Option {
 }
 
 /** A command that changes something, and waits until that is done. */
-export function defineChange(parent: Command, usage: string, help: string, ...examples: string[]) {
+export function defineChange(
+  parent: Command,
+  usage: string,
+  help: string,
+  ...examples: string[]
+): Command {
   return define(parent, usage, help, ...examples)
     .option('--no-wait', 'return as soon as the change is accepted')
     .addOption(timeoutOption());
@@ -96,7 +106,12 @@ export function riskOption(): Option {
 }
 
 /** A change that can go through several contexts, such as regions. */
-export function defineRollout(parent: Command, usage: string, help: string, ...examples: string[]) {
+export function defineRollout(
+  parent: Command,
+  usage: string,
+  help: string,
+  ...examples: string[]
+): Command {
   const several =
     'With --context a,b,c, the contexts are changed in this order. Each must become healthy, and stay so for --soak. The first failure stops the command.';
   const soak = new Option(

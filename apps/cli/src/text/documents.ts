@@ -7,7 +7,7 @@ import { formatIdentifier, isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
 import { Failure, getRootMessage, throwIfAny } from '../failure.ts';
 import { suggestDocuments } from './mistakes.ts';
-import { type GetValue, readDocuments } from './yaml-values.ts';
+import { type DocumentItems, type GetValue, readDocuments } from './yaml-values.ts';
 
 export type Document = {
   readonly kind: 'deployment' | 'database';
@@ -25,7 +25,7 @@ export function parseDocuments(
   const all = parseAllDocuments(text, { merge: true, logLevel: 'error' });
   const results = all.flatMap((parsed, index) => {
     const location = `${file}, document ${index + 1}`;
-    let found: ReturnType<typeof readDocuments>;
+    let found: DocumentItems;
     try {
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
       found = readDocuments(parsed, getValue);
@@ -66,9 +66,11 @@ function toDocument(value: unknown, location: string): Document | Failure {
 
 // The API checks the fields, and reports each invalid one.
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-export const deploymentBody = (body: object) => body as Schemas['PutDeploymentRequest'];
+export const deploymentBody = (body: object): Schemas['PutDeploymentRequest'] =>
+  body as Schemas['PutDeploymentRequest'];
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-export const databaseBody = (body: object) => body as Schemas['PutDatabase'];
+export const databaseBody = (body: object): Schemas['PutDatabase'] =>
+  body as Schemas['PutDatabase'];
 
 export function formatDocument({ kind, name }: Document): string {
   return `${kind} ${formatIdentifier(name)}`;

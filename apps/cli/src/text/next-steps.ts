@@ -37,7 +37,10 @@ export function quote(word: string): string {
 }
 
 /** Adds -n and --context to the commands in the API's messages. */
-export function addContext(text: string, { namespace = null, context }: Omit<Endpoint, 'url'>) {
+export function addContext(
+  text: string,
+  { namespace = null, context }: Omit<Endpoint, 'url'>,
+): string {
   return text.replaceAll(/`(windlass [^`]+)`/g, (_, command: string) => {
     const isRegional = /^windlass (?:status|takeover|apply)\b/.test(command);
     return `\`${addOptions(command, isRegional ? null : namespace, context)}\``;

@@ -33,8 +33,14 @@ export type GetValue = (key: string) => string | undefined;
 /** The default of 100 is too low for a file with many items. This still stops a YAML bomb. */
 const ALIASES_MAX = 10_000;
 
+export type DocumentItems = {
+  /** True if the YAML document has a list of `items`. */
+  readonly isList: boolean;
+  readonly items: readonly unknown[];
+};
+
 /** The documents in it: one, none, or its `items`. */
-export function readDocuments(document: Document, getValue: GetValue) {
+export function readDocuments(document: Document, getValue: GetValue): DocumentItems {
   visit(document, {
     Scalar: (position, node) => {
       const { value, source = '' } = node;

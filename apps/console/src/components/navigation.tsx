@@ -10,6 +10,7 @@ import {
   IconRipple,
   IconSteeringWheel,
   IconTerminal2,
+  type TablerIcon,
 } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
 import { formatCount, formatNumber } from '@windlass/base';
@@ -31,7 +32,13 @@ const pages = [
   { label: 'Command line', path: '/cli', Icon: IconTerminal2 },
 ];
 
-export function listPages(me: Schemas['Me']) {
+type PageLink = {
+  readonly label: string;
+  readonly path: string;
+  readonly Icon: TablerIcon;
+};
+
+export function listPages(me: Schemas['Me']): PageLink[] {
   return pages.filter(({ path }) =>
     path === '/locks' ? me.canListLocks : path !== '/streams' || seesEverything(me),
   );

@@ -2,6 +2,9 @@
 const CHARACTER_PX = 7;
 const GAP_PX = 4;
 
+/** In pixels, from the start of the line. */
+type Placement = { readonly left: number; readonly width: number };
+
 /**
  * Centres each label at its point, but within the line. Omits those that would overlap.
  *
@@ -10,8 +13,8 @@ const GAP_PX = 4;
 export function placeLabels<Label extends { readonly text: string; readonly share: number }>(
   labels: readonly Label[],
   linePx: number,
-) {
-  const placed: (Label & { readonly left: number; readonly width: number })[] = [];
+): (Label & Placement)[] {
+  const placed: (Label & Placement)[] = [];
   for (const label of labels) {
     const width = Math.min(linePx, (label.text.length + 1) * CHARACTER_PX);
     const left = Math.max(0, Math.min(label.share * linePx - width / 2, linePx - width));

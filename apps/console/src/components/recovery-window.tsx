@@ -6,7 +6,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount, shortName } from '@windlass/base';
 import { formatUtc, getTone } from '../data/format.ts';
 import { getNowMs } from '../data/now.ts';
-import { usePoll } from '../data/poll.ts';
+import { type QueryResult, usePoll } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { placeLabels } from './place-labels.ts';
 
@@ -19,7 +19,7 @@ const DAYS_FROM_MS = 2 * 86_400_000;
 const BACKUP_PX_MIN = 20;
 
 /** All components that use this hook share one request. */
-export function useBackups(name: string) {
+export function useBackups(name: string): QueryResult<List> {
   const { api } = useSession();
   return usePoll(['database', name, 'backups'], (signal) =>
     bodyOf(api.GET('/api/v1/databases/{id}/backups', { params: { path: { id: name } }, signal })),

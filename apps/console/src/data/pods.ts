@@ -23,8 +23,24 @@ export function getPodState({ deletedAt, ready, reason, restarts }: Pod): {
   return { tone: 'critical', word: 'failing' };
 }
 
+/** A pod, or the place of a pod that hasn't been created. */
+type Tile = {
+  readonly key: string;
+  readonly tone: Tone;
+  readonly word: string;
+  readonly tooltip: string;
+};
+
+type RolloutLine = {
+  readonly revision: number | null;
+  readonly image: string;
+  readonly tiles: readonly Tile[];
+  /** The number of pods in each state, and their restarts. */
+  readonly text: string;
+};
+
 /** A line for the current revision, and for each other one that has pods. Newest first. */
-export function toRolloutLines(desired: Desired, pods: readonly Pod[]) {
+export function toRolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLine[] {
   const active = pods.filter(({ deletedAt }) => deletedAt === null);
   const revisions = new Set([desired.revision, ...active.map(({ revision }) => revision)]);
   return [...revisions]

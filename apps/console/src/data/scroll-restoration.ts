@@ -2,7 +2,7 @@
  * Restores the position in a list after Back. The browser can't do that, because the rows only
  * arrive after it has tried.
  */
-import { type MouseEvent, useEffect, useEffectEvent, useRef } from 'react';
+import { type MouseEvent, type RefObject, useEffect, useEffectEvent, useRef } from 'react';
 
 /** About as many steps as browsers keep in their history. */
 const POSITIONS_MAX = 50;
@@ -15,8 +15,13 @@ for (const type of ['pushState', 'replaceState']) {
   addEventListener(type, () => (isReturning = false));
 }
 
+type Memory<Value> = {
+  readonly keep: (key: string, value: Value) => void;
+  readonly recall: (key: string) => Value | undefined;
+};
+
 /** Stores values for Back and Forward. A new visit to the page discards them. */
-export function createMemory<Value>() {
+export function createMemory<Value>(): Memory<Value> {
   const values = new Map<string, Value>();
   return {
     keep(key: string, value: Value): void {
@@ -33,6 +38,11 @@ export function createMemory<Value>() {
 
 const leftRows = createMemory<{ list: string; key: string | undefined; index: number }>();
 
+type RowParentProps<Parent> = {
+  readonly ref: RefObject<Parent | null>;
+  readonly onClickCapture: (event: MouseEvent) => void;
+};
+
 /**
  * After Back, the row whose link was followed gets the focus. If it is gone, the row at its index
  * does. Spread the result on the parent of the rows.
@@ -40,7 +50,7 @@ const leftRows = createMemory<{ list: string; key: string | undefined; index: nu
 export function useReturnToRow<Parent extends HTMLElement>(
   list: string,
   rows: readonly { readonly key: string }[],
-) {
+): RowParentProps<Parent> {
   const ref = useRef<Parent>(null);
   const restore = useEffectEvent(() => {
     const left = leftRows.recall(location.href);

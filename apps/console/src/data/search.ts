@@ -14,7 +14,15 @@ const limit = 6;
 /** Each one is a request to Kubernetes. The header's filter chooses others. */
 const SECRET_NAMESPACES_MAX = 5;
 
-export function useSearchHits(text: string) {
+type SearchHits = {
+  readonly hits: readonly Hit[];
+  /** True while any source is still loading. */
+  readonly isLoading: boolean;
+  /** True if any source has failed. */
+  readonly hasFailed: boolean;
+};
+
+export function useSearchHits(text: string): SearchHits {
   const [scope] = useScope();
   const sources = listSources(useSession(), scope, text);
   const results = useQueries({

@@ -3,8 +3,21 @@ import { type FocusEvent, useLayoutEffect, useRef, useState } from 'react';
 
 type Row<Item> = { readonly key: string; readonly item: Item; readonly isGone: boolean };
 
+/** Handlers that track whether the pointer or the focus is in the list. */
+type ListProps = {
+  readonly onPointerEnter: () => void;
+  readonly onPointerLeave: () => void;
+  readonly onFocus: () => void;
+  readonly onBlur: (event: FocusEvent) => void;
+};
+
+type SteadyRows<Item> = { readonly rows: readonly Row<Item>[]; readonly listProps: ListProps };
+
 /** Spread `listProps` on the element around the rows. */
-export function useSteadyRows<Item>(items: readonly Item[], getKey: (item: Item) => string) {
+export function useSteadyRows<Item>(
+  items: readonly Item[],
+  getKey: (item: Item) => string,
+): SteadyRows<Item> {
   const [hasPointer, setHasPointer] = useState(false);
   const [hasFocus, setHasFocus] = useState(false);
   const shown = useRef<readonly Row<Item>[]>([]);

@@ -1,13 +1,13 @@
 /** The tabs for the pods, logs and events of a deployment or database. */
 import { Progress, Text } from '@mantine/core';
-import { bodyOf, type Schemas, sumUsage } from '@windlass/api-client';
+import { bodyOf, type PodUsage, type Schemas, sumUsage } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
 import { type Column, DataTable } from '../components/data-table.tsx';
 import { Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { Age, Ago, PageLink } from '../components/text.tsx';
 import { getPodState } from '../data/pods.ts';
-import { usePoll } from '../data/poll.ts';
+import { type QueryResult, usePoll } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import type { Subject, Tab } from './details.tsx';
 import { Logs } from './logs.tsx';
@@ -40,7 +40,7 @@ function renderPodStatus(pod: Schemas['Pod']) {
 /** From here on, a container is close to being throttled or killed. */
 const HIGH_PERCENT = 90;
 
-export function Usage({ used, limit, text }: ReturnType<typeof sumUsage>) {
+export function Usage({ used, limit, text }: PodUsage) {
   const percent = used !== null && limit !== null && (100 * used) / limit;
   if (percent === false) return text;
   const color = `var(--${percent < HIGH_PERCENT ? 'progress' : 'warning'}-fill)`;
@@ -78,7 +78,10 @@ function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
 }
 
 /** All components that use this hook share one request. */
-export function usePods({ kind, name }: Subject) {
+export function usePods({
+  kind,
+  name,
+}: Subject): QueryResult<Omit<Schemas['PodList'], 'nextCursor'>> {
   const { api } = useSession();
   const params = { path: { id: name }, query: { usage: true } };
   return usePoll([kind, name, 'pods', 'usage'], (signal) =>

@@ -9,7 +9,7 @@ import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
 import { ModeSwitch } from './create-deployment.tsx';
-import { CreationPreview, type Draft, useCreation } from './database-creation.tsx';
+import { type Creation, CreationPreview, type Draft, useCreation } from './database-creation.tsx';
 import { toCommand } from './database-view.ts';
 import { NamespaceSelect, useNamespace } from './namespace-select.tsx';
 import { formatDocument, parseDocument, type YamlDocument } from './yaml-document.ts';
@@ -57,7 +57,7 @@ function useForm(offers: Schemas['EngineList']['items']) {
 
 function Fields(props: {
   readonly of: ReturnType<typeof useForm>;
-  readonly describe: ReturnType<typeof useCreation>['describe'];
+  readonly describe: Creation['describe'];
 }) {
   const { namespace, setNamespace, fields, engines, versions, bind } = props.of;
   const input = (field: Parameters<typeof bind>[0]) => ({

@@ -35,6 +35,9 @@ async function check(api: ApiClient, { id, body }: Draft, signal: AbortSignal): 
   }
 }
 
+/** The state of a form that creates a database: its dry run, its errors, and how to send it. */
+export type Creation = ReturnType<typeof useCreation>;
+
 /**
  * @param draft null while the input is incomplete
  * @param labels of the form's inputs, by the API's field. The preview lists the other problems.
@@ -80,7 +83,7 @@ export function useCreation(
 
 /** @param props.spec what the new database has where the draft says nothing */
 export function CreationPreview(props: {
-  readonly of: ReturnType<typeof useCreation>;
+  readonly of: Creation;
   readonly body: Partial<Draft['body']> | undefined;
   readonly spec: Pick<Schemas['Database']['spec'], 'replicas' | 'cpu' | 'memory' | 'storage'>;
 }) {

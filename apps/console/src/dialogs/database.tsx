@@ -1,6 +1,6 @@
 import { Group, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { type ApiClient, bodyOf } from '@windlass/api-client';
+import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import { isSameValue, type SizeField } from '@windlass/database-model';
 import { describeSchedule, nextRun } from '@windlass/kube-model';
@@ -14,7 +14,7 @@ import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
 import { type DatabaseView, sendIfUnchanged, sizeProblem, toCommand } from './database-view.ts';
 import type { Accepted, DialogProps } from './dialog.ts';
-import { readBodyAndEtag, useSeen } from './seen.ts';
+import { readBodyAndEtag, type Seen, useSeen } from './seen.ts';
 import { PreviewBox } from './spec-change.tsx';
 
 type Field = SizeField | 'backupSchedule';
@@ -51,7 +51,14 @@ const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
 /** Delays validation: `2` is invalid for a volume, but may be the start of `20Gi`. */
 export const TYPING_PAUSE_MS = 500;
 
-export async function readView(api: ApiClient, name: string, signal: AbortSignal | null = null) {
+/** A view with all the fields of the database. */
+type DetailedView = DatabaseView & { readonly database: Schemas['DatabaseDetails'] };
+
+export async function readView(
+  api: ApiClient,
+  name: string,
+  signal: AbortSignal | null = null,
+): Promise<DetailedView> {
   const path = { id: name };
   const { body, etag } = await readBodyAndEtag(
     api.GET('/api/v1/databases/{id}', { params: { path }, signal }),
@@ -61,7 +68,7 @@ export async function readView(api: ApiClient, name: string, signal: AbortSignal
   return { etag, database: body, planned: body.plannedSpec, newest: items[0] };
 }
 
-export function useSeenDatabase(name: string) {
+export function useSeenDatabase(name: string): Seen<DetailedView> {
   const { api } = useSession();
   return useSeen(['database', name], (signal) => readView(api, name, signal));
 }

@@ -1,10 +1,18 @@
 /** The warnings of a dry run, and the checkbox that overrides its refusals. */
 import { Checkbox } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { Warning } from './confirm.tsx';
 
-export function usePreflight(dryRun: Schemas['DryRun'] | null | undefined) {
+type Preflight = {
+  /** True if the dry run has passed, or the user has accepted its risk. */
+  readonly canSend: boolean;
+  /** For the request that makes the change. */
+  readonly query: { readonly acceptRisk?: 'all' };
+  readonly findings: ReactNode;
+};
+
+export function usePreflight(dryRun: Schemas['DryRun'] | null | undefined): Preflight {
   // The consent ends with the dry run for which it was given.
   const [accepted, setAccepted] = useState<unknown>(null);
   const isRefused =

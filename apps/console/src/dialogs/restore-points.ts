@@ -7,8 +7,13 @@ const TEN_MINUTES_MS = 600_000;
 
 const toPoint = (label: string, at: string) => ({ label, value: `time:${formatUtc(at)}` });
 
+type PointGroup = {
+  readonly group: string;
+  readonly items: { readonly label: string; readonly value: string }[];
+};
+
 /** The options of a select, in groups. The first one is the default. */
-export function listPoints(list: Schemas['BackupList'], nowMs: number) {
+export function listPoints(list: Schemas['BackupList'], nowMs: number): PointGroup[] {
   const { items, releases, earliestRestoreAt: from, latestRestoreAt: to } = list;
   const recent = new Date(nowMs - TEN_MINUTES_MS).toISOString();
   const groups = {

@@ -1,12 +1,18 @@
 import { bodyOf } from '@windlass/api-client';
 import { required } from '@windlass/base';
 import { useState } from 'react';
-import { useOnce } from '../data/poll.ts';
+import { type QueryResult, useOnce } from '../data/poll.ts';
 
-export async function readBodyAndEtag<Body>(call: Parameters<typeof bodyOf<Body>>[0]) {
+export type BodyAndEtag<Body> = { readonly body: Body; readonly etag: string };
+
+export async function readBodyAndEtag<Body>(
+  call: Parameters<typeof bodyOf<Body>>[0],
+): Promise<BodyAndEtag<Body>> {
   const body = await bodyOf(call);
   return { body, etag: required((await call).response.headers.get('etag'), 'an ETag') };
 }
+
+export type Seen<Data> = QueryResult<Data> & { readonly readAgain: () => void };
 
 /**
  * Fetches a resource once, when its dialog opens, so that `If-Match` has the version that the user
@@ -15,7 +21,7 @@ export async function readBodyAndEtag<Body>(call: Parameters<typeof bodyOf<Body>
 export function useSeen<Data>(
   key: readonly unknown[],
   read: (signal: AbortSignal) => Promise<Data>,
-) {
+): Seen<Data> {
   const [round, setRound] = useState(0);
   return { ...useOnce([...key, round], read), readAgain: () => setRound(round + 1) };
 }

@@ -12,7 +12,7 @@ import { useSession } from '../session/session.ts';
 import { Changes } from './confirm.tsx';
 import type { Accepted } from './dialog.ts';
 import { usePreflight } from './preflight.tsx';
-import { readBodyAndEtag } from './seen.ts';
+import { type BodyAndEtag, readBodyAndEtag } from './seen.ts';
 
 /** Each dry run is a request to the cluster. */
 const TYPING_PAUSE_MS = 400;
@@ -31,7 +31,11 @@ type Problem = { readonly field: string | null; readonly message: string };
 const renameId = (it: Problem) => (it.field === 'path.id' ? { ...it, field: 'name' } : it);
 
 /** Unlike the deployment, its request also exists if it was never applied. */
-export async function readRequest(api: ApiClient, identifier: string, signal: AbortSignal) {
+export async function readRequest(
+  api: ApiClient,
+  identifier: string,
+  signal: AbortSignal,
+): Promise<BodyAndEtag<Schemas['DeploymentRequest']>> {
   const query = { identifier, limit: 1 };
   const { items } = await bodyOf(
     api.GET('/api/v1/deployments/requests', { params: { query }, signal }),
@@ -64,6 +68,9 @@ function send(
   if (method === 'PUT') return bodyOf(api.PUT('/api/v1/deployments/{id}', { ...init, body }));
   return bodyOf(api.PATCH('/api/v1/deployments/requests/{id}', { ...init, body }));
 }
+
+/** A change of a spec with the result of its dry run, and how to send it. */
+type CheckedSpecChange = ReturnType<typeof useSpecChange>;
 
 /** @param change null while the form is incomplete */
 export function useSpecChange(change: SpecChange | null, accepted: Omit<Accepted, 'follow'>) {
@@ -108,7 +115,7 @@ export function useSpecChange(change: SpecChange | null, accepted: Omit<Accepted
 }
 
 export function Preview(props: {
-  readonly of: ReturnType<typeof useSpecChange>;
+  readonly of: CheckedSpecChange;
   /** What to do while the form is incomplete. */
   readonly hint: string;
   /** The fields whose errors are shown at their inputs. */

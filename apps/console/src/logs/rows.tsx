@@ -12,8 +12,15 @@ const SPARE_ROWS = 30;
 /** Even without wrapping, because browsers are slow to lay out very long rows. */
 const COLUMNS_MAX = 1_000;
 
+type Columns = {
+  /** How many characters a row can have. */
+  readonly columns: number;
+  /** Must be rendered, because it measures the width. */
+  readonly ruler: ReactNode;
+};
+
 /** The ruler is as wide as the text, and its child is ten characters wide. */
-export function useColumns(wraps: boolean) {
+export function useColumns(wraps: boolean): Columns {
   const { ref: allRef, width: allPx } = useElementSize();
   const { ref: tenRef, width: tenPx } = useElementSize();
   const fitting = Math.max(20, Math.floor((allPx / (tenPx || 1)) * 10));

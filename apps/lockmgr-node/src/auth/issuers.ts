@@ -8,8 +8,14 @@ import { replaceFile, unlessMissing } from '../base/files.ts';
 /** The audience of the projected tokens. Tokens for the API server itself aren't accepted. */
 const kubernetesAudience = 'lockmgr';
 
+/** An issuer is null if it isn't configured. */
+type Issuers = { readonly kubernetes: Issuer | null; readonly oidc: Issuer | null };
+
 /** @param onKeys called when an issuer has keys for the first time, and whenever they change */
-export async function startIssuers({ log, lifetime, settings }: LockmgrDeps, onKeys: () => void) {
+export async function startIssuers(
+  { log, lifetime, settings }: LockmgrDeps,
+  onKeys: () => void,
+): Promise<Issuers> {
   const { dataFolder, kubernetesUrl, kubernetesCaFile, oidcIssuer, oidcAudience } = settings;
   const start = async (name: string, url: string | null, source: Omit<IssuerSource, 'url'>) => {
     if (url === null) return null;

@@ -12,7 +12,10 @@ function getMetricPrefix(scope: LockScope): string {
 }
 
 /** Returns a function to call for each write that has become durable. */
-export function reportWrites(metrics: Metrics, scope: LockScope) {
+export function reportWrites(
+  metrics: Metrics,
+  scope: LockScope,
+): (elapsedMs: number, bytes: number) => void {
   const prefix = getMetricPrefix(scope);
   const help = 'Time to write one batch, with fdatasync.';
   const syncSeconds = metrics.histogram(`${prefix}_log_sync_seconds`, help, []);

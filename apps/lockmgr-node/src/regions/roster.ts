@@ -19,15 +19,27 @@ type RosterDeps = {
   readonly log: Log;
 };
 
+type OwnRegion = {
+  readonly id: string;
+  /** The names of this region's nodes. */
+  readonly nodes: string[];
+  /** The IDs of the other regions. */
+  readonly peers: string[];
+};
+
 /** What this node reports about its region to other regions. */
-export function describeRegion(settings: RegionSettings) {
+export function describeRegion(settings: RegionSettings): OwnRegion {
   const nodes = [...getRegionNodes(settings).keys()];
   const peers = parsePeers(settings.regionPeers).map(({ name }) => name);
   return { id: settings.regionId, nodes, peers };
 }
 
 /** Finds all other members. An unreachable region appears as one member without an address. */
-export function createRoster({ calls, log, settings }: RosterDeps) {
+export function createRoster({
+  calls,
+  log,
+  settings,
+}: RosterDeps): () => Promise<readonly PeerAddress[]> {
   const own = describeRegion(settings);
   const known = new Map<string, readonly string[]>();
   const logged = new Map<string, string>();
@@ -72,7 +84,7 @@ function describeProbeError({ code, message }: GrpcError): string {
 }
 
 function findMismatch(
-  own: ReturnType<typeof describeRegion>,
+  own: OwnRegion,
   region: string,
   response: RegionDescription | undefined,
 ): string | null {

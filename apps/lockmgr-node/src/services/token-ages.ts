@@ -76,7 +76,13 @@ type SamplingDeps = {
  * Takes samples until the signal aborts. Catches up before each one: a node that replays its log or
  * was partitioned would otherwise mistake old holds for new ones.
  */
-export async function sampleTokens({ ages, runner, catchUp, log, signal }: SamplingDeps) {
+export async function sampleTokens({
+  ages,
+  runner,
+  catchUp,
+  log,
+  signal,
+}: SamplingDeps): Promise<void> {
   while (!signal.aborted) {
     const requestedMs = systemClock.monotonicMs();
     const context = createInternalContext(catchUpDeadlineMs);

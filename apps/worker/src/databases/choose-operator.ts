@@ -52,7 +52,7 @@ async function choose(
 export async function completeVersion(
   { kube, signal }: Cluster,
   { operation, driver, spec }: Pick<OperationContext, 'operation' | 'driver' | 'spec'>,
-) {
+): Promise<Pick<OperationContext, 'operation' | 'spec'> | null> {
   const { type, step, origin, isCancelled } = operation;
   const wanted = operation.change.version ?? spec.version;
   const isNew = type === 'create' || (type === 'update' && origin === 'user');

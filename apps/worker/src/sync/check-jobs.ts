@@ -18,7 +18,10 @@ type Deps = { kube: KubeClient; store: ObservedStore; signal: AbortSignal };
 const recheckMs = 60_000;
 
 /** The metadata of the runs in a namespace, by request. */
-export async function listRuns({ kube, signal }: Deps, namespace: string) {
+export async function listRuns(
+  { kube, signal }: Deps,
+  namespace: string,
+): Promise<Map<string | undefined, KubeObject[]>> {
   const all = await kube.listMetadata(jobs, {
     namespace,
     labelSelector: jobLabelNames.job,

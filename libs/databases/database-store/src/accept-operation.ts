@@ -120,7 +120,11 @@ function isSame(
 }
 
 /** By ID or name, within the scope. Null if there is none, or its data is deleted. */
-export function lockDatabase(client: Queryable, scope: Scope, target: string) {
+export function lockDatabase(
+  client: Queryable,
+  scope: Scope,
+  target: string,
+): Promise<DatabaseRecord | null> {
   const condition = sql`${isTarget(target)} AND d.status <> 'gone' AND ${inScope('d', scope)}`;
   return queryDatabase(client, sql`${condition} FOR NO KEY UPDATE`);
 }

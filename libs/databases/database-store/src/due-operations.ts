@@ -71,9 +71,15 @@ export async function countOverdue({ prisma }: Postgres): Promise<number> {
   return row.count;
 }
 
+type StalledOperations = {
+  readonly count: number;
+  /** How long the oldest one has been due. 0 if there is none. */
+  readonly oldestMs: number;
+};
+
 /** Measures the operations of all users whose next step is due, but that no worker has taken. */
-export async function readStalledOperations({ hotPath }: Postgres) {
-  const [row] = await hotPath.$queryRaw<[{ count: number; oldestMs: number }]>`
+export async function readStalledOperations({ hotPath }: Postgres): Promise<StalledOperations> {
+  const [row] = await hotPath.$queryRaw<[StalledOperations]>`
     SELECT count(*)::int AS count,
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
       FROM (${dueOperations}) due`;

@@ -29,8 +29,13 @@ export async function findRetry(
   return { kind: 'replayed', operation, database };
 }
 
+type CreationRetry = Retry | { readonly kind: 'deleted-since' };
+
 /** Like `findRetry`, but a database that has been deleted since doesn't count as created. */
-export async function findCreationRetry(client: Queryable, context: AcceptContext) {
+export async function findCreationRetry(
+  client: Queryable,
+  context: AcceptContext,
+): Promise<CreationRetry | null> {
   const retry = await findRetry(client, context);
   const isDeleted = retry?.kind === 'replayed' && retry.database.status !== DatabaseStatus.Present;
   return isDeleted ? ({ kind: 'deleted-since' } as const) : retry;

@@ -32,7 +32,10 @@ export type NewOperation = {
   readonly term?: string;
 };
 
-export async function openOperation(client: Queryable, operation: NewOperation) {
+export async function openOperation(
+  client: Queryable,
+  operation: NewOperation,
+): Promise<DatabaseOperation> {
   return required(await addOperation(client, operation), 'the operation that was added');
 }
 

@@ -49,12 +49,21 @@ export function isTarget(target: string): Sql {
 }
 
 /** By ID or name. By ID, it also finds databases whose data is deleted. */
-export function getDatabase({ prisma }: Postgres, scope: Scope, target: string) {
+export function getDatabase(
+  { prisma }: Postgres,
+  scope: Scope,
+  target: string,
+): Promise<DatabaseRecord | null> {
   return queryDatabase(prisma, sql`${isTarget(target)} AND ${inScope('d', scope)}`);
 }
 
 /** Like `resolveDatabase`, but also by ID, and even if the data is deleted. Finds the newest. */
-export function getLastDatabase({ prisma }: Postgres, scope: Scope, target: string, from?: string) {
+export function getLastDatabase(
+  { prisma }: Postgres,
+  scope: Scope,
+  target: string,
+  from?: string,
+): Promise<DatabaseRecord | null> {
   const match = isUuid(target) ? isTarget(target) : matchName(target, from);
   return queryDatabase(prisma, sql`${inScope('d', scope)} AND ${match}`);
 }
@@ -71,7 +80,7 @@ export function resolveDatabase(
   name: string,
   from: string,
   transaction: Queryable = prisma,
-) {
+): Promise<DatabaseRecord | null> {
   // Only names count. An ID differs between regions.
   const rest = sql`d.status <> 'gone' AND ${inScope('d', scope)} AND ${matchName(name, from)}`;
   return queryDatabase(transaction, rest);

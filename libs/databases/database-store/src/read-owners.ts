@@ -13,11 +13,17 @@ type Call = { readonly namespace: string; readonly names: readonly string[] };
 type Owners = ReadonlyMap<string, ResourceOwner>;
 type Row = ResourceOwner & Pick<DatabaseRecord, 'resourceName' | 'namespace'>;
 
+type ReadResourceOwners = (
+  namespace: string,
+  names: readonly string[],
+  transaction?: RawQueryable,
+) => Promise<Owners>;
+
 /**
  * Owners of the databases with these resources in the namespace. Other resources are left out.
  * @param transaction of another store, if the caller is inside one
  */
-export function createReadResourceOwners(postgres: Postgres) {
+export function createReadResourceOwners(postgres: Postgres): ReadResourceOwners {
   const batcher = createStatementBatcher<Call, Owners>({
     name: 'owners',
     metrics: postgres.metrics,

@@ -43,6 +43,11 @@ const mayMissBackups = sql`(d.spec ->> 'backupSchedule' IS NOT NULL AND (
        + CASE WHEN d.spec ->> 'backupSchedule' ~ '^[0-9]+ [0-9]+ ' THEN interval '1 day'
               ELSE ${toInterval(backupGraceMs)} END))`;
 
+type Candidates = {
+  readonly candidates: readonly DatabaseWithOperations[];
+  readonly omitted: number;
+};
+
 /**
  * Databases that may have a problem, judging by health, recent operations or backups (`unusual`).
  * Many others may only lack a backup schedule (`unscheduled`). Of those, it returns the first
@@ -54,7 +59,7 @@ export async function listCandidates(
   scope: FilteredScope,
   recentMs: number,
   unscheduledMax: number,
-) {
+): Promise<Candidates> {
   const rows = await postgres.hotPath.$queryRaw<(DatabaseRow & { unscheduled: number })[]>`
     WITH unusual AS MATERIALIZED (
       SELECT d.id FROM databases d

@@ -195,7 +195,7 @@ export async function recordProgress(
   id: string,
   progress: OperationProgress,
   change?: SpecChange,
-) {
+): Promise<void> {
   const { status, step, recheckMs, hasFailed } = toProgressColumns(progress);
   const isSettled = progress.kind === 'settled';
   const reason = truncateMessage(progress.reason);

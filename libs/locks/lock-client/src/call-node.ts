@@ -90,7 +90,7 @@ export function mayBeTrustedElsewhere(
   { addresses }: NodeCalls,
   { code }: CallFailure,
   attempt: number,
-) {
+): boolean {
   return code === 'Untrusted' && attempt < addresses.length;
 }
 
@@ -101,7 +101,7 @@ export function failureToLockError({ cause, code, message }: CallFailure): LockE
 export function getMethodPath(method: {
   readonly name: string;
   readonly parent: { typeName: string };
-}) {
+}): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
 

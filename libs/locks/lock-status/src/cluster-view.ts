@@ -148,7 +148,9 @@ function lacksQuorum({ members }: NodeStatus): boolean {
   return voters.filter(({ active }) => active !== false).length < getQuorumSize(voters.length);
 }
 
-export function countVoters(nodes: readonly LockNode[]) {
+type VoterCount = { readonly up: number; readonly total: number };
+
+export function countVoters(nodes: readonly LockNode[]): VoterCount {
   const voters = nodes.filter(({ isVoter }) => isVoter);
   return { up: voters.filter(({ state }) => state !== 'lost').length, total: voters.length };
 }

@@ -56,7 +56,10 @@ export function presentLock(lock: LockState, readAtMs: number) {
 }
 
 /** Such as `web-7 (system:serviceaccount:shop:web)`. Only the identity is verified. */
-export function formatClient({ clientName, identity }: Pick<Holder, 'clientName' | 'identity'>) {
+export function formatClient({
+  clientName,
+  identity,
+}: Pick<Holder, 'clientName' | 'identity'>): string {
   return `${clientName || 'unnamed client'}${identity ? ` (${identity})` : ''}`;
 }
 

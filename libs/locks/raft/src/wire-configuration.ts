@@ -17,7 +17,12 @@ export function decodeConfiguration(bytes: Uint8Array): Result<Configuration, Er
   return tryDecode(() => fromConfigurationMessage(fromBinary(ConfigurationSchema, bytes)));
 }
 
-export function toConfigurationMessage({ voters, outgoing, learners, members }: Configuration) {
+export function toConfigurationMessage({
+  voters,
+  outgoing,
+  learners,
+  members,
+}: Configuration): Message {
   return create(ConfigurationSchema, {
     voters: voters.map(BigInt),
     outgoing: outgoing.map(BigInt),
@@ -27,7 +32,9 @@ export function toConfigurationMessage({ voters, outgoing, learners, members }: 
 }
 
 /** @throws if it is missing or inconsistent */
-export function fromConfigurationMessage(message: Message = create(ConfigurationSchema)) {
+export function fromConfigurationMessage(
+  message: Message = create(ConfigurationSchema),
+): Configuration {
   const configuration: Configuration = {
     voters: message.voters.map(toSafeNumber),
     outgoing: message.outgoing.map(toSafeNumber),

@@ -14,11 +14,16 @@ export type ChangeOptions = {
 
 const ACCEPTED = 202;
 
+type FetchOptions<Params> = {
+  readonly params: Params & { readonly header: { readonly 'X-Request-ID'?: string } };
+  readonly signal?: AbortSignal;
+};
+
 /** The options for openapi-fetch. */
 export function toRequestInit<Params>(
   params: Params,
   { idempotencyKey, signal }: ChangeOptions = {},
-) {
+): FetchOptions<Params> {
   const header = idempotencyKey === undefined ? {} : { 'X-Request-ID': idempotencyKey };
   return { params: { ...params, header }, ...(signal === undefined ? {} : { signal }) };
 }

@@ -14,46 +14,53 @@ export type ChangedRequest = {
   readonly changed: boolean;
 };
 
-export function createDeploymentMethods(calls: Calls) {
+type DeploymentMethods = {
+  /**
+   * Requests a deployment. Retries don't create a second request. If your program can crash, pass
+   * an `idempotencyKey`, and call this again with the same one.
+   */
+  readonly createRequest: (
+    body: Schemas['CreateDeploymentRequest'],
+    options?: ChangeOptions,
+  ) => Promise<CreatedRequest>;
+  /** Creates a deployment, or updates it. An equal spec adds no revision. */
+  readonly putDeployment: (
+    id: string,
+    body: Schemas['PutDeploymentRequest'],
+    options?: ChangeOptions & { readonly acceptRisk?: 'all' },
+  ) => Promise<ChangedRequest>;
+  /** Takes over a running Deployment. The request's `spec` is the live spec. */
+  readonly adoptDeployment: (
+    id: string,
+    body: Schemas['AdoptDeploymentRequest'],
+    options?: ChangeOptions,
+  ) => Promise<ChangedRequest>;
+  /** Stops managing a deployment, and leaves it running. */
+  readonly unadoptDeployment: (id: string, options?: ChangeOptions) => Promise<ChangedRequest>;
+};
+
+export function createDeploymentMethods(calls: Calls): DeploymentMethods {
   return {
-    /**
-     * Requests a deployment. Retries don't create a second request. If your program can crash, pass
-     * an `idempotencyKey`, and call this again with the same one.
-     */
-    createRequest: async (
-      body: Schemas['CreateDeploymentRequest'],
-      options?: ChangeOptions,
-    ): Promise<CreatedRequest> => {
+    createRequest: async (body, options) => {
       const init = { body, ...toRequestInit({}, options) };
       const outcome = await readOutcome(calls.POST('/api/v1/deployments/requests/create', init));
       return { request: outcome.body, created: outcome.accepted };
     },
 
-    /** Creates a deployment, or updates it. An equal spec adds no revision. */
-    putDeployment: async (
-      id: string,
-      body: Schemas['PutDeploymentRequest'],
-      options?: ChangeOptions & { readonly acceptRisk?: 'all' },
-    ): Promise<ChangedRequest> => {
+    putDeployment: async (id, body, options) => {
       const query = options?.acceptRisk ? { acceptRisk: options.acceptRisk } : {};
       const init = { body, ...toRequestInit({ path: { id }, query }, options) };
       const outcome = await readOutcome(calls.PUT('/api/v1/deployments/{id}', init));
       return { request: outcome.body, changed: outcome.accepted };
     },
 
-    /** Takes over a running Deployment. The request's `spec` is the live spec. */
-    adoptDeployment: async (
-      id: string,
-      body: Schemas['AdoptDeploymentRequest'],
-      options?: ChangeOptions,
-    ): Promise<ChangedRequest> => {
+    adoptDeployment: async (id, body, options) => {
       const init = { body, ...toRequestInit({ path: { id } }, options) };
       const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/adopt', init));
       return { request: outcome.body, changed: outcome.accepted };
     },
 
-    /** Stops managing a deployment, and leaves it running. */
-    unadoptDeployment: async (id: string, options?: ChangeOptions): Promise<ChangedRequest> => {
+    unadoptDeployment: async (id, options) => {
       const init = { body: {}, ...toRequestInit({ path: { id } }, options) };
       const outcome = await readOutcome(calls.POST('/api/v1/deployments/{id}/unadopt', init));
       return { request: outcome.body, changed: outcome.accepted };

@@ -18,5 +18,5 @@ export {
   UNEXPECTED_ANSWER,
   UnreachableReason,
 } from './problem.ts';
-export { sumUsage } from './usage.ts';
+export { type PodUsage, sumUsage } from './usage.ts';
 export type { WaitedRequest, WaitForRequestOptions } from './wait-for-request.ts';

@@ -1,7 +1,16 @@
 import type { Schemas } from './calls.ts';
 
+/** CPU is in millicores, and memory in bytes. */
+export type PodUsage = {
+  /** Null if no container has been measured. */
+  readonly used: number | null;
+  /** Null if any container has no limit. */
+  readonly limit: number | null;
+  readonly text: string;
+};
+
 /** The total of a pod's measured containers, with a text such as `410Mi / 512Mi`. */
-export function sumUsage({ containers }: Schemas['Pod'], resource: 'cpu' | 'memory') {
+export function sumUsage({ containers }: Schemas['Pod'], resource: 'cpu' | 'memory'): PodUsage {
   const all = containers.flatMap((each) => each[resource] ?? []);
   const measured = all.filter(({ used }) => used !== null);
   const counted = measured.length > 0 ? measured : all;

@@ -74,7 +74,10 @@ function makeRule(
 }
 
 /** Finds values other than the default that have no effect. @param values only the valid ones */
-export function findIneffective(settings: AnySettings, values: Readonly<Record<string, unknown>>) {
+export function findIneffective(
+  settings: AnySettings,
+  values: Readonly<Record<string, unknown>>,
+): SettingProblem[] {
   const byName = new Map(Object.entries(settings).map(([key, { env }]) => [env, key]));
   const isSet = (key: string) =>
     !isDeepStrictEqual(settings[key]?.absent, { kind: 'value', value: values[key] });

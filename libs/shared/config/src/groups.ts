@@ -1,9 +1,11 @@
 /** Settings that several apps share. Spread them into a definition. */
-import { setting } from './setting.ts';
+import { type Setting, setting } from './setting.ts';
 import { configFileVariable } from './settings-file.ts';
 
+type HttpSettings = { readonly httpHost: Setting<string>; readonly httpPort: Setting<number> };
+
 /** @param options.port default of HTTP_PORT */
-export function httpSettings(options: { readonly port: number }) {
+export function httpSettings(options: { readonly port: number }): HttpSettings {
   return {
     httpHost: setting.string({
       env: 'HTTP_HOST',

@@ -41,7 +41,10 @@ export function followSecretFiles(settings: Settings, log: Log): () => void {
 }
 
 /** Like `{ ...settings, ...changes }`, but its secrets stay up to date. */
-export function overrideSettings<Given extends Settings>(settings: Given, changes: Partial<Given>) {
+export function overrideSettings<Given extends Settings>(
+  settings: Given,
+  changes: Partial<Given>,
+): Given {
   return new Proxy(settings, {
     get: (_, key) => Reflect.get(key in changes ? changes : settings, key),
   });

@@ -144,7 +144,11 @@ export const problemThresholds = {
 
 export const namespaceDeletedState = 'namespace-deleted';
 
-export function describeDeletedNamespace(namespace: string, since: Date, nowMs: number) {
+export function describeDeletedNamespace(
+  namespace: string,
+  since: Date,
+  nowMs: number,
+): Required<Pick<Finding, 'state' | 'since' | 'title' | 'summary' | 'next'>> {
   return {
     state: namespaceDeletedState,
     since,
@@ -198,6 +202,9 @@ export type PartReport = {
   /** When the data was read, in milliseconds since 1970. In the past if it was cached. */
   readonly readAtMs: number;
 };
+
+/** The fields of a `PartReport` that are computed from the numbers of resources. */
+export type PartSummary = Required<Pick<PartReport, 'summary' | 'counts' | 'tile'>>;
 
 /** Why a server or a part of the overview couldn't be read. */
 export type ReadFailure = {

@@ -9,7 +9,7 @@ import { isTransient } from '@windlass/errors';
 import { type Batcher, createBatcher } from '@windlass/lifecycle';
 import type { Metrics } from '@windlass/telemetry';
 import { convertError, getSqlState } from './errors.ts';
-import { retryRaces, sql } from './query.ts';
+import { retryRaces, type Sql, sql } from './query.ts';
 
 /**
  * Items per statement. Enough to share one commit among all callers of a busy process, and few
@@ -26,7 +26,7 @@ const backgroundPauseMs = 30;
  * planner would expect 100 items, and scan a table of 10,000 rows for a single one. With a limit
  * that it doesn't know, it expects 10.
  */
-export const limitItems = (count: number) => sql`LIMIT (SELECT ${count}::int)`;
+export const limitItems = (count: number): Sql => sql`LIMIT (SELECT ${count}::int)`;
 
 type Settled<Out> =
   | { readonly ok: true; readonly value: Out }
@@ -45,8 +45,15 @@ export type BatchOptions<In, Out> = {
   readonly run: (items: readonly In[]) => Promise<readonly Out[]>;
 };
 
+type StatementBatcher<In, Out> = {
+  /** Resolves with the item's own result, after its batch has run. */
+  readonly add: (item: In) => Promise<Out>;
+};
+
 /** Runs one batch at a time. Calls that wait meanwhile share the next one, and its commit. */
-export function createStatementBatcher<In, Out>(options: BatchOptions<In, Out>) {
+export function createStatementBatcher<In, Out>(
+  options: BatchOptions<In, Out>,
+): StatementBatcher<In, Out> {
   const seconds = options.metrics.histogram(
     'postgres_batch_seconds',
     'Time that a batch of a hot path took in PostgreSQL.',

@@ -11,6 +11,14 @@ export type PostgresTls = {
   readonly keyFile: string | null;
 };
 
+type PostgresOptions = {
+  readonly url: string;
+  /** The current URL, which differs from `url` after a rotation. */
+  readonly readUrl: () => string;
+  readonly poolMax: number;
+  readonly tls: PostgresTls | null;
+};
+
 /** The connection options from an app's settings (`postgresSettings` of @windlass/config). */
 export function toPostgresOptions(settings: {
   readonly databaseUrl: string;
@@ -18,7 +26,7 @@ export function toPostgresOptions(settings: {
   readonly databaseTlsCaFile: string | null;
   readonly databaseTlsCertFile: string | null;
   readonly databaseTlsKeyFile: string | null;
-}) {
+}): PostgresOptions {
   const { databaseUrl, databasePoolMax } = settings;
   const readUrl = () => settings.databaseUrl;
   return { url: databaseUrl, readUrl, poolMax: databasePoolMax, tls: toPostgresTls(settings) };

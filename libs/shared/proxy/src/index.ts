@@ -104,7 +104,13 @@ export function openEgress(target: URL): Promise<{ socket: Socket }> | null {
   });
 }
 
-export async function openTunnel(proxy: URL, target: URL, options: RequestOptions) {
+type Tunnel = { readonly socket: Socket };
+
+export async function openTunnel(
+  proxy: URL,
+  target: URL,
+  options: RequestOptions,
+): Promise<Tunnel> {
   const path = `${target.hostname}:${getPort(target)}`;
   const headers = { host: path, ...toProxyLogin(proxy) };
   const sent = openRequest(proxy, { ...options, method: 'CONNECT', path, headers }).end();

@@ -81,7 +81,10 @@ function findProblem(issuer: TrustedIssuer, earlier: readonly TrustedIssuer[]): 
  * Returns a function that gives the user, group or role of a token its name in Windlass.
  * Invariant: no name can come from two issuers. For that of another issuer, the result is empty.
  */
-export function createNamer({ url, prefix }: TrustedIssuer, all: readonly TrustedIssuer[]) {
+export function createNamer(
+  { url, prefix }: TrustedIssuer,
+  all: readonly TrustedIssuer[],
+): (name: unknown) => string[] {
   const taken = [clusterPrefix, ...all.flatMap((each) => each.prefix ?? [])];
   return (name: unknown): string[] => {
     if (typeof name !== 'string' || name === '') return [];

@@ -102,7 +102,7 @@ function findIssuer<Found extends TrustedIssuer>(issuers: readonly Found[], { is
 export function readUnverifiedTokenUser(
   { headers }: FastifyRequest,
   issuers: readonly TrustedIssuer[],
-) {
+): string {
   try {
     const payload = decodeJwt(bearerToken(headers.authorization) ?? '');
     const { prefix = '', userClaim = 'sub' } = findIssuer(issuers, payload) ?? {};

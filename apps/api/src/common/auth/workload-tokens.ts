@@ -32,14 +32,17 @@ export async function findClusterTokenProblem(
 }
 
 /** The event that has started a GitHub workflow, if people without write access can cause it. */
-export function findUntrustedEvent({ event_name: event }: JWTPayload, issuer: TrustedIssuer) {
+export function findUntrustedEvent(
+  { event_name: event }: JWTPayload,
+  issuer: TrustedIssuer,
+): string | null {
   // Such a list replaces the default, and is checked with the other required claims.
   if (issuer.requiredClaims?.['event_name'] !== undefined) return null;
   return typeof event === 'string' && !trustedEvents.includes(event) ? event : null;
 }
 
 /** Whoever names such a user in a team has chosen to trust pull requests. */
-export const isPullRequest = (userId: string) => userId.endsWith(':pull_request');
+export const isPullRequest = (userId: string): boolean => userId.endsWith(':pull_request');
 
 export function describeUntrustedEvent(event: string): string {
   return `This workflow was started by ${event}, which may not need write access to the repository. Use one of these events: ${trustedEvents.join(', ')}.`;

@@ -89,7 +89,19 @@ export const clusterSchemas = [
   createSinglePageSchema('ClusterEventList', 'ClusterEvent'),
 ];
 
-export function createSinglePageSchema(id: string, itemName: string, optional = {}) {
+/** The JSON Schema of an object, to which responses refer by its `$id`. */
+type NamedObjectSchema = {
+  readonly $id: string;
+  readonly type: 'object';
+  readonly required: readonly string[];
+  readonly properties: Readonly<Record<string, object>>;
+};
+
+export function createSinglePageSchema(
+  id: string,
+  itemName: string,
+  optional = {},
+): NamedObjectSchema {
   return {
     $id: id,
     type: 'object',

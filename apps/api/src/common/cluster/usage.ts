@@ -12,13 +12,19 @@ const causes: Readonly<Record<number, string>> = {
   404: 'the cluster has no metrics-server',
 };
 
+type PodsWithUsage = {
+  readonly items: Pod[];
+  /** Why the usage couldn't be read. */
+  readonly note?: string;
+};
+
 /** @param shown one for each of `pods`, in the same order */
 export async function addUsage(
   kube: KubeClient,
   labelSelector: string,
   pods: readonly KubePod[],
   shown: readonly Pod[],
-) {
+): Promise<PodsWithUsage> {
   const namespace = pods[0]?.metadata.namespace;
   if (namespace === undefined) return { items: [] };
   // A missed `deadlineMs` would also retire the connections that all other calls use.

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { canonicalJson } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
+import type { WriteContext } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
 
@@ -63,7 +64,11 @@ export function checkPrecondition(
  *   an action breaks retries during an upgrade
  * @param body as the client sent it. The order of its members doesn't affect the hash
  */
-export function toWriteContext({ caller, idempotencyKey }: Command, action: string, body: unknown) {
+export function toWriteContext(
+  { caller, idempotencyKey }: Command,
+  action: string,
+  body: unknown,
+): WriteContext {
   return {
     scope: toScope(caller),
     actor: toActor(caller),

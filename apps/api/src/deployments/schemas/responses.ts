@@ -1,8 +1,10 @@
 /** The responses about a request, in the OpenAPI document. */
 import {
+  type JsonResponse,
   jsonResponse,
   problemResponses,
   responseHeader,
+  type SchemaReference,
 } from '../../common/http/schemas/responses.ts';
 
 /** Headers of all responses about one request. */
@@ -39,7 +41,7 @@ export const changeResponses = {
 };
 
 /** A retry returns the request. With `dryRun`, the body is the result of the dry run. */
-export function requestOrDryRun(description: string) {
+export function requestOrDryRun(description: string): JsonResponse<{ anyOf: SchemaReference[] }> {
   const anyOf = [{ $ref: 'DeploymentRequest#' }, { $ref: 'DryRun#' }];
   return {
     description,

@@ -3,7 +3,14 @@
  * schema can't express, such as unique names and fields that exclude each other.
  */
 import type { JobCommand } from '@windlass/deployment-model';
-import { Type } from 'typebox';
+import {
+  type TArray,
+  type TInteger,
+  type TOptional,
+  type TString,
+  type TUnsafe,
+  Type,
+} from 'typebox';
 import { integer, label, oneOf, subdomain, text } from '../../common/http/schemas/primitives.ts';
 import { type JsonSchema, mapProperties, podProperties, podSchemas } from './pod.ts';
 
@@ -162,8 +169,15 @@ export const files = Type.Array(
 const words = (description: string) =>
   Type.Optional(Type.Array(Type.String(), { description, minItems: 1, maxItems: 256 }));
 
+type JobCommandSchemas = {
+  readonly command: TOptional<TArray<TString>>;
+  readonly args: TOptional<TArray<TString>>;
+  readonly resources: TOptional<TUnsafe<NonNullable<JobCommand['resources']>>>;
+  readonly timeoutSeconds: TOptional<TInteger>;
+};
+
 /** The fields of a release, a job and a run. */
-export function jobCommand(timeoutDefault: string, timeoutSecondsMax: number) {
+export function jobCommand(timeoutDefault: string, timeoutSecondsMax: number): JobCommandSchemas {
   return {
     command: words("Replaces the main container's command and arguments."),
     args: words("Arguments for `command`, or without it, for the image's ENTRYPOINT."),

@@ -8,6 +8,7 @@ import {
   formatSince,
   formatTotals,
   namespaceDeletedState,
+  type PartSummary,
   problemThresholds,
   runbook,
   type Suspect,
@@ -91,7 +92,7 @@ export function summarizeDatabases(
   total: number,
   diagnoses: readonly Diagnosis[],
   moreWithoutBackups: number,
-) {
+): PartSummary {
   const count = (state: string) =>
     diagnoses.filter((each) => each.state === state).length +
     (state === 'no-backups' ? moreWithoutBackups : 0);

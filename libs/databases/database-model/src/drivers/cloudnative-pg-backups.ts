@@ -97,8 +97,18 @@ function toPlugin(resourceName: string, since: Date | null) {
   return { name: pluginName, isWALArchiver: true, parameters };
 }
 
+type ArchivingFields = {
+  readonly smartShutdownTimeout: number;
+  /** The plugin that archives the WAL. Only a database with a backup schedule has it. */
+  readonly plugins?: readonly object[];
+};
+
 /** The fields for the spec of a new Cluster. */
-export function toArchivingFields(resourceName: string, spec: DatabaseSpec, since: Date | null) {
+export function toArchivingFields(
+  resourceName: string,
+  spec: DatabaseSpec,
+  since: Date | null,
+): ArchivingFields {
   const plugins = spec.backupSchedule === null ? {} : { plugins: [toPlugin(resourceName, since)] };
   return { smartShutdownTimeout: smartShutdownSeconds, ...plugins };
 }
@@ -176,7 +186,10 @@ function usesPlugin({ spec }: ClusterObject): boolean {
 }
 
 /** The ScheduledBackups that back up a Cluster with the plugin. Those of an adopted one can have any name. */
-export function findSchedules(resource: ClusterObject, all: readonly ClusterObject[]) {
+export function findSchedules(
+  resource: ClusterObject,
+  all: readonly ClusterObject[],
+): ClusterObject[] {
   return all.filter((each) => usesPlugin(each) && getTargetName(each) === resource.metadata.name);
 }
 

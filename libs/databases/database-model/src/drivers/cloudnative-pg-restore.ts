@@ -39,8 +39,25 @@ export const cloudNativePgRestore: RestoreDriver = {
   planCleanup,
 };
 
-/** The fields of a new Cluster's spec. */
-export function toRecoveryFields(source: RestoreSource | null) {
+/** How a Cluster starts from an archive. */
+type Recovery = {
+  /** The name of an entry in `externalClusters`. */
+  readonly source: string;
+  readonly database: string;
+  readonly owner: string;
+  /** Without a target, PostgreSQL recovers up to the end of the archive. */
+  readonly recoveryTarget?:
+    | { readonly targetTime: string }
+    | { readonly backupID: string; readonly targetImmediate: boolean };
+};
+
+type RecoveryFields = {
+  readonly bootstrap?: { readonly recovery: Recovery };
+  readonly externalClusters?: readonly { readonly name: string; readonly plugin: object }[];
+};
+
+/** The fields of a new Cluster's spec. There are none if the database isn't restored. */
+export function toRecoveryFields(source: RestoreSource | null): RecoveryFields {
   if (source === null) return {};
   const { store, archive, backupId, time, toEnd } = source;
   const target =

@@ -31,14 +31,22 @@ export function toManifest(
   return { apiVersion: `${group}/${version}`, kind, metadata, spec };
 }
 
+type OwnerReference = NonNullable<ClusterObject['metadata']['ownerReferences']>[number];
+
 /** Kubernetes deletes an object with these references together with the database's resource. */
 export function toOwnerReferences(
   { group, version, kind }: ObjectKind,
   { resourceName: name }: DatabaseIdentity,
   { metadata: { uid = '' } }: ClusterObject,
-) {
+): OwnerReference[] {
   return [{ apiVersion: `${group}/${version}`, kind, name, uid }];
 }
+
+/** A container's `resources`. Other fields of the live value are kept. */
+type Resources = {
+  readonly requests: Readonly<Record<string, unknown>>;
+  readonly limits: Readonly<Record<string, unknown>>;
+};
 
 /**
  * The resources of each container. No CPU limit, because a throttled database loses connections.
@@ -47,7 +55,10 @@ export function toOwnerReferences(
  * @param desired an empty value means no request, as in some adopted resources
  * @param live the container's current resources
  */
-export function toResources(desired: Pick<DatabaseSpec, 'cpu' | 'memory'>, live?: unknown) {
+export function toResources(
+  desired: Pick<DatabaseSpec, 'cpu' | 'memory'>,
+  live?: unknown,
+): Resources {
   const requests: Record<string, unknown> = { ...Object(field(live, 'requests')) };
   const limits: Record<string, unknown> = { ...Object(field(live, 'limits')) };
   for (const name of ['cpu', 'memory'] as const) {

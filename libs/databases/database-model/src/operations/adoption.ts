@@ -59,12 +59,18 @@ export function readAdoption(
   });
 }
 
+/** Part of a merge patch, in which null removes a key. */
+type MetadataPatch = {
+  readonly labels: Readonly<Record<string, string | null>>;
+  readonly annotations: Readonly<Record<string, string | null>>;
+};
+
 /** The labels and annotations of a merge patch that adopts the resource. */
 export function toAdoptedMetadata(
   { metadata }: ClusterObject,
   identity: DatabaseIdentity,
   mark: object,
-) {
+): MetadataPatch {
   const former = !isManaged(metadata) && {
     [foreignName]: metadata.labels?.[labelNames.name] ?? '',
   };
@@ -72,7 +78,7 @@ export function toAdoptedMetadata(
 }
 
 /** The reverse of `toAdoptedMetadata`. It also removes the last operation. */
-export function toUnadoptedMetadata({ metadata }: ClusterObject) {
+export function toUnadoptedMetadata({ metadata }: ClusterObject): MetadataPatch {
   const { managedBy, user, name } = labelNames;
   return {
     labels: {

@@ -90,7 +90,7 @@ export function findSuccessor(
   runningMs: number,
   later: readonly Operation[],
   memory = '0',
-) {
+): OperationType | null {
   const { canUndo, fields } = operationRules[stuck.type];
   if (runningMs < stuckAfterMs) return null;
   if (canUndo && later[0]?.type === OperationType.Delete) return OperationType.Delete;

@@ -136,7 +136,10 @@ export function applyChange(spec: DatabaseSpec, change: SpecChange): DatabaseSpe
 }
 
 /** The spec after these operations, in their order. */
-export function planSpec(spec: DatabaseSpec, open: readonly { readonly change: SpecChange }[]) {
+export function planSpec(
+  spec: DatabaseSpec,
+  open: readonly { readonly change: SpecChange }[],
+): DatabaseSpec {
   return open.reduce((sum, { change }) => applyChange(sum, change), spec);
 }
 

@@ -3,7 +3,7 @@
 import { compareText, shortName, toShortHash } from '@windlass/base';
 import { type CronJob, type Deployment, labelNames } from '@windlass/kube-model';
 import { jobLabelNames, timeoutSecondsDefault, toJobLabels, toJobSpec } from '../jobs/index.ts';
-import { compact } from '../pod/fields.ts';
+import { compact, type Fields } from '../pod/fields.ts';
 import {
   annotationNames,
   containerName,
@@ -82,12 +82,15 @@ function toName(identifier: string, job: string): string {
   return `${`${name}-${job}`.slice(0, 43)}-${toShortHash(`${name}/${job}`).slice(0, 8)}`;
 }
 
+/** An item of a spec's `jobs`. Its other fields come from the cluster, and haven't been validated. */
+type CronJobEntry = Fields & { readonly name: string };
+
 /** The items of `jobs` that these CronJobs run, by name, and without defaults. */
 export function readCronJobEntries(
   cronJobs: readonly Partial<CronJob>[],
   live: Deployment,
   container: string,
-) {
+): CronJobEntry[] {
   const containers = live.spec?.template.spec?.containers;
   return cronJobs
     .map(({ metadata, spec }) => {

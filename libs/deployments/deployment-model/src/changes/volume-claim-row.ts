@@ -3,7 +3,7 @@ import type { Deployment, KubeObject, PersistentVolumeClaim } from '@windlass/ku
 import { toSizeNanos } from '../spec/checks/volume-claims.ts';
 import { isEquivalent } from '../spec/index.ts';
 import { toDeleteCall, toPatchCall } from './calls.ts';
-import type { ClusterState, DependentRow, DesiredChange } from './objects.ts';
+import type { ClusterState, DependentRow, DesiredChange, PlannedCall } from './objects.ts';
 
 /** It names no deployment, because the next one can take the claim over. */
 export const volumeClaimLabel = 'windlass.dev/volume-claim';
@@ -46,7 +46,7 @@ export function planVolumeClaim(
   change: DesiredChange,
   desired: PersistentVolumeClaim,
   live: KubeObject,
-) {
+): PlannedCall | null {
   const after = toDeleteCall(volumeClaimRow.kind, live);
   if (needsReplacement(change, live))
     return { kind: after.kind, name: after.name, verb: 'create', object: desired, after } as const;

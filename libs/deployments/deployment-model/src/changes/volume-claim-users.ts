@@ -15,7 +15,7 @@ export function listVolumeClaimUsers(
   claim: string,
   own: string,
   { specs, workloads, pods }: Others,
-) {
+): string[] {
   const mounts = (pod: PodTemplate = {}) => listVolumeClaimNames(pod).includes(claim);
   const lists = (spec: DeploymentSpec) => spec.volumeClaims?.some(({ name }) => name === claim);
   // The pods of a deleted deployment and its jobs outlive it for a moment.

@@ -20,12 +20,24 @@ const copyPrefixLengthMax = 26;
 /** With these reasons, the command has never started. */
 const notStarted = /Image|^(?:CreateContainerConfigError|FailedCreate|FailedMount|Unschedulable)$/;
 
+/** A release that may have changed data since the target of a rollback. */
+type LaterRelease = Omit<ReleaseCommandRecord, 'message'> & {
+  readonly identifier: string;
+  readonly revision: number;
+  readonly message: string;
+};
+
+type DataWarning = {
+  readonly message: string;
+  readonly releases: LaterRelease[];
+};
+
 /** The warning for a rollback to `target`. Null if no release since then may have changed data. */
 export function findDataWarning(
   history: ReleaseCommandHistory,
   target: Version & { readonly identifier: string },
   nowMs: number,
-) {
+): DataWarning | null {
   const own = history.filter(({ identifier }) => identifier === target.identifier);
   const origin = findOrigin(own, target);
   const since = own.find(({ revision }) => revision <= origin.revision)?.createdAt ?? 0;
@@ -55,7 +67,7 @@ export function addDataWarning(
   found: Diagnosis,
   { revisions, restoreOptions = new Map() }: DeploymentDetails,
   nowMs: number,
-) {
+): Diagnosis {
   const rollback = found.next.find(({ action }) => action === 'rollback');
   const applied = revisions.filter(({ status }) => status === 'SUCCESS');
   const pods = applied.find(({ revision, healthy }) =>
@@ -75,12 +87,23 @@ export function addDataWarning(
   return causes.reduce(addCause, found);
 }
 
+type RestoreAdvice = {
+  readonly database: string;
+  /** When the release started. */
+  readonly time: string;
+  /** From when a restore to `time` is accepted. Null if only a backup can be restored. */
+  readonly acceptedAt: string | null;
+  /** The arguments of the `windlass` command that `message` suggests. */
+  readonly args: string[];
+  readonly message: string;
+};
+
 /** How to get each database as it was before the first of these releases that has used it. */
 export function listRestores(
   releases: readonly Pick<ReleaseCommandRecord, 'databases' | 'startedAt'>[],
   options: RestoreOptions,
   nowMs: number,
-) {
+): RestoreAdvice[] {
   const uses = releases
     .flatMap(({ databases, startedAt }) =>
       databases.flatMap((name) => {

@@ -9,6 +9,7 @@ import {
   type Finding,
   formatSince,
   formatTotals,
+  type PartSummary,
   runbook,
   showEvents,
   showLogs,
@@ -29,10 +30,12 @@ import {
 import { describeJob, explainCronJobProblem } from './jobs.ts';
 import {
   type DeploymentFacts,
+  type DriftProblem,
   findChangeProblem,
   getHealthSeverity,
   isNamespaceDeleted,
   isReleasing,
+  type LastingWarning,
   listCronJobProblems,
   listDriftProblems,
   listWarnings,
@@ -80,7 +83,7 @@ export function summarizeDeployments(
   byHealth: Readonly<Partial<Record<ShownHealth, number>>>,
   candidates: readonly DeploymentFacts[],
   nowMs: number,
-) {
+): PartSummary {
   const releasing = candidates.filter((each) => isReleasing(each, nowMs));
   // During its first release, a deployment has no health yet.
   const created = releasing.filter(({ deployment }) => deployment === null).length;
@@ -114,19 +117,12 @@ export function summarizeDeployments(
   };
 }
 
-function explainWarning({
-  field,
-  message,
-  since,
-}: ReturnType<typeof listWarnings>[number]): Finding {
+function explainWarning({ field, message, since }: LastingWarning): Finding {
   const title = `${field.replace('/', ' ')} needs attention`;
   return { severity: 'warning', state: 'at-risk', since, title, summary: message.slice(0, -1) };
 }
 
-function explainDrift({
-  drift,
-  ...problem
-}: ReturnType<typeof listDriftProblems>[number]): Finding {
+function explainDrift({ drift, ...problem }: DriftProblem): Finding {
   const { reason, kind, name, message: summary } = drift;
   const repair = "To repair it, apply the deployment's file again";
   const [symptom, advice] = (

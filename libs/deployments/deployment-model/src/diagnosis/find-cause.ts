@@ -91,8 +91,10 @@ function findFailedRestart(samePods: readonly Revision[]): Revision | undefined 
     .findLast(({ operation }) => operation === 'RESTART');
 }
 
+type OutsideEdit = Omit<Observed['outsideChanges'][number], 'at'> & { readonly at: Date };
+
 /** Kubernetes truncates the time of an edit to full seconds. */
-export function listEditsSince({ outsideChanges }: Observed, since: Date) {
+export function listEditsSince({ outsideChanges }: Observed, since: Date): OutsideEdit[] {
   return outsideChanges
     .map((edit) => ({ ...edit, at: new Date(edit.at ?? 0) }))
     .filter(({ at }) => at.getTime() >= since.getTime() - 1_000);

@@ -143,8 +143,14 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
   return nowMs - since.getTime() < problemThresholds.failureMs ? { kind: 'failed', since } : null;
 }
 
+export type DriftProblem = {
+  readonly drift: Drift;
+  readonly severity: 'critical' | 'warning';
+  readonly since: Date;
+};
+
 /** Kubernetes deletes the other objects with their Deployment, which is then the only problem. */
-export function listDriftProblems({ deployment }: DeploymentFacts) {
+export function listDriftProblems({ deployment }: DeploymentFacts): DriftProblem[] {
   if (deployment === null || goneHealths.includes(deployment.health)) return [];
   return (deployment.drift ?? []).map(
     (drift) =>
@@ -156,8 +162,10 @@ export function listDriftProblems({ deployment }: DeploymentFacts) {
   );
 }
 
+export type LastingWarning = Warning & { readonly since: Date };
+
 /** The findings of the preflight check whose cause still lasts. They don't affect the health. */
-export function listWarnings({ deployment }: DeploymentFacts) {
+export function listWarnings({ deployment }: DeploymentFacts): LastingWarning[] {
   if (deployment === null || goneHealths.includes(deployment.health)) return [];
   return (deployment.warnings ?? []).map((each) => ({ ...each, since: deployment.healthSince }));
 }

@@ -53,7 +53,7 @@ export function getShownHealth({
   readonly health: Health;
   readonly replicas: number;
   readonly drift?: readonly unknown[];
-}) {
+}): ShownHealth {
   if (health !== Health.Healthy) return health;
   if (drift.length > 0) return Health.Degraded;
   return replicas === 0 ? ShownHealth.Stopped : health;

@@ -60,12 +60,17 @@ const pending: JobResult = {
   terminationMessage: null,
 };
 
+type StopPatch = {
+  readonly metadata: { readonly annotations: Readonly<Record<string, string>> };
+  readonly spec: { readonly activeDeadlineSeconds: number };
+};
+
 /**
  * A merge patch that stops a Job. Kubernetes then deletes its pod, and with it the log.
  *
  * @param message becomes the result's, such as "was stopped by alice"
  */
-export function toStopPatch(message: string, annotation = stoppedAnnotation) {
+export function toStopPatch(message: string, annotation = stoppedAnnotation): StopPatch {
   return {
     metadata: { annotations: { [annotation]: message } },
     spec: { activeDeadlineSeconds: 1 },
@@ -73,7 +78,7 @@ export function toStopPatch(message: string, annotation = stoppedAnnotation) {
 }
 
 /** Stops the injected sidecars of a finished command, and keeps its exit code. Null if there are none. */
-export function toEndPatch({ pod, result: { state, exitCode } }: ObservedJob) {
+export function toEndPatch({ pod, result: { state, exitCode } }: ObservedJob): StopPatch | null {
   const hasSidecars = pod?.status?.containerStatuses?.some((each) => each.state?.running);
   if (exitCode === null || !hasSidecars || pod?.metadata.deletionTimestamp) return null;
   return toStopPatch(String(state === 'failed' ? exitCode || 1 : 0), exitCodeAnnotation);

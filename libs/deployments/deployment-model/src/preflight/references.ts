@@ -64,7 +64,7 @@ export function checkReferences(
   { change, calls }: Proposal,
   next: Deployment,
   around: Surroundings,
-) {
+): Finding[] {
   const { spec, identity } = change;
   // cert-manager creates it for the Ingress, and the pods may mount it too.
   const issued = spec.ingress && `${shortName(identity.identifier)}-windlass-tls`;
@@ -109,8 +109,16 @@ const fail = (state: 'missing' | 'expired' | 'wrong-host', cause: string) => ({
   problem: `${cause}, so HTTPS requests to the Ingress fail`,
 });
 
+type CertificateCheck =
+  | { readonly state: 'valid'; readonly problem: null }
+  | { readonly state: 'missing' | 'expired' | 'wrong-host'; readonly problem: string };
+
 /** `problem` follows the name of the Secret. */
-export function checkCertificate(secret: Referenced | null, hosts: string[], nowMs: number) {
+export function checkCertificate(
+  secret: Referenced | null,
+  hosts: string[],
+  nowMs: number,
+): CertificateCheck {
   const { certificate } = secret ?? {};
   if (!certificate)
     return fail(

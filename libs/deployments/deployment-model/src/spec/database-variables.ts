@@ -42,13 +42,20 @@ export function databaseNames(spec: VariableUser): readonly string[] {
 }
 
 /** Its host or Secret. Unlike its name, these differ if a database is deleted and created again. */
-export function toDatabaseSource({ database, value, ...variable }: EnvironmentVariable) {
+export function toDatabaseSource({
+  database,
+  value,
+  ...variable
+}: EnvironmentVariable): string | undefined {
   if (database?.key === 'port' || database?.key === 'database') return undefined;
   return value ?? (variable.valueFrom ?? variable).secretKeyRef?.name ?? '';
 }
 
 /** The names that no longer belong to the database from which the variables were filled in. */
-export function listOutdatedDatabases(spec: VariableUser, connections: DatabaseConnections) {
+export function listOutdatedDatabases(
+  spec: VariableUser,
+  connections: DatabaseConnections,
+): string[] {
   const filled = fillFromDatabases(spec, connections);
   const isGone = (name: string) => !connections.has(name) || connections.get(name)?.isDeleted;
   return databaseNames(spec).filter((name) => isGone(name) || isOtherDatabase(name, spec, filled));
@@ -172,8 +179,15 @@ function toKey(
   return canonicalJson([container, variable]);
 }
 
+type PlacedVariable = {
+  readonly variable: EnvironmentVariable;
+  readonly container: string;
+  /** Its path in the spec, such as `env[0]`. */
+  readonly field: string;
+};
+
 /** `container` is empty for the main container. */
-export function listVariables(spec: VariableUser) {
+export function listVariables(spec: VariableUser): PlacedVariable[] {
   return [
     ...listEnv('', '', spec.env ?? []),
     ...listOtherContainers(spec).flatMap(({ container, field }) =>

@@ -3,7 +3,7 @@
  * on its contents. So new contents replace the pods, and each replica set keeps its own.
  */
 import { canonicalJson, shortName, toShortHash } from '@windlass/base';
-import type { PodTemplate } from '@windlass/kube-model';
+import type { Container, PodTemplate } from '@windlass/kube-model';
 import { compact, type Fields, toFields, toItems } from '../pod/fields.ts';
 import { containerName, type DeploymentNames } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec } from './types.ts';
@@ -14,7 +14,7 @@ type Files = DeploymentSpec['files'];
 export const filesVolume = 'windlass-files';
 
 /** The order in the spec doesn't matter. */
-export function sortFiles(files: Files = []) {
+export function sortFiles(files: Files = []): NonNullable<Files> {
   return files
     .toSorted((left, right) => (left.path < right.path ? -1 : 1))
     .map(({ path, content }) => ({ path, content }));
@@ -34,13 +34,19 @@ export function findFilesName(template: PodTemplate | undefined): string | undef
   return template?.spec?.volumes?.find(({ name }) => name === filesVolume)?.configMap?.name;
 }
 
-export function listFilesMounts(template: PodTemplate | undefined, main: string) {
+type VolumeMount = NonNullable<Container['volumeMounts']>[number];
+
+export function listFilesMounts(template: PodTemplate | undefined, main: string): VolumeMount[] {
   const container = template?.spec?.containers.find(({ name }) => name === main);
   return (container?.volumeMounts ?? []).filter(({ name }) => name === filesVolume);
 }
 
 /** Whether the pods have these files. Ignores the request ID, which a takeover changes. */
-export function hasFiles(template: PodTemplate | undefined, files: Files, names: DeploymentNames) {
+export function hasFiles(
+  template: PodTemplate | undefined,
+  files: Files,
+  names: DeploymentNames,
+): boolean {
   const name = findFilesName(template)?.replace(/-\w{8}(?=-\w+$)/, '');
   const mounts = listFilesMounts(template, containerName(names));
   const expected = `${filesVolume}-${shortName(names.identifier)}-${hashFiles(files)}`;

@@ -10,7 +10,10 @@ import type {
   WithFields,
 } from '@windlass/kube-model';
 
-type ManifestMetadata = WithFields<ObjectMeta, 'name' | 'namespace' | 'labels' | 'annotations'>;
+export type ManifestMetadata = WithFields<
+  ObjectMeta,
+  'name' | 'namespace' | 'labels' | 'annotations'
+>;
 
 type Manifest<Kind extends Deployment | Service | Ingress> = WithFields<
   Kind,

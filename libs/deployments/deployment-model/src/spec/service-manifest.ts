@@ -1,6 +1,6 @@
 /** The optional Service in front of a deployment's pods, and the optional Ingress in front of that. */
 import { shortName } from '@windlass/base';
-import type { IngressManifest, ServiceManifest } from './manifest-types.ts';
+import type { IngressManifest, ManifestMetadata, ServiceManifest } from './manifest-types.ts';
 import { ownAnnotations, ownLabels, selectorLabels } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSpec } from './types.ts';
 
@@ -74,7 +74,7 @@ export type IngressSettings = {
 };
 
 /** For an object that has the deployment's name. */
-export function toMetadata(spec: DeploymentSpec, identity: DeploymentIdentity) {
+export function toMetadata(spec: DeploymentSpec, identity: DeploymentIdentity): ManifestMetadata {
   return {
     name: shortName(identity.identifier),
     namespace: identity.namespace,
@@ -88,8 +88,15 @@ export function ingressUrl(ingress: Partial<IngressSpec> | null | undefined): st
   return ingress?.host === undefined ? null : `https://${ingress.host}${ingress.path ?? '/'}`;
 }
 
+type IngressAddress = {
+  /** The field of the spec that has the host. */
+  readonly field: string;
+  readonly host: string;
+  readonly address: string;
+};
+
 /** The host and the aliases. An address has host and path, without a final slash, which Kubernetes ignores. */
-export function listAddresses(ingress: IngressSpec | undefined) {
+export function listAddresses(ingress: IngressSpec | undefined): IngressAddress[] {
   if (ingress === undefined) return [];
   const { aliases = [], path = '/' } = ingress;
   return [ingress.host, ...aliases].map((host, index) => ({

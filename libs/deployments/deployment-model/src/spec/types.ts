@@ -36,7 +36,7 @@ export type DeploymentSpec = PodFields & {
   readonly restartedAt?: string;
 };
 
-type VolumeClaim = {
+export type VolumeClaim = {
   readonly name: string;
   /** A quantity, such as 10Gi. */
   readonly size: string;

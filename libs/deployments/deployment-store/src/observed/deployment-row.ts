@@ -1,7 +1,7 @@
 /**
  * The columns of the `deployments` table, and the SQL that records an observed or absent object.
  */
-import { raw, sql } from '@windlass/postgres/sql';
+import { raw, type Sql, sql } from '@windlass/postgres/sql';
 
 /** The columns that users see. If none of them changes, there is no activity to report. */
 const shownColumns = [
@@ -41,7 +41,7 @@ const listColumns = (columns: readonly string[], prefix: string) =>
   raw(columns.map((column) => prefix + column).join(', '));
 
 /** SQL: the columns that an observation sets. */
-export const listReadingColumns = (prefix: '' | 'i.' | 'excluded.' = '') =>
+export const listReadingColumns = (prefix: '' | 'i.' | 'excluded.' = ''): Sql =>
   listColumns(readingColumns, prefix);
 
 /**

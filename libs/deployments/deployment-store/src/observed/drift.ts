@@ -44,7 +44,10 @@ export async function listDriftNamespaces({ prisma }: Postgres): Promise<readonl
   return rows.map(({ namespace }) => namespace);
 }
 
-export function listDriftCandidates({ prisma }: Postgres, namespace: string) {
+export function listDriftCandidates(
+  { prisma }: Postgres,
+  namespace: string,
+): Promise<DriftCandidate[]> {
   return prisma.$queryRaw<DriftCandidate[]>`
     SELECT d.identifier, d.namespace, d.user_id AS "userId", d.request_id AS request, d.uid, d.drift,
            x.adopted, x.last_revision::int AS revision, a.spec, d.cron_job_results AS "cronJobResults",

@@ -14,7 +14,9 @@ import type { ObservedDeployment } from './observed.ts';
 import { recordWorkingSpecs } from './working-specs.ts';
 
 /** Writes the row, unless it has the same or a newer resource version. True if it changed. */
-export function createRecordObserved(postgres: Postgres) {
+export function createRecordObserved(
+  postgres: Postgres,
+): (observed: ObservedDeployment) => Promise<boolean> {
   const batcher = createStatementBatcher<ObservedDeployment, boolean>({
     name: 'observed',
     metrics: postgres.metrics,

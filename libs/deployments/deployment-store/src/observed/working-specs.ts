@@ -41,7 +41,9 @@ const selectImage = (row: Sql) => sql`CASE
  * SQL: the spec of the revision `r`, with the image, labels and annotations of the deployment's row. Other changes with
  * kubectl stay out of specs, or the next PUT would remove them. The replica set has them.
  */
-export const selectVersionSpec = (row: Alias) => sql`jsonb_strip_nulls(r.spec || jsonb_build_object(
+export const selectVersionSpec = (
+  row: Alias,
+): Sql => sql`jsonb_strip_nulls(r.spec || jsonb_build_object(
   'image', ${selectImage(raw(row))}, 'labels', ${raw(row)}.running -> 'labels',
   'annotations', ${raw(row)}.running -> 'annotations'))`;
 

@@ -41,7 +41,9 @@ type Item = { readonly input: AcceptInput; readonly json: string };
 const roundsMax = 5;
 
 /** Conflicts are outcomes. The returned function throws `unavailable` if it keeps losing races. */
-export function createAcceptRequest(postgres: Postgres) {
+export function createAcceptRequest(
+  postgres: Postgres,
+): (input: AcceptInput) => Promise<AcceptOutcome> {
   const batcher = createStatementBatcher<Item, Accepted>({
     name: 'accept',
     metrics: postgres.metrics,

@@ -131,7 +131,10 @@ function chooseLastWorkingSpec(
 }
 
 /** The spec with which a request's pods were last healthy, even if they have crashed since. */
-export async function findHealthySpec({ prisma }: Postgres, requestId: string) {
+export async function findHealthySpec(
+  { prisma }: Postgres,
+  requestId: string,
+): Promise<DeploymentSpec | null> {
   const query = { where: { requestId }, orderBy: { number: 'desc' } } as const;
   const spec: DeploymentSpec | null = fromJson(
     (await prisma.workingSpec.findFirst(query))?.spec ?? null,

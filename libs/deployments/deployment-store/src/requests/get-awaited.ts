@@ -39,7 +39,11 @@ export async function getAwaited(
   return { ...toListedRevision(row), patch: fromJson(row.patch), seen };
 }
 
-export async function readWarnings({ prisma }: Postgres, identifier: string, revision: number) {
+export async function readWarnings(
+  { prisma }: Postgres,
+  identifier: string,
+  revision: number,
+): Promise<Warning[]> {
   const [row] = await prisma.$queryRaw<{ warnings: Warning[] }[]>`
     SELECT warnings FROM revisions WHERE identifier = ${identifier} AND revision = ${revision}`;
   return row?.warnings ?? [];

@@ -11,7 +11,11 @@ import type { DatabaseReleaseCommand, RequestRecord } from './requests.ts';
 const revisionsMax = 500;
 
 /** The request's changes, and others' releases on the databases of its `spec`. Newest first. */
-export function listReleaseCommands({ prisma }: Postgres, scope: Scope, request: RequestRecord) {
+export function listReleaseCommands(
+  { prisma }: Postgres,
+  scope: Scope,
+  request: RequestRecord,
+): Promise<ReleaseCommandHistory> {
   const { id, namespace } = request;
   const databases = databaseNames(request.spec);
   return prisma.$queryRaw<ReleaseCommandHistory>`
@@ -35,7 +39,7 @@ export function listDatabaseReleaseCommands(
   scope: Scope,
   { name, namespace }: { readonly name: string; readonly namespace: string },
   since: Date,
-) {
+): Promise<DatabaseReleaseCommand[]> {
   // A variable can use either form of a name.
   const names = [shortName(name), qualifyName(shortName(name), namespace)];
   // A replay has a copy of the record, with the final result. Without a UID, nothing has run.

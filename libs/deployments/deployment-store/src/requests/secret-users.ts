@@ -42,7 +42,7 @@ type RestartInput = {
   readonly traceparent: string | null;
 };
 
-type Restart = {
+export type SecretUserRestart = {
   readonly identifier: string;
   /** The ID of its request. */
   readonly request: string;
@@ -82,12 +82,18 @@ function listReadByPods({ spec, running }: Specs) {
   return [spec, running].flatMap((each) => secretNames({ ...each, imagePullSecrets: [] }));
 }
 
+type UsersOfSecret = {
+  readonly usedBy: string[];
+  /** The users whose pods read the secret, and are therefore restarted when it changes. */
+  readonly restarts: string[];
+};
+
 /** The identifiers of the users of each secret. For display: it takes one query, and no lock. */
 export async function listSecretUsers(
   postgres: Postgres,
   namespace: string,
   secrets: readonly string[],
-) {
+): Promise<(name: string) => UsersOfSecret> {
   const rows = await readCandidates(postgres, namespace, secrets);
   const users = rows
     .filter((row) => !isDeleted(row))
@@ -99,7 +105,10 @@ export async function listSecretUsers(
 }
 
 /** One transaction per deployment. After a crash, the same call restarts the remaining ones. */
-export function restartSecretUsers(postgres: Postgres, input: RestartInput) {
+export function restartSecretUsers(
+  postgres: Postgres,
+  input: RestartInput,
+): Promise<readonly SecretUserRestart[]> {
   return visitUsers(postgres, input.namespace, input.secrets, async (tx, locked) => {
     // A revision would create the Deployment, and must therefore pass the policy.
     if (!locked.current.isDeployed) return null;
@@ -114,7 +123,7 @@ async function restart(
   tx: Queryable,
   { record, state, current }: LockedRequest,
   { cause, unless, actor = system, openRevisionsMax, nowMs, traceparent }: RestartInput,
-): Promise<Pick<Restart, 'outcome' | 'revision'>> {
+): Promise<Pick<SecretUserRestart, 'outcome' | 'revision'>> {
   const key = 'id' in unless ? `${unless.id}/${record.id}` : null;
   const earlier = await ('id' in unless
     ? findKey(tx, { actor, key })

@@ -22,7 +22,9 @@ import {
 import { rebaseOpen } from './rebase-open.ts';
 import type { FinishInput, FinishOutcome } from './revisions.ts';
 
-export function createFinishRevision(postgres: Postgres) {
+export function createFinishRevision(
+  postgres: Postgres,
+): (item: FinishInput) => Promise<FinishOutcome> {
   const batcher = createStatementBatcher<FinishInput, FinishOutcome>({
     name: 'end',
     metrics: postgres.metrics,

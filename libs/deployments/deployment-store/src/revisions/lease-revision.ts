@@ -25,7 +25,9 @@ type Lease = LeaseOutcome | { readonly kind: 'raced' };
  */
 const roundsMax = 3;
 
-export function createLeaseRevision(postgres: Postgres) {
+export function createLeaseRevision(
+  postgres: Postgres,
+): (input: LeaseInput) => Promise<LeaseOutcome> {
   const batcher = createStatementBatcher<LeaseInput, Lease>({
     name: 'lease',
     metrics: postgres.metrics,

@@ -31,9 +31,15 @@ export async function findDue({ hotPath }: Postgres): Promise<readonly string[]>
   return rows.map(({ identifier }) => identifier);
 }
 
+type StalledRevisions = {
+  readonly count: number;
+  /** How long the oldest one has been due. 0 if there is none. */
+  readonly oldestMs: number;
+};
+
 /** Revisions of all users that are due, but that no worker has leased. One per deployment. */
-export async function readStalledRevisions({ hotPath }: Postgres) {
-  const [row] = await hotPath.$queryRaw<[{ count: number; oldestMs: number }]>`
+export async function readStalledRevisions({ hotPath }: Postgres): Promise<StalledRevisions> {
+  const [row] = await hotPath.$queryRaw<[StalledRevisions]>`
     SELECT count(*)::int AS count,
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
       FROM (${dueRevisions}) due`;

@@ -9,12 +9,16 @@ import type { Postgres } from '@windlass/postgres';
 import { toSanitizedJson } from '@windlass/postgres/sql';
 import type { LeasedRevision } from './revisions.ts';
 
+type StoredReleaseCommand = ReleaseCommandState & {
+  /** False if the revision has finished. */
+  readonly isOpen: boolean;
+};
+
 export async function readReleaseCommand(
   { prisma }: Postgres,
   { identifier, revision }: LeasedRevision,
-) {
-  type Row = ReleaseCommandState & { readonly isOpen: boolean };
-  const [row] = await prisma.$queryRaw<Row[]>`
+): Promise<StoredReleaseCommand> {
+  const [row] = await prisma.$queryRaw<StoredReleaseCommand[]>`
     SELECT r.release AS record, r.status = 'OPEN' AS "isOpen",
            (extract(epoch FROM now()) * 1000)::float8 AS "nowMs",
            (SELECT jsonb_build_object('revision', s.revision, 'operation', s.operation) FROM revisions s

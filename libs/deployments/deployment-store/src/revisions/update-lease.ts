@@ -52,7 +52,7 @@ export async function addWarnings(
   { prisma }: Postgres,
   lease: LeasedRevision,
   all: readonly Warning[],
-) {
+): Promise<void> {
   await prisma.$executeRaw`
     UPDATE revisions SET warnings = warnings || (
       SELECT coalesce(jsonb_agg(w), '[]') FROM jsonb_array_elements(${toSanitizedJson(all)}::jsonb) w

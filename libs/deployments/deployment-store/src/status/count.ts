@@ -9,7 +9,10 @@ import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
  * The healthy ones are the total minus those, so PostgreSQL counts them in an index, without
  * reading their rows. They count as Unknown while no worker has read the cluster recently.
  */
-export async function countDeployments({ hotPath }: Postgres, scope: FilteredScope) {
+export async function countDeployments(
+  { hotPath }: Postgres,
+  scope: FilteredScope,
+): Promise<DeploymentCounts> {
   const [row] = await hotPath.$queryRaw<[DeploymentCounts]>`
     WITH unusual AS (
       SELECT ${shownHealth} AS health FROM deployments d
@@ -28,7 +31,10 @@ export async function countDeployments({ hotPath }: Postgres, scope: FilteredSco
   return row;
 }
 
-export async function countDeadLetters({ hotPath }: Postgres, scope: FilteredScope) {
+export async function countDeadLetters(
+  { hotPath }: Postgres,
+  scope: FilteredScope,
+): Promise<DeadLetterCounts> {
   const [row] = await hotPath.$queryRaw<[DeadLetterCounts]>`
     WITH open AS (
       SELECT l.id, l.identifier, l.reason, l.created_at FROM ${waitingLetters.table} l

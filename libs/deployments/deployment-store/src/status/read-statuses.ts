@@ -15,6 +15,7 @@ import {
   toListedRevision,
   toRequestRecord,
 } from '../requests/records.ts';
+import type { ListedRevision } from '../requests/requests.ts';
 import type { DeploymentStatus } from './status.ts';
 
 /** Enough to find the last one that worked, even after several attempts to fix it. */
@@ -68,13 +69,15 @@ export async function readStatuses(
   });
 }
 
+type RecentRevision = ListedRevision & { readonly isRollingOut: boolean };
+
 /** The revisions that were accepted in the last `ageMs`, newest first. */
 export async function listRecentRevisions(
   { hotPath }: Postgres,
   scope: FilteredScope,
   ageMs: number,
   limit: number,
-) {
+): Promise<RecentRevision[]> {
   const since = sql`(SELECT now() - ${toInterval(ageMs)})`;
   // In the order of time, a small team would have to read the changes of all the others.
   const recent =

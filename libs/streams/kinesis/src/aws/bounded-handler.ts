@@ -8,6 +8,8 @@ const bytesMax = 32 * 2 ** 20;
 const prefixBytes = 4;
 
 type Handle = NodeHttpHandler['handle'];
+/** The result of a request: an object with the HTTP response. */
+type Handled = Awaited<ReturnType<Handle>>;
 
 export class BoundedHandler extends NodeHttpHandler {
   override async handle(...given: Parameters<Handle>): ReturnType<Handle> {
@@ -16,7 +18,7 @@ export class BoundedHandler extends NodeHttpHandler {
 }
 
 /** Reading the body fails if it is too large. In an event stream, the limit applies to each message. */
-export function limitResponse(handled: Awaited<ReturnType<Handle>>, isEventStream = false) {
+export function limitResponse(handled: Handled, isEventStream = false): Handled {
   const { response } = handled;
   const isFramed = isEventStream && response.statusCode < 300;
   let [read, length] = [0, 0];

@@ -93,8 +93,16 @@ export async function callWithRetries<Output>(
   }
 }
 
+type DeadlineCalls = {
+  readonly call: <Output>(send: Send<Output>) => Promise<Result<Output, KinesisFailure>>;
+  readonly leftMs: () => number;
+};
+
 /** Several calls with one deadline. Each call gets the time that is left. */
-export function callsUntil({ deadlineMs, signal }: Pick<RetryOptions, 'deadlineMs' | 'signal'>) {
+export function callsUntil({
+  deadlineMs,
+  signal,
+}: Pick<RetryOptions, 'deadlineMs' | 'signal'>): DeadlineCalls {
   const endMs = systemClock.monotonicMs() + deadlineMs;
   const leftMs = () => endMs - systemClock.monotonicMs();
   const options = { attemptTimeoutMs: controlAttemptTimeoutMs, signal, timing: systemTiming };

@@ -161,7 +161,10 @@ export function toNumberListsAttribute(
 }
 
 /** Compares like DynamoDB: numbers by value, and sets in any order. */
-export function isSameValue(left: AttributeValue | undefined, right: AttributeValue | undefined) {
+export function isSameValue(
+  left: AttributeValue | undefined,
+  right: AttributeValue | undefined,
+): boolean {
   return canonical(left) === canonical(right);
 }
 

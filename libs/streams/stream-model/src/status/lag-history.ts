@@ -27,11 +27,19 @@ export function recordLag(
   return highest < 0 ? recent : recent.set(now, highest);
 }
 
+type ShownLagHistory = {
+  readonly startsAt: string;
+  readonly stepSeconds: number;
+  /** One for each step, oldest first. Null if the step has no sample. */
+  readonly lagSeconds: (number | null)[];
+  readonly summary: string;
+};
+
 export function presentLagHistory(
   history: LagHistory,
   nowMs: number,
   formatTime: (monotonicMs: number) => string,
-) {
+): ShownLagHistory {
   const now = Math.floor(nowMs / stepMs);
   const first = now - stepsMax + 1;
   const lagSeconds = Array.from({ length: stepsMax }, (_, at) => history.get(first + at) ?? null);

@@ -6,8 +6,13 @@ import { nullableText, nullableTimestamp, oneOf, timestamp } from './primitives.
 type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 type IfSame<Left, Right> = [Left, Right] extends [Right, Left] ? unknown : never;
 
+/** Accepts only a schema whose values have exactly the type `Model`. */
+type SchemaCheck<Model> = <Schema extends TSchema>(
+  schema: Schema & IfSame<DeepReadonly<Static<Schema>>, DeepReadonly<Model>>,
+) => Schema;
+
 /** Returns the schema unchanged. Compiles only if the schema matches the type `Model`. */
-export function schemaFor<Model>() {
+export function schemaFor<Model>(): SchemaCheck<Model> {
   return <Schema extends TSchema>(
     schema: Schema & IfSame<DeepReadonly<Static<Schema>>, DeepReadonly<Model>>,
   ): Schema => schema;

@@ -1,6 +1,6 @@
 /** The responses in the OpenAPI document: a named schema, headers, and the errors. */
 import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
-import { Type } from 'typebox';
+import { type TUnsafe, Type } from 'typebox';
 
 export const problemSchema = Type.Object(
   {
@@ -44,12 +44,28 @@ export const problemSchema = Type.Object(
 
 type Headers = Readonly<Record<string, { readonly type: 'string'; readonly description: string }>>;
 
-export const responseHeader = (description: string) => ({ type: 'string' as const, description });
+export const responseHeader = (description: string): Headers[string] => ({
+  type: 'string' as const,
+  description,
+});
 
 export const tagHeader = { ETag: responseHeader('Version of the returned resource.') };
 
+export type SchemaReference = { readonly $ref: string };
+
+/** OpenAPI's description of a response with a JSON body. */
+export type JsonResponse<Schema> = {
+  readonly description: string;
+  readonly headers?: Headers;
+  readonly content: { readonly 'application/json': { readonly schema: Schema } };
+};
+
 /** A response whose body has a named schema. */
-export function jsonResponse(description: string, schemaName: string, headers: Headers = {}) {
+export function jsonResponse(
+  description: string,
+  schemaName: string,
+  headers: Headers = {},
+): JsonResponse<SchemaReference> {
   return {
     description,
     ...(Object.keys(headers).length === 0 ? {} : { headers }),
@@ -57,8 +73,10 @@ export function jsonResponse(description: string, schemaName: string, headers: H
   };
 }
 
+type EventStreamContent = { readonly 'text/event-stream': { readonly schema: TUnsafe<unknown> } };
+
 /** For `content`. The schema describes each event of the stream, as OpenAPI 3.2 does with `itemSchema`. */
-export function eventStreamContent(event: string, data: string) {
+export function eventStreamContent(event: string, data: string): EventStreamContent {
   const properties = {
     event: { type: 'string', description: event },
     data: { type: 'string', description: data },
@@ -73,7 +91,12 @@ export function eventStreamContent(event: string, data: string) {
   };
 }
 
-export function emptyResponse(description: string) {
+type EmptyResponse = {
+  readonly description: string;
+  readonly type: string;
+};
+
+export function emptyResponse(description: string): EmptyResponse {
   return { description, type: 'null' };
 }
 
@@ -85,8 +108,13 @@ const common: readonly ErrorCode[] = [
   'unavailable',
 ];
 
+type ProblemResponse = {
+  readonly description: string;
+  readonly content: { readonly [problemMediaType]: { readonly schema: SchemaReference } };
+};
+
 /** The errors of an endpoint, grouped by status. All of them are problem documents. */
-export function problemResponses(...codes: readonly ErrorCode[]) {
+export function problemResponses(...codes: readonly ErrorCode[]): Record<string, ProblemResponse> {
   const all = new Set([...common, ...codes]);
   const byStatus = Map.groupBy(all, (code) => getErrorEntry(code).status);
   return Object.fromEntries(

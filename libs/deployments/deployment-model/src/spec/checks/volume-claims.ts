@@ -2,7 +2,7 @@
 import type { SpecProblem } from '@windlass/base';
 import { parseQuantityNanos } from '@windlass/kube-model';
 import { duplicateProblems } from '../spec-problem.ts';
-import type { DeploymentSpec } from '../types.ts';
+import type { DeploymentSpec, VolumeClaim } from '../types.ts';
 
 const sizeMin = '1Mi';
 
@@ -24,7 +24,9 @@ export function volumeClaimProblems({ volumeClaims = [] }: DeploymentSpec): read
 }
 
 /** A claim that only one node can mount. */
-export function findExclusiveVolumeClaim({ volumeClaims }: DeploymentSpec) {
+export function findExclusiveVolumeClaim({
+  volumeClaims,
+}: DeploymentSpec): VolumeClaim | undefined {
   return volumeClaims?.find(({ accessMode }) => accessMode !== 'ReadWriteMany');
 }
 
