@@ -43,7 +43,6 @@ it('exports a null schedule only if backups were declined', () => {
   expect(exported(false)).not.toHaveProperty('backupSchedule');
 });
 
-// biome-ignore-start lint/suspicious/noTemplateCurlyInString: --set replaces them
 describe('the values of a file', () => {
   const read = (text: string, kind = 'deployment') =>
     parseDocuments('a.yaml', `${kind}: 1\n${text}`)[0]?.body;
@@ -96,4 +95,3 @@ items: [{<<: *a, deployment: "\${N}", args: ["\${ON}", "\${TEXT}\${HOME}"]}]`;
     expect(read(text, 'database')).toStrictEqual(body);
   });
 });
-// biome-ignore-end lint/suspicious/noTemplateCurlyInString: see above

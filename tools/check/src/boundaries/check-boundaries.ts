@@ -10,6 +10,7 @@ import { type Project, readWorkspace } from '../workspace.ts';
 import { declarationFindings } from './declarations.ts';
 import { getImportRules, getKind, Kind } from './import-rules.ts';
 import { purityFindings } from './purity.ts';
+import { returnTypeFindings } from './return-types.ts';
 
 export async function checkBoundaries(root: string): Promise<readonly Finding[]> {
   const tree = readSourceTree(root);
@@ -64,10 +65,13 @@ async function importFindings(
   }));
 }
 
-/** Purity applies to handwritten code that runs in production. */
+/** These rules apply to handwritten code that runs in production. */
 function codeFindings(project: Project, tree: SourceTree): readonly Finding[] {
-  if (getKind(project) !== Kind.Pure) return [];
-  return findModules(project, tree)
+  const kind = getKind(project);
+  if (kind === Kind.Tool || kind === Kind.Testkit) return [];
+  const modules = findModules(project, tree)
     .filter((path) => !developmentPaths.test(path) && !isGenerated(path))
-    .flatMap((path) => purityFindings(parseModule(path, tree.get(path) ?? '')));
+    .map((path) => parseModule(path, tree.get(path) ?? ''));
+  const impurities = kind === Kind.Pure ? modules.flatMap(purityFindings) : [];
+  return [...impurities, ...modules.flatMap(returnTypeFindings)];
 }

@@ -13,6 +13,9 @@ const valid = {
 const mark = ['TO', 'DO'].join('');
 const host = ['registry', 'npmjs', 'org'].join('.');
 const path = ['', 'home', 'ada', 'x'].join('/');
+const suppression = ['biome', 'ignore'].join('-');
+const suppressionMessage =
+  'suppresses the limit on complexity: split the function into named steps';
 
 describe('tidy', () => {
   it('has no findings for a tidy repository', () => {
@@ -23,6 +26,8 @@ describe('tidy', () => {
     [`// ${mark}: later`, 'marks an open task: do it, or create an issue'],
     [`const url = 'https://${host}/x';`, 'names the host of a package registry'],
     [`const file = '${path}';`, 'contains a path of a personal machine'],
+    [`// ${suppression} lint/complexity/noExcessiveCognitiveComplexity: why`, suppressionMessage],
+    [`// ${suppression}-all lint: why`, suppressionMessage],
   ])('finds %s', (line, message) => {
     const text = `// First.\n${line}\n`;
     expect(findings({ 'libs/base/src/a.ts': text })).toEqual([`libs/base/src/a.ts:2: ${message}`]);

@@ -26,6 +26,11 @@ const rules: readonly LineRule[] = [
   { pattern: registryHosts, message: 'names the host of a package registry' },
   { pattern: machinePaths, message: 'contains a path of a personal machine' },
   {
+    // Biome's only lint rule is the limit on complexity, and Biome can't forbid suppressions.
+    pattern: /biome-ignor[e][^:]*\blint\b/,
+    message: 'suppresses the limit on complexity: split the function into named steps',
+  },
+  {
     // oxlint can only allow all uses in a file, or none.
     pattern: /(?<!env: )process\.env|process\.env[.[?]|process\[|\benv\b.*= process;/,
     message: 'may only pass the environment on: read settings in config.ts',
