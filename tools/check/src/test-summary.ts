@@ -64,7 +64,7 @@ function shorten(error: string): readonly string[] {
 type TimedFile = { readonly file: string; readonly tookMs: number; readonly target: string };
 
 /**
- * Vitest's line for a finished file, such as `✓ |slow| a.slow.test.ts (3 tests) 1200ms`. Unlike the
+ * Vitest's line for a finished file, such as `✓ |slow| FILE (3 tests) 1200ms`. Unlike the
  * times in its JSON report, this time includes the hooks, in which most tests start their servers.
  */
 const finishedFilePattern = /\| (\S+\.test\.tsx?) \(\d+ tests?[^)]*\) (\d+)ms/g;
