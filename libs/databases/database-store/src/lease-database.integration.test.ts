@@ -145,6 +145,10 @@ describe('a deletion', () => {
     const page = { limit: 5, after: null };
     const { items } = await databases.listOperations({ userId: null }, database.id, {}, page);
     expect(items.map(({ status }) => status)).toEqual(['running', 'cancelled']);
+    const announced = await db.rows(`
+      SELECT data->>'operation' AS operation FROM activity
+       WHERE identifier = 'hasty' AND data->>'status' = 'cancelled'`);
+    expect(announced).toEqual([{ operation: 'create' }]);
   });
 
   it('continues after its deadline, until another deletion takes over', async () => {

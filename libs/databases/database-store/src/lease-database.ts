@@ -142,13 +142,13 @@ async function settleSkippedOperations(client: Queryable, databaseId: string): P
          AND ((open.deletion_follows AND (open.ended_at IS NOT NULL OR open.creates))
               OR (open.status = 'queued' AND open.place > 1
                AND (open.cancelled OR open.created_at + ${waitMax} < now())))
-      RETURNING o.*
+      RETURNING o.*, open.ended_at IS NULL AS has_just_ended
     )
     INSERT INTO activity (kind, user_id, namespace, identifier, request_id, type, data)
     SELECT 'database', d.user_id, d.namespace, d.name, c.id, 'operation.changed',
            jsonb_build_object('operation', c.type, 'status', c.status, 'reason', c.reason)
       FROM cleared c JOIN databases d ON d.id = c.database_id
-     WHERE c.ended_at = now()`;
+     WHERE c.has_just_ended`;
 }
 
 /**
