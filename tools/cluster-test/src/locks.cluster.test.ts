@@ -1,5 +1,4 @@
 /** Two lock regions serve clients while their pods are evicted, upgraded, added and removed. */
-// oxlint-disable vitest/expect-expect -- the assertions are in the functions named expect…
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import { eventually, freePorts, shellExamples, succeed } from '@windlass/testkit';
