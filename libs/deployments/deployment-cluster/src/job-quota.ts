@@ -74,7 +74,6 @@ async function listFinishedJobs(
 
 /** Null if there is no finished Job, or if the worker may not have read its result yet. */
 function chooseJobToExpire(oldestFirst: readonly Job[], newJob: Job, nowMs: number): Job | null {
-  const getRequestId = ({ metadata }: Job) => metadata.labels?.[jobLabelNames.request];
   const oldestOwn = oldestFirst.find((job) => getRequestId(job) === getRequestId(newJob));
   const oldest = oldestOwn ?? oldestFirst[0];
   if (oldest === undefined) return null;
@@ -103,4 +102,9 @@ function getEndMs(job: Job): number {
     ({ type, status }) => status === 'True' && (type === 'Complete' || type === 'Failed'),
   );
   return Date.parse(end?.lastTransitionTime ?? '') || 0;
+}
+
+/** Identifies the deployment that the Job belongs to. */
+function getRequestId({ metadata }: Job): string | undefined {
+  return metadata.labels?.[jobLabelNames.request];
 }
