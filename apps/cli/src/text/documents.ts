@@ -64,13 +64,17 @@ function toDocument(value: unknown, location: string): Document | Failure {
   };
 }
 
-// The API checks the fields, and reports each invalid one.
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion
-export const deploymentBody = (body: object): Schemas['PutDeploymentRequest'] =>
-  body as Schemas['PutDeploymentRequest'];
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion
-export const databaseBody = (body: object): Schemas['PutDatabase'] =>
-  body as Schemas['PutDatabase'];
+/** Only changes the type. The API checks the fields, and reports each invalid one. */
+export function deploymentBody(body: object): Schemas['PutDeploymentRequest'] {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API checks it
+  return body as Schemas['PutDeploymentRequest'];
+}
+
+/** Like `deploymentBody`, for a database. */
+export function databaseBody(body: object): Schemas['PutDatabase'] {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API checks it
+  return body as Schemas['PutDatabase'];
+}
 
 export function formatDocument({ kind, name }: Document): string {
   return `${kind} ${formatIdentifier(name)}`;

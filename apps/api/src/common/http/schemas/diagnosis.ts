@@ -13,9 +13,7 @@ type SchemaCheck<Model> = <Schema extends TSchema>(
 
 /** Returns the schema unchanged. Compiles only if the schema matches the type `Model`. */
 export function schemaFor<Model>(): SchemaCheck<Model> {
-  return <Schema extends TSchema>(
-    schema: Schema & IfSame<DeepReadonly<Static<Schema>>, DeepReadonly<Model>>,
-  ): Schema => schema;
+  return (schema) => schema;
 }
 
 const stepSchema = schemaFor<NextStep>()(

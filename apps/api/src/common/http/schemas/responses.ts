@@ -42,12 +42,10 @@ export const problemSchema = Type.Object(
   },
 );
 
-type Headers = Readonly<Record<string, { readonly type: 'string'; readonly description: string }>>;
+type Header = { readonly type: 'string'; readonly description: string };
+type Headers = Readonly<Record<string, Header>>;
 
-export const responseHeader = (description: string): Headers[string] => ({
-  type: 'string' as const,
-  description,
-});
+export const responseHeader = (description: string): Header => ({ type: 'string', description });
 
 export const tagHeader = { ETag: responseHeader('Version of the returned resource.') };
 
