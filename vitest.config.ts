@@ -7,6 +7,10 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { isMissing } from './libs/shared/testkit/src/installed-programs.ts';
+import {
+  fewerCollectionsEnv,
+  fewerCollectionsFlag,
+} from './libs/shared/testkit/src/servers/garbage-collection.ts';
 import { listFilesOfOtherSuites } from './tools/check/src/slow-suites.ts';
 
 // Tests use their own servers, whatever the shell or make's command line names.
@@ -40,8 +44,9 @@ const debugging = process.argv.some((each) => each.startsWith('--inspect')) && {
 const common = {
   // In a project's folder, with `--root`, only that project's tests.
   dir: process.cwd(),
-  // Nx sets it to `true`: programs that a test starts would colour what the test reads.
-  env: { FORCE_COLOR: '0' },
+  // Nx sets FORCE_COLOR to `true`: programs that a test starts would colour what the test reads.
+  env: { FORCE_COLOR: '0', ...fewerCollectionsEnv },
+  execArgv: [fewerCollectionsFlag],
   expect: { poll: { timeout: 20_000 } },
   // Files share a process, and so the modules that are loaded already: that saves more than half of the
   // work. A test that changes something of the process puts it back.

@@ -1,6 +1,12 @@
 /** The process itself: startup, invalid settings, shutdown, and the state after a kill. */
 import { spawn } from 'node:child_process';
-import { eventually, plainEnv, testNats, testPostgres } from '@windlass/testkit';
+import {
+  eventually,
+  fewerCollectionsFlag,
+  plainEnv,
+  testNats,
+  testPostgres,
+} from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { startTestApi } from './testing/test-api.ts';
 
@@ -16,7 +22,7 @@ type Process = {
 };
 
 function startProcess(env: Readonly<Record<string, string>>): Process {
-  const child = spawn(process.execPath, [main], {
+  const child = spawn(process.execPath, [fewerCollectionsFlag, main], {
     env: { ...plainEnv(), LOG_FORMAT: 'json', HTTP_PORT: '0', ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,7 +1,13 @@
 /** A single pod as a process, for the command line to talk to. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { eventually, plainEnv, type TestNats, type TestPostgres } from '@windlass/testkit';
+import {
+  eventually,
+  fewerCollectionsFlag,
+  plainEnv,
+  type TestNats,
+  type TestPostgres,
+} from '@windlass/testkit';
 
 const podFile = new URL('../../../single-pod/src/main.ts', import.meta.url).pathname;
 /** Node loads all four apps, which can take 30 s on an overloaded machine. */
@@ -27,7 +33,7 @@ export async function startPod(
     ADMIN_USERS: 'admin',
     ...settings,
   };
-  const child = spawn(process.execPath, [podFile], { env });
+  const child = spawn(process.execPath, [fewerCollectionsFlag, podFile], { env });
   const stop = async () => {
     if (child.kill()) await once(child, 'exit');
   };

@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { createApiClient } from '@windlass/api-client';
 import {
   eventually,
+  fewerCollectionsFlag,
   freePorts,
   locateServers,
   ownServer,
@@ -108,9 +109,13 @@ function createApp(name: string, port: number, env: Env): App {
   const url = `http://127.0.0.1:${port}`;
   let kill = async () => {};
   const start = async () => {
-    const child = spawn(process.execPath, [join(root, 'apps', name, 'src/main.ts')], {
-      env: { ...plainEnv(), ...env, HTTP_PORT: String(port), LOG_LEVEL: 'warn' },
-    });
+    const child = spawn(
+      process.execPath,
+      [fewerCollectionsFlag, join(root, 'apps', name, 'src/main.ts')],
+      {
+        env: { ...plainEnv(), ...env, HTTP_PORT: String(port), LOG_LEVEL: 'warn' },
+      },
+    );
     const exited = once(child, 'exit');
     kill = async () => {
       child.kill('SIGKILL');

@@ -1,6 +1,6 @@
 /** Runs an operator command in its own process. */
 import { execFile } from 'node:child_process';
-import { lockmgrProgram, plainEnv } from '@windlass/testkit';
+import { getAppProgram, plainEnv } from '@windlass/testkit';
 
 const deadlineMs = 120_000;
 
@@ -14,7 +14,7 @@ export async function runCommand(
   argv: readonly string[],
   env: Readonly<Record<string, string>> = {},
 ): Promise<CommandResult> {
-  const program = await lockmgrProgram();
+  const program = await getAppProgram('lockmgr-node');
   return new Promise((resolve) => {
     const options = { env: { ...plainEnv(), ...env }, timeout: deadlineMs };
     const child = execFile(process.execPath, [program, ...argv], options, (_, stdout, stderr) =>

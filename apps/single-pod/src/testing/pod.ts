@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import {
   eventually,
+  fewerCollectionsFlag,
   plainEnv,
   type TestKubernetes,
   type TestNats,
@@ -31,7 +32,7 @@ export function startPod(
   { database, nats, cluster }: Servers,
   env: Readonly<Record<string, string>> = {},
 ): Pod {
-  const child = spawn(process.execPath, [main], {
+  const child = spawn(process.execPath, [fewerCollectionsFlag, main], {
     env: {
       ...plainEnv(),
       LOG_FORMAT: 'text',

@@ -20,6 +20,7 @@ export { listLoopbackHosts, withIpv6Failure } from './ip-families.ts';
 export { movingName } from './moving-name.ts';
 export { installCommit, isCommit } from './other-commit.ts';
 export { type PublicDeployment, readPublicDeployments } from './public-manifests.ts';
+export { getAppProgram } from './run/app-programs.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';
 export { type OwnServer, ownServer } from './run/own-server.ts';
@@ -34,6 +35,7 @@ export { getServerTls, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
 export { startEgressProxy } from './servers/egress-proxy.ts';
+export { fewerCollectionsFlag } from './servers/garbage-collection.ts';
 export { plainEnv, startProcess } from './servers/keeper.ts';
 export { type RunningKinesis, startKinesis } from './servers/kinesis.ts';
 export { startKubeDbStandIn } from './servers/kubedb.ts';
@@ -46,7 +48,6 @@ export {
   type LockmgrCluster,
   type LockmgrNode,
   type LockmgrOptions,
-  lockmgrProgram,
   startLockmgr,
 } from './servers/lockmgr.ts';
 export { startNats } from './servers/nats.ts';

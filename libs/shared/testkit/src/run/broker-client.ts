@@ -13,8 +13,9 @@ export type BrokerResponses = {
   readonly kubernetes: { readonly kubeconfigPath: string };
   /** The cluster of the run, with the stand-in for KubeDB. */
   readonly kubedb: { readonly kubeconfigPath: string };
-  /** The lock manager as one file, built when the first test requests it. */
-  readonly lockmgr: { readonly program: string };
+  /** Each of these apps as one file, which is built when the first test requests it. */
+  readonly 'lockmgr-node': { readonly program: string };
+  readonly 'lease-consumer': { readonly program: string };
 };
 
 export type BrokerResource = keyof BrokerResponses;

@@ -8,28 +8,21 @@
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { assert, getErrorMessage } from '@windlass/base';
 import { releaseFolder } from '../servers/keeper.ts';
 import { startKubeDbStandIn } from '../servers/kubedb.ts';
 import { startKubernetes } from '../servers/kubernetes/kubernetes.ts';
-import { lockmgrMainModule } from '../servers/lockmgr.ts';
 import { startNats } from '../servers/nats.ts';
 import { startPgBouncer } from '../servers/pgbouncer.ts';
 import { startPostgres } from '../servers/postgres.ts';
+import { bundleApp } from './app-programs.ts';
 import type { BrokerResource, BrokerResponses } from './broker-client.ts';
-import { bundleProgram } from './bundle-program.ts';
 import { temporaryFolder } from './folder.ts';
 import { queryOnce } from './query.ts';
 import { makeTemplate } from './template.ts';
 
 /** If set, the run keeps the servers' data and logs, and prints their path. */
 const keepVariable = 'WINDLASS_TEST_KEEP';
-
-/** The same path for every run, because Node's compile cache depends on it. */
-const lockmgrProgram = fileURLToPath(
-  new URL('../../../../../node_modules/.cache/windlass/lockmgr-node.mjs', import.meta.url),
-);
 
 /** Long enough for a test to see a phase. */
 const kubeDbStepMs = 100;
@@ -117,10 +110,8 @@ function createProviders(
       await start('kubedb', launch);
       return { kubeconfigPath };
     }),
-    lockmgr: once(async () => {
-      await bundleProgram(lockmgrMainModule, lockmgrProgram);
-      return { program: lockmgrProgram };
-    }),
+    'lockmgr-node': once(() => bundleApp('lockmgr-node')),
+    'lease-consumer': once(() => bundleApp('lease-consumer')),
   };
   return new Map(Object.entries(providers));
 }

@@ -2,6 +2,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { fewerCollectionsFlag } from '../servers/garbage-collection.ts';
 import { plainEnv } from '../servers/keeper.ts';
 import { queryOnce, withDatabaseName } from './query.ts';
 
@@ -23,7 +24,7 @@ export async function makeTemplate(
 ): Promise<{ readonly url: string; readonly template: string }> {
   await queryOnce(url, `CREATE DATABASE ${templateName}`);
   const env = { ...plainEnv(), DATABASE_URL: withDatabaseName(url, templateName) };
-  await promisify(execFile)(process.execPath, [migrateCommand], {
+  await promisify(execFile)(process.execPath, [fewerCollectionsFlag, migrateCommand], {
     env,
     timeout: migrateDeadlineMs,
   });

@@ -6,9 +6,8 @@
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { assert } from '@windlass/base';
-import { brokerVariable, requestFromBroker } from '../run/broker-client.ts';
+import { getAppProgram } from '../run/app-programs.ts';
 import { temporaryFolder } from '../run/folder.ts';
 import { plainEnv, startProcess } from './keeper.ts';
 import { freePorts } from './ports.ts';
@@ -23,10 +22,6 @@ const leaderPollMs = 50;
 const stopDeadlineMs = 25_000;
 /** If a probe on loopback takes longer, it is retried. */
 const probeDeadlineMs = 1_000;
-
-export const lockmgrMainModule = fileURLToPath(
-  new URL('../../../../../apps/lockmgr-node/src/main.ts', import.meta.url),
-);
 
 export type LockmgrOptions = {
   /** 1, 3 or 5. */
@@ -177,7 +172,7 @@ async function spawnNode(
     return startProcess({
       name,
       command: process.execPath,
-      args: [options.program ?? (await lockmgrProgram())],
+      args: [options.program ?? (await getAppProgram('lockmgr-node'))],
       env: {
         ...plainEnv(),
         LOG_FORMAT: 'json',
@@ -228,12 +223,6 @@ async function spawnNode(
     leads: async () => reportsLeader(await probe(`${httpUrl}/metrics`, probeDeadlineMs)),
     whenReady: ready,
   };
-}
-
-/** The module to run. In a test run, this is a bundle, which halves the CPU time of a start. */
-export async function lockmgrProgram(): Promise<string> {
-  if (process.env[brokerVariable] === undefined) return lockmgrMainModule;
-  return (await requestFromBroker('lockmgr')).program;
 }
 
 async function findLeader(nodes: readonly LockmgrNode[]): Promise<LockmgrNode> {

@@ -1,15 +1,11 @@
 /** A lease consumer in its own process, with its log and its metrics. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { assert } from '@windlass/base';
+import { getAppProgram } from '../run/app-programs.ts';
 import { plainEnv, startProcess } from '../servers/keeper.ts';
 import { whenReady } from '../servers/starting.ts';
 import type { ServerProcess } from '../servers/types.ts';
-
-const mainModule = fileURLToPath(
-  new URL('../../../../../apps/lease-consumer/src/main.ts', import.meta.url),
-);
 
 /** A start takes a second of CPU time, and far longer on a busy machine. */
 const startDeadlineMs = 180_000;
@@ -21,7 +17,7 @@ export type LeaseConsumerOptions = {
   /** Folder for the log. Each start has its own file. */
   readonly folder: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Node's arguments. By default, the app's main.ts. */
+  /** Node's arguments. By default, the app's main.ts, or its bundle in a test run. */
   readonly args?: readonly string[];
 };
 
@@ -46,7 +42,7 @@ let starts = 0;
 
 /** Resolves when the process runs. It may not be ready yet. */
 export async function startLeaseConsumer({
-  args = [mainModule],
+  args,
   env,
   folder,
   worker,
@@ -56,7 +52,7 @@ export async function startLeaseConsumer({
   const server = await startProcess({
     name: worker,
     command: process.execPath,
-    args: [...args],
+    args: args === undefined ? [await getAppProgram('lease-consumer')] : [...args],
     env: { ...plainEnv(), LOG_FORMAT: 'json', HTTP_PORT: '0', WORKER_ID: worker, ...env },
     workDir: folder,
     logFile: `${file}.log`,
