@@ -1,4 +1,7 @@
-/** Databases on a real API server, with a stand-in for KubeDB. */
+/**
+ * Databases on a real API server, with a stand-in for KubeDB. The tests mostly wait for the
+ * operator, so they run at the same time, each with its own databases.
+ */
 import { required } from '@windlass/base';
 import { defaultSpec, getDriver, kubeStashKinds } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
@@ -34,7 +37,7 @@ async function annotate(database: DatabaseRecord, fault: string): Promise<void> 
   );
 }
 
-describe('a database', { timeout: 300_000 }, () => {
+describe.concurrent('a database', { timeout: 300_000 }, () => {
   it("isn't created beside one whose record was lost", async () => {
     const { namespace } = fixture;
     const lost = {
@@ -101,7 +104,7 @@ describe('a database', { timeout: 300_000 }, () => {
   });
 });
 
-describe('a variable with the URL of a database', { timeout: 300_000 }, () => {
+describe.concurrent('a variable with the URL of a database', { timeout: 300_000 }, () => {
   const createUser = (name: string, { resourceName }: DatabaseRecord, database: string) => {
     const secretKeyRef = { name: `${resourceName}-url`, key: 'url' };
     const env = [{ name: 'URL', database: { name: database, key: 'url' }, secretKeyRef }] as const;
@@ -148,7 +151,7 @@ describe('a variable with the URL of a database', { timeout: 300_000 }, () => {
   });
 });
 
-describe('a deletion', { timeout: 300_000 }, () => {
+describe.concurrent('a deletion', { timeout: 300_000 }, () => {
   it('keeps the data, even if the resource was edited', async () => {
     const database = await databases.healthy('kept', { replicas: 2, storage: '2Gi' });
     const key = { namespace: fixture.namespace, name: database.resourceName };
@@ -177,7 +180,7 @@ describe('a deletion', { timeout: 300_000 }, () => {
   });
 });
 
-describe('a database whose volumes are lost', { timeout: 300_000 }, () => {
+describe.concurrent('a database whose volumes are lost', { timeout: 300_000 }, () => {
   it('is never replaced with an empty one', async () => {
     const database = await databases.healthy('hollowed');
     const loseVolumes = async () => {
@@ -208,7 +211,7 @@ describe('a database whose volumes are lost', { timeout: 300_000 }, () => {
   });
 });
 
-describe('a backup', { timeout: 300_000 }, () => {
+describe.concurrent('a backup', { timeout: 300_000 }, () => {
   it('is made on demand and by schedule, and can be restored into another database', async () => {
     const source = await databases.healthy('ledger');
     const schedule = { backupSchedule: '0 3 * * *' };
@@ -296,7 +299,7 @@ async function listDataObjects({ resourceName }: DatabaseRecord): Promise<readon
   return (await Promise.all(found)).flat().map(({ metadata }) => metadata.name ?? '');
 }
 
-describe('an operation that', { timeout: 300_000 }, () => {
+describe.concurrent('an operation that', { timeout: 300_000 }, () => {
   it.each([
     ['fails', 'failed', 'failed', 'The stand-in simulates a failure.'],
     ['is denied', 'denied', 'failed', 'denied'],
