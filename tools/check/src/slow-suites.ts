@@ -24,7 +24,7 @@ const defaultSuite = 'control-plane';
 export const slowSuites: readonly string[] = [...Object.keys(pathPrefixes), defaultSuite];
 
 /** @param file relative to the root of the repository */
-export function getSlowSuite(file: string): string {
+function getSlowSuite(file: string): string {
   for (const [suite, prefixes] of Object.entries(pathPrefixes)) {
     if (prefixes.some((prefix) => file.startsWith(prefix))) return suite;
   }
