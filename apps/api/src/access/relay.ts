@@ -32,7 +32,7 @@ const durationMsMax = 8 * 3_600_000;
 const renewalIntervalMs = 1_000;
 /** A peer that doesn't confirm the close must not delay a shutdown. */
 const closeDeadlineMs = 2_000;
-/** The close code for a normal closure. It is also used after errors, which the text reports. */
+/** The close code for a normal closure. It is also used after an error: the last text has the reason. */
 const normalClosure = 1000;
 
 /** The only text that a client may send: `{"token":"…"}`. */
@@ -108,7 +108,10 @@ class RelayedConnection {
     watchAccess(this.#access, connection).catch((error: unknown) => this.#fail(error));
   }
 
-  /** The pod must never be pinged: see `openSocket` of the KubeClient. */
+  /**
+   * Keeps proxies from closing a connection without traffic. The pod is never pinged, because
+   * Kubernetes drops the rest of the output if it closes with an unread ping.
+   */
   #pingIdleClient(): void {
     if (this.#client.bufferedAmount === 0) this.#client.ping();
   }
@@ -121,7 +124,8 @@ class RelayedConnection {
       return;
     }
     pod.on('error', (error) => this.#fail(error));
-    // The client closes when it has read this. A deadline would cut off a slow reader's output.
+    // The API doesn't close the client's socket here, because a slow client may still be reading
+    // the pod's output. The client closes when it gets the reason.
     pod.once('close', () => sendReason(this.#client, 'finished'));
     forward(pod, this.#client);
     forward(this.#client, pod, (text) => {
@@ -175,7 +179,8 @@ class RelayedConnection {
  * slow reader slows down the writer, instead of filling the API's memory.
  */
 function forward(source: WebSocket, target: WebSocket, onText?: (text: string) => void): void {
-  // One read can contain many messages, and all of them must be sent before the next read.
+  // A paused socket still emits the messages that it has already received. So the source is only
+  // resumed when all of them have been sent.
   let unsentCount = 0;
   source.on('message', (data: Buffer, isBinary) => {
     if (!isBinary) {

@@ -64,9 +64,9 @@ const clientsByEngine = {
   },
 } satisfies Record<string, Client>;
 
-/** A firewall drops packets silently. This leaves time for two retransmissions. */
+/** Behind a firewall, connecting hangs. In this time, TCP sends its first packet three times. */
 const CONNECT_DEADLINE_MS = 4_000;
-/** Added to the engine's port for a tunnel, because a server on this machine may use that port. */
+/** A tunnel to port 5432 listens on 15432, because a PostgreSQL on this machine may use 5432. */
 const LOCAL_PORT_OFFSET = 10_000;
 /** As in a shell, a program that was killed has this exit code plus the number of the signal. */
 const KILLED_EXIT_CODE_BASE = 128;
@@ -184,7 +184,7 @@ async function readLogin(
     host: address.host,
     port: String(address.port),
     user: username,
-    name: String(database.nameInEngine),
+    name: database.nameInEngine ?? '',
   });
   return { args, password };
 }

@@ -12,7 +12,7 @@ import { reportOverdueLoops } from '../metrics.ts';
  *
  * - Resolves with true: the round was successful. That includes a round without any work, and a
  *   round of a feature that this installation doesn't use.
- * - Resolves with false: some work has failed, and the round has logged why.
+ * - Resolves with false: some work has failed. The runner logs nothing, and waits `intervalMs`.
  * - Rejects: the runner logs the error, and retries with backoff instead of waiting `intervalMs`.
  */
 export type Round = (signal: AbortSignal) => Promise<boolean>;

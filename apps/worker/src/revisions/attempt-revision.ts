@@ -36,8 +36,11 @@ import { sendCalls } from './send-calls.ts';
 
 export type AttemptDeps = ReleaseCommandDeps & PrepareDeps & FindingsDeps & DeletionDeps;
 
-/** Rollouts often update the status between a read and a write, but not this often in a row. */
-const conflictRereadsMax = 8;
+/**
+ * During a rollout, Kubernetes often updates a Deployment's status between our read and our write,
+ * which causes a conflict. So an attempt makes several passes before it gives up.
+ */
+const passesMax = 8;
 
 /** Starts over at step 2 if an object has changed between the read and the write. */
 export async function attemptRevision(
@@ -47,9 +50,9 @@ export async function attemptRevision(
   const rejection = checkSpec(deps, lease);
   if (rejection !== null) return rejection;
 
-  for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
+  for (let pass = 1; pass <= passesMax; pass += 1) {
     // After an earlier attempt or pass, the cluster may already have a part of this revision.
-    const isFirstPass = lease.attempt === 1 && reread === 0;
+    const isFirstPass = lease.attempt === 1 && pass === 1;
     try {
       return await applyRevision(deps, lease, isFirstPass);
     } catch (error) {
@@ -57,7 +60,7 @@ export async function attemptRevision(
       if (!isCausedByStaleRead(error)) return toErrorOutcome(error);
     }
   }
-  const message = `The update conflicted with concurrent changes ${conflictRereadsMax} times in a row.`;
+  const message = `The update conflicted with concurrent changes ${passesMax} times in a row.`;
   const error = { code: FailureCode.Contended, message };
   return { kind: 'transient', error, retryAfterMs: null, counts: true };
 }
@@ -68,7 +71,8 @@ function checkSpec({ backupSecret }: AttemptDeps, lease: LeasedRevision): Attemp
   const rejection = checkAddedSecrets(lease, backupSecret);
   if (rejection !== null) return rejection;
 
-  // The API has accepted a complete spec, but the failure of an earlier change removes its fields.
+  // When an earlier change fails, its fields are removed from the specs that are queued behind it.
+  // This spec may need one of those fields, such as the Service for its Ingress.
   const [problem] = dependencyProblems(lease.spec);
   if (problem === undefined) return null;
   const message = `This change depends on an earlier one that failed: ${problem.field} ${problem.message}.`;
@@ -84,9 +88,10 @@ async function applyRevision(
   const prepare = () => prepareChange(deps, lease, isFirstPass);
 
   if (needsReleaseCommand(lease)) {
-    // A release prepares the change too, because its Job runs the pod that the plan produces.
-    const unreleased = await runReleaseCommand(deps, lease, prepare);
-    if (unreleased !== null) return unreleased;
+    // The release's Job runs the planned pod, so starting a release calls `prepare` too. After the
+    // release, the cluster is read again below.
+    const earlyOutcome = await runReleaseCommand(deps, lease, prepare);
+    if (earlyOutcome !== null) return earlyOutcome;
   }
 
   const planned = await prepare();
@@ -101,7 +106,7 @@ async function applyRevision(
   return { kind: 'done', written: sent.written };
 }
 
-/** True for a deletion, and for the unadoption of a Deployment that no longer exists. */
+/** True for DELETE. UNADOPT leaves the Deployment in the cluster, unless it is already gone. */
 function leavesNoDeployment({ change, state }: Planned): boolean {
   if (change.operation === 'DELETE') return true;
   return operationProperties[change.operation].isRemoval && state.deployment === null;
@@ -109,7 +114,7 @@ function leavesNoDeployment({ change, state }: Planned): boolean {
 
 /** Whether somebody has changed, created or deleted an object since this attempt read it. */
 function isCausedByStaleRead(error: KubeError): boolean {
-  // A missing namespace is a 404 too, but reading again can't fix that.
+  // An error can also be about the namespace or the kind. Reading the object again can't fix that.
   if (error.about !== 'object') return false;
   const kind = classifyKubeError(error);
   return kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';

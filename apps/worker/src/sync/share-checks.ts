@@ -30,7 +30,7 @@ type CheckTimes = {
   readonly leaseMs: number;
   /** The period of the drift check of each namespace. */
   readonly driftMs: number;
-  /** The period of the check of the databases' pods. With the wait for a poll, one interval. */
+  /** The period of the check of the databases' pods. Together with one poll, it is `intervalMs`. */
   readonly databasePodsMs: number;
 };
 
@@ -61,10 +61,12 @@ export function getCheckTimes(intervalMs: number): CheckTimes {
  */
 export function shareChecks(store: Store, intervalMs: number, periodMs: number): RunDueChecks {
   const { leaseMs } = getCheckTimes(intervalMs);
+  // No check is postponed for longer. A later due time comes from an old setting or a wrong clock.
   const delayMsMax = 2 * intervalMs;
   /**
-   * The checks that this worker has started during the last period, by name. It doesn't repeat a
-   * failed check in that time, because it may be the only worker that can't reach the cluster.
+   * The checks that this worker has started during the last period, by name. The worker doesn't
+   * repeat a failed check in that time, so that another worker, which may reach the cluster, gets
+   * the next lease.
    */
   const recentRuns = new Map<string, Run>();
 

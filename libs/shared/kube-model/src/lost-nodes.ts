@@ -17,8 +17,8 @@ import { findPodCondition, isStuckTerminating, isTerminated } from './pods.ts';
 /**
  * True if the pod's node has stopped responding.
  *
- * @param others a pod that wasn't ready when its node was lost shows nothing until it is evicted.
- *   One of these pods may be on the same node, and show the loss earlier
+ * @param others the other pods of the same workload. A pod that wasn't ready when its node was lost
+ *   shows nothing until it is evicted, but another pod on that node may show the loss earlier
  */
 export function isOnLostNode(pod: Pod, nowMs: number, others: readonly Pod[] = []): boolean {
   return showsLostNode(pod, nowMs) || isLostWithNeighbor(pod, others, nowMs);
@@ -56,11 +56,15 @@ function isLostWithNeighbor(pod: Pod, others: readonly Pod[], nowMs: number): bo
   const lostNeighbors = others.filter(
     (other) => other.spec?.nodeName === node && showsLostNode(other, nowMs),
   );
-  // If the node has taken this pod since the loss, it is back, and the neighbor is out of date.
+  // A lost node gets no new pods. So a pod that was created since the loss shows that the node is
+  // back, and that the neighbor's status is out of date.
   return lostNeighbors.some((neighbor) => !wasCreatedSinceLoss(pod, neighbor));
 }
 
-/** False if one of the two times is unknown. */
+/**
+ * The time of the loss is taken to be when the neighbor last stopped being ready. False if one of
+ * the two times is unknown.
+ */
 function wasCreatedSinceLoss(pod: Pod, lostNeighbor: Pod): boolean {
   const createdMs = Date.parse(pod.metadata.creationTimestamp ?? '');
   const lossMs = Date.parse(findPodCondition(lostNeighbor, 'Ready')?.lastTransitionTime ?? '');

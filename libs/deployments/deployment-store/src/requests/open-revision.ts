@@ -39,10 +39,11 @@ export type NewRevision = {
  * 1. `before` reads what the identifier counted for the quota until now. It reads the statement's
  *    snapshot, so it never sees the update of step 2. It needs no lock of its own: while an
  *    identifier is in use, these columns only change under the request's lock.
- * 2. `held` locks the identifier's row, and takes the next revision number from it. It also takes
- *    back a released identifier, which only happens when a deletion is repeated. It returns no row
- *    if another request has taken the identifier since, or its other form (`web` and `web.shop`).
- * 3. `changed` makes the new revision the request's newest one.
+ * 2. `held` locks the identifier's row, takes the next revision number from it, and stores what the
+ *    new spec counts for the quota. When a finished deletion is repeated, `held` also takes back
+ *    the identifier that the deletion has released. It returns no row if another request has taken
+ *    the released identifier, or its other form (`web` and `web.shop`).
+ * 3. `changed` makes the new revision the request's newest one, which is no dead letter.
  * 4. `users_used` adds the difference from `before` to the user's usage. If there is no difference,
  *    it doesn't lock the user's row, so most changes of one user don't wait for each other.
  * 5. `opened` inserts the revision.

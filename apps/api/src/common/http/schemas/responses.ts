@@ -71,7 +71,7 @@ export function jsonResponse(
   };
 }
 
-type EventStreamContent = { readonly 'text/event-stream': { readonly schema: TUnsafe<unknown> } };
+type EventStreamContent = { readonly 'text/event-stream': { readonly schema: TUnsafe } };
 
 /** For `content`. The schema describes each event of the stream, as OpenAPI 3.2 does with `itemSchema`. */
 export function eventStreamContent(event: string, data: string): EventStreamContent {
