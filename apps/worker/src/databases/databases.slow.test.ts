@@ -1,6 +1,6 @@
 /**
  * Databases on a real API server, with a stand-in for KubeDB. The tests mostly wait for the
- * operator, so they run at the same time, each with its own databases.
+ * operator, so most run at the same time, each with its own databases.
  */
 import { required } from '@windlass/base';
 import { defaultSpec, getDriver, kubeStashKinds } from '@windlass/database-model';
@@ -299,7 +299,8 @@ async function listDataObjects({ resourceName }: DatabaseRecord): Promise<readon
   return (await Promise.all(found)).flat().map(({ metadata }) => metadata.name ?? '');
 }
 
-describe.concurrent('an operation that', { timeout: 300_000 }, () => {
+// These run one at a time, because the last one needs the operator to begin within seconds.
+describe('an operation that', { timeout: 300_000 }, () => {
   it.each([
     ['fails', 'failed', 'failed', 'The stand-in simulates a failure.'],
     ['is denied', 'denied', 'failed', 'denied'],
