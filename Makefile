@@ -56,7 +56,7 @@ lint: ## Run the static checks: format, lint rules, imports, unused code, docume
 	$(node) tools/check/src/test.ts lint
 test: ## Check the types, and run the tests of every system (a few minutes)
 	$(node) tools/check/src/test.ts test
-test-slow: ## Run all other tests: long outages, the browser, other languages (up to half an hour)
+test-slow: ## Run all other tests: long outages, the browser, other languages (up to an hour on two cores)
 	$(node) tools/check/src/test.ts test-slow
 test-cluster: ## Test a release on real pods (CONTEXT=kind-kind REGISTRY=localhost:5001; ONLY=locks: one suite)
 	$(node) tools/cluster-test/src/main.ts
