@@ -17,6 +17,7 @@ export {
 export { isUuid, newUuid, newUuidAfter, toShortHash } from './ids.ts';
 export { isObject } from './is-object.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
+export { type OptionRule, type OptionRules, omitUndefined, option, timerMsMax } from './options.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { readBody } from './read-body.ts';
