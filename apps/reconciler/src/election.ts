@@ -63,6 +63,8 @@ async function winInLockManager(deps: ElectionDeps, signal: AbortSignal): Promis
   try {
     const key = tokenFile === null ? electionName : toElectionKey(readFileSync(tokenFile, 'utf8'));
     const leadership = await locks.elect(key, { value: instanceId, signal });
+    // A new term ends that of the current leader.
+    leadership.throwIfLost();
     const sentMs = performance.now();
     const id = await deps.store.begin(instanceId, leaseMs);
     const term = startTerm(deps, id, sentMs, AbortSignal.any([signal, leadership.signal]));

@@ -43,6 +43,7 @@ export type Lock = Pick<
   | 'token'
   | 'lastExclusiveToken'
   | 'signal'
+  | 'throwIfLost'
   | 'remainingMs'
   | 'release'
   | typeof Symbol.asyncDispose
@@ -69,7 +70,7 @@ export type LockClient = {
     options?: Omit<AcquireOptions, 'waitMs'>,
   ) => Promise<Lock | null>;
   /**
-   * Runs a function with a lock, and always releases it. Stop the work if `lock.signal` aborts: the
+   * Runs a function with a lock, and always releases it. Call `lock.throwIfLost()` in it: the
    * result is that of the function, even if the lock was lost. Inside the function, another request
    * for the same lock fails immediately, because it would wait for itself. Two readers are allowed,
    * and so is `reentrant`.

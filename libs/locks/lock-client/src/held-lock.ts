@@ -16,6 +16,8 @@ export type HoldOwner = {
    * How long the session is guaranteed to be alive, in milliseconds. Negative if it may have ended.
    */
   readonly remainingMs: () => number;
+  /** Marks all locks as lost if the session's deadline has passed. */
+  readonly checkDeadline: () => void;
 };
 
 export type Grant = {
@@ -56,7 +58,7 @@ export class HeldLock {
   /**
    * Aborts when the lock is lost, or is about to be: before the session can expire, when the lock
    * is force-released, or when the client is closed. The reason is a LockError. It doesn't abort
-   * after a release.
+   * after a release. It depends on a timer, so after synchronous work, call throwIfLost().
    */
   get signal(): AbortSignal {
     if (this.#controller === null) {
@@ -80,6 +82,19 @@ export class HeldLock {
   get remainingMs(): number {
     if (!this.isHeld) return 0;
     return Math.max(0, this.#owner.remainingMs());
+  }
+
+  /**
+   * Call this before each step that needs the lock. Unlike `signal.aborted`, it reads the clock, so
+   * it is correct right after a long synchronous call. If the time is up, it also aborts the signal.
+   *
+   * @throws LockError the reason of the signal, or NotHeld after a release
+   */
+  throwIfLost(): void {
+    if (this.isHeld) this.#owner.checkDeadline();
+    const reason = this.#loss ?? this.#stopReason;
+    if (reason !== null) throw reason;
+    if (this.#released !== null) throw new LockError('NotHeld', `${this.key}: already released`);
   }
 
   /**

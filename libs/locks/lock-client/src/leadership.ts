@@ -16,6 +16,8 @@ export type Leadership = {
   readonly term: number;
   /** Aborts when the leadership is lost, or is about to be. */
   readonly signal: AbortSignal;
+  /** Like the method of a lock: reads the clock, and may abort the signal. @throws LockError */
+  readonly throwIfLost: () => void;
   /** How long this client is guaranteed to remain the leader, in milliseconds. */
   readonly remainingMs: number;
   /** Changes the value that observers see. @throws LockError NotHeld, SessionExpired */
@@ -37,6 +39,7 @@ export async function campaign(
   return {
     term: lock.token,
     signal: lock.signal,
+    throwIfLost: () => lock.throwIfLost(),
     get remainingMs() {
       return lock.remainingMs;
     },

@@ -23,8 +23,8 @@ export class LockFunctions {
   }
 
   async run<Value>(lock: HeldLock, run: (lock: HeldLock) => Promise<Value>): Promise<Value> {
-    // The client may have been closed since the grant.
-    lock.signal.throwIfAborted();
+    // The client may have been closed, or the process blocked, since the grant.
+    lock.throwIfLost();
     // Skip finished callbacks. A timer or a listener may still carry their context.
     const enclosing = this.#getEnclosing().filter((each) => this.#running.has(each));
     lock.isForFunction = true;

@@ -49,6 +49,10 @@ export class LockSession {
       release: (hold) => this.#release(hold),
       setMetadata: (hold, metadata) => this.#setMetadata(hold, metadata),
       remainingMs: () => this.#engine.reliableUntilMs - runtime.nowMs(),
+      checkDeadline: () => {
+        this.#engine.checkDeadline(runtime.nowMs());
+        this.#arm();
+      },
     };
   }
 

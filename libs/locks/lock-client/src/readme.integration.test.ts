@@ -27,7 +27,7 @@ it('README.md: a task with a lock and its token', async () => {
 it('README.md of the client: all functions, and a resource that checks tokens', async () => {
   const complete = (_first = '', locks = '', _tls = '', guard = '') => `
     const ledger = { write: async (entry, { signal }) => console.log(entry, signal.aborted) };
-    const entry = 'written';
+    const computeEntry = () => 'written';
     const build = async (signal) => console.log('built', signal.aborted);
     const stopWork = () => {};
     const store = { highestToken: async () => 7, apply: console.log };

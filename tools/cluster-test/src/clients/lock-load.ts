@@ -60,7 +60,11 @@ async function connect(scope: 'regional' | 'global'): Promise<() => Promise<void
       [lastMs, lastToken] = [performance.now(), lock.token];
       await lock.release().catch(fail);
     }
-    if (held?.signal.aborted === true) fail(`lost a lock: ${String(held.signal.reason)}`);
+    try {
+      held?.throwIfLost();
+    } catch (error) {
+      fail(`lost a lock: ${String(error)}`);
+    }
     const validity = await locks.validate(`${key}-held`, held?.token ?? 0).catch(fail);
     if (validity?.valid === false) fail(`token ${held?.token} is no longer valid`);
     await locks.close();

@@ -13,7 +13,7 @@ const written: string[] = [];
 
 async function write(text: string): Promise<void> {
   await using lock = await locks.acquire('example/invoice-42', { waitMs: 5_000 });
-  lock.signal.throwIfAborted();
+  lock.throwIfLost();
   const verdict = guard.check(lock);
   if (!verdict.ok) throw new Error(`another client has the lock: ${verdict.highestExclusiveToken}`);
   written.push(text);

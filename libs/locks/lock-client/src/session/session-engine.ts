@@ -130,7 +130,7 @@ export class SessionEngine {
 
   /** Sends the operations that have been collected. */
   flush(nowMs: number): void {
-    if (!this.#isReliable(nowMs)) return;
+    if (!this.checkDeadline(nowMs)) return;
     if (this.#phase === Phase.Idle && this.#queue.size > 0) this.#connect(nowMs);
     else this.#sendOutgoing(nowMs);
   }
@@ -148,7 +148,7 @@ export class SessionEngine {
       if (frame.renewedFrame >= this.#verifyFrame) this.#verifyFrame = 0;
     }
     // Check this before using the frame: the process may have been paused since it arrived.
-    if (!this.#isReliable(nowMs)) return;
+    if (!this.checkDeadline(nowMs)) return;
     for (const result of isKnown ? frame.results : []) {
       if (this.#applyResult(result, nowMs)) continue;
       this.#plan.stay();
@@ -204,7 +204,7 @@ export class SessionEngine {
       this.#finish();
       return;
     }
-    if (!this.#isReliable(nowMs)) return;
+    if (!this.checkDeadline(nowMs)) return;
     if (nowMs - dueMs > pauseMs && nowMs >= this.#timeoutAtMs() && !this.#wasTimeoutExtended) {
       this.#receivedMs = nowMs;
       this.#wasTimeoutExtended = true;
@@ -351,7 +351,8 @@ export class SessionEngine {
     }
   }
 
-  #isReliable(nowMs: number): boolean {
+  /** Gives up the session, and returns false, if its deadline has passed. */
+  checkDeadline(nowMs: number): boolean {
     if (this.#sessionId === 0 || nowMs < this.reliableUntilMs) return true;
     // This process was paused. An open stream can also be used for the next session.
     const isUp = this.#phase === Phase.Open;
