@@ -40,7 +40,6 @@ import {
   createMemberCalls,
   type MemberCalls,
 } from './services/cluster-service.ts';
-import { EventHistory } from './services/event-history.ts';
 import { createForwarding } from './services/forwarding.ts';
 import { lockService } from './services/lock-service.ts';
 import { createRaftService } from './services/raft-service.ts';
@@ -49,6 +48,7 @@ import { SessionQuota } from './services/session-quota.ts';
 import { awaitStartup } from './services/startup.ts';
 import { sampleTokens, TokenAges } from './services/token-ages.ts';
 import { createUnaryLockCalls } from './services/unary-calls.ts';
+import { EventHistory } from './services/watches/event-history.ts';
 
 /** At most 50 denied operator calls are logged per second. */
 const logIntervalMs = 20;

@@ -2,11 +2,11 @@
  * LockService for the gRPC server: who may call each method, and where the call goes.
  *
  * Read next: callers.ts (identity and rights), session-stream.ts (the client library's stream),
- * unary-calls.ts (single calls), watches.ts (streams of changes).
+ * unary-calls.ts (single calls), watches/ (streams of changes).
  */
 import type { DescMethodUnary, MessageShape } from '@bufbuild/protobuf';
 import { Metadata, type ServerDuplexStream, type ServerWritableStream } from '@grpc/grpc-js';
-import { raceDeadline, startTimer } from '@windlass/base';
+import { raceDeadline, startTimer, systemClock } from '@windlass/base';
 import {
   getPeerIdentity,
   type ServedService,
@@ -28,7 +28,6 @@ import {
 } from './callers.ts';
 import type { CatchUp } from './catch-up.ts';
 import { ClientQuota } from './client-quota.ts';
-import type { EventHistory } from './event-history.ts';
 import {
   type ForwardedSessionDeps,
   needsForwarding,
@@ -41,7 +40,9 @@ import { serveSession } from './session-stream.ts';
 import { createStreamContext } from './stream-context.ts';
 import type { TokenAges } from './token-ages.ts';
 import type { UnaryLockCalls } from './unary-calls.ts';
-import { Watches } from './watches.ts';
+import type { EventHistory } from './watches/event-history.ts';
+import { TimeSlices } from './watches/time-slices.ts';
+import { type Watcher, Watches } from './watches/watches.ts';
 
 type LockServiceDeps = ForwardedSessionDeps & {
   readonly access: AccessRules;
@@ -65,23 +66,27 @@ const callMsMax = 24 * 3_600_000;
 export function lockService(deps: LockServiceDeps): ServedService {
   const { access, calls, catchUp, checks, getClientAddress, history, locks, quota } = deps;
   const { method } = LockService;
-  const watches = new Watches(calls, history);
+  const watches = new Watches(calls, history, new TimeSlices(systemClock.monotonicMs));
   const watchQuota = new ClientQuota('watches', deps.sessionsMax);
   const listLocks = createListing(calls, deps.ages);
   const { read, use } = createGuards(deps);
   /** Whoever knows the ID of a session can use it, so only operators see those of others. */
   const showsSessions = (call: Pick<UnaryContext, 'metadata' | 'peer'>) =>
     access.findOperator(call.metadata, call.peer()) !== null;
-  /** Counts a watch against the quota until it closes. Returns whether it shows sessions. */
-  const countWatch = (stream: AnyStream, { owner }: Caller) => {
+  /** Counts a watch against the quota until it closes. */
+  const countWatch = (stream: AnyStream, { owner }: Caller): Watcher => {
     const { metadata } = stream;
     const peer = getPeerIdentity(stream);
-    stream.once('cancelled', watchQuota.take(getClientAddress(metadata, peer), owner));
+    const address = getClientAddress(metadata, peer);
+    stream.once('cancelled', watchQuota.take(address, owner));
     if (owner !== undefined) {
       const report = () => deps.report({ reason: 'watches', owner });
       stream.once('cancelled', watchQuota.takeShare(owner, report));
     }
-    return showsSessions({ metadata, peer: () => peer });
+    return {
+      client: owner?.isEnforced ? `tenant ${owner.tenant}` : `address ${address}`,
+      showsSessions: showsSessions({ metadata, peer: () => peer }),
+    };
   };
   return serve(
     LockService,

@@ -51,7 +51,7 @@ export function serveSession(
   call: SessionStream,
   afterLoss: 'redirect' | 'end' = 'redirect',
 ): void {
-  const unread = new UnreadMessages<Uint8Array>(call, unreadBytesMax);
+  const unread = new UnreadMessages(call, unreadBytesMax);
   let isOpen = true;
   /** Not null once the client has requested a new session. */
   let opened: Opened | null = null;
@@ -75,9 +75,7 @@ export function serveSession(
       opened?.(frame.welcome.sessionId);
       quota.use(frame.welcome.sessionId, () => client);
     }
-    unread.disconnectIfFull();
-    const bytes = encodeSessionResponse(frame);
-    unread.write(bytes, bytes.length);
+    unread.write(encodeSessionResponse(frame));
   }
 
   function close(end: StreamEnd): void {

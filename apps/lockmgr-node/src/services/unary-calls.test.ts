@@ -13,11 +13,11 @@ import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
 import { createClientAddressResolver } from './client-address.ts';
-import { EventHistory } from './event-history.ts';
 import { createRequestChecks } from './request-checks.ts';
 import { SessionQuota } from './session-quota.ts';
 import { TokenAges } from './token-ages.ts';
 import { createUnaryLockCalls } from './unary-calls.ts';
+import { EventHistory } from './watches/event-history.ts';
 
 const context = {
   metadata: new Metadata(),

@@ -43,7 +43,6 @@ import {
 } from '../group/lock-calls.ts';
 import type { Caller } from './callers.ts';
 import type { ClientAddressResolver } from './client-address.ts';
-import type { EventHistory } from './event-history.ts';
 import {
   parseScope,
   toAcquireOperation,
@@ -57,6 +56,7 @@ import {
 import type { RequestChecks } from './request-checks.ts';
 import type { SessionQuota } from './session-quota.ts';
 import type { TokenAges } from './token-ages.ts';
+import type { EventHistory } from './watches/event-history.ts';
 
 /** The reason for a force-release is written to the audit log. */
 const reasonBytesMax = 1_024;

@@ -12,21 +12,19 @@ import { LockFailure } from '../base/lock-failure.ts';
 export type MessageStream = Pick<Writable, 'emit' | 'once' | 'write'>;
 
 /** A message, with a link to the next one. */
-type Waiting<Message> = {
-  readonly message: Message;
-  readonly bytes: number;
-  next: Waiting<Message> | null;
+type Waiting = {
+  readonly message: Uint8Array;
+  next: Waiting | null;
 };
 
-export class UnreadMessages<Message> {
+export class UnreadMessages {
   readonly #stream: MessageStream;
   readonly #bytesMax: number;
   /** The message that the stream is sending, followed by the waiting ones. */
-  #first: Waiting<Message> | null = null;
-  #last: Waiting<Message> | null = null;
+  #first: Waiting | null = null;
+  #last: Waiting | null = null;
   #bytes = 0;
   #isClosed = false;
-  #whenRead: (() => void) | null = null;
 
   /** @param bytesMax the client is disconnected if more than this is waiting */
   constructor(stream: MessageStream, bytesMax: number) {
@@ -40,27 +38,16 @@ export class UnreadMessages<Message> {
     });
   }
 
-  /** Total size of the messages that are waiting, or being sent. */
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  /**
-   * Disconnects the client if too much is waiting. Call this before each message, or before all
-   * messages of one change, which may exceed the limit together.
-   */
-  disconnectIfFull(): void {
-    if (this.#isClosed || this.#bytes <= this.#bytesMax) return;
-    const text = 'unreadBytesMax: the client reads too slowly';
-    const failure = new LockFailure(LockCode.ResourceExhausted, text);
-    this.#stream.emit('error', toCallStatus(failure));
-  }
-
-  /** @param bytes size that counts towards the limit */
-  write(message: Message, bytes: number): void {
+  /** Disconnects the client instead if too much is waiting. */
+  write(message: Uint8Array): void {
     if (this.#isClosed) return;
-    this.#bytes += bytes;
-    const added = { message, bytes, next: null };
+    if (this.#bytes > this.#bytesMax) {
+      const text = 'unreadBytesMax: the client reads too slowly';
+      this.#stream.emit('error', toCallStatus(new LockFailure(LockCode.ResourceExhausted, text)));
+      return;
+    }
+    this.#bytes += message.length;
+    const added = { message, next: null };
     const before = this.#last;
     this.#last = added;
     if (before !== null) {
@@ -69,12 +56,6 @@ export class UnreadMessages<Message> {
     }
     this.#first = added;
     this.#stream.write(message, this.#sent);
-  }
-
-  /** Calls `listener` as soon as no message is waiting. Only one listener at a time. */
-  whenRead(listener: () => void): void {
-    if (this.#first === null) listener();
-    else this.#whenRead = listener;
   }
 
   /** Passes all waiting messages to the stream before it ends. No more messages can follow. */
@@ -89,15 +70,12 @@ export class UnreadMessages<Message> {
   /** The callback that all writes share. */
   readonly #sent = (): void => {
     if (this.#isClosed || this.#first === null) return;
-    this.#bytes -= this.#first.bytes;
+    this.#bytes -= this.#first.message.length;
     this.#first = this.#first.next;
     if (this.#first !== null) {
       this.#stream.write(this.#first.message, this.#sent);
       return;
     }
     this.#last = null;
-    const listener = this.#whenRead;
-    this.#whenRead = null;
-    listener?.();
   };
 }

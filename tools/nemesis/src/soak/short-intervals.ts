@@ -12,7 +12,7 @@ const constants = {
   'apps/lease-consumer/src/fleet/replicas.ts': { relistMs: 5_000 },
   'apps/lockmgr-node/src/replica/snapshots.ts': { logBytesMin: 65_536, retainedEntries: 200 },
   'apps/lockmgr-node/src/services/token-ages.ts': { sampleIntervalMs: 1_000, retentionMs: 60_000 },
-  'apps/lockmgr-node/src/services/event-history.ts': { entriesMax: 300 },
+  'apps/lockmgr-node/src/services/watches/event-history.ts': { entriesMax: 300 },
   'apps/watcher/src/config.ts': { relistMs: 10_000 },
   'apps/worker/src/bulkhead.ts': { rememberMs: 30_000 },
   'apps/worker/src/recovery/check-loop.ts': { listIntervalMs: 20_000 },

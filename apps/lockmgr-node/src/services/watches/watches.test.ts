@@ -14,10 +14,11 @@ import {
 } from '@windlass/proto/lock/v1';
 import { MessageKind } from '@windlass/raft';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { LockCalls } from '../group/lock-calls.ts';
-import { fromLeader, type NewMember, newMember } from '../testing/new-member.ts';
+import { LockCalls } from '../../group/lock-calls.ts';
+import { fromLeader, type NewMember, newMember } from '../../testing/new-member.ts';
 import { EventHistory } from './event-history.ts';
-import { Watches } from './watches.ts';
+import { TimeSlices } from './time-slices.ts';
+import { type Watcher, Watches } from './watches.ts';
 
 let member: NewMember;
 beforeEach(async () => {
@@ -38,11 +39,19 @@ const nothing: ReplicaOutput = {
   nextTurnMs: null,
 };
 
-function watches(): Watches {
+function followHistory(): EventHistory {
   const history = new EventHistory(0);
-  member.runner.onEvents((events) => history.add(events));
-  return new Watches(new LockCalls(member.group), history);
+  history.follow(member.runner);
+  return history;
 }
+
+/** @param stepMs how long each response seems to take */
+function watches(history = followHistory(), stepMs = 0.1): Watches {
+  let nowMs = 0;
+  return new Watches(new LockCalls(member.group), history, new TimeSlices(() => (nowMs += stepMs)));
+}
+
+const watcher: Watcher = { client: 'shop', showsSessions: false };
 
 const upToDate = () => Promise.resolve();
 
@@ -55,20 +64,31 @@ function receiveHeartbeat(): void {
   member.replica.receive(fromLeader({ kind: MessageKind.Heartbeat }));
 }
 
-/** Replaces the state with one in which `boss` is held. */
-function receiveState(): void {
-  const { runner, replica } = member;
+const granted = {
+  kind: 1,
+  key: 'boss',
+  sessionId: 9,
+  token: 1,
+  metadata: new Uint8Array(),
+} as const;
+
+function electBoss(): void {
   const operation = acquire({ sequence: 1, key: 'boss' });
-  replica.machine.apply({ index: 50, term: 2 }, [
+  member.replica.machine.apply({ index: 50, term: 2 }, [
     { kind: 'open-session', sessionId: 9, ttlMs: 1_000, clientName: '' },
     { kind: 'operation', sessionId: 9, operation },
   ]);
-  runner.deliver({ ...nothing, notices: [{ kind: 'state-received', index: 50 }] });
+}
+
+/** Replaces the state with one in which `boss` is held. */
+function receiveState(): void {
+  electBoss();
+  member.runner.deliver({ ...nothing, notices: [{ kind: 'state-received', index: 50 }] });
 }
 
 it('notifies a watch of a gap', () => {
   const stream = createStream(create(WatchRequestSchema));
-  watches().watch(stream);
+  watches().watch(stream, watcher);
   expect(stream.read()).toBeNull();
   receiveState();
   expect(stream.read()).toMatchObject({ gap: true, index: 50n, events: [] });
@@ -89,10 +109,10 @@ it("doesn't store events for a watcher that doesn't read, and reports the gap la
     }),
     { request: create(WatchRequestSchema) },
   );
-  watches().watch(stream);
+  watches().watch(stream, watcher);
   await nextTurn();
-  const event = { kind: 1, sessionId: 1, token: 1, metadata: new Uint8Array(4_096) } as const;
-  const changed = Array.from({ length: 256 }, (_, at) => ({ ...event, key: `k${at}` }));
+  const event = { kind: 1, sessionId: 1, token: 1, metadata: new Uint8Array(1 << 20) } as const;
+  const changed = [{ ...event, key: 'k' }];
   // More than the history can store.
   for (let index = 1; index <= 60; index += 1) {
     member.runner.deliver({ ...nothing, events: [{ index, events: changed }] });
@@ -109,38 +129,76 @@ it("doesn't store events for a watcher that doesn't read, and reports the gap la
   stream.destroy();
 });
 
-it('reads an event a few times, however many other keys are watched', async () => {
-  const all = watches();
-  const open = (prefix: string) => {
-    const stream = createStream(create(WatchRequestSchema, { prefix }));
-    all.watch(stream);
-    return stream;
-  };
-  const others = Array.from({ length: 100 }, (_, at) => open(`other/${at}`));
-  const [closed, ...matching] = ['a/', 'a/', 'a/b', ''].map(open);
-  for (let turn = 0; turn < 110; turn += 1) await nextTurn();
-  closed?.emit('cancelled');
-  let reads = 0;
+it('reads an event once, however many other prefixes are watched', () => {
+  const all = watches(followHistory(), 0);
+  for (let length = 1; length <= 250; length += 1) {
+    all.watch(createStream(create(WatchRequestSchema, { prefix: 'x'.repeat(length) })), watcher);
+  }
+  const readKey = vi.fn<() => string>(() => 'a/b');
   const event = {
-    kind: 1,
-    sessionId: 1,
-    token: 1,
-    metadata: new Uint8Array(),
+    ...granted,
     get key() {
-      reads += 1;
-      return 'a/b';
+      return readKey();
     },
-  } as const;
+  };
   member.runner.deliver({ ...nothing, events: [{ index: 1, events: [event] }] });
-  expect(reads).toBeLessThan(30);
-  for (const stream of matching) expect(stream.read()).toMatchObject({ events: [{ key: 'a/b' }] });
-  for (const stream of [closed, ...others]) expect(stream?.read()).toBeNull();
-  for (const stream of [...matching, ...others]) stream.destroy();
+  // The history reads it too.
+  expect(readKey).toHaveBeenCalledTimes(2);
 });
+
+it('sends nothing to a watch that is cancelled while it waits for its turn', async () => {
+  const stream = createStream(create(WatchRequestSchema));
+  watches(followHistory(), 1_000).watch(stream, watcher);
+  member.runner.deliver({ ...nothing, events: [{ index: 1, events: [granted] }] });
+  stream.emit('cancelled');
+  await nextTurn();
+  expect(stream.read()).toBeNull();
+});
+
+it('rejects a prefix that is longer than any key', () => {
+  const stream = createStream(create(WatchRequestSchema, { prefix: 'x'.repeat(1_025) }));
+  expect(() => watches().watch(stream, watcher)).toThrow(
+    'prefix: must have at most 1024 bytes, not 1025',
+  );
+});
+
+it.each(['watch', 'observe'])(
+  'spreads one change over many turns if a client calls %s many times, and serves others in between',
+  async (method) => {
+    receiveHeartbeat();
+    const all = watches(followHistory(), 1);
+    const open = (client: string) => {
+      const watching = createStream(create(WatchRequestSchema));
+      const observing = createStream(create(ObserveRequestSchema, { election: 'boss' }));
+      if (method === 'watch') all.watch(watching, { ...watcher, client });
+      else void all.observe(observing, upToDate, { ...watcher, client });
+      return method === 'watch' ? watching : observing;
+    };
+    const greedy = Array.from({ length: 50 }, () => open('greedy'));
+    const modest = open('modest');
+    const passTurns = async (turns: number) => {
+      for (let turn = 0; turn < turns; turn += 1) {
+        receiveHeartbeat();
+        await nextTurn();
+      }
+    };
+    await passTurns(12);
+    for (const stream of [...greedy, modest]) stream.read();
+    const countServed = () => greedy.filter((stream) => stream.readableLength > 0).length;
+
+    electBoss();
+    member.runner.deliver({ ...nothing, events: [{ index: 50, events: [granted] }] });
+    expect(countServed()).toBe(5);
+    await passTurns(1);
+    expect([countServed(), modest.readableLength]).toEqual([9, 1]);
+    await passTurns(10);
+    expect(countServed()).toBe(50);
+  },
+);
 
 it("reports no gap if only other keys' events were lost before the watch fell behind", async () => {
   const stream = createStream(create(WatchRequestSchema, { prefix: 'a' }));
-  watches().watch(stream);
+  watches().watch(stream, watcher);
   await nextTurn();
   const event = { kind: 1, sessionId: 1, token: 1, metadata: new Uint8Array(1 << 20) } as const;
   const deliver = (index: number, key: string) =>
@@ -158,7 +216,7 @@ it("reports no gap if only other keys' events were lost before the watch fell be
 
 it('splits the events of one entry into several responses if necessary', async () => {
   const stream = createStream(create(WatchRequestSchema));
-  watches().watch(stream);
+  watches().watch(stream, watcher);
   const event = { kind: 3, sessionId: 1, token: 1, metadata: new Uint8Array() } as const;
   const freed = Array.from({ length: 10_000 }, (_, at) => ({ ...event, key: `${at}`.padEnd(900) }));
   member.runner.deliver({ ...nothing, events: [{ index: 9, events: freed }] });
@@ -168,29 +226,11 @@ it('splits the events of one entry into several responses if necessary', async (
     if (response.index === 9n) break;
   }
   const sizes = responses.map((response) => toBinary(WatchResponseSchema, response).length);
-  expect(Math.max(...sizes)).toBeLessThan(4 * 1024 * 1024);
+  expect(Math.max(...sizes)).toBeLessThan(64 * 1024);
   const keys = responses.flatMap(({ events }) => events.map(({ key }) => key));
   expect(keys).toEqual(freed.map(({ key }) => key));
   // A client that resumes after any response but the last one misses nothing.
   expect(responses.map(({ index }) => index)).toEqual([...responses.slice(1).map(() => 8n), 9n]);
-  stream.destroy();
-});
-
-it("doesn't disconnect a watch that resumes far behind, however many events it missed", () => {
-  const history = new EventHistory(0);
-  const event = { kind: 1, sessionId: 1, token: 1, metadata: new Uint8Array(1_000) } as const;
-  for (let index = 1; index <= 10_000; index += 1) {
-    history.add({ index, events: [{ ...event, key: 'k' }] });
-  }
-  const stream = createStream(create(WatchRequestSchema, { afterIndex: 1n }));
-  const errors: unknown[] = [];
-  stream.on('error', (error) => errors.push(error));
-  new Watches(new LockCalls(member.group), history).watch(stream);
-  member.runner.deliver({
-    ...nothing,
-    events: [{ index: 10_001, events: [{ ...event, key: 'k' }] }],
-  });
-  expect(errors).toEqual([]);
   stream.destroy();
 });
 
@@ -208,7 +248,7 @@ it('sends many past events in small batches, and misses no new ones', async () =
   for (let index = 1; index <= last; index += 1) happen(index);
   const stream = createStream(create(WatchRequestSchema, { afterIndex: 1n }));
   const written = vi.spyOn(stream, 'write');
-  new Watches(new LockCalls(member.group), history).watch(stream);
+  watches(history).watch(stream, watcher);
   await nextTurn();
   // Sending everything in one batch would delay all other clients.
   expect(written).toHaveBeenCalled();
@@ -222,25 +262,11 @@ it('sends many past events in small batches, and misses no new ones', async () =
   expect(indexes).toEqual(Array.from({ length: last - 1 }, (_, at) => at + 2));
 });
 
-it('lets one watch catch up per turn, however many resume together', async () => {
-  const history = new EventHistory(0);
-  const event = { kind: 1, key: 'k', sessionId: 1, token: 1, metadata: new Uint8Array() } as const;
-  for (let index = 1; index <= 5_000; index += 1) history.add({ index, events: [event] });
-  const resumed = new Watches(new LockCalls(member.group), history);
-  const streams = [1, 2, 3].map(() => createStream(create(WatchRequestSchema, { afterIndex: 1n })));
-  for (const stream of streams) resumed.watch(stream);
-  await nextTurn();
-  expect(streams.map((stream) => stream.readableLength > 0)).toEqual([true, false, false]);
-  await nextTurn();
-  expect(streams.map((stream) => stream.readableLength > 0)).toEqual([true, true, false]);
-  for (const stream of streams) stream.destroy();
-});
-
 it('reports the end of the gap to a watch that resumes too late', async () => {
   const history = new EventHistory(0);
   history.reset(50);
   const stream = createStream(create(WatchRequestSchema, { afterIndex: 10n }));
-  new Watches(new LockCalls(member.group), history).watch(stream);
+  watches(history).watch(stream, watcher);
   await nextTurn();
   expect(stream.read()).toMatchObject({ gap: true, index: 50n, events: [] });
   stream.destroy();
@@ -250,9 +276,9 @@ describe('without a leader', () => {
   it('redirects watchers to another node once an election should have finished', () => {
     receiveHeartbeat();
     const watching = createStream(create(WatchRequestSchema));
-    watches().watch(watching);
+    watches().watch(watching, watcher);
     const observing = createStream(create(ObserveRequestSchema, { election: 'boss' }));
-    void watches().observe(observing, upToDate);
+    void watches().observe(observing, upToDate, watcher);
     const errors: unknown[] = [];
     for (const stream of [watching, observing]) stream.on('error', (error) => errors.push(error));
     vi.advanceTimersByTime(9_000);
@@ -269,7 +295,7 @@ describe('without a leader', () => {
 
   it("doesn't report the leader of an election", async () => {
     const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
-    await watches().observe(stream, upToDate);
+    await watches().observe(stream, upToDate, watcher);
     expect(stream.read()).toBeNull();
     receiveHeartbeat();
     member.runner.deliver(member.replica.turn(performance.now()));
@@ -283,7 +309,7 @@ describe('an observer of an election', () => {
 
   it('gets the current leader', async () => {
     const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
-    await watches().observe(stream, upToDate, true);
+    await watches().observe(stream, upToDate, { ...watcher, showsSessions: true });
     expect(stream.read()).toMatchObject({ term: 0n });
     await nextTurn();
     receiveState();
@@ -294,7 +320,7 @@ describe('an observer of an election', () => {
   it('gets its last response again as a heartbeat, because an empty one means no leader', async () => {
     receiveState();
     const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
-    await watches().observe(stream, upToDate);
+    await watches().observe(stream, upToDate, watcher);
     expect(stream.read()).toMatchObject({ term: 1n });
     await nextTurn();
     vi.advanceTimersByTime(2_000);
@@ -305,7 +331,7 @@ describe('an observer of an election', () => {
   it("gets nothing from a node that hasn't caught up yet", async () => {
     const stream = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     const caughtUp = Promise.withResolvers<void>();
-    const observing = watches().observe(stream, () => caughtUp.promise);
+    const observing = watches().observe(stream, () => caughtUp.promise, watcher);
     await nextTurn();
     receiveState();
     expect(stream.read()).toBeNull();

@@ -5,11 +5,24 @@ function fill(history: EventHistory, from: number, to: number): void {
   for (let index = from; index <= to; index += 1) history.add({ index, events: [] });
 }
 
+/** Reads like a watch. */
+function readAfter(history: EventHistory, index: number) {
+  const events = [];
+  for (
+    let entry = history.findAfter(index);
+    entry !== null;
+    entry = history.findAfter(entry.index)
+  ) {
+    events.push(entry);
+  }
+  return { gap: index < history.completeAfter, events };
+}
+
 describe('the history of events', () => {
   it('returns the events after an index', () => {
     const history = new EventHistory(10);
     fill(history, 11, 15);
-    const { events, gap } = history.after(13);
+    const { events, gap } = readAfter(history, 13);
     expect(gap).toBe(false);
     expect(events.map(({ index }) => index)).toEqual([14, 15]);
   });
@@ -17,11 +30,11 @@ describe('the history of events', () => {
   it('reports a gap before its first event', () => {
     const history = new EventHistory(10);
     fill(history, 11, 12);
-    expect(history.after(9).gap).toBe(true);
-    expect(history.after(10).gap).toBe(false);
+    expect(readAfter(history, 9).gap).toBe(true);
+    expect(readAfter(history, 10).gap).toBe(false);
     history.reset(50);
-    expect(history.after(12)).toEqual({ gap: true, events: [] });
-    expect(history.after(50).gap).toBe(false);
+    expect(readAfter(history, 12)).toEqual({ gap: true, events: [] });
+    expect(readAfter(history, 50).gap).toBe(false);
   });
 
   it('keeps events after a received state, even if it learns of that state later', () => {
@@ -29,8 +42,8 @@ describe('the history of events', () => {
     fill(history, 11, 12);
     fill(history, 51, 51);
     history.reset(50);
-    expect(history.after(50).events.map(({ index }) => index)).toEqual([51]);
-    expect(history.after(12).gap).toBe(true);
+    expect(readAfter(history, 50).events.map(({ index }) => index)).toEqual([51]);
+    expect(readAfter(history, 12).gap).toBe(true);
   });
 
   it('limits its memory, even with many events per entry', () => {
@@ -39,23 +52,23 @@ describe('the history of events', () => {
     const event = { kind: 1, key: 'k', sessionId: 1, token: 1, metadata } as const;
     const events = Array.from({ length: 100 }, () => event);
     for (let index = 1; index <= 1_000; index += 1) history.add({ index, events });
-    const kept = history.after(0);
+    const kept = readAfter(history, 0);
     expect(kept.gap).toBe(true);
     expect(kept.events.length).toBeGreaterThan(30);
     expect(kept.events.length).toBeLessThan(100);
     const first = kept.events[0]?.index ?? 0;
-    expect(history.after(first - 1).gap).toBe(false);
-    expect(history.after(first - 2).gap).toBe(true);
+    expect(readAfter(history, first - 1).gap).toBe(false);
+    expect(readAfter(history, first - 2).gap).toBe(true);
     expect(kept.events.at(-1)?.index).toBe(1_000);
   });
 
   it('drops the oldest events when full, and reports a gap for them', () => {
     const history = new EventHistory(0);
     fill(history, 1, 25_000);
-    const { events, gap } = history.after(0);
+    const { events, gap } = readAfter(history, 0);
     expect(gap).toBe(true);
     expect(events.length).toBeLessThan(20_000);
     const first = events[0]?.index ?? 0;
-    expect(history.after(first - 1)).toEqual({ gap: false, events });
+    expect(readAfter(history, first - 1)).toEqual({ gap: false, events });
   });
 });

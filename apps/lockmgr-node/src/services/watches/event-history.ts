@@ -1,11 +1,12 @@
 /**
- * The newest events of this node, so that a watch can resume after a disconnect. The number is
- * limited: a watch that resumes too late is notified of the gap.
+ * The newest events of this node, which all watches read at their own pace. The number is limited:
+ * a watch that reads too slowly, or resumes too late, is notified of the gap.
  */
 
 import { LockEventKind } from '@windlass/lock-machine';
 import type { IndexedEvents } from '@windlass/lock-replica';
-import type { ReplicaRunner } from '../replica/replica-runner.ts';
+import type { ReplicaRunner } from '../../replica/replica-runner.ts';
+import { countLeading } from './binary-search.ts';
 
 /** Number of stored entries: a few seconds of a busy cluster, hours of an idle one. */
 const entriesMax = 10_000;
@@ -58,25 +59,9 @@ export class EventHistory {
     this.#completeAfter = appliedIndex;
   }
 
-  /**
-   * Returns the events after an index, and whether some of them are lost.
-   *
-   * @param partBytesMax size limit; to get the rest, call this again with the last index
-   */
-  after(
-    index: number,
-    partBytesMax = Number.POSITIVE_INFINITY,
-  ): { readonly gap: boolean; readonly events: readonly IndexedEvents[] } {
-    const gap = index < this.#completeAfter;
-    const events: IndexedEvents[] = [];
-    let bytes = 0;
-    for (const each of this.#entries) {
-      if (each.index <= index) continue;
-      if (bytes >= partBytesMax) break;
-      bytes += estimateBytes(each);
-      events.push(each);
-    }
-    return { gap, events };
+  /** The oldest stored entry after an index. Compare the index with `completeAfter` first. */
+  findAfter(index: number): IndexedEvents | null {
+    return this.#entries[countLeading(this.#entries, (each) => each.index <= index)] ?? null;
   }
 
   /** True if this node knows that an operator has force-released this hold. */
