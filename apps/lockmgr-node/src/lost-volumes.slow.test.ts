@@ -65,7 +65,7 @@ function expectLastToken({ nodes }: LockmgrCluster, metric: string, token: numbe
   }, patiently);
 }
 
-it('starts REGIONAL tokens above the floor of one node, if the clock is behind', async () => {
+it('continues REGIONAL tokens twice with the floor of one node, if the clock is behind', async () => {
   let clock = {};
   let floor = 0;
   await using cluster = await startLockmgr({
@@ -87,10 +87,20 @@ it('starts REGIONAL tokens above the floor of one node, if the clock is behind',
   expect(await readFile(node.logFile, 'utf8')).toContain('token_floor_ignored');
 
   await recreate(cluster);
-  expect(await takeToken(cluster, 'regional')).toBeGreaterThan(highest);
+  const afterFirst = await takeToken(cluster, 'regional');
+  expect(afterFirst).toBeGreaterThan(highest);
+
+  await recreate(cluster);
+  expect(await takeToken(cluster, 'regional')).toBeGreaterThan(afterFirst);
+
+  expect(await readFile(node.logFile, 'utf8')).not.toContain('token_floor_needed');
+  floor = 0;
+  await node.stop();
+  await node.start();
+  expect(await readFile(node.logFile, 'utf8')).toContain('token_floor_needed');
 });
 
-it('continues with higher GLOBAL tokens, by the clock or by the floor of one region', async () => {
+it('continues with higher GLOBAL tokens, by the clock or twice by the floor of one region', async () => {
   const sizes = { east: 1, west: 1 };
   await using old = await startRegions({ sizes });
   const first = await takeToken(old.clusters.east, 'global');
@@ -108,6 +118,7 @@ it('continues with higher GLOBAL tokens, by the clock or by the floor of one reg
   });
   const token = await takeToken(behind.clusters.east, 'global');
   expect(token).toBeGreaterThan(highest);
-  // A correct clock would have added 4,096 for each millisecond.
-  expect(token).toBeLessThan(highest + 4_096);
+
+  await recreate(behind.clusters.east, behind.clusters.west);
+  expect(await takeToken(behind.clusters.east, 'global')).toBeGreaterThan(token);
 });

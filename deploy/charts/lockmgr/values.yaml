@@ -62,7 +62,7 @@ lock:
   # needs twice as much for a moment.
   locksMax: 150000
   # The fencing tokens of a new cluster start above this number, even if the clock is behind. Set it after the loss of
-  # most volumes: see docs/runbooks/lock-quorum-lost.md.
+  # most volumes, and leave it set: see docs/runbooks/lock-quorum-lost.md.
   tokenFloor: 0
 
 service:

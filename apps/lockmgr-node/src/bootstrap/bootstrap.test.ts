@@ -198,10 +198,10 @@ it('stops waiting for a leader when the node shuts down', async () => {
 });
 
 const nowMs = Date.UTC(2026, 10, 21);
-const byClock = computeTokenFloor(nowMs);
+const byClock = computeTokenFloor(nowMs, 0);
 
 it.each([
-  { name: 'the clock, if the floors are old', own: 7, peer: [9], expected: byClock },
+  { name: 'the clock, if the floors are old', own: 7, peer: [9], expected: 0 },
   { name: 'its own floor', own: byClock + 2, peer: [byClock + 1], expected: byClock + 2 },
   { name: "a peer's floor that is set late", own: 0, peer: [0, 8e15], expected: 8e15 },
 ])('starts the tokens above $name', async ({ own, peer, expected }) => {
@@ -225,5 +225,5 @@ it.each([
     signal: new AbortController().signal,
     form: ({ tokenFloor }) => Promise.resolve(formed.push(tokenFloor) > 0),
   });
-  expect(formed).toEqual([BigInt(expected)]);
+  expect(formed).toEqual([BigInt(computeTokenFloor(nowMs, expected))]);
 });

@@ -148,10 +148,7 @@ function createProposal(
   others: readonly Member[],
   floor: number,
 ): FormRequest {
-  const { log, newClusterId, nowMs, self } = deps;
-  const clockFloor = computeTokenFloor(nowMs());
-  // Until the clock has passed these tokens, the next cluster needs a new floor, too.
-  if (floor > clockFloor) log.warn('token_floor_ahead_of_clock', { floor, clockFloor });
+  const { newClusterId, nowMs, self } = deps;
   const members = [self, ...others].toSorted((left, right) => left.id - right.id);
   return create(FormRequestSchema, {
     clusterId: BigInt(newClusterId()),
@@ -159,7 +156,7 @@ function createProposal(
       voters: members.map(({ id }) => BigInt(id)),
       members: members.map(({ address, id, name }) => ({ id: BigInt(id), name, address })),
     },
-    tokenFloor: BigInt(Math.max(floor, clockFloor)),
+    tokenFloor: BigInt(computeTokenFloor(nowMs(), floor)),
   });
 }
 

@@ -12,14 +12,31 @@ const tokenEpochMs = Date.UTC(2025, 0, 1);
 const tokensPerMs = 4_096;
 
 /**
- * The first log index depends on the time, too. So clients that watched an earlier cluster are
- * notified of a gap. With this many tokens per index, there are 16 indexes per millisecond.
+ * Like tokensPerMs, for two clusters that start from the same LOCK_TOKEN_FLOOR. It is lower, so
+ * that the clock overtakes every floor, but still more than a cluster can grant.
  */
-const tokensPerIndex = 256;
+const floorTokensPerMs = 256;
 
-/** First token of a cluster that is created now, by the clock. Below 2^53 for 69 years. */
-export function computeTokenFloor(nowMs: number): number {
-  return Math.max(nowMs - tokenEpochMs, 0) * tokensPerMs;
+/**
+ * The first log index depends on the time, too. So clients that watched an earlier cluster are
+ * notified of a gap. With this many tokens per index, there are at least 16 indexes per millisecond.
+ */
+const tokensPerIndex = 16;
+
+/**
+ * The tokens of a cluster that is created now start above this number. It is never below
+ * `configuredFloor`, and it rises with every millisecond, however wrong the clock is. So a floor
+ * that stays set doesn't give two clusters the same tokens (ADR 0014). Below 2^53 for 69 years.
+ *
+ * @param nowMs Unix time
+ * @param configuredFloor LOCK_TOKEN_FLOOR, or 0
+ */
+export function computeTokenFloor(nowMs: number, configuredFloor: number): number {
+  const sinceEpochMs = Math.max(nowMs - tokenEpochMs, 0);
+  const byClock = sinceEpochMs * tokensPerMs;
+  // Adding nowMs keeps the result rising on a clock that was reset to a time before the epoch.
+  const byFloor = configuredFloor + sinceEpochMs * floorTokensPerMs + nowMs;
+  return Math.max(byClock, byFloor);
 }
 
 /** First log index of a cluster with this first token. */

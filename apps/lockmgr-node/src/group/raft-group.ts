@@ -26,7 +26,11 @@ import { machineVersionMax } from '../base/machine-versions.ts';
 import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import { becomeMember, toConfiguration } from '../bootstrap/bootstrap.ts';
 import { deleteCandidateId, loadCandidateId } from '../bootstrap/candidate-id.ts';
-import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
+import {
+  computeTokenFloor,
+  createInitialState,
+  streamSnapshot,
+} from '../bootstrap/initial-state.ts';
 import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
@@ -243,15 +247,22 @@ export class RaftGroup {
         await this.#disk.wal.setIdentity({ ...identity, attributes: { ...attributes, address } });
       }
       const { replica } = await this.#run(clusterId, start);
-      const { tokenFloor: floor } = this.deps.settings;
-      // The floor was set too late: only the creation of a cluster uses it.
-      if (replica.machine.counts().lastToken < floor)
-        this.deps.log.warn('token_floor_ignored', { floor });
+      this.#checkTokenFloor(replica.machine.counts().lastToken);
       if (!followsSettings(address)) return;
       const configured = parsePeers(this.deps.settings.peers);
       const calls = this.network.peerCalls;
       this.#stopTimers.push(announceAddress({ self: this.self, replica, configured, calls }));
     });
+  }
+
+  #checkTokenFloor(lastToken: number): void {
+    const { log, settings } = this.deps;
+    const floor = settings.tokenFloor;
+    // The floor was set too late: only the creation of a cluster uses it.
+    if (lastToken < floor) log.warn('token_floor_ignored', { floor });
+    // The floor was removed too early, or the clock has gone back.
+    const wouldRepeatTokens = computeTokenFloor(systemClock.nowMs(), floor) < lastToken;
+    if (wouldRepeatTokens) log.warn('token_floor_needed', { floor, lastToken });
   }
 
   /** Restores the replica from the disk, connects it to its peers, and starts its loop. */
