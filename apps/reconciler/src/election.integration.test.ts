@@ -25,7 +25,8 @@ let close: () => Promise<void>;
 beforeAll(async () => {
   [database, locks, secure] = await Promise.all([
     testPostgres(),
-    startLockmgr({ nodes: 1 }),
+    // This one doesn't allow the TTL that the reconciler prefers.
+    startLockmgr({ nodes: 1, env: { LOCK_MIN_TIMEOUT_MS: '30000' } }),
     startSecureLockmgr('mutual-tls'),
   ]);
   const metrics = createMetrics('test');

@@ -95,7 +95,8 @@ function connect(settings: ElectionSettings): LockClient {
   return createLockClient({
     addresses: settings.lockmgrAddress,
     clientName: settings.instanceId,
-    ttlMs: leaseMs,
+    // The leadership's signal follows the granted TTL. The lease in PostgreSQL doesn't depend on it.
+    preferredTtlMs: leaseMs,
     ...(tokenFile !== null && { tokenFile }),
     ...(Object.keys(tls).length > 0 && { tls }),
   });

@@ -5,17 +5,17 @@ import { parseDuration, parseTimeout, scopeOption } from '../program/define.ts';
 import type { LockRunOptions } from './config.ts';
 import { terminatingSignals } from './signals.ts';
 
-const ttlDefault = '30s';
-
 const details = `
 The command runs in its own process group, with the fencing token in
 WINDLASS_LOCK_TOKEN. Signals are forwarded to the group. The lock is released
 when all processes in the group have exited.
 
 If the session can't be renewed, the group receives SIGTERM 5 s before the
-session expires, and SIGKILL 1 s before. If the lock is lost, the group is
-killed immediately. If windlass itself is killed with SIGKILL, the command keeps
-running, and only the fencing token protects the resource.
+session expires, and SIGKILL 1 s before. With a TTL below 10 s, these times
+shrink in proportion, and a failover of the lock manager may stop the command.
+If the lock is lost, the group is killed immediately. If windlass itself is
+killed with SIGKILL, the command keeps running, and only the fencing token
+protects the resource.
 
 With --at-least, windlass stays and keeps the lock until that time has passed
 since it got the lock, even if the command fails. A signal ends this early. It
@@ -62,7 +62,6 @@ function parseSignals(text: string): string[] {
 }
 
 export function addLockRun(lock: Command, stdout: Io['stdout']): void {
-  const ttl = new Option('--ttl <duration>', 'session TTL, at least 10s');
   const output = new Option('-o, --output <format>', 'output format for errors; see below');
   lock
     .command('run')
@@ -77,7 +76,11 @@ export function addLockRun(lock: Command, stdout: Io['stdout']): void {
     )
     .option('-n, --no-wait', 'fail immediately if the lock is held')
     .option('--at-least <duration>', 'keep the lock at least this long, such as 5m', parseTimeout)
-    .addOption(ttl.argParser(parseDuration).default(parseDuration(ttlDefault), ttlDefault))
+    .option(
+      '--ttl <duration>',
+      "session TTL (default: the lock manager's, usually 30s)",
+      parseTimeout,
+    )
     .option('--ignore-signals <names>', 'ignore these signals, such as HUP,INT', parseSignals)
     .addOption(scopeOption())
     .addOption(output.choices(formats))

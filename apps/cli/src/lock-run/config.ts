@@ -9,7 +9,7 @@ import { findProxy } from '../proxy.ts';
 
 /** Durations are in milliseconds. */
 export type LockRunOptions = CommonOptions & {
-  readonly ttl: number;
+  readonly ttl?: number;
   /** false: `--no-wait`. */
   readonly wait?: number | boolean;
   readonly atLeast?: number;
@@ -28,15 +28,13 @@ export type LockRunConfig = {
   readonly tokenFile: string | null;
   readonly proxy: URL | null;
   readonly scope: 'regional' | 'global';
-  readonly ttlMs: number;
+  /** Null: the lock manager's default. */
+  readonly ttlMs: number | null;
   /** 0: don't wait. Infinity: no limit. */
   readonly waitMs: number;
   /** What the command inherits. */
   readonly env: Environment;
 };
-
-/** SIGTERM is sent 5 s before the session expires. The remaining time must cover a failover. */
-const ttlMsMin = 10_000;
 
 /** The error lists all problems. */
 export function readConfig(
@@ -44,10 +42,9 @@ export function readConfig(
   env: Environment = process.env,
 ): Result<LockRunConfig, readonly string[]> {
   const problems: string[] = [];
-  const { context, ttl: ttlMs, wait = options.atLeast === undefined } = options;
+  const { context, ttl: ttlMs = null, wait = options.atLeast === undefined } = options;
   const scope = options.scope === 'GLOBAL' ? 'global' : 'regional';
   const waitMs = toWaitMs(wait);
-  if (ttlMs < ttlMsMin) problems.push(`--ttl: must be at least 10s, got ${ttlMs / 1_000}s`);
 
   const given = (env['LOCKS_ADDRESS'] ?? '').split(/[\s,]+/).filter((each) => each !== '');
   // If it were ignored, the user would hold a lock in another region than they think.

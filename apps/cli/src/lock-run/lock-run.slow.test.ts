@@ -17,7 +17,7 @@ import {
   startLockmgr,
   startSecureLockmgr,
 } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 vi.setConfig({ maxConcurrency: 20 });
 
@@ -277,3 +277,22 @@ describe.concurrent('lock run', () => {
     expect([code, stderr]).toEqual([4, expect.stringContaining(address)]);
   });
 });
+
+it.each(['5000', '60000'])(
+  'works if the only allowed TTL is %s ms',
+  async (ttlMs) => {
+    const env = {
+      LOCK_MIN_TIMEOUT_MS: ttlMs,
+      LOCK_DEFAULT_TIMEOUT_MS: ttlMs,
+      LOCK_MAX_TIMEOUT_MS: ttlMs,
+    };
+    const cluster = await startLockmgr({ nodes: 1, env });
+    onTestFinished(() => cluster.stop());
+    const run = (...options: string[]) =>
+      start(['job', ...options, '--', 'true'], cluster.addresses).exited;
+    expect(await run()).toMatchObject({ code: 0, stderr: '' });
+    const stderr = expect.stringContaining(`--ttl: must be from ${ttlMs} to ${ttlMs} ms`);
+    expect(await run('--ttl', '20s')).toMatchObject({ code: 2, stderr });
+  },
+  120_000,
+);

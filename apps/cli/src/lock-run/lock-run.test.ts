@@ -17,25 +17,32 @@ it.each([
   [28_000, true, 3_999, null],
   [28_000, true, 4_000, 'SIGKILL'],
 ])('%i ms left, exited: %s, stopping for %s ms: %s', (remainingMs, hasExited, stoppingMs, sent) => {
-  expect(nextSignal({ remainingMs, hasExited, stoppingMs })).toBe(sent);
+  expect(nextSignal({ ttlMs: 30_000, remainingMs, hasExited, stoppingMs })).toBe(sent);
 });
 
 it.each([
-  [{}, { waitMs: Infinity, ttlMs: 30_000, scope: 'regional', addresses: ['a:1', 'b:2'] }],
+  [501, null],
+  [500, 'SIGTERM'],
+  [100, 'SIGKILL'],
+])('%i ms left of a TTL of 1 s: %s', (remainingMs, sent) => {
+  expect(nextSignal({ ttlMs: 1_000, remainingMs, hasExited: false, stoppingMs: null })).toBe(sent);
+});
+
+it.each([
+  [{}, { waitMs: Infinity, ttlMs: null, scope: 'regional', addresses: ['a:1', 'b:2'] }],
   [{ wait: false }, { waitMs: 0 }],
   [{ atLeast: 5_000 }, { waitMs: 0 }],
   [{ atLeast: 5_000, wait: 2_000 }, { waitMs: 2_000 }],
   [{ wait: 2_000 }, { waitMs: 2_000 }],
 ] as const)('reads the options %j', (options, value) => {
-  const config = readConfig({ ttl: 30_000, ...options }, { LOCKS_ADDRESS: 'a:1, b:2' });
+  const config = readConfig(options, { LOCKS_ADDRESS: 'a:1, b:2' });
   expect(config).toMatchObject({ value });
 });
 
 it('reports all problems at once', () => {
-  expect(readConfig({ ttl: 9_000, context: 'eu' }, {})).toEqual({
+  expect(readConfig({ context: 'eu' }, {})).toEqual({
     ok: false,
     error: [
-      '--ttl: must be at least 10s, got 9s',
       '--context: does not apply to locks. Set LOCKS_ADDRESS instead',
       'LOCKS_ADDRESS: set it to the host:port of the lock manager',
     ],
@@ -47,16 +54,16 @@ it.each([
   [{ LOCKS_CERT_FILE: import.meta.filename, LOCKS_KEY_FILE: 'missing' }, 'LOCKS_KEY_FILE: ENOENT'],
   [{ LOCKS_CERT_FILE: import.meta.filename, LOCKS_KEY_FILE: import.meta.filename }, 'be a PEM'],
 ])('rejects an unusable client certificate: %#', (env, problem) => {
-  const config = readConfig({ ttl: 30_000 }, { LOCKS_ADDRESS: 'a:1', ...env });
+  const config = readConfig({}, { LOCKS_ADDRESS: 'a:1', ...env });
   expect(config).toEqual({ ok: false, error: [expect.stringContaining(problem)] });
 });
 
 it('rejects --context local together with LOCKS_ADDRESS', () => {
-  expect(readConfig({ ttl: 30_000, context: 'local' }, { LOCKS_ADDRESS: 'a:1' }).ok).toBe(false);
+  expect(readConfig({ context: 'local' }, { LOCKS_ADDRESS: 'a:1' }).ok).toBe(false);
 });
 
 it.each(['lockmgr', 'http://lockmgr:9090'])('rejects the address %s', (address) => {
-  expect(readConfig({ ttl: 30_000 }, { LOCKS_ADDRESS: address })).toEqual({
+  expect(readConfig({}, { LOCKS_ADDRESS: address })).toEqual({
     ok: false,
     error: [`LOCKS_ADDRESS: must be host:port, got ${address}`],
   });

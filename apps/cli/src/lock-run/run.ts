@@ -30,7 +30,6 @@ const unauthenticatedStatus = 16;
 
 /** All other codes mean that a retry may succeed. */
 const failureCodes: Partial<Record<LockErrorCode, string>> = {
-  Invalid: 'usage',
   Held: 'lock-held',
   PermissionDenied: 'forbidden',
   Unimplemented: 'conflict',
@@ -121,6 +120,7 @@ function toFailure({ cause, code, message }: LockError, config: LockRunConfig): 
     const verb = config.tokenFile === null ? 'Set' : 'Check';
     return new Failure('unauthenticated', `${message}. ${verb} LOCKS_TOKEN_FILE`);
   }
+  if (code === 'Invalid') return new Failure('usage', message.replace(/^ttl_ms:/, '--ttl:'));
   const proxy = config.proxy ? `, and the proxy ${config.proxy.host} or NO_PROXY` : '';
   const tls = config.tls === null ? '. If the lock manager uses TLS, set LOCKS_CA_FILE' : '';
   const hints: Partial<Record<LockErrorCode, string>> = {
@@ -142,7 +142,8 @@ function connect(
     ...(tokenFile && { tokenFile }),
     ...(proxy && { proxy: proxy.href }),
   };
-  return createLockClient({ addresses, scope, ttlMs, clientName, callDeadlineMs, ...route });
+  const ttl = ttlMs === null ? {} : { ttlMs };
+  return createLockClient({ addresses, scope, clientName, callDeadlineMs, ...ttl, ...route });
 }
 
 /** @throws LockError, with the code Held if another client holds the lock for too long */

@@ -37,6 +37,14 @@ const killBeforeExpiryMs = 1_000;
 /** Time between SIGTERM and SIGKILL. Also applies to processes the command leaves behind. */
 const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
 
+/** The times above fit this TTL and longer ones. */
+const fullTimesTtlMs = 10_000;
+
+/** Shrinks a time in proportion to a shorter TTL, so that a healthy session never reaches it. */
+function scaleToTtl(durationMs: number, ttlMs: number): number {
+  return durationMs * Math.min(1, ttlMs / fullTimesTtlMs);
+}
+
 /** The same exit codes as in a shell. */
 export function toSignalExitCode(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
@@ -51,7 +59,7 @@ export async function supervise(
   [program = '', ...args]: readonly string[],
   { env, descriptors, ignored }: Inherited,
 ): Promise<number> {
-  if (lock.remainingMs <= termBeforeExpiryMs) {
+  if (lock.remainingMs <= scaleToTtl(termBeforeExpiryMs, lock.ttlMs)) {
     const { code, message } = toLockFailure(lock);
     throw new Failure(code, `${message}. The command was not started`);
   }
@@ -96,10 +104,10 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
 
   function check(): void {
     const nowMs = systemClock.monotonicMs();
-    const { remainingMs } = lock;
+    const { remainingMs, ttlMs } = lock;
     const hasExited = commandCode !== null;
     const stoppingMs = stoppingSinceMs === null ? null : nowMs - stoppingSinceMs;
-    const signal = nextSignal({ remainingMs, hasExited, stoppingMs });
+    const signal = nextSignal({ ttlMs, remainingMs, hasExited, stoppingMs });
     if (signal !== null) {
       group.signal(signal);
       stoppingSinceMs ??= nowMs;
@@ -127,7 +135,7 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
     resolve(exitCode);
   }
 
-  const timer = setInterval(check, checkIntervalMs);
+  const timer = setInterval(check, scaleToTtl(checkIntervalMs, lock.ttlMs));
   lock.signal.addEventListener('abort', check);
   child.once('exit', (code, signal) => {
     commandCode = signal === null ? code : toSignalExitCode(signal);
@@ -137,6 +145,8 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
 }
 
 type GroupState = {
+  /** As granted by the lock manager. */
+  readonly ttlMs: number;
   /** How long the lock is certainly held. 0: it is lost. */
   readonly remainingMs: number;
   /** The command has exited. Other processes of its group may still run. */
@@ -147,12 +157,12 @@ type GroupState = {
 
 /** Decides when the command's process group must stop. */
 export function nextSignal(state: GroupState): 'SIGTERM' | 'SIGKILL' | null {
-  const { remainingMs, hasExited, stoppingMs } = state;
+  const { ttlMs, remainingMs, hasExited, stoppingMs } = state;
   // If this process wakes up late, there is no time to send SIGTERM first.
-  if (remainingMs <= killBeforeExpiryMs) return 'SIGKILL';
+  if (remainingMs <= scaleToTtl(killBeforeExpiryMs, ttlMs)) return 'SIGKILL';
   // A renewal can't take back a SIGTERM, so it doesn't end the countdown.
   if (stoppingMs !== null) return stoppingMs >= graceMs ? 'SIGKILL' : null;
-  return hasExited || remainingMs <= termBeforeExpiryMs ? 'SIGTERM' : null;
+  return hasExited || remainingMs <= scaleToTtl(termBeforeExpiryMs, ttlMs) ? 'SIGTERM' : null;
 }
 
 function toLockFailure({ key, signal }: Lock): Failure {

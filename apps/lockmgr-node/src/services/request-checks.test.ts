@@ -23,10 +23,10 @@ describe('a frame', () => {
   it.each([
     [frame({ frame: 0 }), 'frame: must be at least 1'],
     [frame({ operations: [acquire({ sequence: 0, key: 'k' })] }), 'sequence: must be at least 1'],
-    [frame({ hello: { sessionId: 0, ttlMs: 999, clientName: '' } }), 'ttl_ms: 999 is not within'],
+    [frame({ hello: { sessionId: 0, ttlMs: 999, clientName: '' } }), 'ttl_ms: must be from 1000'],
     [
       frame({ hello: { sessionId: 0, ttlMs: 300_001, clientName: '' } }),
-      'ttl_ms: 300001 is not within 1000 to 300000',
+      'ttl_ms: must be from 1000 to 300000 ms for this lock manager, not 300001',
     ],
     [
       frame({ hello: { sessionId: 0, ttlMs: 0, clientName: 'ä'.repeat(128) } }),
@@ -52,4 +52,14 @@ describe('a frame', () => {
     expect(rejected[0]?.message).toContain('key: must have at most 1024 bytes');
     expect(rejected[1]?.message).toContain('REGION_TOKEN');
   });
+});
+
+it.each([
+  [{ ttlMs: 0, preferredTtlMs: 0 }, 0],
+  [{ ttlMs: 0, preferredTtlMs: 999 }, 1_000],
+  [{ ttlMs: 0, preferredTtlMs: 2_400 }, 2_400],
+  [{ ttlMs: 0, preferredTtlMs: 300_001 }, 300_000],
+  [{ ttlMs: 5_000, preferredTtlMs: 2_400 }, 5_000],
+])('chooses the TTL for %j', (request, ttlMs) => {
+  expect(checks.chooseTtlMs(request)).toBe(ttlMs);
 });

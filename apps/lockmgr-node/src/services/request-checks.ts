@@ -34,6 +34,8 @@ type SplitFrame = {
 /** Returns why the client may not use this key, or null. */
 type FindDenial = (key: string) => string | null;
 
+type TtlRequest = Pick<Hello, 'ttlMs' | 'preferredTtlMs'>;
+
 export type RequestChecks = {
   /** Returns what is wrong with the frame as a whole, with the field and its limit, or null. */
   readonly frame: (frame: SessionRequestFrame) => string | null;
@@ -41,6 +43,8 @@ export type RequestChecks = {
   readonly split: (frame: SessionRequestFrame, findDenial: FindDenial) => SplitFrame;
   readonly operation: (operation: Operation) => { code: LockCode; message: string } | null;
   readonly hello: (hello: Pick<Hello, 'ttlMs' | 'clientName'>) => string | null;
+  /** The TTL for a new session that has passed hello(). 0: the default. */
+  readonly chooseTtlMs: (request: TtlRequest) => number;
   /** Throws a LockFailure if locks of this scope aren't served here. */
   readonly requireScope: (given: LockScope) => void;
   /** Throws a LockFailure if the session has another scope. */
@@ -52,13 +56,18 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
 
   function hello({ clientName, ttlMs }: Pick<Hello, 'ttlMs' | 'clientName'>): string | null {
     if (ttlMs !== 0 && (ttlMs < ttlMinMs || ttlMs > ttlMaxMs)) {
-      return `ttl_ms: ${ttlMs} is not within ${ttlMinMs} to ${ttlMaxMs}`;
+      return `ttl_ms: must be from ${ttlMinMs} to ${ttlMaxMs} ms for this lock manager, not ${ttlMs}`;
     }
     const nameBytes = utf8Bytes(clientName);
     if (nameBytes > clientNameBytesMax) {
       return `client_name: must have at most ${clientNameBytesMax} bytes, not ${nameBytes}`;
     }
     return null;
+  }
+
+  function chooseTtlMs({ preferredTtlMs = 0, ttlMs }: TtlRequest): number {
+    const usesPreference = ttlMs === 0 && preferredTtlMs > 0;
+    return usesPreference ? Math.min(Math.max(preferredTtlMs, ttlMinMs), ttlMaxMs) : ttlMs;
   }
 
   function frame(checked: SessionRequestFrame): string | null {
@@ -113,7 +122,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
     throw new LockFailure(LockCode.SessionExpired, message);
   }
 
-  return { frame, split, operation, hello, requireScope, requireSession };
+  return { frame, split, operation, hello, chooseTtlMs, requireScope, requireSession };
 }
 
 /** Of valid operations, only Cancel and Close have no key. */

@@ -12,6 +12,7 @@ import {
   decodeSessionRequest,
   encodeSessionResponse,
   LockCode,
+  type SessionRequestFrame,
   type SessionResponseFrame,
 } from '@windlass/lock-wire';
 import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
@@ -137,7 +138,7 @@ export function serveSession(
     const { frame, rejected } = checks.split(decoded.value, findDenial);
     if (rejected.length > 0) write({ ...emptyFrame, results: rejected });
     // The results arrive in a later turn, through the sink that was passed to connect().
-    runner.frame(stream, frame);
+    runner.frame(stream, withChosenTtl(frame, checks));
   });
   call.on('end', () => {
     if (!isOpen) return;
@@ -147,6 +148,11 @@ export function serveSession(
   });
   call.on('cancelled', disconnect);
   call.on('error', disconnect);
+}
+
+function withChosenTtl(frame: SessionRequestFrame, checks: RequestChecks): SessionRequestFrame {
+  if (frame.hello === null) return frame;
+  return { ...frame, hello: { ...frame.hello, ttlMs: checks.chooseTtlMs(frame.hello) } };
 }
 
 const emptyFrame: SessionResponseFrame = {

@@ -119,7 +119,7 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
       let sessionId: number | null = null;
       try {
         const response = await calls.submit(
-          { kind: 'open', ttlMs, clientName, owner },
+          { kind: 'open', ttlMs: checks.chooseTtlMs(request), clientName, owner },
           uncancellable,
         );
         if (response.kind !== 'opened') throw toLockFailure(response);

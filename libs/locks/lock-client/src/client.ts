@@ -42,6 +42,7 @@ export type Lock = Pick<
   | 'key'
   | 'token'
   | 'lastExclusiveToken'
+  | 'ttlMs'
   | 'signal'
   | 'throwIfLost'
   | 'remainingMs'
@@ -142,6 +143,7 @@ export function assembleClient(
     addresses,
     scope,
     ttlMs: options.ttlMs ?? 0,
+    preferredTtlMs: options.preferredTtlMs ?? 0,
     clientName: options.clientName ?? '',
     retriesAcquires: options.retryAcquires ?? true,
     closeSession: (sessionId: number) => closeSession(calls, sessionId),

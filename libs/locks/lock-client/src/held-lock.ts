@@ -25,6 +25,7 @@ export type Grant = {
   readonly mode: LockMode;
   readonly token: number;
   readonly lastExclusiveToken: number;
+  readonly ttlMs: number;
   /** Handles that share it, and are neither released nor lost. Only lock-session.ts changes it. */
   handles: number;
 };
@@ -35,6 +36,8 @@ export class HeldLock {
   readonly token: number;
   /** For createFencingGuard(), together with the token. */
   readonly lastExclusiveToken: number;
+  /** The TTL that the lock manager has granted to the session. */
+  readonly ttlMs: number;
   readonly grant: Grant;
   readonly mode: LockMode;
   /** True if a withLock() callback uses the lock, so the client knows when it is done. */
@@ -50,6 +53,7 @@ export class HeldLock {
     this.key = grant.key;
     this.token = grant.token;
     this.lastExclusiveToken = grant.lastExclusiveToken;
+    this.ttlMs = grant.ttlMs;
     this.grant = grant;
     this.mode = grant.mode;
     this.#owner = owner;

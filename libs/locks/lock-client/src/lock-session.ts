@@ -80,7 +80,8 @@ export class LockSession {
           this.#tasks.delete(ended);
           if (outcome.kind === 'granted') {
             const { lastExclusiveToken, token } = outcome.result;
-            resolve(this.#hold({ key, mode, token, lastExclusiveToken, handles: 0 }));
+            const { ttlMs } = this.#engine;
+            resolve(this.#hold({ key, mode, token, lastExclusiveToken, ttlMs, handles: 0 }));
           } else reject(this.#explainTimeout(request, outcome.error));
         },
       });

@@ -15,10 +15,12 @@ export type LockClientOptions = TransportOptions & {
   readonly scope?: 'regional' | 'global';
   /**
    * Time to live of the session: how long its locks are kept after this process has died. Default:
-   * 30,000. The lock manager allows 1,000 to 300,000 (10,000 or more for global locks), unless it
-   * is configured differently.
+   * that of the lock manager, usually 30,000. Outside its limits, requests for locks fail with
+   * `Invalid`. They are usually 1,000 to 300,000, and at least 10,000 for global locks.
    */
   readonly ttlMs?: number;
+  /** Instead of `ttlMs`: the session gets the nearest TTL that the lock manager allows. */
+  readonly preferredTtlMs?: number;
   /** Shown next to the locks of this client. At most 255 bytes. */
   readonly clientName?: string;
   /**

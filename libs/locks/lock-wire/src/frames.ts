@@ -85,8 +85,12 @@ function* splitRequest(bytes: Uint8Array): Generator<Uint8Array> {
 
 /** An unknown scope is ignored. The requested operations are checked separately. */
 function fromHello(message: HelloMessage): Hello {
-  const { scope, ...hello } = toNumbers(message);
-  return isLockScope(scope) ? { ...hello, scope } : hello;
+  const { preferredTtlMs, scope, ...hello } = toNumbers(message);
+  return {
+    ...hello,
+    ...(preferredTtlMs > 0 && { preferredTtlMs }),
+    ...(isLockScope(scope) && { scope }),
+  };
 }
 
 export function encodeSessionResponse(frame: SessionResponseFrame): Uint8Array {

@@ -85,6 +85,8 @@ export type Hello = {
   /** 0 opens a new session. */
   readonly sessionId: number;
   readonly ttlMs: number;
+  /** If `ttlMs` is 0, the session gets the nearest allowed TTL. 0 or absent: the default. */
+  readonly preferredTtlMs?: number;
   readonly clientName: string;
   /** Absent: Regional. */
   readonly scope?: LockScope;

@@ -20,7 +20,7 @@ export type LocksTour = {
 const key = 'windlass-tour/invoice-42';
 /** Long enough for an interrupted tour's locks to expire, or a new cluster's first grant. */
 const waitMs = 30_000;
-const ttlMs = 10_000;
+const preferredTtlMs = 10_000;
 const queuedDeadlineMs = 10_000;
 const pollMs = 20;
 
@@ -28,8 +28,9 @@ const pollMs = 20;
 export async function tourLocks(tour: LocksTour): Promise<void> {
   const { addresses, caFile, hasRegions, show } = tour;
   const tls = caFile === null ? {} : { tls: { ca: readFileSync(caFile) } };
-  await using ada = createLockClient({ addresses, ttlMs, clientName: 'tour: ada', ...tls });
-  await using bob = createLockClient({ addresses, ttlMs, clientName: 'tour: bob', ...tls });
+  const options = { addresses, preferredTtlMs, ...tls };
+  await using ada = createLockClient({ ...options, clientName: 'tour: ada' });
+  await using bob = createLockClient({ ...options, clientName: 'tour: bob' });
   const taking = ada.acquire(key, { waitMs });
   await show(taking.then(({ token }) => `ada acquired the lock ${key} (fencing token ${token})`));
   const first = await taking;
@@ -56,7 +57,7 @@ export async function tourLocks(tour: LocksTour): Promise<void> {
     ),
   );
   if (!hasRegions) return;
-  await using everywhere = createLockClient({ addresses, scope: 'global', clientName: 'tour' });
+  await using everywhere = createLockClient({ ...options, scope: 'global', clientName: 'tour' });
   const locked = everywhere.withLock(key, ({ token }) => Promise.resolve(token), { waitMs });
   await show(
     locked.then((token) => `Acquired the lock across all regions (fencing token ${token})`),

@@ -13,17 +13,19 @@ import (
 )
 
 const (
-	ttl         = 10 * time.Second
-	callTimeout = 2 * time.Second
+	preferredTTL = 10 * time.Second
+	callTimeout  = 2 * time.Second
 )
 
 // withLock waits for the lock until ctx ends, and runs work. The context of work ends when the lock may be lost.
 func withLock(ctx context.Context, locks lockv1.LockServiceClient, key string, work func(context.Context, uint64) error) error {
-	session, sentAt, err := retry(ctx, locks.OpenSession, &lockv1.OpenSessionRequest{TtlMs: uint32(ttl.Milliseconds())})
+	session, sentAt, err := retry(ctx, locks.OpenSession, &lockv1.OpenSessionRequest{PreferredTtlMs: uint32(preferredTTL.Milliseconds())})
 	if err != nil {
 		return err
 	}
 	id := session.SessionId
+	// The lock manager grants the nearest TTL that it allows.
+	ttl := time.Duration(session.TtlMs) * time.Millisecond
 	held, stop := context.WithCancelCause(ctx)
 	expiry := time.AfterFunc(time.Until(sentAt.Add(ttl*9/10)), func() { stop(errors.New("the session may have expired")) })
 	defer func() {

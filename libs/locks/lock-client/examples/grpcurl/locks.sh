@@ -13,7 +13,8 @@ field() {
   sed -n "s/.*\"$1\": \"\{0,1\}\([^\",]*\).*/\1/p"
 }
 
-session=$(call OpenSession '{"ttl_ms": 10000, "client_name": "grpcurl example"}' | field sessionId)
+# This script doesn't renew its session, so it must finish within the granted TTL.
+session=$(call OpenSession '{"preferred_ttl_ms": 10000, "client_name": "grpcurl example"}' | field sessionId)
 echo "session $session"
 
 grant=$(call Acquire '{"session_id": '"$session"', "sequence": 1,

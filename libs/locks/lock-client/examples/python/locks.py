@@ -16,7 +16,7 @@ from windlass.lock.v1 import lock_pb2, lock_pb2_grpc
 
 # A tenant may only use keys that start with its name.
 KEY = (os.environ.get("LOCKS_TENANT") or "example") + "/from-python"
-TTL_SECONDS = 10
+PREFERRED_TTL_MS = 10_000
 
 # Quickly reconnects to a new leader. By default, gRPC waits for up to 2 minutes, and doesn't detect a connection
 # that is silently lost.
@@ -65,20 +65,22 @@ def retry(call, request, goes_on):
 @contextmanager
 def lock(locks, key, wait_seconds=60):
     """Waits for the lock. Yields its token, and a function that returns False once the lock may be lost."""
-    opening = lock_pb2.OpenSessionRequest(ttl_ms=TTL_SECONDS * 1000)
+    opening = lock_pb2.OpenSessionRequest(preferred_ttl_ms=PREFERRED_TTL_MS)
     opened, renewed_at = retry(locks.OpenSession, opening, within(wait_seconds))
+    # The lock manager grants the nearest TTL that it allows.
+    ttl_seconds = opened.ttl_ms / 1000
     session = {"session_id": opened.session_id}
     stopped = threading.Event()
 
     def held():
-        if time.monotonic() >= renewed_at + 0.9 * TTL_SECONDS:
+        if time.monotonic() >= renewed_at + 0.9 * ttl_seconds:
             stopped.set()
         return not stopped.is_set()
 
     def renew():
         nonlocal renewed_at
         with suppress(grpc.RpcError):
-            while not stopped.wait(TTL_SECONDS / 3) and held():
+            while not stopped.wait(ttl_seconds / 3) and held():
                 _, renewed_at = retry(locks.RenewSession, lock_pb2.RenewSessionRequest(**session), held)
         stopped.set()
 
@@ -94,7 +96,7 @@ def lock(locks, key, wait_seconds=60):
         stopped.set()
         # If this fails, the session expires.
         with suppress(grpc.RpcError):
-            retry(locks.CloseSession, lock_pb2.CloseSessionRequest(**session), within(TTL_SECONDS))
+            retry(locks.CloseSession, lock_pb2.CloseSessionRequest(**session), within(ttl_seconds))
 
 
 def main(address):

@@ -33,10 +33,10 @@ export const timerGrainMs = 5;
 export const responseTimeoutMs = 800;
 
 /**
- * Maximum response timeout while no session is open. If many clients make a cluster slow, and all
- * of them give up and open new sessions again and again, it can't recover.
+ * Maximum response timeout. If many clients make a cluster slow, and all of them give up sooner
+ * and open new sessions again and again, it can't recover.
  */
-export const openTimeoutMaxMs = 12_800;
+export const responseTimeoutMaxMs = 12_800;
 
 /** How long to ignore redirects to a node that timed out, because it may be frozen. */
 export const timeoutSuspicionMs = 500;

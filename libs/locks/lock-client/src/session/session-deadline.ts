@@ -1,8 +1,8 @@
 /**
  * The time until which the session is guaranteed to be alive: when the last acknowledged frame was
- * SENT, plus the TTL, minus 1 % + 50 ms for clock drift. No other message extends it.
+ * SENT, plus the TTL, minus a margin for clock drift. No other message extends it.
  */
-import { openTimeoutMaxMs, responseTimeoutMs, unacknowledgedFramesMax } from './limits.ts';
+import { responseTimeoutMaxMs, responseTimeoutMs, unacknowledgedFramesMax } from './limits.ts';
 
 export class SessionDeadline {
   #frames: number[] = [];
@@ -68,8 +68,9 @@ export class SessionDeadline {
   }
 }
 
+/** 1 % + 50 ms. Below a TTL of 1 s, the 50 ms shrink, or no time would be left to renew. */
 function clockMarginMs(ttlMs: number): number {
-  return ttlMs * 0.01 + 50;
+  return ttlMs * 0.01 + Math.min(50, ttlMs / 20);
 }
 
 /**
@@ -83,8 +84,12 @@ export function getNotifyAtMs(endMs: number, ttlMs: number): number {
 /** The response timeout after this many consecutive timeouts. `ttlMs` is 0 without a session. */
 export function getResponseTimeoutMs(timeouts: number, ttlMs: number): number {
   // With a session, there must be time to try other nodes before it ends.
-  const maxMs = ttlMs === 0 ? openTimeoutMaxMs : Math.max(responseTimeoutMs, ttlMs / 4);
-  return Math.min(responseTimeoutMs * 2 ** Math.min(timeouts, 10), maxMs);
+  const sessionMaxMs = ttlMs === 0 ? Infinity : Math.max(responseTimeoutMs, ttlMs / 4);
+  return Math.min(
+    responseTimeoutMs * 2 ** Math.min(timeouts, 10),
+    sessionMaxMs,
+    responseTimeoutMaxMs,
+  );
 }
 
 /**

@@ -105,6 +105,11 @@ export class SessionEngine {
     return this.#plan.current;
   }
 
+  /** As granted by the node. 0 without a session. */
+  get ttlMs(): number {
+    return this.#ttlMs;
+  }
+
   /** The held locks are guaranteed until this time. -Infinity without a session. */
   get reliableUntilMs(): number {
     if (this.#sessionId === 0) return Number.NEGATIVE_INFINITY;
@@ -268,11 +273,12 @@ export class SessionEngine {
   #send(operations: readonly Operation[], nowMs: number, held: readonly Hold[] = []): void {
     this.#frame += 1;
     const frame = this.#frame;
-    const { clientName, scope, ttlMs } = this.#settings;
+    const { clientName, preferredTtlMs, scope, ttlMs } = this.#settings;
     const isGlobal = scope === LockScope.Global;
     const greeting = {
       sessionId: this.#sessionId,
       ttlMs,
+      preferredTtlMs,
       clientName,
       ...(isGlobal ? { scope } : {}),
     };

@@ -27,8 +27,9 @@ export type SessionPort = {
 };
 
 export type SessionSettings = {
-  /** 0: the default of the node. */
+  /** As in Hello. If both are 0, the session gets the node's default. */
   readonly ttlMs: number;
+  readonly preferredTtlMs: number;
   readonly clientName: string;
   readonly scope: LockScope;
   /** Whether waiting acquires are requested again after the session is lost. */

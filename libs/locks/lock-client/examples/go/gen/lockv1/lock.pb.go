@@ -595,15 +595,16 @@ type Hello struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session to resume; 0 opens a new one.
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// Time to live in milliseconds, within the node's limits. 0 means the default. Ignored when a
-	// session is resumed.
+	// As in OpenSessionRequest. Ignored when a session is resumed.
 	TtlMs uint32 `protobuf:"varint,2,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	// Readable name of the client, at most 255 bytes of UTF-8.
 	ClientName string `protobuf:"bytes,3,opt,name=client_name,json=clientName,proto3" json:"client_name,omitempty"`
 	// Scope of the session. All its acquires and releases need the same scope.
-	Scope         LockScope `protobuf:"varint,4,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Scope LockScope `protobuf:"varint,4,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
+	// As in OpenSessionRequest.
+	PreferredTtlMs uint32 `protobuf:"varint,5,opt,name=preferred_ttl_ms,json=preferredTtlMs,proto3" json:"preferred_ttl_ms,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Hello) Reset() {
@@ -662,6 +663,13 @@ func (x *Hello) GetScope() LockScope {
 		return x.Scope
 	}
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
+}
+
+func (x *Hello) GetPreferredTtlMs() uint32 {
+	if x != nil {
+		return x.PreferredTtlMs
+	}
+	return 0
 }
 
 // Operation is one step of a session.
@@ -1495,14 +1503,18 @@ func (x *Redirect) GetLeaderAddress() string {
 // OpenSessionRequest opens a session.
 type OpenSessionRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// In milliseconds. 0 means 30 s. Unless the nodes have other limits: 1 s (GLOBAL: 10 s) to 300 s.
+	// The exact TTL in milliseconds. It is rejected outside the nodes' limits, which are by default
+	// 1 s (GLOBAL: 10 s) to 300 s. 0 means preferred_ttl_ms.
 	TtlMs uint32 `protobuf:"varint,1,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	// At most 255 bytes of UTF-8.
 	ClientName string `protobuf:"bytes,2,opt,name=client_name,json=clientName,proto3" json:"client_name,omitempty"`
 	// Scope of the session. All its calls need the same scope.
-	Scope         LockScope `protobuf:"varint,3,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Scope LockScope `protobuf:"varint,3,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
+	// Without ttl_ms, the session gets the allowed TTL that is nearest to this one. 0 means the
+	// nodes' default, usually 30 s. Time your renewals by the TTL in the response.
+	PreferredTtlMs uint32 `protobuf:"varint,4,opt,name=preferred_ttl_ms,json=preferredTtlMs,proto3" json:"preferred_ttl_ms,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *OpenSessionRequest) Reset() {
@@ -1554,6 +1566,13 @@ func (x *OpenSessionRequest) GetScope() LockScope {
 		return x.Scope
 	}
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
+}
+
+func (x *OpenSessionRequest) GetPreferredTtlMs() uint32 {
+	if x != nil {
+		return x.PreferredTtlMs
+	}
+	return 0
 }
 
 // OpenSessionResponse is the new session.
@@ -3670,14 +3689,15 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x04held\x18\x05 \x03(\v2\x16.windlass.lock.v1.HoldR\x04held\".\n" +
 	"\x04Hold\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05token\x18\x02 \x01(\x04R\x05token\"\x91\x01\n" +
+	"\x05token\x18\x02 \x01(\x04R\x05token\"\xbb\x01\n" +
 	"\x05Hello\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x15\n" +
 	"\x06ttl_ms\x18\x02 \x01(\rR\x05ttlMs\x12\x1f\n" +
 	"\vclient_name\x18\x03 \x01(\tR\n" +
 	"clientName\x121\n" +
-	"\x05scope\x18\x04 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"\xc6\x02\n" +
+	"\x05scope\x18\x04 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\x12(\n" +
+	"\x10preferred_ttl_ms\x18\x05 \x01(\rR\x0epreferredTtlMs\"\xc6\x02\n" +
 	"\tOperation\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x125\n" +
 	"\aacquire\x18\x02 \x01(\v2\x19.windlass.lock.v1.AcquireH\x00R\aacquire\x125\n" +
@@ -3732,12 +3752,13 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\x12.\n" +
 	"\x04code\x18\x03 \x01(\x0e2\x1a.windlass.lock.v1.LockCodeR\x04code\"1\n" +
 	"\bRedirect\x12%\n" +
-	"\x0eleader_address\x18\x01 \x01(\tR\rleaderAddress\"\x7f\n" +
+	"\x0eleader_address\x18\x01 \x01(\tR\rleaderAddress\"\xa9\x01\n" +
 	"\x12OpenSessionRequest\x12\x15\n" +
 	"\x06ttl_ms\x18\x01 \x01(\rR\x05ttlMs\x12\x1f\n" +
 	"\vclient_name\x18\x02 \x01(\tR\n" +
 	"clientName\x121\n" +
-	"\x05scope\x18\x03 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"j\n" +
+	"\x05scope\x18\x03 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\x12(\n" +
+	"\x10preferred_ttl_ms\x18\x04 \x01(\rR\x0epreferredTtlMs\"j\n" +
 	"\x13OpenSessionResponse\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x15\n" +
