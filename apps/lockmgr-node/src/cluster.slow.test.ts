@@ -2,6 +2,7 @@
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createLockClient } from '@windlass/lock-client';
+import { skipOutages } from '@windlass/lock-client/testing';
 import { eventually, freePorts, startLockmgr, temporaryFolder } from '@windlass/testkit';
 import { openWal, type Wal } from '@windlass/wal';
 import { describe, expect, it } from 'vitest';
@@ -110,7 +111,7 @@ describe('a cluster of three', () => {
     cleanUp(client.close);
     const { index: afterIndex } = await client.get('k');
     await client.acquire('k');
-    const watch = client.watch({ afterIndex });
+    const watch = skipOutages(client.watch({ afterIndex }));
     expect(await watch.next()).toMatchObject({ value: { kind: 'events' } });
     await node.stop();
     await watch.return();

@@ -8,7 +8,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { asBuffer, asIs, callMetadata, getMethodPath } from '@windlass/grpc';
 import { createLockClient, type LockClient } from '@windlass/lock-client';
-import { useLocks } from '@windlass/lock-client/testing';
+import { skipOutages, useLocks } from '@windlass/lock-client/testing';
 import { encodeSessionRequest } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { eventually, type LockmgrNode } from '@windlass/testkit';
@@ -169,8 +169,8 @@ describe('clients of a cluster with PEER_TOKEN', () => {
     const idsSeen = async (client: LockClient) => {
       const { index, lock } = await client.get('held');
       const { value: page } = await client.list({ prefix: 'held' }).next();
-      const { value: leader } = await client.observe('held').next();
-      const events = client.watch({ prefix: 'seen', afterIndex: index });
+      const { value: leader } = await skipOutages(client.observe('held')).next();
+      const events = skipOutages(client.watch({ prefix: 'seen', afterIndex: index }));
       const lockSeen = await holder.acquire('seen');
       const { value: item } = await events.next();
       await lockSeen.release();

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { status } from '@grpc/grpc-js';
 import { required } from '@windlass/base';
 import { createLockClient, type LockClientOptions } from '@windlass/lock-client';
-import { nodeClients } from '@windlass/lock-client/testing';
+import { nodeClients, skipOutages } from '@windlass/lock-client/testing';
 import { LockScope } from '@windlass/proto/lock/v1';
 import { eventually, freePorts, startLockmgr, startRegions } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -77,8 +77,10 @@ it("recovers all streams and calls when the leader's machine is turned off and o
   // The second connection also leads to the dead machine, so it must time out too.
   const startReader = async () =>
     createClient((await startBalancer(proxy.address, proxy.address, survivor)).address);
-  const observed = collect((await startReader()).observe('boss'));
-  const watched = collect((await startReader()).watch({ prefix: 'boss', afterIndex: 1 }));
+  const observed = collect(skipOutages((await startReader()).observe('boss')));
+  const watched = collect(
+    skipOutages((await startReader()).watch({ prefix: 'boss', afterIndex: 1 })),
+  );
   const { sessionId } = await eventually(
     () => atSurvivor.locks.openSession({ ttlMs }, call),
     patiently,
@@ -156,7 +158,7 @@ it('leaves a node that is cut off, which reports that it has never caught up', a
   await eventually(() => operators.status({}, call), patiently);
 
   const startEntry = async () => (await startBalancer(isolated.address, other.address)).address;
-  const observed = collect(createClient(await startEntry()).observe('boss'));
+  const observed = collect(skipOutages(createClient(await startEntry()).observe('boss')));
   await createClient(await startEntry()).elect('boss', { value: 'first' });
   const { locks } = connect(await startEntry());
   await eventually(() => locks.get({ key: 'boss' }, { deadlineMs: 10_000 }), patiently);

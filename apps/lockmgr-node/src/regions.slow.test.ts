@@ -1,6 +1,7 @@
 /** GLOBAL locks on real processes: three regions, one of which has three nodes behind one address. */
 import { required } from '@windlass/base';
 import { createLockClient, type LockClient } from '@windlass/lock-client';
+import { skipOutages } from '@windlass/lock-client/testing';
 import {
   eventually,
   type LockmgrCluster,
@@ -72,7 +73,7 @@ describe('global locks', { timeout: 200_000 }, () => {
   it('can be listed and watched', async () => {
     const [east, west] = [clientIn('east'), clientIn('west')];
     const { index } = await eventually(() => east.get('seen'), patiently);
-    const watch = west.watch({ prefix: 'seen', afterIndex: index });
+    const watch = skipOutages(west.watch({ prefix: 'seen', afterIndex: index }));
     await using lock = await east.acquire('seen');
     expect(await watch.next()).toMatchObject({ value: { kind: 'events' } });
     await watch.return();
@@ -106,6 +107,7 @@ describe('global locks', { timeout: 200_000 }, () => {
   it('can be acquired as the documentation shows', async () => {
     const complete = (example = '') => `
       import { createLockClient } from '@windlass/lock-client';
+import { skipOutages } from '@windlass/lock-client/testing';
       const invoice = 42;
       const saveInvoice = async (...written) => console.log(...written);
       ${example.replace('lockmgr:9090', getCluster('west').addresses[0] ?? '')}

@@ -9,7 +9,7 @@ import {
   loadClientCredentials,
 } from '@windlass/grpc';
 import { createLockClient } from '@windlass/lock-client';
-import { nodeClients } from '@windlass/lock-client/testing';
+import { nodeClients, skipOutages } from '@windlass/lock-client/testing';
 import {
   acquire,
   close,
@@ -173,7 +173,7 @@ describe.each(Object.entries(places))('%s', (_, findPlace) => {
     ]) {
       await expect(attack()).rejects.toMatchObject({ code: status.PERMISSION_DENIED, message });
     }
-    for (const events of [watcher.watch(), watcher.observe(key)]) {
+    for (const events of [skipOutages(watcher.watch()), skipOutages(watcher.observe(key))]) {
       const next = events[Symbol.asyncIterator]().next();
       await expect(next).rejects.toMatchObject({ code: 'PermissionDenied', message });
     }
@@ -195,7 +195,7 @@ describe.each(Object.entries(places))('%s', (_, findPlace) => {
       { key, holders: [{ identity: 'oidc:shop-app', token: term }], waiterCount: 0 },
     ]);
     const observer = await connectLibrary(place, await issuer.issue('shop'));
-    const observed = await observer.observe(key)[Symbol.asyncIterator]().next();
+    const observed = await skipOutages(observer.observe(key))[Symbol.asyncIterator]().next();
     expect(observed.value).toMatchObject({ term: Number(term) });
   });
 

@@ -16,9 +16,10 @@ import type { UnaryHandler } from './forwarding.ts';
 const pollMs = 20;
 
 /**
- * Resolves early if the call is cancelled. Rejects if there is no leader, or the key is invalid.
+ * Returns the leader's log index. Resolves early if the call is cancelled. Rejects if there is no
+ * leader, or the key is invalid.
  */
-export type CatchUp = (key: string, context: UnaryContext) => Promise<void>;
+export type CatchUp = (key: string, context: UnaryContext) => Promise<number>;
 
 /** @param get reads from the leader, whose response contains its log index */
 export function createCatchUp(
@@ -32,5 +33,6 @@ export function createCatchUp(
     while (replica.machine.appliedIndex < index && !context.signal.aborted) {
       await pause(pollMs, context.signal);
     }
+    return Number(index);
   };
 }

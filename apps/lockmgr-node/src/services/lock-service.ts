@@ -133,7 +133,10 @@ export function lockService(deps: LockServiceDeps): ServedService {
         stream.sendMetadata(new Metadata());
         checks.requireScope(parseScope(stream.request.scope));
         const caller = await admitStream(deps, stream, 'read', stream.request.prefix);
-        if (caller !== null) watches.watch(stream, countWatch(stream, caller));
+        if (caller === null) return;
+        const watcher = countWatch(stream, caller);
+        const currentIndex = await catchUp('any', createStreamContext(stream));
+        if (!stream.cancelled) watches.watch(stream, currentIndex, watcher);
       },
       observe: async (stream) => {
         stream.sendMetadata(new Metadata());

@@ -2,14 +2,11 @@
 
 import { status } from '@grpc/grpc-js';
 import { LockScope } from '@windlass/lock-wire';
-import {
-  GetResponseSchema,
-  ObserveResponseSchema,
-  WatchResponseSchema,
-} from '@windlass/proto/lock/v1';
+import { GetResponseSchema, WatchResponseSchema } from '@windlass/proto/lock/v1';
 import { describe, expect, it, vi } from 'vitest';
 import { encodeMessage, type NodeCalls } from './call-node.ts';
-import { observeLeader, readLock, watchLocks } from './reads.ts';
+import { watchLocks } from './changes.ts';
+import { readLock } from './reads.ts';
 import { noLeader } from './testing/no-leader.ts';
 import { ScriptedWorld, watched } from './testing/scripted.ts';
 
@@ -82,64 +79,6 @@ it("reports a node's reason, even if the last attempt hits the deadline", async 
   const read = watched(readLock(calls, 'k'));
   await world.pass(calls.callDeadlineMs);
   expect(read.error()).toMatchObject({ code: 'Unavailable', message: 'no leader' });
-});
-
-describe('an observed election', () => {
-  /** Each connection reports these terms, then breaks. */
-  async function termsSeen(connections: readonly (readonly bigint[])[]): Promise<number[]> {
-    const world = new ScriptedWorld();
-    const stop = new AbortController();
-    let connected = 0;
-    async function* leaders() {
-      await Promise.resolve();
-      const terms = connections[connected];
-      connected += 1;
-      if (terms === undefined) stop.abort();
-      for (const term of terms ?? []) yield encodeMessage(ObserveResponseSchema, { term });
-    }
-    const { calls } = nodes(world, '', '', connectionRefused);
-    const stream = () => ({
-      messages: leaders(),
-      cancel: vi.fn<() => void>(),
-      giveUpConnection: vi.fn<() => void>(),
-    });
-    const observed = { ...calls, transport: { ...calls.transport, stream } };
-    const seen: number[] = [];
-    const observing = (async () => {
-      for await (const { term } of observeLeader(observed, 'boss', stop.signal)) seen.push(term);
-    })();
-    await world.pass(10_000);
-    await observing;
-    return seen;
-  }
-
-  it('does not show a former leader again, even if a node lags behind', async () => {
-    expect(
-      await termsSeen([
-        [5n, 0n],
-        [5n, 0n, 6n],
-        [3n, 6n],
-      ]),
-    ).toEqual([5, 0, 6]);
-  });
-
-  it('hides the repeats that nodes send as heartbeats', async () => {
-    expect(await termsSeen([[0n, 0n, 5n, 5n, 0n, 0n]])).toEqual([0, 5, 0]);
-  });
-
-  it('reports a leader again if the next node did not know it yet', async () => {
-    expect(await termsSeen([[5n], [0n, 5n]])).toEqual([5, 0, 5]);
-  });
-});
-
-it('starts a watch without listing the locks, because many clients may start one together', async () => {
-  const world = new ScriptedWorld();
-  const { calls } = nodes(world, '', 'a:1', connectionRefused);
-  const call = vi.spyOn(calls.transport, 'call');
-  const first = watched(watchLocks(calls, {}).next());
-  await world.pass(1_000);
-  expect(first.state()).toBe('resolved');
-  expect(call.mock.calls.map(([, path]) => path)).toEqual(['/windlass.lock.v1.LockService/Get']);
 });
 
 describe('a node whose certificate is not accepted', () => {

@@ -1,6 +1,14 @@
 /** The client of the lock manager. Start with `createLockClient`, then read lock-session.ts. */
 import { LockMode, LockScope } from '@windlass/lock-wire';
 import type { NodeCalls } from './call-node.ts';
+import {
+  type Observation,
+  type ObserveOptions,
+  observeLeader,
+  type WatchItem,
+  type WatchOptions,
+  watchLocks,
+} from './changes.ts';
 import type { HeldLock } from './held-lock.ts';
 import { campaign, type ElectOptions, type Leadership } from './leadership.ts';
 import { LockError } from './lock-error.ts';
@@ -23,14 +31,9 @@ import {
   type LockPage,
   type LockReading,
   listLocks,
-  type ObservedLeader,
-  observeLeader,
   readLock,
   type Validity,
   validateToken,
-  type WatchItem,
-  type WatchOptions,
-  watchLocks,
 } from './reads.ts';
 import { type Runtime, systemRuntime } from './runtime.ts';
 import { callDeadlineMsDefault } from './session/limits.ts';
@@ -85,14 +88,20 @@ export type LockClient = {
   readonly semaphore: (key: string, limit: number) => Semaphore;
   /** Waits until this client is the leader. By default, there is no time limit. */
   readonly elect: (election: string, options?: ElectOptions) => Promise<Leadership>;
-  /** The current leader, and then each change. */
+  /**
+   * The current leader, and then each change. During an outage, it reports `stale`, and retries
+   * until the signal aborts.
+   *
+   * @throws LockError if the request is rejected permanently, or the client is closed
+   */
   readonly observe: (
     election: string,
-    options?: { readonly signal?: AbortSignal },
-  ) => AsyncGenerator<ObservedLeader, void, undefined>;
+    options?: ObserveOptions,
+  ) => AsyncGenerator<Observation, void, undefined>;
   readonly get: (key: string) => Promise<LockReading>;
   /** Fetches the pages one by one. */
   readonly list: (options?: ListOptions) => AsyncGenerator<LockPage, void, undefined>;
+  /** The changes of locks. It handles outages and throws like observe(). */
   readonly watch: (options?: WatchOptions) => AsyncGenerator<WatchItem, void, undefined>;
   /** Whether a token still holds its lock. */
   readonly validate: (key: string, token: number) => Promise<Validity>;
@@ -201,7 +210,7 @@ export function assembleClient(
       campaign({ value: options.clientName || 'leader', ...wait }, (spec) =>
         acquire(election, exclusiveSpec, spec),
       ),
-    observe: (election, { signal } = {}) => observeLeader(calls, election, signal),
+    observe: (election, until = {}) => observeLeader(calls, election, until),
     get: (key) => readLock(calls, key),
     list: (page = {}) => listLocks(calls, page),
     watch: (from = {}) => watchLocks(calls, from),

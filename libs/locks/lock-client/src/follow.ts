@@ -3,7 +3,7 @@
  * resume on the next node.
  */
 import { status } from '@grpc/grpc-js';
-import { backoffDelayMs, pause } from '@windlass/base';
+import { backoffDelayMs, pause, raceDeadline } from '@windlass/base';
 import {
   failureToLockError,
   isTransient,
@@ -12,8 +12,13 @@ import {
   pickAddress,
 } from './call-node.ts';
 import { LockError } from './lock-error.ts';
-import { failureBackoff, watchGiveUpMs, watchIdleTimeoutMs } from './session/limits.ts';
-import { toCallFailure } from './transport.ts';
+import {
+  failureBackoff,
+  staleAfterMs,
+  tokenRenewalWaitMs,
+  watchIdleTimeoutMs,
+} from './session/limits.ts';
+import { type CallFailure, toCallFailure } from './transport.ts';
 
 const unauthenticated: number = status.UNAUTHENTICATED;
 
@@ -24,60 +29,137 @@ export type Followed = {
   readonly signal: AbortSignal | undefined;
 };
 
+export type FollowedItem =
+  | { readonly kind: 'message'; readonly bytes: Uint8Array }
+  /** No message has arrived for `staleAfterMs`. At most one comes between two messages. */
+  | { readonly kind: 'stale'; readonly error: LockError };
+
 /**
- * Returns the messages of all connections, one after the other. Ends if the caller's signal aborts.
+ * Returns the messages of all connections, one after the other. Retries until the caller's signal
+ * aborts, and then ends.
  *
- * @throws LockError if no node serves the stream
+ * @throws LockError if the nodes reject the stream permanently, or the client is closed
  */
 export async function* follow(
   calls: NodeCalls,
-  { path, request, signal }: Followed,
+  followed: Followed,
+): AsyncGenerator<FollowedItem, void, undefined> {
+  const { closing, runtime } = calls;
+  const left = new AbortController();
+  const over = AbortSignal.any(
+    [closing, left.signal, followed.signal].filter((each) => each !== undefined),
+  );
+  const failures = new StreamFailures(calls);
+  const messages = readWithRetries(calls, followed, failures, over);
+  try {
+    for (;;) {
+      const next = messages.next();
+      const isLate = (await raceDeadline(next, staleAfterMs, () => null, runtime.after)) === null;
+      if (isLate) yield { kind: 'stale', error: failures.toError() };
+      const { done, value } = await next;
+      if (done === true) break;
+      yield { kind: 'message', bytes: value };
+    }
+  } finally {
+    // Also runs if the caller breaks out of its loop, while the retries are still going on.
+    left.abort();
+    await messages.return();
+  }
+  if (closing.aborted) throw new LockError('Closed', 'the client is closed');
+}
+
+async function* readWithRetries(
+  calls: NodeCalls,
+  { path, request }: Followed,
+  failures: StreamFailures,
+  over: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { closing, runtime, transport } = calls;
-  const over = signal === undefined ? closing : AbortSignal.any([closing, signal]);
-  let attempt = 0;
-  /** Consecutive failures. Reset by the next message. */
-  let failures = 0;
-  let servedMs = runtime.nowMs();
-  /** A node has accepted the client's token before. */
-  let wasAdmitted = false;
-  while (!over.aborted) {
-    attempt += 1;
+  const { runtime, transport } = calls;
+  for (let attempt = 1; !over.aborted; attempt += 1) {
     const stream = transport.stream(pickAddress(calls, attempt), path, request());
     over.addEventListener('abort', stream.cancel, { once: true });
     const idleTimer = createIdleTimer(runtime, stream.giveUpConnection);
-    let cause: unknown = null;
     try {
       for await (const message of stream.messages) {
         idleTimer.stop();
-        failures = 0;
-        wasAdmitted = true;
+        failures.onMessage();
         yield message;
         idleTimer.start();
       }
+      failures.add(toCallFailure(new Error('the stream has ended')));
     } catch (error) {
-      cause = error;
+      failures.add(toCallFailure(error));
     } finally {
-      // Also runs if the caller breaks out of its loop.
       idleTimer.stop();
       over.removeEventListener('abort', stream.cancel);
       stream.cancel();
     }
-    const failure = toCallFailure(cause);
-    // The node was reachable until now if it served the stream, or reported that it has no leader.
-    if (failures === 0 || failure.code === 'Unavailable') servedMs = runtime.nowMs();
-    failures += 1;
-    if (over.aborted) break;
-    const isPermanent = !isTransient(failure) && !mayBeTrustedElsewhere(calls, failure, failures);
-    wasAdmitted ||= failure.code === 'Unavailable';
-    const isRenewalLate = wasAdmitted && failure.status === unauthenticated;
-    const isRejected = failure.code !== null && isPermanent && !isRenewalLate;
-    if (isRejected && failure.code !== 'ResourceExhausted') throw failureToLockError(failure);
-    if (runtime.nowMs() - servedMs > watchGiveUpMs) throw failureToLockError(failure);
-    const delayMs = backoffDelayMs(failures, failureBackoff, runtime.random);
-    await pause(delayMs, over, runtime.after);
+    if (over.aborted) return;
+    if (failures.isPermanent()) throw failures.toError();
+    await pause(
+      backoffDelayMs(failures.count, failureBackoff, runtime.random),
+      over,
+      runtime.after,
+    );
   }
-  if (closing.aborted) throw new LockError('Closed', 'the client is closed');
+}
+
+/** The failed attempts since the last message. Decides whether another one is worthwhile. */
+class StreamFailures {
+  readonly #calls: NodeCalls;
+  count = 0;
+  #last: CallFailure | null = null;
+  /** Consecutive failures of TLS. A node that is down may have a valid certificate. */
+  #untrustedCount = 0;
+  /** A node has accepted the client's token before. */
+  #wasAdmitted = false;
+  /** When a node first rejected the token after that. */
+  #unauthenticatedSinceMs: number | null = null;
+
+  constructor(calls: NodeCalls) {
+    this.#calls = calls;
+  }
+
+  onMessage(): void {
+    this.count = 0;
+    this.#last = null;
+    this.#untrustedCount = 0;
+    this.#onAdmitted();
+  }
+
+  add(failure: CallFailure): void {
+    this.count += 1;
+    this.#last = failure;
+    this.#untrustedCount = failure.code === 'Untrusted' ? this.#untrustedCount + 1 : 0;
+    // Only a node sends this code, for example when it has no leader.
+    if (failure.code === 'Unavailable') this.#onAdmitted();
+    if (failure.status === unauthenticated)
+      this.#unauthenticatedSinceMs ??= this.#calls.runtime.nowMs();
+  }
+
+  isPermanent(): boolean {
+    const failure = this.#last;
+    if (failure === null || failure.code === null) return false;
+    if (isTransient(failure) || failure.code === 'ResourceExhausted') return false;
+    if (failure.status === unauthenticated) return !this.#mayTokenBeRenewed();
+    return !mayBeTrustedElsewhere(this.#calls, failure, this.#untrustedCount);
+  }
+
+  toError(): LockError {
+    if (this.#last !== null) return failureToLockError(this.#last);
+    return new LockError('Unavailable', `no response from the lock manager for ${staleAfterMs} ms`);
+  }
+
+  #onAdmitted(): void {
+    this.#wasAdmitted = true;
+    this.#unauthenticatedSinceMs = null;
+  }
+
+  #mayTokenBeRenewed(): boolean {
+    const nowMs = this.#calls.runtime.nowMs();
+    const waitedMs = nowMs - (this.#unauthenticatedSinceMs ?? nowMs);
+    return this.#wasAdmitted && waitedMs < tokenRenewalWaitMs;
+  }
 }
 
 function createIdleTimer({ after }: NodeCalls['runtime'], alarm: () => void) {

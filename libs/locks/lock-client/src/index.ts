@@ -1,4 +1,11 @@
 /** The client of the lock manager: locks, semaphores and elections with fencing tokens. */
+export type {
+  Observation,
+  ObservedLeader,
+  ObserveOptions,
+  WatchItem,
+  WatchOptions,
+} from './changes.ts';
 export { createLockClient, type Lock, type LockClient, type Semaphore } from './client.ts';
 export {
   createFencingGuard,
@@ -15,10 +22,7 @@ export type {
   ListOptions,
   LockPage,
   LockReading,
-  ObservedLeader,
   Validity,
-  WatchItem,
-  WatchOptions,
 } from './reads.ts';
 export type { TlsOptions } from './transport.ts';
 export type { HolderView, LockEvent, LockModeName, LockView, WaiterView } from './views.ts';

@@ -1,9 +1,9 @@
 /** The client with real nodes, which are killed, stopped and paused. */
 import { eventually, type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { WatchItem } from './changes.ts';
 import { assembleClient, createLockClient, type LockClient } from './client.ts';
 import type { LockClientOptions } from './options.ts';
-import type { WatchItem } from './reads.ts';
 import { type SessionTransport, systemRuntime } from './runtime.ts';
 import { nodeClients } from './testing/node-clients.ts';
 import { createTransport } from './transport.ts';
@@ -130,7 +130,7 @@ describe('one node', () => {
     const stop = new AbortController();
     const observing = (async () => {
       for await (const leader of second.observe('boss', { signal: stop.signal })) {
-        seen.push(leader.term === 0 ? '-' : leader.text);
+        if (leader.kind === 'current') seen.push(leader.term === 0 ? '-' : leader.text);
       }
     })();
     const leadership = await first.elect('boss', { value: 'one' });
@@ -264,7 +264,7 @@ describe('three nodes', () => {
     const { signal } = stop;
     const watching = (async () => {
       for await (const item of other.watch({ prefix: 'kill/', afterIndex, signal })) {
-        items.push(item);
+        if (item.kind === 'events' || item.kind === 'gap') items.push(item);
       }
     })();
     const held = await client.acquire('kill/held');
@@ -333,6 +333,27 @@ describe('three nodes', () => {
       await leader.resume();
     }
     expect(await held.release()).toEqual({ lost: false });
+  });
+
+  it('tells observers and watchers when their node has lost the quorum, and has it again', async () => {
+    const { leader, followers } = await cluster.roles();
+    const client = createClient(cluster, { addresses: [leader.address] });
+    const { index: afterIndex } = await client.get('quorum');
+    const streams = [client.observe('quorum'), client.watch({ prefix: 'quorum', afterIndex })];
+    const readUntil = (kind: string) =>
+      Promise.all(
+        streams.map(async (stream) => {
+          while ((await stream.next()).value?.kind !== kind) continue;
+        }),
+      );
+    const stale = readUntil('stale');
+    await Promise.all(followers.map((node) => node.pause()));
+    try {
+      await stale;
+    } finally {
+      await Promise.all(followers.map((node) => node.resume()));
+    }
+    await expect(readUntil('current')).resolves.toHaveLength(2);
   });
 
   it('ends a session in time if no node responds, and continues with a new one', async () => {

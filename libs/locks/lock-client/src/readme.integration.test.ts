@@ -25,13 +25,15 @@ it('README.md: a task with a lock and its token', async () => {
 });
 
 it('README.md of the client: all functions, and a resource that checks tokens', async () => {
+  const streams = /locks\.(?:observe|watch)\(.*?\)/g;
   const complete = (_first = '', locks = '', _tls = '', guard = '') => `
+    import { skipOutages } from './libs/locks/lock-client/src/testing/skip-outages.ts';
     const ledger = { write: async (entry, { signal }) => console.log(entry, signal.aborted) };
     const computeEntry = () => 'written';
     const build = async (signal) => console.log('built', signal.aborted);
     const stopWork = () => {};
     const store = { highestToken: async () => 7, apply: console.log };
-    ${locks.replaceAll('127.0.0.1:9090', address)}
+    ${locks.replaceAll('127.0.0.1:9090', address).replaceAll(streams, 'skipOutages($&)')}
     ${guard}
     write({ token: 9, lastExclusiveToken: 9 }, 'changed');
     try {
@@ -52,7 +54,7 @@ it('README.md of the client: all functions, and a resource that checks tokens', 
   expect(output.replaceAll(/\d{4,}|^[12]$/gm, 'N').split('\n')).toEqual([
     'written false',
     'built false',
-    'N pod-1:ready',
+    'current pod-1:ready',
     'events N',
     'N',
     'changed 9',

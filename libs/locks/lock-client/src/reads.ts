@@ -1,25 +1,10 @@
-/** Operations outside of the client's session: read, watch and force-release locks. */
-import { fromBinary } from '@bufbuild/protobuf';
-import {
-  LockService,
-  type ObserveResponse,
-  ObserveResponseSchema,
-  WatchResponseSchema,
-} from '@windlass/proto/lock/v1';
-import { callNode, encodeMessage, getMethodPath, type NodeCalls } from './call-node.ts';
-import { follow } from './follow.ts';
+/** Operations outside of the client's session: read and force-release locks. */
+import { LockService } from '@windlass/proto/lock/v1';
+import { callNode, type NodeCalls } from './call-node.ts';
 import { LockError } from './lock-error.ts';
-import { type LockEvent, type LockView, toLockEvent, toLockView } from './views.ts';
+import { type LockView, toLockView } from './views.ts';
 
-const {
-  closeSession: close,
-  forceRelease,
-  get,
-  list,
-  observe,
-  validate,
-  watch,
-} = LockService.method;
+const { closeSession: close, forceRelease, get, list, validate } = LockService.method;
 
 export type LockReading = {
   /** Without holders and waiters if the lock isn't in use. */
@@ -40,34 +25,6 @@ export type LockPage = {
   readonly locks: readonly LockView[];
   /** Log index at the start of the page. */
   readonly index: number;
-};
-
-export type WatchOptions = {
-  /** Only keys with this prefix. */
-  readonly prefix?: string;
-  /** Only events after this log index. Default: after the call. */
-  readonly afterIndex?: number;
-  /** Ends the iteration. */
-  readonly signal?: AbortSignal;
-};
-
-export type WatchItem =
-  | {
-      readonly kind: 'events';
-      /** To continue after these events. */
-      readonly index: number;
-      readonly events: readonly LockEvent[];
-    }
-  /** The nodes no longer have the events up to this index. Read the locks again with list(). */
-  | { readonly kind: 'gap'; readonly index: number };
-
-/** The current leader, or none. */
-export type ObservedLeader = {
-  /** 0: there is no leader. */
-  readonly term: number;
-  readonly sessionId: number;
-  readonly value: Uint8Array;
-  readonly text: string;
 };
 
 export type Validity = { readonly valid: boolean; readonly lastExclusiveToken: number };
@@ -99,65 +56,6 @@ export async function* listLocks(
     pageToken = page.nextPageToken;
     yield { locks: page.locks.map(toLockView), index: Number(page.index) };
   } while (pageToken !== '');
-}
-
-/**
- * Events come in order, even if connections or nodes fail. Some may come twice after a reconnect.
- */
-export async function* watchLocks(
-  calls: NodeCalls,
-  options: WatchOptions,
-): AsyncGenerator<WatchItem, void, undefined> {
-  const { prefix = '', signal } = options;
-  const { scope } = calls;
-  // A fixed start index: no event is lost if the connection breaks before the first message.
-  let index = options.afterIndex ?? (await currentIndex(calls, prefix));
-  const messages = follow(calls, {
-    path: getMethodPath(watch),
-    request: () => encodeMessage(watch.input, { prefix, afterIndex: BigInt(index), scope }),
-    signal,
-  });
-  for await (const bytes of messages) {
-    const response = fromBinary(WatchResponseSchema, bytes);
-    const { events, gap } = response;
-    index = Math.max(index, Number(response.index));
-    if (gap) yield { kind: 'gap', index };
-    if (events.length > 0) yield { kind: 'events', index, events: events.map(toLockEvent) };
-  }
-}
-
-/** The current leader first, then each change of leader or value. */
-export async function* observeLeader(
-  calls: NodeCalls,
-  election: string,
-  signal: AbortSignal | undefined,
-): AsyncGenerator<ObservedLeader, void, undefined> {
-  /** Terms up to this one are over. */
-  let overTerm = 0n;
-  /** The last term that the current node has reported. */
-  let shownTerm = 0n;
-  const messages = follow(calls, {
-    path: getMethodPath(observe),
-    request: () => {
-      shownTerm = 0n;
-      return encodeMessage(observe.input, { election, scope: calls.scope });
-    },
-    signal,
-  });
-  let last: ObserveResponse | null = null;
-  for await (const bytes of messages) {
-    const response = fromBinary(ObserveResponseSchema, bytes);
-    const { sessionId, term, value } = response;
-    // Only a node that has reported a term knows that it is over. Others may not know the term yet.
-    if (term === 0n && shownTerm > overTerm) overTerm = shownTerm;
-    shownTerm = term;
-    // Nodes repeat their last response as a heartbeat, and the next node may lag behind.
-    const isOver = term !== 0n && term <= overTerm;
-    if (isOver || (last !== null && isKnown(last, response))) continue;
-    last = response;
-    const text = Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('utf8');
-    yield { term: Number(term), sessionId: Number(sessionId), value, text };
-  }
 }
 
 export async function validateToken(
@@ -193,14 +91,4 @@ export async function forceReleaseLock(
   // Without a token, a retry could revoke the lock from its next holder.
   const { released } = await callNode(calls, forceRelease, request, token !== 0);
   return released;
-}
-
-/** Reads a key that the watcher may see. A list would be much more work for the leader. */
-async function currentIndex(calls: NodeCalls, prefix: string): Promise<number> {
-  return (await readLock(calls, prefix || '-')).index;
-}
-
-function isKnown(last: ObserveResponse, now: ObserveResponse): boolean {
-  if (now.term !== 0n && now.term < last.term) return true;
-  return now.term === last.term && Buffer.compare(now.value, last.value) === 0;
 }

@@ -11,6 +11,7 @@ import {
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createLockClient, type LockClientOptions } from './index.ts';
 import { tokenFileCacheMs } from './session/limits.ts';
+import { skipOutages } from './testing/skip-outages.ts';
 
 const issuer = await startTokenIssuer();
 const folder = temporaryFolder();
@@ -44,8 +45,8 @@ it.each(['early', 'late'])(
     writeFileSync(tokenFile, `${expiring}\n`);
     await using client = connect({ tokenFile });
     await using unrenewed = connect({ token: expiring });
-    const watched = client.watch({ prefix: election }).next();
-    const leaders = client.observe(election);
+    const watched = skipOutages(client.watch({ prefix: election })).next();
+    const leaders = skipOutages(client.observe(election));
     expect((await leaders.next()).value).toMatchObject({ term: 0 });
     const observed = leaders.next();
     const lock = await client.acquire(held);
@@ -90,8 +91,8 @@ it.each([
     for (const call of [
       () => client.acquire('shop/a', { waitMs: Infinity }),
       () => client.list({ prefix: 'shop/' }).next(),
-      () => client.watch({ prefix: 'shop/', afterIndex: 1 }).next(),
-      () => client.observe('shop/a').next(),
+      () => skipOutages(client.watch({ prefix: 'shop/', afterIndex: 1 })).next(),
+      () => skipOutages(client.observe('shop/a')).next(),
     ]) {
       await expect(call()).rejects.toMatchObject(denied(message));
     }

@@ -31,8 +31,11 @@ async function watch(): Promise<string> {
   return watching;
 }
 
-async function readFirst(items: AsyncIterable<unknown>): Promise<unknown> {
-  for await (const item of items) return item;
+async function readFirst(items: AsyncIterable<object>): Promise<unknown> {
+  for await (const item of items) {
+    const isStale = 'kind' in item && item.kind === 'stale';
+    if (!isStale) return item;
+  }
   throw new Error(`no item within ${waitMs} ms`);
 }
 

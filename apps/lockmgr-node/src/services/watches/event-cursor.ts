@@ -1,8 +1,9 @@
 /** The position of one watch in the history of events. Past and new events take the same path. */
 import { create } from '@bufbuild/protobuf';
-import type { LockEvent, LockMachine } from '@windlass/lock-machine';
+import type { LockEvent } from '@windlass/lock-machine';
 import type { IndexedEvents } from '@windlass/lock-replica';
 import { type WatchResponse, WatchResponseSchema } from '@windlass/proto/lock/v1';
+import type { ReplicaRunner } from '../../replica/replica-runner.ts';
 import type { Cursor } from './cursor.ts';
 import type { EventHistory } from './event-history.ts';
 
@@ -17,7 +18,7 @@ const numbersBytes = 64;
 
 type EventCursorDeps = {
   readonly history: EventHistory;
-  readonly replica: { readonly machine: Pick<LockMachine, 'appliedIndex'> };
+  readonly replica: ReplicaRunner['replica'];
   readonly prefix: string;
   readonly showsSessions: boolean;
 };
@@ -30,13 +31,17 @@ export class EventCursor implements Cursor<WatchResponse> {
   #offset = 0;
   /** False if the entries after #index are known to have no events for this watch. */
   #isBehind = true;
-  #hasGap = false;
+  #hasGap: boolean;
   #needsHeartbeat = false;
+  /** True until the events that the client has missed are sent. A heartbeat follows them. */
+  #isStarting = true;
 
-  /** @param afterIndex 0 starts with the next change */
-  constructor(deps: EventCursorDeps, afterIndex: number) {
+  /** @param afterIndex 0 starts after `currentIndex`, the leader's index at the time of the call */
+  constructor(deps: EventCursorDeps, afterIndex: number, currentIndex: number) {
     this.#deps = deps;
-    this.#index = afterIndex === 0 ? deps.replica.machine.appliedIndex : afterIndex;
+    const isFromOtherCluster = afterIndex > currentIndex;
+    this.#hasGap = isFromOtherCluster;
+    this.#index = afterIndex === 0 || isFromOtherCluster ? currentIndex : afterIndex;
   }
 
   get isDue(): boolean {
@@ -55,16 +60,17 @@ export class EventCursor implements Cursor<WatchResponse> {
 
   onHeartbeat(): void {
     if (!this.#isBehind) this.#advanceTo(this.#deps.replica.machine.appliedIndex);
-    this.#needsHeartbeat = true;
+    this.#requestHeartbeat();
   }
 
   next(): WatchResponse | null {
     if (this.#isBehind && this.#index < this.#deps.history.completeAfter) this.#skipLostEvents();
     const gap = this.#hasGap;
     const events = this.#isBehind && !gap ? this.#readHistory() : [];
-    if (events.length === 0 && !gap && !this.#needsHeartbeat) return null;
+    const isHeartbeat = events.length === 0 && !gap;
+    if (isHeartbeat && !this.#needsHeartbeat) return null;
+    if (isHeartbeat) this.#needsHeartbeat = false;
     this.#hasGap = false;
-    this.#needsHeartbeat = false;
     return create(WatchResponseSchema, {
       index: BigInt(this.#index),
       gap,
@@ -78,11 +84,20 @@ export class EventCursor implements Cursor<WatchResponse> {
     });
   }
 
+  /** A heartbeat confirms the client's view. A disconnected node can't do that. */
+  #requestHeartbeat(): void {
+    this.#needsHeartbeat = this.#deps.replica.raft.leader !== 0;
+  }
+
   #readHistory(): readonly LockEvent[] {
     const { history } = this.#deps;
     const entry = history.findAfter(this.#index);
     const events = entry === null ? [] : this.#readEntry(entry);
     this.#isBehind = this.#index < history.newestIndex;
+    if (this.#isStarting && !this.#isBehind) {
+      this.#isStarting = false;
+      this.#requestHeartbeat();
+    }
     return events;
   }
 

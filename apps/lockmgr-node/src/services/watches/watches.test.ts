@@ -88,7 +88,7 @@ function receiveState(): void {
 
 it('notifies a watch of a gap', () => {
   const stream = createStream(create(WatchRequestSchema));
-  watches().watch(stream, watcher);
+  watches().watch(stream, 0, watcher);
   expect(stream.read()).toBeNull();
   receiveState();
   expect(stream.read()).toMatchObject({ gap: true, index: 50n, events: [] });
@@ -109,7 +109,7 @@ it("doesn't store events for a watcher that doesn't read, and reports the gap la
     }),
     { request: create(WatchRequestSchema) },
   );
-  watches().watch(stream, watcher);
+  watches().watch(stream, 0, watcher);
   await nextTurn();
   const event = { kind: 1, sessionId: 1, token: 1, metadata: new Uint8Array(1 << 20) } as const;
   const changed = [{ ...event, key: 'k' }];
@@ -132,7 +132,7 @@ it("doesn't store events for a watcher that doesn't read, and reports the gap la
 it('reads an event once, however many other prefixes are watched', () => {
   const all = watches(followHistory(), 0);
   for (let length = 1; length <= 250; length += 1) {
-    all.watch(createStream(create(WatchRequestSchema, { prefix: 'x'.repeat(length) })), watcher);
+    all.watch(createStream(create(WatchRequestSchema, { prefix: 'x'.repeat(length) })), 0, watcher);
   }
   const readKey = vi.fn<() => string>(() => 'a/b');
   const event = {
@@ -148,7 +148,7 @@ it('reads an event once, however many other prefixes are watched', () => {
 
 it('sends nothing to a watch that is cancelled while it waits for its turn', async () => {
   const stream = createStream(create(WatchRequestSchema));
-  watches(followHistory(), 1_000).watch(stream, watcher);
+  watches(followHistory(), 1_000).watch(stream, 0, watcher);
   member.runner.deliver({ ...nothing, events: [{ index: 1, events: [granted] }] });
   stream.emit('cancelled');
   await nextTurn();
@@ -157,7 +157,7 @@ it('sends nothing to a watch that is cancelled while it waits for its turn', asy
 
 it('rejects a prefix that is longer than any key', () => {
   const stream = createStream(create(WatchRequestSchema, { prefix: 'x'.repeat(1_025) }));
-  expect(() => watches().watch(stream, watcher)).toThrow(
+  expect(() => watches().watch(stream, 0, watcher)).toThrow(
     'prefix: must have at most 1024 bytes, not 1025',
   );
 });
@@ -170,7 +170,7 @@ it.each(['watch', 'observe'])(
     const open = (client: string) => {
       const watching = createStream(create(WatchRequestSchema));
       const observing = createStream(create(ObserveRequestSchema, { election: 'boss' }));
-      if (method === 'watch') all.watch(watching, { ...watcher, client });
+      if (method === 'watch') all.watch(watching, 0, { ...watcher, client });
       else void all.observe(observing, upToDate, { ...watcher, client });
       return method === 'watch' ? watching : observing;
     };
@@ -198,7 +198,7 @@ it.each(['watch', 'observe'])(
 
 it("reports no gap if only other keys' events were lost before the watch fell behind", async () => {
   const stream = createStream(create(WatchRequestSchema, { prefix: 'a' }));
-  watches().watch(stream, watcher);
+  watches().watch(stream, 0, watcher);
   await nextTurn();
   const event = { kind: 1, sessionId: 1, token: 1, metadata: new Uint8Array(1 << 20) } as const;
   const deliver = (index: number, key: string) =>
@@ -216,7 +216,7 @@ it("reports no gap if only other keys' events were lost before the watch fell be
 
 it('splits the events of one entry into several responses if necessary', async () => {
   const stream = createStream(create(WatchRequestSchema));
-  watches().watch(stream, watcher);
+  watches().watch(stream, 0, watcher);
   const event = { kind: 3, sessionId: 1, token: 1, metadata: new Uint8Array() } as const;
   const freed = Array.from({ length: 10_000 }, (_, at) => ({ ...event, key: `${at}`.padEnd(900) }));
   member.runner.deliver({ ...nothing, events: [{ index: 9, events: freed }] });
@@ -248,7 +248,7 @@ it('sends many past events in small batches, and misses no new ones', async () =
   for (let index = 1; index <= last; index += 1) happen(index);
   const stream = createStream(create(WatchRequestSchema, { afterIndex: 1n }));
   const written = vi.spyOn(stream, 'write');
-  watches(history).watch(stream, watcher);
+  watches(history).watch(stream, last, watcher);
   await nextTurn();
   // Sending everything in one batch would delay all other clients.
   expect(written).toHaveBeenCalled();
@@ -266,17 +266,44 @@ it('reports the end of the gap to a watch that resumes too late', async () => {
   const history = new EventHistory(0);
   history.reset(50);
   const stream = createStream(create(WatchRequestSchema, { afterIndex: 10n }));
-  watches(history).watch(stream, watcher);
+  watches(history).watch(stream, 50, watcher);
   await nextTurn();
   expect(stream.read()).toMatchObject({ gap: true, index: 50n, events: [] });
   stream.destroy();
 });
 
+it('reports a gap to a watch whose index is from an earlier cluster', () => {
+  const stream = createStream(create(WatchRequestSchema, { afterIndex: 900n }));
+  watches().watch(stream, 50, watcher);
+  expect(stream.read()).toMatchObject({ gap: true, index: 50n });
+  stream.destroy();
+});
+
+it('sends a heartbeat as soon as a watch has got the events that it missed', async () => {
+  receiveHeartbeat();
+  const history = new EventHistory(0);
+  for (const index of [2, 3]) history.add({ index, events: [granted] });
+  const stream = createStream(create(WatchRequestSchema, { afterIndex: 1n }));
+  watches(history, 0).watch(stream, 3, watcher);
+  await nextTurn();
+  const responses: (WatchResponse | null)[] = [stream.read(), stream.read(), stream.read()];
+  expect(responses.map((response) => response?.events.length)).toEqual([1, 1, 0]);
+  stream.destroy();
+});
+
 describe('without a leader', () => {
+  it('sends no heartbeat to a watch, because it would mean that nothing has changed', () => {
+    const stream = createStream(create(WatchRequestSchema));
+    watches().watch(stream, 0, watcher);
+    vi.advanceTimersByTime(2_000);
+    expect(stream.read()).toBeNull();
+    stream.destroy();
+  });
+
   it('redirects watchers to another node once an election should have finished', () => {
     receiveHeartbeat();
     const watching = createStream(create(WatchRequestSchema));
-    watches().watch(watching, watcher);
+    watches().watch(watching, 0, watcher);
     const observing = createStream(create(ObserveRequestSchema, { election: 'boss' }));
     void watches().observe(observing, upToDate, watcher);
     const errors: unknown[] = [];

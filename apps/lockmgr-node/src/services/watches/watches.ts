@@ -64,13 +64,19 @@ export class Watches {
     this.#slices = slices;
   }
 
-  watch(stream: ChangeStream<WatchRequest>, { client, showsSessions }: Watcher): void {
+  /** @param currentIndex the leader's index at the time of the call. This node has applied it. */
+  watch(
+    stream: ChangeStream<WatchRequest>,
+    currentIndex: number,
+    { client, showsSessions }: Watcher,
+  ): void {
     const { afterIndex, prefix } = stream.request;
     checkPrefix(prefix);
     const { replica } = this.#calls.runner();
     const cursor = new EventCursor(
       { history: this.#history, replica, prefix, showsSessions },
       toSafeInteger('after_index', afterIndex),
+      currentIndex,
     );
     const wake = this.#createSender(stream, cursor, client);
     this.#subscribe(stream, prefix, { cursor, wake });
@@ -80,7 +86,7 @@ export class Watches {
   /** @param caughtUp resolves when this node has the current state, because it can lag behind */
   async observe(
     stream: ChangeStream<ObserveRequest>,
-    caughtUp: () => Promise<void>,
+    caughtUp: () => Promise<unknown>,
     { client, showsSessions }: Watcher,
   ): Promise<void> {
     const { election } = stream.request;

@@ -91,5 +91,8 @@ export const watchIdleTimeoutMs = 6_000;
 /** A connection that only fails for this long is replaced. Longer than an election. */
 export const failingConnectionMs = 1_000;
 
-/** If no node serves a watch or an observation for this long, it fails. */
-export const watchGiveUpMs = 60_000;
+/** A watch or an observation is stale after this time without a message: a heartbeat and a failover. */
+export const staleAfterMs = 3_000;
+
+/** How long a watch or an observation waits for the renewal of a token that has expired. */
+export const tokenRenewalWaitMs = 60_000;

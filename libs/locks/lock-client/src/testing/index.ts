@@ -12,4 +12,5 @@ export { nodeClients } from './node-clients.ts';
 export { openPlainSession } from './plain-session.ts';
 export * from './session.ts';
 // To use real lock managers under faults.
+export { skipOutages } from './skip-outages.ts';
 export { startLockWorkload } from './workload.ts';

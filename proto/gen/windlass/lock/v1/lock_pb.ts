@@ -1432,7 +1432,7 @@ export type WatchRequest = Message<"windlass.lock.v1.WatchRequest"> & {
   prefix: string;
 
   /**
-   * Events after this log index. 0 starts now.
+   * Events after this log index. 0 starts now. An index that the cluster hasn't reached gets a gap.
    *
    * @generated from field: uint64 after_index = 2;
    */
@@ -1455,6 +1455,7 @@ export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
 
 /**
  * WatchResponse has the events of one log index. Without events, it is a progress notification.
+ * One follows the events that a new stream has missed. A node without a leader sends none.
  *
  * @generated from message windlass.lock.v1.WatchResponse
  */

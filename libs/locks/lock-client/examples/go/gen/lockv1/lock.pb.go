@@ -2845,7 +2845,7 @@ type WatchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Only keys with this prefix.
 	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
-	// Events after this log index. 0 starts now.
+	// Events after this log index. 0 starts now. An index that the cluster hasn't reached gets a gap.
 	AfterIndex uint64 `protobuf:"varint,2,opt,name=after_index,json=afterIndex,proto3" json:"after_index,omitempty"`
 	// Scope of the locks.
 	Scope         LockScope `protobuf:"varint,3,opt,name=scope,proto3,enum=windlass.lock.v1.LockScope" json:"scope,omitempty"`
@@ -2905,6 +2905,7 @@ func (x *WatchRequest) GetScope() LockScope {
 }
 
 // WatchResponse has the events of one log index. Without events, it is a progress notification.
+// One follows the events that a new stream has missed. A node without a leader sends none.
 type WatchResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Log index of these events, from which you can resume. If the events of one index need several
@@ -3960,7 +3961,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\bCampaign\x12!.windlass.lock.v1.CampaignRequest\x1a\".windlass.lock.v1.CampaignResponse\x12Q\n" +
 	"\bProclaim\x12!.windlass.lock.v1.ProclaimRequest\x1a\".windlass.lock.v1.ProclaimResponse\x12P\n" +
 	"\aObserve\x12 .windlass.lock.v1.ObserveRequest\x1a!.windlass.lock.v1.ObserveResponse0\x01\x12K\n" +
-	"\x06Resign\x12\x1f.windlass.lock.v1.ResignRequest\x1a .windlass.lock.v1.ResignResponseb\x06proto3"
+	"\x06Resign\x12\x1f.windlass.lock.v1.ResignRequest\x1a .windlass.lock.v1.ResignResponseB\x02P\x01b\x06proto3"
 
 var (
 	file_windlass_lock_v1_lock_proto_rawDescOnce sync.Once
