@@ -4,6 +4,7 @@ export {
   type Coordination,
   type CoordinatorRow,
   type FleetCounts,
+  type RewindRow,
   type WorkerRow,
   type WorkerStatus,
   workerStates,

@@ -1,4 +1,5 @@
-/** The rows of the metadata table: the coordinator row, and one row per worker. */
+/** The rows of the metadata table: the coordinator row, one row per worker, and the rewind row. */
+import type { InitialPosition } from '../shards/index.ts';
 
 export type FleetCounts = {
   /** Open shards of the stream. */
@@ -46,4 +47,14 @@ export type WorkerRow = WorkerStatus & {
   readonly ordinal: number | null;
   /** Version of the program. */
   readonly version: string | null;
+};
+
+/** The last rewind. An application that was never rewound doesn't have this row. */
+export type RewindRow = {
+  /** At least 1, and greater with each rewind. Usually its time, in seconds since 1970. */
+  readonly generation: number;
+  /** Replaces the initial position of the settings, and so gives AT_TIMESTAMP its time. */
+  readonly position: Exclude<InitialPosition, { readonly kind: 'latest' }>;
+  /** False until all leases are written. Workers don't start in the meantime. */
+  readonly isComplete: boolean;
 };

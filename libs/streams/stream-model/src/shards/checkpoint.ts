@@ -22,7 +22,7 @@ export type Sentinel = (typeof Sentinel)[keyof typeof Sentinel];
 
 export const trimHorizon: Checkpoint = at(Sentinel.TrimHorizon);
 export const latest: Checkpoint = at(Sentinel.Latest);
-/** The timestamp itself isn't in the table: it is a setting of the application. */
+/** The timestamp itself isn't in the lease: it comes from the last rewind, or from the settings. */
 export const atTimestamp: Checkpoint = at(Sentinel.AtTimestamp);
 export const shardEnd: Checkpoint = at(Sentinel.ShardEnd);
 
