@@ -57,7 +57,7 @@ export function pickLeasesToReturn(
   settled: ReadonlyMap<string, number>,
 ): readonly LeaseView[] {
   const isOld = ({ settledOwner }: LeaseView) => settledOwner === workerId;
-  const own = new Set(leases.filter(isOld));
+  const own = new Set(leases.filter((lease) => isOld(lease) && lease.isSwappable));
   const returned: LeaseView[] = [];
   for (const arrival of leases) {
     const { settledOwner } = arrival;
