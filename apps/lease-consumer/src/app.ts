@@ -136,7 +136,7 @@ async function startWorker(
   status.follow(consumer);
   health.readiness('leases', () => {
     if (lifetime.signal.aborted) throw new Error('the worker is stopping');
-    if (!consumer.isReady) throw new Error('the worker has no row in the metadata table yet');
+    if (!consumer.isReady) throw new Error('the worker cannot take leases');
   });
   lifetime.onStop('consumer', () => consumer.stop());
   // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.

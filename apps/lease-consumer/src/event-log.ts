@@ -59,7 +59,7 @@ function logEvent(log: Log, throttle: LogThrottle, event: ConsumerEvent): void {
       return;
     case 'ability-changed':
       if (event.isAble) log.info('worker_able');
-      else log.error('worker_unable', { away: event.away.join(' ') });
+      else log.error('worker_unable', { away: event.away.join(' '), reason: event.reason });
       return;
     case 'kcl-workers-changed':
       logKclWorkers(log, event);

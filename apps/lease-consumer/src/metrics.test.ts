@@ -53,9 +53,9 @@ it('reports lost records, and a worker for as long as it cannot read', async () 
   const { consumerMetrics, scrape } = setUpMetrics();
   consumerMetrics.observe({ kind: 'records-lost', shardId, reason: 'expired' });
   expect(await scrape('stream_lost_total')).toBe(1);
-  consumerMetrics.observe({ kind: 'ability-changed', isAble: false, away: ['nats'] });
+  consumerMetrics.observe({ kind: 'ability-changed', isAble: false, away: ['nats'], reason: '' });
   expect(await scrape('stream_worker_able')).toBe(0);
-  consumerMetrics.observe({ kind: 'ability-changed', isAble: true, away: [] });
+  consumerMetrics.observe({ kind: 'ability-changed', isAble: true, away: [], reason: '' });
   expect(await scrape('stream_worker_able')).toBe(1);
 });
 

@@ -4,13 +4,14 @@
  */
 
 import { pause } from '@windlass/base';
+import { startFaultProxy } from '@windlass/kinesis/testing/fault-proxy';
 import { recordStreamName } from '@windlass/nats';
 import { eventually, ownServer, startNats } from '@windlass/testkit';
 import { type StoredRecord, toStoredRecord } from '@windlass/testkit/streams';
 import { AckPolicy } from 'nats';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { expectExactlyOnce } from './testing/exactly-once.ts';
-import { longWait, testFleet } from './testing/fleet.ts';
+import { longWait, quickFailover, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
@@ -108,6 +109,31 @@ describe('NATS', () => {
     // A second delivery may also be the first that arrives, after later records.
     const inOrder = [...stored.values()].toSorted((a, b) => a.streamSequence - b.streamSequence);
     expectExactlyOnce(inOrder, fleet.source.puts(), []);
+  });
+});
+
+describe('a worker that may not use the key of the stream', () => {
+  it('hands over its leases, and is unready until it may', async () => {
+    const proxy = await startFaultProxy(servers.kinesis().url);
+    onTestFinished(proxy.close);
+    const fleet = await testFleet(servers, { shards: 4, env: quickFailover });
+    const [, denied] = await Promise.all([
+      fleet.start('consumer-0'),
+      fleet.start('consumer-1', { AWS_ENDPOINT_URL_KINESIS: proxy.url }),
+    ]);
+    await fleet.expectOwners({ 'consumer-0': 2, 'consumer-1': 2 });
+    const denial = { kind: 'reject', status: 400, exception: 'KMSAccessDeniedException' } as const;
+    proxy.setRule((action) => (action === 'GetRecords' ? denial : null));
+    await fleet.source.put({ entries: 250 });
+    await fleet.expectAllStored();
+    await eventually(async () => {
+      expect(await denied.ready()).toMatchObject({ status: 503 });
+      for (const name of ['worker_unable', 'readiness_changed']) {
+        expect(JSON.stringify(denied.entries(name))).toContain(denial.exception);
+      }
+    }, longWait);
+    proxy.setRule(() => null);
+    await denied.whenReady();
   });
 });
 

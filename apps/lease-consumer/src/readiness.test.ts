@@ -23,8 +23,8 @@ it.each(['app', 'app-metadata'])('fails if only the table %s does not respond', 
 it('fails while the stream is unreachable, but not because of the output, which has its own check', async () => {
   const health = createHealth();
   const { observe } = watchAws(health, { monotonicMs: () => 0 }, settings);
-  observe({ kind: 'ability-changed', isAble: false, away: ['output', 'stream'] });
+  observe({ kind: 'ability-changed', isAble: false, away: ['output', 'stream'], reason: '' });
   expect(await health.ready()).toMatchObject({ ok: false, components: { kinesis: { ok: false } } });
-  observe({ kind: 'ability-changed', isAble: false, away: ['output'] });
+  observe({ kind: 'ability-changed', isAble: false, away: ['output'], reason: '' });
   expect(await health.ready()).toMatchObject({ ok: true });
 });

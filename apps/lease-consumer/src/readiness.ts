@@ -1,4 +1,4 @@
-/** Readiness fails while Kinesis, or one of the two tables, can't be reached. */
+/** Readiness fails while the stream can't be read, or one of the two tables can't be reached. */
 import { type Clock, formatDuration } from '@windlass/base';
 import type { ConsumerEvent } from '@windlass/kinesis-consumer';
 import { type CallReport, metadataTableName } from '@windlass/lease-table';
@@ -22,7 +22,7 @@ export function watchAws(
     [applicationName, startedMs],
     [metadataTableName(applicationName), startedMs],
   ]);
-  let isStreamUnreachable = false;
+  let kinesisProblem: string | null = null;
   health.readiness('dynamodb', () => {
     for (const [tableName, ms] of lastResponseMs) {
       if (clock.monotonicMs() - ms < failoverMs) continue;
@@ -30,8 +30,7 @@ export function watchAws(
     }
   });
   health.readiness('kinesis', () => {
-    if (isStreamUnreachable)
-      throw new Error(`Kinesis has been unavailable for at least ${timeout}`);
+    if (kinesisProblem !== null) throw new Error(`the worker ${kinesisProblem}`);
   });
   return {
     dynamodb: ({ outcome, tableName }) => {
@@ -40,7 +39,9 @@ export function watchAws(
         lastResponseMs.set(tableName, clock.monotonicMs());
     },
     observe: (event) => {
-      if (event.kind === 'ability-changed') isStreamUnreachable = event.away.includes('stream');
+      if (event.kind !== 'ability-changed') return;
+      const concernsKinesis = event.away.some((what) => what !== 'output');
+      kinesisProblem = concernsKinesis ? event.reason : null;
     },
   };
 }

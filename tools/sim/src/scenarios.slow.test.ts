@@ -34,7 +34,7 @@ const seedsForBug: Readonly<Record<string, Readonly<Record<string, number>>>> = 
     applyOldAcquire: 10,
   },
   leases: {
-    publishUnfenced: 20,
+    publishUnfenced: 60,
     checkpointEarly: 5,
     takeUnseen: 20,
     endBeforeChildren: 5,
@@ -50,7 +50,7 @@ const seedsForBug: Readonly<Record<string, Readonly<Record<string, number>>>> = 
 const firstSeeds: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   raft: { voteTwice: 19, skipJoint: 7 },
   locks: { voteTwice: 14, sameIdAfterWipe: 2, switchEarly: 2 },
-  leases: { kclAsOurs: 5, ignoreHandovers: 7 },
+  leases: { publishUnfenced: 19, kclAsOurs: 5, ignoreHandovers: 7 },
 };
 
 /** The failure of the first seed that has one, or null. */

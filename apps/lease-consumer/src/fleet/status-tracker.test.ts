@@ -66,3 +66,11 @@ it("reports why it can't read, but ignores a single failed request", () => {
   tracker.stopping();
   expect(tracker.status(surveyAt(0), 21_000).error).toBe('a table was deleted');
 });
+
+it('reports why records cannot be read, at the start and later', () => {
+  const tracker = new StatusTracker('self', 10_000);
+  const reason = 'cannot read records (KMSDisabledException)';
+  tracker.observe({ kind: 'ability-changed', isAble: false, away: ['records'], reason }, 0);
+  expect(tracker.status(null, 0).error).toBe(reason);
+  expect(tracker.status(surveyAt(0), 0).error).toBe(reason);
+});

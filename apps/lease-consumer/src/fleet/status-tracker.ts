@@ -65,7 +65,10 @@ export class StatusTracker {
   #lastError = '';
   #failure = '';
   #errorSinceMs: number | null = null;
-  #unreachable: readonly string[] = [];
+  #ability: { readonly away: readonly string[]; readonly reason: string } = {
+    away: [],
+    reason: '',
+  };
   #moveCount = 0;
   #unreadSinceMs = new Map<string, number>();
   #shardCount = 0;
@@ -99,7 +102,7 @@ export class StatusTracker {
       const sinceMs = this.#over.leases > 0 ? this.#over.sinceMs : nowMs;
       this.#over = { leases: event.leasesOver, recommended: event.recommendedReplicas, sinceMs };
     } else {
-      if (event.kind === 'ability-changed') this.#unreachable = event.away;
+      if (event.kind === 'ability-changed') this.#ability = event;
       if (event.kind === 'coordination-changed') {
         this.#leasesPerWorkerMax = event.coordination.maxLeasesPerWorker;
       }
@@ -186,10 +189,11 @@ export class StatusTracker {
   /** Once the worker is running, isolated failed requests are ignored. */
   #describeError(survey: LeaseSurvey | null, nowMs: number): string {
     if (this.#isStopping || this.#failure !== '') return this.#failure;
+    const { away, reason } = this.#ability;
+    if (away.includes('stream')) return this.#errors.get('shards') ?? 'Kinesis is unreachable';
+    if (away.includes('records')) return formatError(reason);
     if (survey === null) return this.#lastError;
-    if (this.#unreachable.includes('stream'))
-      return this.#errors.get('shards') ?? 'Kinesis is unreachable';
-    if (this.#unreachable.includes('output')) return 'NATS is unreachable';
+    if (away.includes('output')) return 'NATS is unreachable';
     // A round that takes many leases delays the next scan.
     if (nowMs - survey.readMs < 2 * this.#failoverMs) return '';
     return this.#errors.get('tables') ?? 'DynamoDB is unreachable';

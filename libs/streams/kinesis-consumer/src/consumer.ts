@@ -11,6 +11,7 @@ import { Wake, within } from './concurrency.ts';
 import { Coordinator } from './fleet/coordinator.ts';
 import { FleetView } from './fleet/fleet-view.ts';
 import { Reachability } from './fleet/reachability.ts';
+import { trialPauseMs } from './fleet/read-trial.ts';
 import { ShardSync } from './fleet/shard-sync.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { HeldLeases, type Holding } from './held-leases.ts';
@@ -40,7 +41,7 @@ type StreamConsumerOptions = {
 function createComponents({ ports: given, settings }: StreamConsumerOptions, leaving: AbortSignal) {
   const { failoverMs, maxLeases, renewal, worker } = settings;
   const reachability = new Reachability({ ports: given, failoverMs });
-  const ports = { ...given, shards: reachability.monitor(given.shards) };
+  const ports = { ...given, shards: reachability.monitorShards() };
   const { fleet: table, shards, time } = ports;
   const state = {
     ports,
@@ -78,9 +79,10 @@ export class StreamConsumer {
     this.#failed = options.failed;
   }
 
-  /** True once the worker's own row is saved. */
+  /** True once start() has resolved, except while the worker is unable to read or store records. */
   get isReady(): boolean {
-    return this.#hasJoined && this.#deps.heartbeat.state === 'active';
+    const { heartbeat, reachability } = this.#deps;
+    return this.#hasJoined && heartbeat.state === 'active' && reachability.isAble;
   }
 
   /** The leases that this worker holds, with the work on each shard. */
@@ -99,7 +101,7 @@ export class StreamConsumer {
   }
 
   /**
-   * Counts shards and workers, agrees on the lease limit, and saves the worker's row.
+   * Makes a trial read, agrees on the lease limit with the others, and saves the worker's row.
    * Resolves when the worker is ready and has started to consume, or if stop() is called before.
    *
    * @throws if the tables belong to another stream
@@ -136,9 +138,9 @@ export class StreamConsumer {
     this.#startLoops();
   }
 
-  /** Returns false if Kinesis or DynamoDB is unavailable. */
+  /** Returns false if Kinesis or DynamoDB is unavailable, the trial fails, or during a rewind. */
   async #join(): Promise<boolean> {
-    const { heartbeat, ports, rebalancer, shardSync, view } = this.#deps;
+    const { heartbeat, leaving, ports, reachability, rebalancer, shardSync, view } = this.#deps;
     if (!(await shardSync.list())) return false;
     const reserved = await ports.reserveTables();
     if (!reserved.ok) {
@@ -146,6 +148,11 @@ export class StreamConsumer {
       return false;
     }
     if (reserved.value !== null) throw new Error(reserved.value);
+    await reachability.checkRecords(shardSync.shards, leaving);
+    if (!reachability.hasRead) {
+      await ports.time.sleep(trialPauseMs, leaving);
+      return false;
+    }
     const read = await ports.fleet.read();
     if (!read.ok) {
       ports.observe({ kind: 'unavailable', what: 'metadata', reason: read.error.reason });
@@ -157,6 +164,7 @@ export class StreamConsumer {
 
   #startLoops(): void {
     const { duties, heartbeat, heldLeases, leaving, ports, rebalancer, settings } = this.#deps;
+    const { reachability, shardSync } = this.#deps;
     const ended = this.#stopped.signal;
     const heartbeatMs = settings.failoverMs / heartbeatsPerFailover;
     const every = (ms: number, until: AbortSignal, step: () => Promise<void> | void) =>
@@ -167,7 +175,13 @@ export class StreamConsumer {
     this.#loops.push(
       // Heartbeats and renewals continue while the leases are handed over.
       every(heartbeatMs, ended, () => heartbeat.sendUntilSaved(ended)),
-      every(heartbeatMs, leaving, () => heartbeat.checkReachability()),
+      // An extra heartbeat lets other workers react to a change sooner.
+      every(heartbeatMs, leaving, async () => {
+        if (await reachability.checkOutput()) await heartbeat.send();
+      }),
+      every(trialPauseMs, leaving, async () => {
+        if (await reachability.checkRecords(shardSync.shards, leaving)) await heartbeat.send();
+      }),
       every(renewalCheckMs, ended, () => heldLeases.renewDue()),
       this.#loop(leaving, () => rebalancer.listShardsAndPause()),
       every(settings.surveyMs, leaving, () => duties.writeDue()),

@@ -73,11 +73,6 @@ export class Heartbeat {
     while (!(await this.send()) && !signal.aborted) await time.sleep(retryMs, signal);
   }
 
-  /** Sends an extra heartbeat if reachability has changed, so that other workers can react. */
-  async checkReachability(): Promise<void> {
-    if (await this.#deps.reachability.check()) await this.send();
-  }
-
   /** Writes are serialized, so that a late one can't overwrite a newer one. */
   saveRow(): ReturnType<FleetTable['saveWorker']> {
     const { leaving, ports } = this.#deps;

@@ -20,8 +20,10 @@ describe('the next owner of a shard that was idle for a long time', () => {
     await fleet.time.pass(idleMs);
     expect(fleet.stored()).toEqual(['before']);
     former.kill();
+    const { consumer } = fleet.start('worker-1');
+    // The trial reads don't count.
+    await fleet.time.until(() => consumer.isReady, 5_000);
     fleet.stream.emptyReads = 0;
-    fleet.start('worker-1');
     await fleet.time.pass(15_000);
     fleet.stream.put(1n, 'after');
     await fleet.time.pass(5_000);

@@ -1,6 +1,11 @@
 /** The faults in a simulated fleet, and how long they last. Each run has only some kinds. */
 import { type Random, unreachable } from '@windlass/base';
-import type { FleetModel, FleetWorker, Link } from '@windlass/kinesis-consumer/testing';
+import {
+  type FleetModel,
+  type FleetWorker,
+  type Link,
+  readFaults,
+} from '@windlass/kinesis-consumer/testing';
 import type { StatefulSet } from './stateful-set.ts';
 
 const kinds = [
@@ -20,8 +25,8 @@ const kinds = [
   'short lists',
 ] as const;
 /** Added later, and drawn separately, so that regression seeds still give the same runs. */
-const laterKind = 'lost row';
-type FaultKind = (typeof kinds)[number] | typeof laterKind;
+const laterKinds = ['lost row', 'failed reads'] as const;
+type FaultKind = (typeof kinds)[number] | (typeof laterKinds)[number];
 
 /** Twice the longest failover time: some faults end before a lease expires, some after. */
 const faultMsMax = 20_000;
@@ -45,7 +50,7 @@ export class Faults {
     const random = deps.random.child('shape');
     const chosen = kinds.filter(() => random.chance(0.4));
     const first = chosen.length > 0 ? chosen : kinds;
-    this.#kinds = random.child(laterKind).chance(0.5) ? [...first, laterKind] : first;
+    this.#kinds = [...first, ...laterKinds.filter((kind) => random.child(kind).chance(0.5))];
     this.#everyMs = random.pick([1_000, 3_000, 8_000]);
   }
 
@@ -94,6 +99,14 @@ export class Faults {
         return this.#change(worker.links.tables, { isCut: true }, lastsMs);
       case 'cut stream':
         return this.#change(worker.links.stream, { isCut: true }, lastsMs);
+      case 'failed reads': {
+        const readFault = random.pick([
+          readFaults.key,
+          readFaults.permission,
+          readFaults.serverError,
+        ]);
+        return this.#change(worker.links.stream, { readFault }, 2 * lastsMs);
+      }
       case 'cut output':
         return this.#change(worker.links.output, { isCut: true }, lastsMs);
       case 'loss':

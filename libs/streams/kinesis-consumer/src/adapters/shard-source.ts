@@ -4,6 +4,7 @@ import {
   type FanOutConsumer,
   fanOutSource,
   type KinesisConnection,
+  type KinesisFailure,
   pollingSource,
   type StreamDirectory,
 } from '@windlass/kinesis';
@@ -62,7 +63,7 @@ function createReaders(
   connection: KinesisConnection,
   directory: StreamDirectory,
   { application, retrieval, signal }: RetrievalDeps,
-): Pick<ShardSource, 'firstReadBytes' | 'open'> {
+): Pick<ShardSource, 'firstReadBytes' | 'open' | 'openTrial'> {
   switch (retrieval.mode) {
     case 'polling': {
       const { idleReadMs, readsPerSecondMax } = retrieval;
@@ -77,11 +78,29 @@ function createReaders(
         retrieval.consumerArn === undefined
           ? { kind: 'named', name: application }
           : { kind: 'given', arn: retrieval.consumerArn };
-      return fanOutSource(connection, directory, { consumer, signal });
+      const { checkAccess, ...source } = fanOutSource(connection, directory, { consumer, signal });
+      const polling = pollingSource(connection, directory);
+      return { ...source, openTrial: checkBeforeReads(polling, oneAtATime(checkAccess)) };
     }
     default:
       return retrieval satisfies never;
   }
+}
+
+/** A trial can't subscribe to a shard that another worker reads, so it polls to test the key. */
+function checkBeforeReads(
+  polling: Pick<ShardSource, 'open'>,
+  checkAccess: () => Promise<KinesisFailure | null>,
+): ShardSource['open'] {
+  return (shard) => {
+    const reader = polling.open(shard);
+    return {
+      next: async (signal, recordsMax) => {
+        const failure = await checkAccess();
+        return failure === null ? reader.next(signal, recordsMax) : { kind: 'failed', failure };
+      },
+    };
+  };
 }
 
 /**

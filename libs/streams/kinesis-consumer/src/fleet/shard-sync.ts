@@ -57,6 +57,11 @@ export class ShardSync {
     return this.#listCount;
   }
 
+  /** The last complete list. Empty before the first one. */
+  get shards(): readonly Shard[] {
+    return this.#shards ?? [];
+  }
+
   /** Open shards in the last complete list. null before the first one. */
   get openCount(): number | null {
     if (this.#shards === null) return null;

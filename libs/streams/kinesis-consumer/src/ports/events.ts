@@ -33,8 +33,15 @@ export type ConsumerEvent =
     }
   | { readonly kind: 'coordination-changed'; readonly coordination: Coordination }
   | { readonly kind: 'workers-changed'; readonly workers: readonly string[] }
-  /** This worker can no longer reach the stream or the output, or can reach them again. */
-  | { readonly kind: 'ability-changed'; readonly isAble: boolean; readonly away: readonly string[] }
+  | {
+      /** This worker is unable to do its work, or is able again. */
+      readonly kind: 'ability-changed';
+      readonly isAble: boolean;
+      /** What fails: `output`, `records` (reading them), or `stream` (listing its shards). */
+      readonly away: readonly string[];
+      /** Such as `cannot read records (KMSAccessDeniedException: …)`. Empty if it is able. */
+      readonly reason: string;
+    }
   | {
       /** KCL workers in the same table. If there are none, our workers balance the leases. */
       readonly kind: 'kcl-workers-changed';

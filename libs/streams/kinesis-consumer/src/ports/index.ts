@@ -29,6 +29,8 @@ export type ShardSource = {
   /** Buffer space to reserve for a shard's first read. Later reads use the size of the last one. */
   readonly firstReadBytes: number;
   readonly open: (shard: OpenShard) => Pick<ShardReader, 'next'>;
+  /** Reads without a lease. Only needed if open() would disturb the owner of the shard. */
+  readonly openTrial?: ShardSource['open'];
 };
 
 /** How many workers there should be, for example the replicas of the StatefulSet. */

@@ -8,4 +8,5 @@ export { slowHandoverReason } from '../held-leases.ts';
 export { FleetModel, type FleetOptions, type FleetWorker } from './fleet.ts';
 export { type KclVersion, KclWorkerModel } from './kcl-worker.ts';
 export type { Link, Trouble } from './link.ts';
+export { readFaults } from './read-faults.ts';
 export type { LeaseChange } from './tables.ts';

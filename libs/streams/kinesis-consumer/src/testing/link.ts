@@ -1,5 +1,6 @@
 /** Simulates the network between a process and a service. Requests can be delayed or lost. */
 import { fail, ok, type Random, type Result } from '@windlass/base';
+import type { ReadFault } from './read-faults.ts';
 import type { VirtualProcess, VirtualTime } from './virtual-time.ts';
 
 export type Trouble = {
@@ -12,6 +13,8 @@ export type Trouble = {
   silenceRatio: number;
   /** Fraction of requests that are applied seconds after the caller timed out. */
   lateRatio: number;
+  /** Only for the link to the stream. */
+  readFault: ReadFault | null;
 };
 
 export type LinkDeps = {
@@ -74,5 +77,12 @@ export class Link {
 }
 
 function noFaults(latencyMsMax: number): Trouble {
-  return { latencyMsMax, isCut: false, lossRatio: 0, silenceRatio: 0, lateRatio: 0 };
+  return {
+    latencyMsMax,
+    isCut: false,
+    lossRatio: 0,
+    silenceRatio: 0,
+    lateRatio: 0,
+    readFault: null,
+  };
 }

@@ -1,6 +1,6 @@
 /** Models a stream in memory: shards that split and merge, and records that are read in order. */
 import { assert, fail, ok, required } from '@windlass/base';
-import type { Position, ShardRead, ShardRecord } from '@windlass/kinesis';
+import type { OpenShard, Position, ShardRead, ShardRecord } from '@windlass/kinesis';
 import { compareSequenceNumbers, hashKeyMax, type Shard } from '@windlass/stream-model';
 import type { ShardSource } from '../ports/index.ts';
 import type { Link } from './link.ts';
@@ -154,27 +154,34 @@ export class StreamModel {
       },
       serviceMs: () => beginningMs + this.#time.nowMs,
       firstReadBytes: this.firstReadBytes,
-      open: ({ from, shardId }) => {
-        let cursor: Cursor | null = null;
-        return {
-          next: async (signal, recordsMax = recordsPerCall) => {
-            if (this.unreadable.has(shardId)) {
-              await link.process.time.sleep(readTimeoutMs, signal);
-              return failedRead('timed out');
-            }
-            const called = await link.call(() =>
-              this.#shards.has(shardId) ? this.#read(shardId, from, cursor, recordsMax) : null,
-            );
-            if (!called.ok) return failedRead(called.error);
-            if (called.value === null) return failedRead('the stream was deleted');
-            const { next, result } = called.value;
-            cursor = next;
-            if (result.records.length === 0 && !result.isEnd) {
-              await link.process.time.sleep(this.idleMs, signal);
-            }
-            return result;
-          },
-        };
+      open: (shard) => this.#open(link, shard, () => this.idleMs),
+      // A trial ends at the tip of the shard, so it never pauses there.
+      openTrial: (shard) => this.#open(link, shard, () => 0),
+    };
+  }
+
+  #open(
+    link: Link,
+    { from, shardId }: OpenShard,
+    getIdleMs: () => number,
+  ): ReturnType<ShardSource['open']> {
+    let cursor: Cursor | null = null;
+    return {
+      next: async (signal, recordsMax = recordsPerCall) => {
+        if (this.unreadable.has(shardId)) return timeOut(link, signal);
+        const called = await link.call(() =>
+          this.#shards.has(shardId) ? this.#read(shardId, from, cursor, recordsMax) : null,
+        );
+        if (!called.ok) return failedRead(called.error);
+        if (called.value === null) return failedRead('the stream was deleted');
+        const { next, result } = called.value;
+        const fault = link.trouble.readFault?.(shardId, result.records) ?? null;
+        if (fault !== null) return fault === 'timeout' ? timeOut(link, signal) : fault;
+        cursor = next;
+        if (result.records.length === 0 && !result.isEnd) {
+          await link.process.time.sleep(getIdleMs(), signal);
+        }
+        return result;
       },
     };
   }
@@ -262,6 +269,11 @@ const nothing: Records = {
   childShards: [],
   isExpired: false,
 };
+
+async function timeOut(link: Link, signal: AbortSignal): Promise<ShardRead> {
+  await link.process.time.sleep(readTimeoutMs, signal);
+  return failedRead('timed out');
+}
 
 function failedRead(message: string): ShardRead {
   return { kind: 'failed', failure: { kind: 'unavailable', message } };

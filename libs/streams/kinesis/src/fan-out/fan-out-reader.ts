@@ -36,6 +36,7 @@ import type {
   ShardReader,
   ShardSource,
 } from '../reader/types.ts';
+import { checkAccess } from './check-access.ts';
 import { ClosedShards } from './closed-shards.ts';
 import { ConsumerRegistration, type FanOutConsumer } from './registration.ts';
 import {
@@ -78,18 +79,22 @@ export function fanOutSource(
   connection: KinesisConnection,
   directory: StreamDirectory,
   options: FanOutOptions,
-): ShardSource {
+): ShardSource & { readonly checkAccess: () => Promise<KinesisFailure | null> } {
   const { consumer, pacing = {}, signal } = options;
-  const { client } = connection;
+  const registrationDeps = { client: connection.client, directory, consumer, signal };
   const source: Source = {
     connection,
     directory,
     pacing: { ...defaultSubscribePacing, ...pacing },
-    registration: new ConsumerRegistration({ client, directory, consumer, signal }),
+    registration: new ConsumerRegistration(registrationDeps),
     closedShards: new ClosedShards(directory, signal),
     eventTimeoutMs: options.eventTimeoutMs ?? defaultEventTimeoutMs,
   };
-  return { firstReadBytes, open: (shard) => new FanOutReader(source, shard) };
+  return {
+    firstReadBytes,
+    open: (shard) => new FanOutReader(source, shard),
+    checkAccess: () => checkAccess(source.registration, registrationDeps),
+  };
 }
 
 /** Longer than the deadline of the registration. */

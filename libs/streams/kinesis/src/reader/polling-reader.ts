@@ -217,7 +217,8 @@ class PollingReader implements ShardReader {
         this.#pacing.onRejected(this.#nowMs());
         return { kind: 'throttled', refusals: this.#failuresInRow, message: failure.message };
       case 'unavailable':
-        return isLastAttempt ? { kind: 'failed', failure } : null;
+        // After several timeouts, the caller would learn of the problem a minute late.
+        return isLastAttempt || failure.isTimeout === true ? { kind: 'failed', failure } : null;
       default:
         return { kind: 'failed', failure };
     }
