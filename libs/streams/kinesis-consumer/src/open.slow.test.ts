@@ -4,6 +4,7 @@ import { PutRecordsCommand } from '@aws-sdk/client-kinesis';
 import { assert } from '@windlass/base';
 import { connectKinesis, type KinesisConnection, streamDirectory } from '@windlass/kinesis';
 import { createStream, must, type Stream, splitShard } from '@windlass/kinesis/testing';
+import { startFaultProxy } from '@windlass/kinesis/testing/fault-proxy';
 import { connectDynamodb, ensureTable } from '@windlass/lease-table';
 import {
   eventually,
@@ -12,7 +13,7 @@ import {
   startDynamodb,
   startKinesis,
 } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { fixedReplicas, type KinesisConsumer, openKinesisConsumer } from './open.ts';
 import { defaultSettings } from './settings.ts';
 
@@ -44,14 +45,23 @@ beforeAll(async () => {
 afterAll(() => stop());
 
 describe('a program with its own processor', () => {
-  it('gets an error that names the invalid setting', async () => {
-    const processorOf = () => ({ process: () => Promise.resolve() });
-    const options = {
-      ...buildOptions('none', 'worker-0'),
-      processorOf,
-      settings: { attemptsMax: 0 },
-    };
-    await expect(openKinesisConsumer(options)).rejects.toThrow('settings.attemptsMax must be');
+  it('is warned of unread shards, and gets the defaults of undefined options', async () => {
+    const emitted = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    onTestFinished(() => emitted.mockRestore());
+    const options = buildOptions(await newStream(2), 'worker-0');
+    const unset: object = { region: undefined, credentials: undefined };
+    const result = await openKinesisConsumer({
+      ...options,
+      aws: { ...options.aws, stream: unset, tables: unset },
+      settings: { ...options.settings, maxLeases: 1, policy: undefined as never },
+      processorOf: () => ({ process: () => Promise.resolve() }),
+    });
+    assert(result.ok, 'the tables are there');
+    const { close, consumer } = result.value;
+    onTestFinished(() => consumer.stop().then(close));
+    await consumer.start();
+    const warning = expect.stringMatching(/1 shard stays unread.* Run \d workers/);
+    await eventually(() => expect(emitted.mock.calls.flat()).toContainEqual(warning), longWait);
   });
 
   it('gets every record once, is notified of the end of a shard, and hands over to the next worker', async () => {
@@ -73,6 +83,38 @@ describe('a program with its own processor', () => {
     expect(next.seen.twice + first.seen.twice).toBe(0);
     await next.consumer.stop();
     next.close();
+  });
+
+  it('is only ready for fan-out once it has each permission, and subscribes to no shard before', async () => {
+    const proxy = await startFaultProxy(process.env['AWS_ENDPOINT_URL_KINESIS'] ?? '');
+    onTestFinished(proxy.close);
+    const denial = { kind: 'reject', status: 400, exception: 'AccessDeniedException' } as const;
+    const options = buildOptions(await newStream(), 'worker-0');
+    for (const denied of ['RegisterStreamConsumer', 'SubscribeToShard', 'GetRecords', null]) {
+      expect(proxy.calls).not.toContainEqual(
+        expect.objectContaining({
+          action: 'SubscribeToShard',
+          body: expect.objectContaining({ ShardId: 'shardId-000000000000' }),
+        }),
+      );
+      proxy.setRule((action) => (action === denied ? denial : null));
+      const unable = Promise.withResolvers<void>();
+      const result = await openKinesisConsumer({
+        ...options,
+        aws: { ...options.aws, stream: { endpoint: proxy.url } },
+        retrieval: { mode: 'fanout' },
+        processorOf: () => ({ process: () => Promise.resolve() }),
+        observe: (event) => {
+          if (event.kind === 'ability-changed' && denied !== null) unable.resolve();
+        },
+      });
+      assert(result.ok, 'the tables are there');
+      const { close, consumer } = result.value;
+      await Promise.race([consumer.start(), unable.promise]);
+      const { isReady } = consumer;
+      await consumer.stop().then(close);
+      expect(isReady, `without ${denied}`).toBe(denied === null);
+    }
   });
 
   it('finishes a shard that ends while the program stops', async () => {
@@ -234,9 +276,9 @@ function unused(): never {
   throw new Error('nothing is read');
 }
 
-async function newStream(): Promise<string> {
+async function newStream(shardCount = 1): Promise<string> {
   const streamName = `library-${randomBytes(4).toString('hex')}`;
-  must(await createStream(openStream(streamName), 1, wait));
+  must(await createStream(openStream(streamName), shardCount, wait));
   return streamName;
 }
 

@@ -4,18 +4,10 @@
  *
  * Read next: consumer.ts (the worker), or adapters/shard-source.ts (the path of a record).
  */
-import { fail, newUuid, ok, type Result, systemClock, systemRandom } from '@windlass/base';
-import { WindlassError } from '@windlass/errors';
-import {
-  connectKinesis,
-  findStreamRegion,
-  type KinesisConnectionOptions,
-  streamDirectory,
-  systemTiming,
-} from '@windlass/kinesis';
+import { fail, newUuid, ok, option, type Result, systemClock, systemRandom } from '@windlass/base';
+import { streamDirectory, systemTiming } from '@windlass/kinesis';
 import {
   type CallReport,
-  connectDynamodb,
   type Dynamodb,
   ensureTable,
   leaseTableSchema,
@@ -24,6 +16,13 @@ import {
   openLeaseTable,
   openMetadataTable,
 } from '@windlass/lease-table';
+import {
+  type AwsOptions,
+  connectToStream,
+  connectToTables,
+  never,
+  systemTime,
+} from './adapters/connections.ts';
 import { describeDynamodbFailure } from './adapters/dynamodb-failures.ts';
 import { createFleetTablePort } from './adapters/fleet-table-port.ts';
 import { openKclTables } from './adapters/kcl-tables.ts';
@@ -32,11 +31,12 @@ import { followRetention } from './adapters/retention.ts';
 import { createShardSource, type Retrieval } from './adapters/shard-source.ts';
 import { createTableReservation } from './adapters/table-reservation.ts';
 import { StreamConsumer } from './consumer.ts';
+import { applyDefaults, checkOption, checkRelations, optionRules } from './options.ts';
 import type { ConsumerEvent, Hints, ReplicaSource, ShardProcessor } from './ports/index.ts';
-import { type ConsumerSettings, defaultSettings } from './settings.ts';
+import type { ConsumerSettings } from './settings.ts';
+import { createWarningObserver } from './warnings.ts';
 
-type AwsOptions = Pick<KinesisConnectionOptions, 'credentials' | 'endpoint' | 'region'>;
-
+/** An option that is `undefined` has its default. */
 export type KinesisConsumerOptions = {
   /** Also the name of the lease table. The other table is `<application>-metadata`. */
   readonly application: string;
@@ -59,7 +59,7 @@ export type KinesisConsumerOptions = {
    * For both services, unless `stream` (Kinesis) or `tables` (DynamoDB) has its own value. Default:
    * resolved by the AWS SDK. A credential provider must respond within 8 seconds.
    */
-  readonly aws?: AwsOptions & { readonly stream?: AwsOptions; readonly tables?: AwsOptions };
+  readonly aws?: AwsOptions;
   /** Default: polling. */
   readonly retrieval?: Retrieval;
   /** Settings that differ from the defaults. */
@@ -73,6 +73,7 @@ export type KinesisConsumerOptions = {
    * time, other workers take over this worker's shards. Default: always true.
    */
   readonly reachesOutput?: () => Promise<boolean>;
+  /** Gets all events. Default: those that mean unread or lost records become process warnings. */
   readonly observe?: (event: ConsumerEvent) => void;
   readonly onDynamodbCall?: (report: CallReport) => void;
   /**
@@ -100,15 +101,20 @@ export type TableNotReady = {
  * Waits until both tables exist.
  *
  * @throws WindlassError `deadline` if they don't exist in time, or the signal aborts;
- * `validation-failed` for an invalid setting
+ * `validation-failed` for an invalid or unknown option, before any request is sent
  */
 export async function openKinesisConsumer(
   options: KinesisConsumerOptions,
 ): Promise<Result<KinesisConsumer, TableNotReady>> {
+  checkOption(option.object<KinesisConsumerOptions>(optionRules), options, 'options');
+  checkRelations(options);
   const { application, aws, onDynamodbCall, signal = never } = options;
-  checkCounts({ ...defaultSettings, ...options.settings });
   const onCall = onDynamodbCall === undefined ? {} : { onCall: guard(onDynamodbCall) };
-  const dynamodb = connectDynamodb({ ...aws, ...aws?.tables, ...onCall });
+  const observe = guard(options.observe ?? createWarningObserver(application, systemClock));
+  const dynamodb = connectToTables(aws, {
+    ...onCall,
+    onRenewalFailure: (reason) => observe({ kind: 'unavailable', what: 'table credentials', reason }),
+  });
   const since = new Map<string, Date | null>();
   for (const schema of [leaseTableSchema(application), metadataTableSchema(application)]) {
     const created = await ensureTable(dynamodb, schema, { signal });
@@ -123,23 +129,20 @@ export async function openKinesisConsumer(
         : describeDynamodbFailure(created);
     return fail({ kind: 'table-not-ready', tableName: schema.tableName, state });
   }
-  return ok(await createConsumer(dynamodb, options, since.get(application) ?? null));
+  return ok(await createConsumer(dynamodb, { ...options, observe }, since.get(application) ?? null));
 }
 
 /** @param leasesSince when the lease table was created */
 async function createConsumer(
   dynamodb: Dynamodb,
-  options: KinesisConsumerOptions,
+  options: KinesisConsumerOptions & Required<Pick<KinesisConsumerOptions, 'observe'>>,
   leasesSince: Date | null,
 ): Promise<KinesisConsumer> {
   const { application, aws, failed, onRetention, processorOf, replicas, settings, worker } =
     options;
-  const observe = guard(options.observe ?? (() => undefined));
-  const region = findStreamRegion(options.streamName);
-  const kinesis = connectKinesis({
-    ...aws,
-    ...aws?.stream,
-    ...(region === null ? {} : { region }),
+  const { observe } = options;
+  const kinesis = connectToStream(aws, options.streamName, {
+    onRenewalFailure: (reason) => observe({ kind: 'unavailable', what: 'stream credentials', reason }),
   });
   const directory = streamDirectory(kinesis, { streamName: options.streamName });
   const retrieval = options.retrieval ?? { mode: 'polling' };
@@ -158,7 +161,7 @@ async function createConsumer(
   let retentionMs: number | null = null;
   const consumer = new StreamConsumer({
     ports: {
-      time: { ...systemClock, sleep: (ms, until) => systemTiming.sleep(ms, until ?? never) },
+      time: systemTime,
       random: systemRandom,
       ...createTableReservation({
         directory,
@@ -186,7 +189,7 @@ async function createConsumer(
       reachesOutput: options.reachesOutput ?? (() => Promise.resolve(true)),
       observe,
     },
-    settings: { ...defaultSettings, ...settings, worker, incarnation: newUuid() },
+    settings: { ...applyDefaults(settings), worker, incarnation: newUuid() },
     failed,
   });
   followRetention({
@@ -210,19 +213,6 @@ async function createConsumer(
   };
 }
 
-function checkCounts({
-  attemptsMax,
-  batchRecordsMax,
-}: Omit<ConsumerSettings, 'incarnation' | 'worker'>): void {
-  for (const [name, count] of Object.entries({ attemptsMax, batchRecordsMax })) {
-    if (Number.isInteger(count) && count >= 1) continue;
-    throw new WindlassError(
-      'validation-failed',
-      `settings.${name} must be an integer of at least 1`,
-    );
-  }
-}
-
 /** A callback for logs or metrics must not stop the worker. Its first error becomes a warning. */
 function guard<Value>(callback: (value: Value) => unknown): (value: Value) => void {
   let hasWarned = false;
@@ -235,11 +225,15 @@ function guard<Value>(callback: (value: Value) => unknown): (value: Value) => vo
   return (value) => void call(value).catch(warn);
 }
 
-const never = new AbortController().signal;
 const noHints: Hints = { send: () => undefined, onHint: () => () => undefined };
 
-/** A fixed number of workers, for programs without a StatefulSet. */
+/**
+ * A fixed number of workers, for programs without a StatefulSet.
+ *
+ * @throws WindlassError `validation-failed` unless the count is an integer of at least 1
+ */
 export function fixedReplicas(count: number): ReplicaSource {
+  checkOption(option.integer(1), count, 'The count of fixedReplicas');
   return {
     current: () => count,
     fallback: count,

@@ -8,6 +8,7 @@
  */
 import { type Clock, required } from '@windlass/base';
 import type { Checkpoint } from '@windlass/stream-model';
+import { checkOption, withMethods } from '../options.ts';
 import type { ConsumedRecord, ShardContext, ShardProcessor } from '../ports/index.ts';
 import { isAfter } from './positions.ts';
 
@@ -63,6 +64,9 @@ export function fencedProcessor(
   clock: Pick<Clock, 'monotonicMs'>,
   metrics: OutputMeters,
 ): Required<Omit<ShardProcessor, 'flush' | 'park'>> {
+  checkOption(withMethods('publish', 'last'), log, 'log');
+  checkOption(withMethods('monotonicMs'), clock, 'clock');
+  checkOption(withMethods('duplicates', 'overtaken'), metrics, 'metrics');
   /** The latest entry of the log, as far as this writer knows. */
   let newest: LastEntry | null = null;
 

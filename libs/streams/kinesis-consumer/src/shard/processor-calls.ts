@@ -4,6 +4,7 @@
  */
 import { assert, backoffDelayMs, fail, ok, type Result, required } from '@windlass/base';
 import { type Checkpoint, compareCheckpoints } from '@windlass/stream-model';
+import { checkOption, processorRule } from '../options.ts';
 import type {
   ConsumedRecord,
   ConsumerPorts,
@@ -59,7 +60,7 @@ export class ProcessorCalls {
   /** The processor may know that records after the lease's checkpoint are already stored. */
   start(): Promise<boolean> {
     return this.#retry('start', async () => {
-      this.#processor ??= this.#deps.processorOf(this.#context.shardId);
+      this.#processor ??= this.#createProcessor();
       const stored = await this.#processor.start?.(this.#context, toCheckpoint(this.#processed));
       if (!stored || !isAfter(stored, this.#processed)) return;
       this.#handed = toCheckpoint(stored);
@@ -137,6 +138,12 @@ export class ProcessorCalls {
     if (running === null || nowMs - running.progressMs < stalledMs) return;
     running.progressMs = nowMs;
     this.#report(new Error(`${running.name} has made no progress for ${stalledMs / 1_000} s`));
+  }
+
+  #createProcessor(): ShardProcessor {
+    const processor = this.#deps.processorOf(this.#context.shardId);
+    checkOption(processorRule, processor, 'processorOf()');
+    return processor;
   }
 
   #checkpoint(position: Checkpoint): void {
