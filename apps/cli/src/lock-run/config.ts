@@ -91,6 +91,8 @@ function readTls(env: Environment): Result<TlsOptions | null, string> {
     tls[name] = text.value;
   }
   if (Object.keys(tls).length === 0) return ok(null);
+  if (tls['ca']?.includes('-----BEGIN ') === false)
+    return fail(`${variables.ca}: must be a PEM certificate`);
   try {
     createSecureContext({ cert: tls['certificate'], key: tls['key'] });
     return ok(tls);

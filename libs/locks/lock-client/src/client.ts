@@ -10,13 +10,15 @@ import {
   watchLocks,
 } from './changes.ts';
 import type { HeldLock } from './held-lock.ts';
-import { campaign, type ElectOptions, type Leadership } from './leadership.ts';
+import { campaign, type Leadership } from './leadership.ts';
 import { LockError } from './lock-error.ts';
 import { LockFunctions } from './lock-functions.ts';
 import { LockSession } from './lock-session.ts';
+import { checkArgument, checkClientOptions, rules } from './option-rules.ts';
 import {
   type AcquireOptions,
   createAcquireRequest,
+  type ElectOptions,
   exclusiveSpec,
   type LockClientOptions,
   type LockSpec,
@@ -115,14 +117,14 @@ export type LockClient = {
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 };
 
-/** Maximum delay of setTimeout. Longer timers fire immediately. */
-const durationMsMax = 2 ** 31 - 1;
-
 /**
  * The client has one session. It is opened with the first request for a lock, and kept until the
  * client is closed, even if connections break or the leader changes.
+ *
+ * @throws LockError Invalid, with the name of the option. So do all methods of the client.
  */
 export function createLockClient(options: LockClientOptions): LockClient {
+  checkClientOptions(options);
   return assembleClient(options, createTransport(options), systemRuntime);
 }
 
@@ -133,20 +135,6 @@ export function assembleClient(
   runtime: Runtime,
 ): LockClient {
   const { addresses, callDeadlineMs = callDeadlineMsDefault } = options;
-  // Node.js runs TypeScript without checking types, so the values can be anything.
-  if (!Array.isArray(addresses) || addresses.length === 0) {
-    throw new LockError('Invalid', 'addresses: must be a list with at least one address');
-  }
-  requireOneOf('scope', options.scope, ['regional', 'global']);
-  // Check this here: grpc-js only throws when it first uses an address, which may be in a timer.
-  const malformed = addresses.find((address) => !addressPattern.test(address));
-  if (malformed !== undefined) {
-    throw new LockError('Invalid', `addresses: '${malformed}' is not host:port`);
-  }
-  for (const [name, value] of Object.entries({ ttlMs: options.ttlMs ?? 0, callDeadlineMs })) {
-    if (Number.isInteger(value) && value >= 0 && value <= durationMsMax) continue;
-    throw new LockError('Invalid', `${name}: must be a whole number of milliseconds, got ${value}`);
-  }
   const scope = options.scope === 'global' ? LockScope.Global : LockScope.Regional;
   const settings = {
     addresses,
@@ -175,15 +163,6 @@ export function assembleClient(
     return session.acquire(request, functions.findOuter(key, spec, wait.waitMs === 0));
   }
 
-  async function tryAcquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<Lock | null> {
-    try {
-      return await acquire(key, spec, { ...wait, waitMs: 0 });
-    } catch (error) {
-      if (error instanceof LockError && error.code === 'Held') return null;
-      throw error;
-    }
-  }
-
   async function close(): Promise<void> {
     closing.abort();
     const running = functions.others();
@@ -196,47 +175,111 @@ export function assembleClient(
   }
 
   return {
-    acquire: async (key, wait = {}) => acquire(key, toLockSpec(wait), wait),
-    tryAcquire: async (key, wait = {}) => tryAcquire(key, toLockSpec(wait), wait),
-    withLock: async (key, run, wait = {}) => {
-      await using lock = await acquire(key, toLockSpec(wait), wait);
-      return await functions.run(lock, run);
+    ...createLockMethods(acquire, functions),
+    ...createReadMethods(calls),
+    semaphore: (key, limit) => createSemaphore(acquire, key, limit),
+    elect: async (election, wait = {}) => {
+      checkArgument(rules.key, election, 'election');
+      checkArgument(rules.elect, wait, 'options');
+      const { value = options.clientName || 'leader' } = wait;
+      return campaign({ ...wait, value }, (spec) => acquire(election, exclusiveSpec, spec));
     },
-    semaphore: (key, limit) => ({
-      acquire: (wait = {}) => acquire(key, toSemaphoreSpec(limit, wait), wait),
-      tryAcquire: (wait = {}) => tryAcquire(key, toSemaphoreSpec(limit, wait), wait),
-    }),
-    elect: (election, wait = {}) =>
-      campaign({ value: options.clientName || 'leader', ...wait }, (spec) =>
-        acquire(election, exclusiveSpec, spec),
-      ),
-    observe: (election, until = {}) => observeLeader(calls, election, until),
-    get: (key) => readLock(calls, key),
-    list: (page = {}) => listLocks(calls, page),
-    watch: (from = {}) => watchLocks(calls, from),
-    validate: (key, token) => validateToken(calls, key, token),
-    forceRelease: (key, which) => forceReleaseLock(calls, key, which),
+    forceRelease: async (key, which) => {
+      checkArgument(rules.key, key, 'key');
+      checkArgument(rules.forceRelease, which, 'options');
+      return forceReleaseLock(calls, key, which);
+    },
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
-/** Also allows the prefix `dns:///`. */
-const addressPattern = /^(?:dns:\/\/\/)?[^\s,/]+:\d{1,5}$/;
+type Acquire = (key: string, spec: LockSpec, wait: WaitOptions) => Promise<HeldLock>;
+
+function createLockMethods(
+  acquire: Acquire,
+  functions: LockFunctions,
+): Pick<LockClient, 'acquire' | 'tryAcquire' | 'withLock'> {
+  async function acquireLock(key: string, options: AcquireOptions = {}): Promise<HeldLock> {
+    checkArgument(rules.key, key, 'key');
+    checkArgument(rules.acquire, options, 'options');
+    return acquire(key, toLockSpec(options), options);
+  }
+  return {
+    acquire: acquireLock,
+    tryAcquire: async (key, options = {}) => {
+      checkArgument(rules.key, key, 'key');
+      checkArgument(rules.tryAcquire, options, 'options');
+      return nullIfHeld(acquire(key, toLockSpec(options), { ...options, waitMs: 0 }));
+    },
+    withLock: async (key, run, options) => {
+      checkArgument(rules.run, run, 'run');
+      await using lock = await acquireLock(key, options);
+      return await functions.run(lock, run);
+    },
+  };
+}
+
+function createSemaphore(acquire: Acquire, key: string, limit: number): Semaphore {
+  checkArgument(rules.key, key, 'key');
+  checkArgument(rules.limit, limit, 'limit');
+  return {
+    acquire: async (options = {}) => {
+      checkArgument(rules.acquirePermits, options, 'options');
+      return acquire(key, toSemaphoreSpec(limit, options), options);
+    },
+    tryAcquire: async (options = {}) => {
+      checkArgument(rules.tryAcquirePermits, options, 'options');
+      return nullIfHeld(acquire(key, toSemaphoreSpec(limit, options), { ...options, waitMs: 0 }));
+    },
+  };
+}
+
+function createReadMethods(
+  calls: NodeCalls,
+): Pick<LockClient, 'get' | 'list' | 'observe' | 'validate' | 'watch'> {
+  return {
+    get: async (key) => {
+      checkArgument(rules.key, key, 'key');
+      return readLock(calls, key);
+    },
+    list: (options = {}) => {
+      checkArgument(rules.list, options, 'options');
+      return listLocks(calls, options);
+    },
+    observe: (election, options = {}) => {
+      checkArgument(rules.key, election, 'election');
+      checkArgument(rules.observe, options, 'options');
+      return observeLeader(calls, election, options);
+    },
+    validate: async (key, token) => {
+      checkArgument(rules.key, key, 'key');
+      checkArgument(rules.token, token, 'token');
+      return validateToken(calls, key, token);
+    },
+    watch: (options = {}) => {
+      checkArgument(rules.watch, options, 'options');
+      return watchLocks(calls, options);
+    },
+  };
+}
+
+async function nullIfHeld(acquiring: Promise<Lock>): Promise<Lock | null> {
+  try {
+    return await acquiring;
+  } catch (error) {
+    if (error instanceof LockError && error.code === 'Held') return null;
+    throw error;
+  }
+}
 
 function toLockSpec({ mode, reentrant }: AcquireOptions): LockSpec {
-  requireOneOf('mode', mode, ['exclusive', 'shared']);
   return {
     mode: mode === 'shared' ? LockMode.Shared : LockMode.Exclusive,
     permits: 0,
     limit: 0,
     isReentrant: reentrant ?? false,
   };
-}
-
-function requireOneOf(name: string, value: string | undefined, allowed: readonly string[]): void {
-  if (value === undefined || allowed.includes(value)) return;
-  throw new LockError('Invalid', `${name}: must be ${allowed.join(' or ')}, got ${value}`);
 }
 
 function toSemaphoreSpec(limit: number, { permits = 1 }: PermitOptions): LockSpec {

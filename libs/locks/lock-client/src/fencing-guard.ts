@@ -7,6 +7,8 @@
  * Use one guard for each lock that protects the resource. The tokens of semaphores have no order:
  * use validate() for them.
  */
+import { option } from '@windlass/base';
+import { checkArgument, rules } from './option-rules.ts';
 
 /** The fields of a lock to send with each request to the resource. */
 export type FencedGrant = {
@@ -21,7 +23,7 @@ export type FencingVerdict =
   | { readonly ok: false; readonly highestExclusiveToken: number };
 
 export type FencingGuard = {
-  /** Call it in the same step as the change that it protects. */
+  /** Call it in the same step as the change that it protects. @throws LockError Invalid */
   readonly check: (grant: FencedGrant) => FencingVerdict;
   /**
    * Store this with the resource, so that it survives a restart. Lower tokens are rejected. After a
@@ -30,11 +32,23 @@ export type FencingGuard = {
   readonly highestExclusiveToken: number;
 };
 
-/** @param highestExclusiveToken the value that was stored with the resource, or 0 */
+/** Any comparison with a missing token is false, so the guard would accept everything. */
+const grantRule = option.implementing<FencedGrant>({
+  token: rules.token,
+  lastExclusiveToken: rules.token,
+});
+
+/**
+ * @param highestExclusiveToken the value that was stored with the resource, or 0
+ * @throws LockError Invalid
+ */
 export function createFencingGuard(highestExclusiveToken = 0): FencingGuard {
+  checkArgument(rules.token, highestExclusiveToken, 'highestExclusiveToken');
   let highest = highestExclusiveToken;
   return {
-    check: ({ token, lastExclusiveToken }) => {
+    check: (grant) => {
+      checkArgument(grantRule, grant, 'grant');
+      const { token, lastExclusiveToken } = grant;
       if (token < highest) return { ok: false, highestExclusiveToken: highest };
       const isExclusive = token === lastExclusiveToken;
       highest = Math.max(highest, isExclusive ? token : lastExclusiveToken + 1);

@@ -14,9 +14,15 @@ export {
   type FencingVerdict,
 } from './fencing-guard.ts';
 export type { Released } from './held-lock.ts';
-export type { ElectOptions, Leadership } from './leadership.ts';
+export type { Leadership } from './leadership.ts';
 export { LockError, type LockErrorCode } from './lock-error.ts';
-export type { AcquireOptions, LockClientOptions, PermitOptions, WaitOptions } from './options.ts';
+export type {
+  AcquireOptions,
+  ElectOptions,
+  LockClientOptions,
+  PermitOptions,
+  WaitOptions,
+} from './options.ts';
 export type {
   ForceReleaseOptions,
   ListOptions,

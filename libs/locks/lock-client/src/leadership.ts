@@ -1,15 +1,7 @@
 /** Elections. The leader holds a lock: the token is the term, and the metadata is the value. */
 import type { HeldLock, Released } from './held-lock.ts';
-import { toBytes, type WaitOptions } from './options.ts';
-
-export type ElectOptions = {
-  /** What observers see. At most 4,096 bytes. Default: the client's name, or `leader` without one. */
-  readonly value?: string | Uint8Array;
-  /** How long to wait for the leadership. By default, there is no limit. */
-  readonly waitMs?: number;
-  /** Withdraws the candidate. */
-  readonly signal?: AbortSignal;
-};
+import { checkArgument, rules } from './option-rules.ts';
+import { type ElectOptions, toBytes, type WaitOptions } from './options.ts';
 
 export type Leadership = {
   /** Increases with each leader. You can use it as a fencing token. */
@@ -43,7 +35,10 @@ export async function campaign(
     get remainingMs() {
       return lock.remainingMs;
     },
-    proclaim: (changed) => lock.setMetadata(toBytes(changed)),
+    proclaim: async (changed) => {
+      checkArgument(rules.metadata, changed, 'value');
+      await lock.setMetadata(toBytes(changed));
+    },
     resign: () => lock.release(),
     [Symbol.asyncDispose]: async () => {
       await lock.release();

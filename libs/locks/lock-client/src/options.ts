@@ -66,6 +66,15 @@ export type PermitOptions = WaitOptions & {
   readonly permits?: number;
 };
 
+export type ElectOptions = {
+  /** What observers see. At most 4,096 bytes. Default: the client's name, or `leader` without one. */
+  readonly value?: string | Uint8Array;
+  /** How long to wait for the leadership. By default, there is no limit. */
+  readonly waitMs?: number;
+  /** Withdraws the candidate. */
+  readonly signal?: AbortSignal;
+};
+
 export type LockSpec = {
   readonly mode: LockMode;
   readonly permits: number;
@@ -89,7 +98,6 @@ export function createAcquireRequest(
   nowMs: number,
 ): AcquireRequest {
   const { onQueued = null, signal = null, waitMs = waitMsDefault } = options;
-  if (!(waitMs >= 0)) throw new LockError('Invalid', `waitMs: must be at least 0, got ${waitMs}`);
   const { isReentrant, limit, mode, permits } = spec;
   const metadata = toBytes(options.metadata);
   const problem = validateOperation(
