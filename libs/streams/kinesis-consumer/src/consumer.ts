@@ -20,6 +20,7 @@ import { KclPresence } from './kcl/presence.ts';
 import { leave } from './leave.ts';
 import type { ConsumerPorts } from './ports/index.ts';
 import { type LeaseSurvey, Rebalancer } from './rebalance.ts';
+import { incompleteRewindReason, LastRewind } from './rewind/last-rewind.ts';
 import { type ConsumerSettings, computeShutdownStepMs } from './settings.ts';
 
 /** How often to check for leases that are due for renewal, or have expired. */
@@ -38,7 +39,18 @@ type StreamConsumerOptions = {
 };
 
 /** Each component depends only on those created before it. */
-function createComponents({ ports: given, settings }: StreamConsumerOptions, leaving: AbortSignal) {
+function createComponents(
+  { ports: given, settings: configured }: StreamConsumerOptions,
+  leaving: AbortSignal,
+) {
+  const lastRewind = new LastRewind();
+  const settings: ConsumerSettings = {
+    ...configured,
+    // A getter, because the last rewind is only known once the worker has joined.
+    get initialPosition() {
+      return lastRewind.position ?? configured.initialPosition;
+    },
+  };
   const { failoverMs, maxLeases, renewal, worker } = settings;
   const reachability = new Reachability({ ports: given, failoverMs });
   const ports = { ...given, shards: reachability.monitorShards() };
@@ -47,6 +59,8 @@ function createComponents({ ports: given, settings }: StreamConsumerOptions, lea
     ports,
     settings,
     leaving,
+    failed,
+    lastRewind,
     reachability,
     rebalanceWake: new Wake(time),
     view: new FleetView({ self: worker, failoverMs, renewal }),
@@ -156,6 +170,10 @@ export class StreamConsumer {
     const read = await ports.fleet.read();
     if (!read.ok) {
       ports.observe({ kind: 'unavailable', what: 'metadata', reason: read.error.reason });
+      return false;
+    }
+    if (!this.#deps.lastRewind.join(read.value.rewind)) {
+      ports.observe({ kind: 'unavailable', what: 'metadata', reason: incompleteRewindReason });
       return false;
     }
     view.recordWorkers(read.value.workers, ports.time.monotonicMs());

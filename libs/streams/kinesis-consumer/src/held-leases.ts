@@ -19,6 +19,7 @@ import type { Coordinator } from './fleet/coordinator.ts';
 import type { FleetView } from './fleet/fleet-view.ts';
 import type { KclPresence } from './kcl/presence.ts';
 import type { ConsumerPorts, LeaseWrite } from './ports/index.ts';
+import type { LastRewind } from './rewind/last-rewind.ts';
 import { type ConsumerSettings, computeRenewalMs, computeSafetyMs } from './settings.ts';
 import { BytesBudget } from './shard/bytes-budget.ts';
 import { HeldLease, type HeldWrite, noStats } from './shard/held-lease.ts';
@@ -70,6 +71,7 @@ export type HeldLeasesDeps = {
   readonly view: FleetView;
   readonly coordinator: Coordinator;
   readonly presence: KclPresence;
+  readonly lastRewind: LastRewind;
   /** Starts the next round of rebalancing early. */
   readonly rebalanceWake: Wake;
 };
@@ -179,6 +181,7 @@ export class HeldLeases {
       from: this.#findUnsaved(outcome.lease) ?? outcome.lease.checkpoint,
       budget: this.#budget,
       beganMs: this.#deps.coordinator.createdMs,
+      generation: this.#deps.lastRewind.generation,
     });
     const from = currentOwner(lease);
     ports.observe({ kind: 'lease-taken', shardId: lease.leaseKey, from, reason });

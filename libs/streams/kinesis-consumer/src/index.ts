@@ -24,8 +24,11 @@ export type {
   ReplicaSource,
   ShardContext,
   ShardProcessor,
+  StoredPosition,
 } from './ports/index.ts';
 export type { LeaseSurvey } from './rebalance.ts';
+export { type RewindOptions, rewindApplication } from './rewind/rewind-application.ts';
+export type { RewindFailure, RewindReport, RewoundShard } from './rewind/types.ts';
 export { type ConsumerSettings, defaultSettings } from './settings.ts';
 export {
   type FencedLog,

@@ -85,7 +85,7 @@ export class Rebalancer {
     return { readMs, shards };
   }
 
-  /** @throws if a table was deleted, or another process has this worker's name */
+  /** @throws if a table was deleted, another process has this worker's name, or after a rewind */
   async rebalanceAndPause(): Promise<void> {
     const { leaving, ports, rebalanceWake } = this.#deps;
     await this.#rebalance();
@@ -175,9 +175,12 @@ export class Rebalancer {
   async #readTables(): Promise<{ readonly coordinator: Coordination | null } | null> {
     const { duties, heartbeat, heldLeases, ports, presence, settings, view } = this.#deps;
     const sentMs = ports.time.monotonicMs();
-    const [table, fleet] = await Promise.all([ports.leases.scan(), ports.fleet.read()]);
+    // In this order: if the second read shows no new rewind, the first has none of its leases.
+    const table = await ports.leases.scan();
     if (!table.ok) return this.#readFailed(table.error);
+    const fleet = await ports.fleet.read();
     if (!fleet.ok) return this.#readFailed(fleet.error);
+    if (this.#deps.lastRewind.isReplacedBy(fleet.value.rewind)) this.#failAsRewound();
     this.#failures = 0;
     this.#readMs = sentMs;
     this.#hasRead = true;
@@ -194,6 +197,14 @@ export class Rebalancer {
     const own = view.findWorkerRow(settings.worker);
     if (own !== null && own.instanceId > settings.incarnation) heartbeat.failAsReplaced();
     return fleet.value;
+  }
+
+  /** Gives up all leases without a write, because their checkpoints are no longer valid. */
+  #failAsRewound(): never {
+    const { heldLeases } = this.#deps;
+    heldLeases.close();
+    heldLeases.loseAll('the application was rewound');
+    throw new Error('the application was rewound while this worker was running. Restart it.');
   }
 
   /** @throws if a table was deleted: only a restart recreates it */

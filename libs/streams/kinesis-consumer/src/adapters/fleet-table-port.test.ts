@@ -41,10 +41,13 @@ function port(more: Partial<MetadataTable> = {}) {
       rows.set(worker.workerId, worker);
       return Promise.resolve({ kind: 'done', value: worker });
     },
+    saveRewind: () => Promise.reject(new Error('workers never rewind')),
     scan: () =>
       Promise.resolve({
         kind: 'read',
         coordinator: null,
+        stream: null,
+        rewind: null,
         workers: [...rows.values()],
         problems: [],
       }),

@@ -22,6 +22,11 @@ export function createFleetTablePort(options: FleetTableOptions): FleetTable {
       const scanned = await catchFailures(() => table.scan());
       return scanned.kind === 'read' ? ok(scanned) : fail(scanned);
     },
+    saveRewind: async (before, after) => {
+      const written = await catchFailures(() => table.saveRewind(after, before));
+      if (written.kind === 'unavailable') return fail(written);
+      return ok(written.kind === 'done' ? 'saved' : 'replaced');
+    },
     coordinate: async (before, after) => {
       const row = { ...after, updatedAt: timestamp(options) };
       const written = await catchFailures(() =>

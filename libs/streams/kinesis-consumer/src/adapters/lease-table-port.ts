@@ -39,6 +39,7 @@ export function createLeaseTablePort(
     completeHandover: (lease) => toLeaseWrite(() => table.completeHandover(lease)),
     release: (lease, checkpoint) => toLeaseWrite(() => table.unassign(lease, checkpoint)),
     finish: (lease, plan) => toLeaseWrite(() => table.finishShard(lease, plan)),
+    reset: (before, after) => toLeaseWrite(() => table.reset(before, after)),
     remove: async (lease) => {
       const deleted = await catchFailures(() => table.delete(lease));
       return deleted.kind === 'done' ? { kind: 'written', lease } : deleted;

@@ -65,7 +65,10 @@ const otherName = 'Use a different application name';
 const maybeRecreated =
   'the shards have changed as if the stream was recreated, in which case records may be skipped. To let the worker check this, allow kinesis:DescribeStreamSummary and restart it.';
 
-async function identify(deps: ReservationDeps): Promise<Result<StreamIdentity, Unavailable>> {
+/** Without permission to describe the stream, only its name is known. */
+export async function identify(
+  deps: Pick<ReservationDeps, 'directory' | 'notDescribed' | 'signal'>,
+): Promise<Result<StreamIdentity, Unavailable>> {
   const { directory, notDescribed, signal } = deps;
   const described = await directory.describe({ deadlineMs: describeDeadlineMs, signal });
   if (described.ok) {
@@ -73,12 +76,14 @@ async function identify(deps: ReservationDeps): Promise<Result<StreamIdentity, U
     return ok({ stream: streamArn, streamCreatedAt: new Date(createdMs).toISOString() });
   }
   const { kind, message } = described.error;
+  if (kind === 'not-found') return fail({ kind: 'unavailable', reason: message, isMissing: true });
   if (kind !== 'denied') return fail({ kind: 'unavailable', reason: message });
   notDescribed(message);
   return ok({ stream: directory.streamName, streamCreatedAt: null });
 }
 
-function describeMismatch(
+/** null if the tables are for this stream. */
+export function describeMismatch(
   { tableName }: Pick<MetadataTable, 'tableName'>,
   theirs: StreamIdentity,
   own: StreamIdentity,

@@ -13,9 +13,20 @@ export type ConsumedRecord = {
   readonly data: Uint8Array;
 };
 
+/** The last record in a processor's own storage. */
+export type StoredPosition = Checkpoint & {
+  /** `context.generation` when the record was stored. Default: 0. */
+  readonly generation?: number;
+};
+
 /** What a processor can use while it works. */
 export type ShardContext = {
   readonly shardId: string;
+  /**
+   * 0 until the application is rewound, and a greater integer after each rewind. If you detect
+   * duplicates by their position, include this number, or you drop records that are read again.
+   */
+  readonly generation: number;
   /** Aborts when the lease is lost, or may be lost soon. Nothing may be written after that. */
   readonly signal: AbortSignal;
   /** When the lease expires for this worker, in monotonic milliseconds. Renewals extend it. */
@@ -34,8 +45,13 @@ export type ShardProcessor = {
   /**
    * Called before the first record. If the processor knows that records after the lease's
    * checkpoint are already stored, it returns that position. Reading then continues after it.
+   *
+   * A position of an earlier generation is ignored, because it would undo a rewind.
    */
-  readonly start?: (context: ShardContext, checkpoint: Checkpoint) => Promise<Checkpoint | null>;
+  readonly start?: (
+    context: ShardContext,
+    checkpoint: Checkpoint,
+  ) => Promise<StoredPosition | null>;
   /**
    * Resolves when all records are safely stored and can be checkpointed. If it rejects, it gets the
    * records after the last checkpoint again. Each call gets its own copy of the records.

@@ -6,6 +6,7 @@ import type {
   LeaderLock,
   Lease,
   NewLease,
+  RewindRow,
   ShardEndPlan,
   ShardStats,
   WorkerMetrics,
@@ -64,18 +65,28 @@ export type LeaseTable = {
    * children, then sets the checkpoint to SHARD_END. Can be repeated if it fails in between.
    */
   readonly finish: (lease: Lease, plan: ShardEndPlan) => Promise<LeaseWrite>;
+  /** For a rewind: replaces `before` (null: no row) with a lease that has no owner. */
+  readonly reset: (before: Lease | null, after: Lease) => Promise<LeaseWrite>;
   /** Deletes a lease that is no longer needed. */
   readonly remove: (lease: Lease) => Promise<LeaseWrite>;
 };
 
-/** The metadata table: the coordinator row, and one row per worker. */
+/** The result of one scan of the metadata table. */
+export type FleetRows = {
+  readonly coordinator: Coordination | null;
+  readonly workers: readonly WorkerStatus[];
+  /** null if the application was never rewound. */
+  readonly rewind: RewindRow | null;
+};
+
+/** The metadata table: the coordinator row, one row per worker, and the rewind row. */
 export type FleetTable = {
-  readonly read: () => Promise<
-    Result<
-      { readonly coordinator: Coordination | null; readonly workers: readonly WorkerStatus[] },
-      Unavailable
-    >
-  >;
+  readonly read: () => Promise<Result<FleetRows, Unavailable>>;
+  /** `replaced`: the row no longer has the generation of `before`, and stays unchanged. */
+  readonly saveRewind: (
+    before: RewindRow | null,
+    after: RewindRow,
+  ) => Promise<Result<'saved' | 'replaced', Unavailable>>;
   /**
    * Writes the coordinator row. If `before` is null, the row must not exist yet. Otherwise, both
    * counts must still be those of `before`. If another worker was faster, returns its row.

@@ -4,6 +4,7 @@ import { type FencedLog, fencedProcessor, type Publication } from './fenced-proc
 
 const context = {
   shardId: 's',
+  generation: 0,
   signal: new AbortController().signal,
   ownedUntilMs: () => 9_000,
   checkpoint: () => undefined,
@@ -36,6 +37,15 @@ describe('a processor with a fence', () => {
     await processor.start(context, record(0));
     results.push({ kind: 'unknown' });
     await processor.process([record(1)], context);
+    expect(stored).toEqual(['1']);
+  });
+
+  it('publishes nothing after a writer of a later generation', async () => {
+    const { late, log, stored } = logModel();
+    const last = async () => ({ sequence: 1, place: { ...record(1), generation: 7 } });
+    const processor = fencedProcessor({ ...log, last }, clock, metrics());
+    late([record(1)]);
+    await expect(processor.process([record(9)], context)).rejects.toThrow('was lost');
     expect(stored).toEqual(['1']);
   });
 

@@ -4,12 +4,16 @@
  * stored last. So the log rejects late writes of a former owner.
  *
  * After a timeout or a conflict, the latest entry of the log shows how
- * much is stored.
+ * much is stored. After a rewind, entries of earlier generations don't count as stored.
  */
 import { type Clock, required } from '@windlass/base';
-import type { Checkpoint } from '@windlass/stream-model';
 import { checkOption, withMethods } from '../options.ts';
-import type { ConsumedRecord, ShardContext, ShardProcessor } from '../ports/index.ts';
+import type {
+  ConsumedRecord,
+  ShardContext,
+  ShardProcessor,
+  StoredPosition,
+} from '../ports/index.ts';
 import { isAfter } from './positions.ts';
 
 /** If a batch isn't acknowledged by then, the log is checked for it. */
@@ -28,15 +32,19 @@ export type Publication =
   | { readonly kind: 'failed'; readonly error: Error };
 
 /** The latest entry of a log. null if the log is empty. */
-export type LastEntry = { readonly sequence: number; readonly place: Checkpoint };
+export type LastEntry = { readonly sequence: number; readonly place: StoredPosition };
 
 /** The log of one shard. */
 export type FencedLog = {
-  /** Stores the records only if the latest entry is `lastSequence` (0: the log is empty). */
+  /**
+   * Stores the records only if the latest entry is `lastSequence` (0: the log is empty).
+   * @param generation store it with the records, and return it from last()
+   */
   readonly publish: (
     records: readonly ConsumedRecord[],
     lastSequence: number,
     deadlineMs: number,
+    generation: number,
   ) => Promise<Publication>;
   /** @throws if the log can't be read */
   readonly last: () => Promise<LastEntry | null>;
@@ -71,13 +79,19 @@ export function fencedProcessor(
   let newest: LastEntry | null = null;
 
   /** Skips stored records. A late batch of a former owner may contain more than these records. */
-  function skipStored(records: readonly ConsumedRecord[]): readonly ConsumedRecord[] {
-    const position = newest?.place ?? null;
-    return position === null ? records : records.filter((record) => isAfter(record, position));
+  function skipStored(
+    records: readonly ConsumedRecord[],
+    context: ShardContext,
+  ): readonly ConsumedRecord[] {
+    if (newest === null) return records;
+    const { generation = 0, ...position } = newest.place;
+    if (generation > context.generation) throw new LeaseLostError(context.shardId);
+    if (generation < context.generation) return records;
+    return records.filter((record) => isAfter(record, position));
   }
 
   async function process(records: readonly ConsumedRecord[], context: ShardContext): Promise<void> {
-    let rest = skipStored(records);
+    let rest = skipStored(records, context);
     if (rest.length < records.length) metrics.duplicates(records.length - rest.length);
     while (rest.length > 0) {
       const ownedMs = context.ownedUntilMs() - clock.monotonicMs();
@@ -86,17 +100,18 @@ export function fencedProcessor(
         rest,
         newest?.sequence ?? 0,
         Math.min(publishMsMax, ownedMs),
+        context.generation,
       );
       if (outcome.kind === 'stored') {
         const { sequenceNumber, subSequenceNumber } = required(rest.at(-1), 'a batch has records');
-        const position = { sequenceNumber, subSequenceNumber };
+        const position = { sequenceNumber, subSequenceNumber, generation: context.generation };
         newest = { sequence: outcome.lastSequence, place: position };
         return;
       }
       if (outcome.kind === 'failed') throw outcome.error;
       if (outcome.kind === 'stale') metrics.overtaken();
       newest = await log.last();
-      const remaining = skipStored(rest);
+      const remaining = skipStored(rest, context);
       if (outcome.kind !== 'unknown') metrics.duplicates(rest.length - remaining.length);
       // The log knows the IDs, but doesn't have the records: another program used the same IDs.
       if (outcome.kind === 'duplicate' && remaining.length === rest.length) throw outcome.error;

@@ -10,6 +10,7 @@ import type {
   ConsumerPorts,
   ShardContext,
   ShardProcessor,
+  StoredPosition,
 } from '../ports/index.ts';
 import { isAfter } from './positions.ts';
 import { retryBackoff } from './shard-buffer.ts';
@@ -29,7 +30,7 @@ export type ProcessorCallsDeps = Pick<
 
 export class ProcessorCalls {
   readonly #deps: ProcessorCallsDeps;
-  readonly #context: ShardContext;
+  #context: ShardContext;
   #processor: ShardProcessor | null = null;
   /** Everything up to here was passed to the processor. Invariant: not before `#processed`. */
   #handed: Checkpoint;
@@ -62,11 +63,22 @@ export class ProcessorCalls {
     return this.#retry('start', async () => {
       this.#processor ??= this.#createProcessor();
       const stored = await this.#processor.start?.(this.#context, toCheckpoint(this.#processed));
-      if (!stored || !isAfter(stored, this.#processed)) return;
-      this.#handed = toCheckpoint(stored);
-      this.#accepted = this.#handed;
-      this.#processed = this.#handed;
+      if (stored) this.#continueAfter(stored);
     });
+  }
+
+  /**
+   * Continues after a stored position if it is later: by generation, then by record. The storage
+   * has a later generation if the metadata table was deleted after a rewind.
+   */
+  #continueAfter(stored: StoredPosition): void {
+    const { generation = 0 } = stored;
+    if (generation < this.#context.generation) return;
+    if (generation > this.#context.generation) this.#context = { ...this.#context, generation };
+    else if (!isAfter(stored, this.#processed)) return;
+    this.#handed = toCheckpoint(stored);
+    this.#accepted = this.#handed;
+    this.#processed = this.#handed;
   }
 
   /**

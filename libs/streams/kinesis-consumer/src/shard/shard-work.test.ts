@@ -174,6 +174,7 @@ function workOn(changes: Partial<ShardWorkDeps> = {}, turned = () => undefined a
     observe: () => undefined,
     budget: newBudget(),
     beganMs: null,
+    generation: 0,
     retentionMs: () => null,
     ...defaultSettings,
     from: trimHorizon,

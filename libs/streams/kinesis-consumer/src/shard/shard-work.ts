@@ -44,6 +44,8 @@ export type ShardWorkDeps = Omit<ProcessorCallsDeps, 'context' | 'ending'> &
     readonly from: Checkpoint;
     /** When the application first started, milliseconds since 1970. null if unknown. */
     readonly beganMs: number | null;
+    /** Of the last rewind. 0 if there was none. */
+    readonly generation: number;
   };
 
 export class ShardWork {
@@ -69,6 +71,7 @@ export class ShardWork {
     this.#throughput.sinceMs = time.monotonicMs();
     const context = {
       shardId: held.leaseKey,
+      generation: deps.generation,
       signal: this.#storing.signal,
       ownedUntilMs: () => held.validUntilMs,
     };

@@ -4,7 +4,11 @@ import type { ConsumedRecord } from '../ports/index.ts';
 import type { FencedLog, Publication } from '../shard/fenced-processor.ts';
 import type { Link } from './link.ts';
 
-type Entry = { readonly sequence: number; readonly record: ConsumedRecord };
+type Entry = {
+  readonly sequence: number;
+  readonly record: ConsumedRecord;
+  readonly generation: number;
+};
 
 export class OutputModel {
   isFull = false;
@@ -21,9 +25,9 @@ export class OutputModel {
 
   log(link: Link, shardId: string): FencedLog {
     return {
-      publish: async (records, lastSequence, deadlineMs) => {
+      publish: async (records, lastSequence, deadlineMs, generation) => {
         const called = await link.call(
-          () => this.publish(shardId, records, lastSequence),
+          () => this.publish(shardId, records, lastSequence, generation),
           deadlineMs,
         );
         return called.ok ? called.value : { kind: 'unknown' };
@@ -32,14 +36,19 @@ export class OutputModel {
         const called = await link.call(() => this.entriesOf(shardId).at(-1) ?? null);
         if (!called.ok) throw new Error('the log is unavailable');
         if (called.value === null) return null;
-        const { record, sequence } = called.value;
+        const { generation, record, sequence } = called.value;
         const { sequenceNumber, subSequenceNumber } = record;
-        return { sequence, place: { sequenceNumber, subSequenceNumber } };
+        return { sequence, place: { sequenceNumber, subSequenceNumber, generation } };
       },
     };
   }
 
-  publish(shardId: string, records: readonly ConsumedRecord[], lastSequence: number): Publication {
+  publish(
+    shardId: string,
+    records: readonly ConsumedRecord[],
+    lastSequence: number,
+    generation = 0,
+  ): Publication {
     if (this.isFull) return { kind: 'failed', error: new Error('full') };
     const log = this.#logs.get(shardId) ?? [];
     this.#logs.set(shardId, log);
@@ -51,7 +60,7 @@ export class OutputModel {
     for (const record of records) {
       this.#sequence += 1;
       this.stored(record, log.length);
-      log.push({ sequence: this.#sequence, record });
+      log.push({ sequence: this.#sequence, record, generation });
     }
     return { kind: 'stored', lastSequence: required(log.at(-1), 'what was stored').sequence };
   }

@@ -5,6 +5,7 @@ import {
   type Coordination,
   type Lease,
   type NewLease,
+  type RewindRow,
   type ShardStats,
   shardEnd,
   unownedLease,
@@ -41,6 +42,7 @@ export class TablesModel {
   readonly kcl = new KclRowsModel();
   readonly bugs: TableBugs = {};
   coordinator: Coordination | null = null;
+  rewind: RewindRow | null = null;
   /** All calls are rejected. */
   isThrottled = false;
   /** Both tables were deleted. All calls are rejected. */
@@ -115,6 +117,7 @@ export class TablesModel {
         }
         return end();
       },
+      reset: (before, after) => call(() => this.#reset(writer, before, after)),
       remove: (lease) => call(() => this.#remove(writer, lease)),
     };
   }
@@ -125,7 +128,14 @@ export class TablesModel {
         this.#called(link, () => ({
           coordinator: this.coordinator,
           workers: [...this.workers.values(), ...this.#strangers()],
+          rewind: this.rewind,
         })),
+      saveRewind: (before, after) =>
+        this.#called(link, () => {
+          if (this.rewind?.generation !== before?.generation) return 'replaced';
+          this.rewind = after;
+          return 'saved';
+        }),
       coordinate: (before, after) =>
         this.#called(link, () => {
           const now = this.coordinator;
@@ -211,6 +221,15 @@ export class TablesModel {
     const after = unownedLease(lease);
     this.leases.set(lease.leaseKey, after);
     this.changed({ writer, before: null, after });
+    return { kind: 'written', lease: after };
+  }
+
+  #reset(writer: string, before: Lease | null, after: Lease): LeaseWrite {
+    this.#count(after.leaseKey);
+    const current = this.leases.get(after.leaseKey) ?? null;
+    if (current?.counter !== before?.counter) return { kind: 'conflict', current };
+    this.leases.set(after.leaseKey, after);
+    this.changed({ writer, before: current, after });
     return { kind: 'written', lease: after };
   }
 

@@ -1,5 +1,5 @@
 /** Races for leases, with a real dynalite: at most one accepted owner per lease and counter. */
-import type { Lease } from '@windlass/stream-model';
+import { type Lease, unownedLease } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import {
   done,
@@ -31,6 +31,19 @@ describe('insert', () => {
     const { table, lease } = await setUp('A');
     const again = await table.insert({ ...newLease(shard), checkpoint: at('LATEST') });
     expect(again).toEqual({ kind: 'conflict', current: lease });
+  });
+});
+
+describe('reset', () => {
+  it('removes all progress of an unchanged lease, and fences its owner', async () => {
+    const { table, lease } = await setUp('A');
+    const stats = { throughputKBps: 1, readUntil: { checkpoint: lease.checkpoint, ms: 1 } };
+    const renewed = await done(table.renew(lease, stats));
+    const after = { ...unownedLease(newLease(shard)), counter: renewed.counter + 1 };
+    expect(await table.reset(null, after)).toMatchObject({ kind: 'conflict' });
+    expect(await table.reset(lease, after)).toMatchObject({ kind: 'conflict' });
+    expect(await done(table.reset(renewed, after))).toEqual(after);
+    expect(await table.checkpoint(renewed, at('7'))).toMatchObject({ kind: 'conflict' });
   });
 });
 

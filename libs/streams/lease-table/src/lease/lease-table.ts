@@ -33,6 +33,7 @@ import {
   insertUpdate,
   renewDuringHandoverUpdate,
   renewUpdate,
+  resetUpdate,
   setChildrenUpdate,
   takeUpdate,
   unassignUpdate,
@@ -84,6 +85,8 @@ export type LeaseTable = {
    * parent must be finished again. Returns the result for the parent.
    */
   readonly finishShard: (lease: Lease, plan: ShardEndPlan) => Promise<LeaseWritten>;
+  /** For a rewind: replaces `before` (null: no row) with a lease that has no owner. */
+  readonly reset: (before: Lease | null, after: Lease) => Promise<LeaseWritten>;
   /** Deletes a lease that is no longer needed, according to @windlass/stream-model. */
   readonly delete: (lease: Lease) => Promise<Deleted<Lease>>;
 };
@@ -146,6 +149,8 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
       }
       return checkpoint(lease, shardEnd);
     },
+    reset: (before, after) =>
+      write('reset', after.leaseKey, resetUpdate(before, after, marksEntityType())),
     delete: async (lease) => {
       const when = deleteConditions(lease);
       const result = await deleteRow(dynamodb, 'delete', address(lease.leaseKey), when);

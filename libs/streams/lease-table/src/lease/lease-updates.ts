@@ -31,6 +31,7 @@ const pendingNames = [
 ] as const;
 
 const exists: Condition = { attribute: leaseKeyName, is: 'present' };
+const isMissing: Condition = { attribute: leaseKeyName, is: 'absent' };
 const noHandover: Condition = { attribute: 'checkpointOwner', is: 'absent' };
 
 function counterUnchanged(lease: Lease): Condition {
@@ -51,12 +52,30 @@ function nextCounter(lease: Lease) {
 
 /** Condition: the row doesn't exist. */
 export function insertUpdate(lease: NewLease, marksEntityType: boolean): RowUpdate {
+  return { set: encodeRow(unownedLease(lease), marksEntityType), when: [isMissing] };
+}
+
+function encodeRow(lease: Lease, marksEntityType: boolean) {
   return {
-    set: {
-      ...encodeLease(unownedLease(lease)),
-      ...(marksEntityType ? { [entityTypeName]: toTextAttribute(leaseEntityType) } : {}),
-    },
-    when: [{ attribute: leaseKeyName, is: 'absent' }],
+    ...encodeLease(lease),
+    ...(marksEntityType ? { [entityTypeName]: toTextAttribute(leaseEntityType) } : {}),
+  };
+}
+
+/**
+ * For a rewind: replaces or creates a lease, and removes all that its owners have written.
+ * Condition: counter unchanged, or the row doesn't exist (`before` is null).
+ */
+export function resetUpdate(
+  before: Lease | null,
+  after: Lease,
+  marksEntityType: boolean,
+): RowUpdate {
+  const progressNames = ['childShardIds', 'readUntil', 'throughputKBps', ...pendingNames];
+  return {
+    set: encodeRow(after, marksEntityType),
+    remove: ['leaseOwner', 'checkpointOwner', ...progressNames],
+    when: [before === null ? isMissing : counterUnchanged(before)],
   };
 }
 

@@ -35,6 +35,19 @@ function worker(workerId: string, more: Partial<WorkerRow> = {}): WorkerRow {
   };
 }
 
+describe('the rewind row', () => {
+  it('is only replaced by a writer that has seen its generation', async () => {
+    const position = { kind: 'at-timestamp', timestampMs: 1_000 } as const;
+    const first = { generation: 1, position, isComplete: false };
+    const second = { generation: 2, position: { kind: 'trim-horizon' }, isComplete: true } as const;
+    expect(await table.saveRewind(first, null)).toEqual({ kind: 'done', value: first });
+    expect(await table.saveRewind(second, null)).toMatchObject({ kind: 'conflict' });
+    await table.saveRewind(second, first);
+    expect(await table.saveRewind(first, first)).toMatchObject({ kind: 'conflict' });
+    expect(await table.scan()).toMatchObject({ rewind: second, workers: [], problems: [] });
+  });
+});
+
 describe('the coordinator row', () => {
   it('is created by exactly one of 10 workers, and the others get its row', async () => {
     const rows = Array.from({ length: 10 }, (_, index) => coordinator(30, 3, `w${index}`));
@@ -126,6 +139,8 @@ describe('worker rows', () => {
     expect(await table.scan()).toEqual({
       kind: 'read',
       coordinator: coordinator(30, 3),
+      stream: null,
+      rewind: null,
       workers: [worker('w0'), { ...full, ...beat }],
       problems: [],
     });

@@ -1,5 +1,5 @@
-/** The metadata table: the coordinator row with its conditional writes, and the worker rows. */
-import type { CoordinatorRow, FleetCounts, WorkerRow } from '@windlass/stream-model';
+/** The metadata table: the coordinator row, the worker rows and the rewind row. */
+import type { CoordinatorRow, FleetCounts, RewindRow, WorkerRow } from '@windlass/stream-model';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
@@ -24,14 +24,17 @@ import {
 import {
   coordinatorKey,
   decodeCoordinator,
+  decodeRewind,
   decodeStream,
   decodeWorker,
   encodeCoordinator,
   encodeCreation,
   encodeHeartbeat,
+  encodeRewind,
   encodeStream,
   encodeWorker,
   type Heartbeat,
+  rewindKey,
   type StreamIdentity,
   workerIdName,
 } from './rows.ts';
@@ -46,6 +49,9 @@ type MetadataScanned =
   | {
       readonly kind: 'read';
       readonly coordinator: CoordinatorRow | null;
+      /** The stream that the tables are reserved for. null if there is none. */
+      readonly stream: StreamIdentity | null;
+      readonly rewind: RewindRow | null;
       /** Sorted by ID. */
       readonly workers: readonly WorkerRow[];
       readonly problems: readonly RowProblem[];
@@ -84,7 +90,12 @@ export type MetadataTable = {
    * worker ID: this one must stop.
    */
   readonly beat: (beat: Heartbeat) => Promise<WorkerWritten>;
-  /** Reads the coordinator row and all worker rows in one consistent scan. */
+  /** Condition: the row still has the generation of `seen`. null: there is no row. */
+  readonly saveRewind: (row: RewindRow, seen: RewindRow | null) => Promise<Written<RewindRow>>;
+  /**
+   * Reads all rows in one consistent scan.
+   * @throws WindlassError `conflict` if the rewind row is invalid: the checkpoints depend on it
+   */
   readonly scan: () => Promise<MetadataScanned>;
   /**
    * For a graceful shutdown, or for a worker that died long ago. Condition: process and heartbeat
@@ -146,6 +157,11 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       if (row !== null && !decodeWorker(row).ok) return { kind: 'conflict', current: null };
       return toWorkerWritten(result);
     },
+    saveRewind: async (row, seen) => {
+      const update = rewindUpdate(row, seen);
+      const result = await updateRow(dynamodb, 'save-rewind', address(rewindKey), update);
+      return decodeWritten(result, (written) => unwrapDecoded(decodeRewind(written)));
+    },
     scan: () => scanMetadata(dynamodb, tableName),
     deleteWorker: async (seen) => {
       const when = [
@@ -156,6 +172,15 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       const result = await deleteRow(dynamodb, 'delete-worker', at, when);
       return result.kind === 'conflict' ? decodeConflict(result, decodeWorkerOrThrow) : result;
     },
+  };
+}
+
+function rewindUpdate(row: RewindRow, seen: RewindRow | null): RowUpdate {
+  const isAbsent: Condition = { attribute: 'generation', is: 'absent' };
+  return {
+    set: encodeRewind(row),
+    remove: row.position.kind === 'at-timestamp' ? [] : ['timestamp_ms'],
+    when: [seen === null ? isAbsent : equalNumber('generation', seen.generation)],
   };
 }
 
@@ -181,8 +206,14 @@ async function scanMetadata(dynamodb: Dynamodb, tableName: string): Promise<Meta
   const workers: WorkerRow[] = [];
   const problems: RowProblem[] = [];
   let coordinator: CoordinatorRow | null = null;
+  let stream: StreamIdentity | null = null;
+  let rewind: RewindRow | null = null;
   for (const row of result.rows) {
-    if (row[workerIdName]?.S === coordinatorKey) {
+    const key = row[workerIdName]?.S;
+    if (key === rewindKey) {
+      rewind = unwrapDecoded(decodeRewind(row));
+    } else if (key === coordinatorKey) {
+      if (row['stream'] !== undefined) stream = decodeStream(row);
       const decoded = decodeCoordinator(row);
       if (decoded.ok) coordinator = decoded.value;
       else problems.push(decoded.error);
@@ -192,7 +223,7 @@ async function scanMetadata(dynamodb: Dynamodb, tableName: string): Promise<Meta
       else problems.push(decoded.error);
     }
   }
-  return { kind: 'read', coordinator, workers, problems };
+  return { kind: 'read', coordinator, stream, rewind, workers, problems };
 }
 
 function toCoordinatorWritten(result: WrittenRow): CoordinatorWritten {

@@ -2,15 +2,18 @@
  * The rows of the metadata table: `coordinator`, with the lease limit and the numbers that it
  * was calculated from, and one row per worker, with its heartbeat.
  *
- * All rows have worker_id (S, key), shard_count, worker_count, max_leases_per_worker (N),
+ * These rows have worker_id (S, key), shard_count, worker_count, max_leases_per_worker (N),
  * updated_at (S, ISO 8601) and updated_by (S). Workers also have heartbeat (N), instance_id (S),
  * leases_held (N), state (S), ordinal (N) and version (S). The coordinator row also has created_at,
  * stream and stream_created_at (S).
+ *
+ * The row `#rewind` has only generation (N), state (S) and, for a time, timestamp_ms (N).
  */
 import { assert, type Result } from '@windlass/base';
 import {
   type CoordinatorRow,
   type FleetCounts,
+  type RewindRow,
   type WorkerRow,
   workerStates,
 } from '@windlass/stream-model';
@@ -30,6 +33,9 @@ export const workerIdName = 'worker_id';
 
 /** Key of the coordinator row. No worker may have this ID. */
 export const coordinatorKey = 'coordinator';
+
+/** Key of the rewind row. No pod or host can have this name. */
+export const rewindKey = '#rewind';
 
 /** The stream that the tables belong to. */
 export type StreamIdentity = {
@@ -127,5 +133,27 @@ export function encodeWorker(row: WorkerRow): DynamodbRow {
     state: toTextAttribute(row.state),
     ...(row.ordinal === null ? {} : { ordinal: toIntegerAttribute(row.ordinal) }),
     ...(row.version === null ? {} : { version: toTextAttribute(row.version) }),
+  };
+}
+
+export function decodeRewind(row: DynamodbRow): Result<RewindRow, RowProblem> {
+  return decodeRow(rewindKey, (): RewindRow => {
+    const timestampMs = optionalInteger(row, 'timestamp_ms');
+    return {
+      generation: integer(row, 'generation'),
+      position:
+        timestampMs === null ? { kind: 'trim-horizon' } : { kind: 'at-timestamp', timestampMs },
+      isComplete: text(row, 'state') === 'complete',
+    };
+  });
+}
+
+/** Without the key. */
+export function encodeRewind({ generation, isComplete, position }: RewindRow): DynamodbRow {
+  const hasTime = position.kind === 'at-timestamp';
+  return {
+    generation: toIntegerAttribute(generation),
+    state: toTextAttribute(isComplete ? 'complete' : 'incomplete'),
+    ...(hasTime ? { timestamp_ms: toIntegerAttribute(position.timestampMs) } : {}),
   };
 }
