@@ -18,6 +18,7 @@ import {
   type ConsumerSettings,
   fencedProcessor,
   fixedReplicas,
+  type KinesisConsumerOptions,
   openKinesisConsumer,
   type Retrieval,
   type StreamConsumer,
@@ -89,11 +90,7 @@ async function startWorker(
   const hints = createNatsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
   lifetime.onStop('hints', hints.stop);
   const output = startOutput(deps, status.tracker);
-  const aws = {
-    ...(settings.awsRegion === null ? {} : { region: settings.awsRegion }),
-    ...(settings.awsEndpointUrl === null ? {} : { endpoint: settings.awsEndpointUrl }),
-    stream: assumeStreamRole(settings, worker),
-  };
+  const aws = toAwsOptions(settings, worker);
   await ensureStream(settings, { ...aws, ...aws.stream }, lifetime.signal);
   const watch = watchAws(health, systemClock, settings);
   const opened = await openKinesisConsumer({
@@ -201,7 +198,18 @@ async function followReplicas(deps: LeaseConsumerDeps): Promise<Replicas> {
   return replicas;
 }
 
-function toConsumerSettings(settings: LeaseConsumerSettings): Partial<ConsumerSettings> {
+export function toAwsOptions(
+  settings: LeaseConsumerSettings,
+  worker: string,
+): NonNullable<KinesisConsumerOptions['aws']> {
+  return {
+    ...(settings.awsRegion === null ? {} : { region: settings.awsRegion }),
+    ...(settings.awsEndpointUrl === null ? {} : { endpoint: settings.awsEndpointUrl }),
+    stream: assumeStreamRole(settings, worker),
+  };
+}
+
+export function toConsumerSettings(settings: LeaseConsumerSettings): Partial<ConsumerSettings> {
   return {
     initialPosition: toInitialPosition(settings),
     failoverMs: settings.failoverMs,

@@ -12,11 +12,12 @@ import { getStreamName } from '@windlass/kinesis';
 import { defaultSettings } from '@windlass/kinesis-consumer';
 import { recordStreamName, streamNameLengthMax } from '@windlass/nats';
 import { leasesPerWorkerMax } from '@windlass/stream-model';
+import { rewindUsage } from './rewind/command-line.ts';
+import { parseTimestamp } from './timestamp.ts';
 
 const dayMs = 86_400_000;
 /** Kinesis' own limit. */
 const consumerNameLengthMax = 128;
-const timestampPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/;
 
 /** All settings of the lease consumer. No other file reads its environment. */
 export const settings = defineSettings(
@@ -232,6 +233,7 @@ export const settings = defineSettings(
     }),
   },
   {
+    usage: [rewindUsage],
     refine: (rule) => [
       rule(['streamName', 'initialShardCount'], ({ initialShardCount, streamName }) => {
         const message =
@@ -241,9 +243,7 @@ export const settings = defineSettings(
           : [{ env: 'INITIAL_SHARD_COUNT', message }];
       }),
       rule(['initialPosition', 'initialTimestamp'], (values) => {
-        const text = values.initialTimestamp ?? '';
-        // Date.parse also accepts other formats, and reads them in the machine's time zone.
-        const isTime = timestampPattern.test(text) && !Number.isNaN(Date.parse(text));
+        const isTime = parseTimestamp(values.initialTimestamp ?? '') !== null;
         const message =
           'must be an ISO 8601 time with a time zone if INITIAL_POSITION is at-timestamp, such as 2026-11-21T12:00:00Z';
         return values.initialPosition !== 'at-timestamp' || isTime

@@ -1,4 +1,4 @@
-/** The entry point: reads the settings, connects, starts the consumer. Stops in reverse order. */
+/** The entry point: runs a worker, which stops in reverse order, or the command `rewind`. */
 import { loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
 import { connectKube, toKubeconfigSource } from '@windlass/kube';
@@ -6,9 +6,16 @@ import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
 import { connectAppToNats } from '@windlass/nats';
 import { startLeaseConsumer } from './app.ts';
 import { settings as definition, type LeaseConsumerSettings } from './config.ts';
+import { runRewindCommand } from './rewind/command.ts';
 
-const loadedSettings = loadSettings(definition, { argv: process.argv.slice(2), env: process.env });
-await bootApp('lease-consumer', loadedSettings, start);
+const argv = process.argv.slice(2);
+if (argv[0] === 'rewind') {
+  process.exitCode = await runRewindCommand(argv.slice(1), () =>
+    loadSettings(definition, { argv: [], env: process.env }),
+  );
+} else {
+  await bootApp('lease-consumer', loadSettings(definition, { argv, env: process.env }), start);
+}
 
 async function start(context: AppContext<LeaseConsumerSettings>): Promise<void> {
   const { settings, lifetime, log, metrics } = context;

@@ -5,7 +5,13 @@
 import { create, toBinary } from '@bufbuild/protobuf';
 import type { Clock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { ConsumedRecord, FencedLog, LastEntry, Publication } from '@windlass/kinesis-consumer';
+import type {
+  ConsumedRecord,
+  FencedLog,
+  LastEntry,
+  Publication,
+  StoredPosition,
+} from '@windlass/kinesis-consumer';
 import {
   type AtomicFailure,
   type AtomicMessage,
@@ -17,7 +23,7 @@ import {
   putObject,
 } from '@windlass/nats';
 import { KinesisRecordSchema } from '@windlass/proto/stream/v1';
-import { type Checkpoint, isSequenceNumber } from '@windlass/stream-model';
+import { isSequenceNumber } from '@windlass/stream-model';
 
 export type JetstreamOutput = {
   readonly bus: Bus;
@@ -31,6 +37,8 @@ export type JetstreamOutput = {
   readonly largeRecords: BucketOptions & { readonly bucket: string };
 };
 
+type OutputRecord = ConsumedRecord & { readonly generation: number };
+
 /** Space for the headers: their names, an ID of up to 400 characters, and the batch. */
 const headerBytesMax = 2_048;
 
@@ -40,10 +48,11 @@ export function createJetstreamLog(output: JetstreamOutput, shardId: string): Fe
   /** IDs of records that are already in the bucket, so that retries don't store them again. */
   const uploaded = new Set<string>();
   return {
-    publish: async (records, lastSequence, deadlineMs) => {
+    publish: async (records, lastSequence, deadlineMs, generation) => {
       const startedMs = clock.monotonicMs();
       const messages: AtomicMessage[] = [];
-      for (const record of records) {
+      for (const consumed of records) {
+        const record = { ...consumed, generation };
         const message = toMessage(source, record);
         const isLarge = message.payload.length + headerBytesMax > payloadBytesMax(bus);
         if (!isLarge) messages.push(message);
@@ -72,7 +81,7 @@ export function createJetstreamLog(output: JetstreamOutput, shardId: string): Fe
   };
 
   /** Puts a large record into the bucket. Otherwise, it would block its shard forever. */
-  async function uploadLargeRecord(record: ConsumedRecord, id: string): Promise<AtomicMessage> {
+  async function uploadLargeRecord(record: OutputRecord, id: string): Promise<AtomicMessage> {
     const { bucket } = output.largeRecords;
     if (!uploaded.has(id)) {
       const put = await putObject(
@@ -92,7 +101,7 @@ export function createJetstreamLog(output: JetstreamOutput, shardId: string): Fe
 }
 
 /** @param object location of the data if it isn't in the record */
-function toMessage(source: string, record: ConsumedRecord, object = ''): AtomicMessage {
+function toMessage(source: string, record: OutputRecord, object = ''): AtomicMessage {
   const message = create(KinesisRecordSchema, {
     stream: source,
     shardId: record.shardId,
@@ -103,6 +112,7 @@ function toMessage(source: string, record: ConsumedRecord, object = ''): AtomicM
     approximateArrivalMs: BigInt(Math.round(record.arrivalMs)),
     data: record.data,
     object,
+    generation: record.generation,
   });
   return {
     type: KinesisRecordSchema.typeName,
@@ -134,20 +144,26 @@ function toError({ cause, kind, reason }: AtomicFailure): WindlassError {
   return new WindlassError(code, `JetStream ${state} (${detail})`, { cause });
 }
 
-type RecordPosition = Pick<ConsumedRecord, 'sequenceNumber' | 'shardId' | 'subSequenceNumber'>;
+type RecordPosition = Pick<
+  OutputRecord,
+  'generation' | 'sequenceNumber' | 'shardId' | 'subSequenceNumber'
+>;
 
 /**
- * The ID of a stored record: `stream:shard:sequence:subsequence`. It prevents duplicates, and a
- * new owner continues after the newest one on the subject.
+ * The ID of a stored record: `stream:shard:sequence:subsequence`, followed by `:generation` after
+ * a rewind. It prevents duplicates, and a new owner continues after the newest one on the subject.
  */
 export function recordId(stream: string, record: RecordPosition): string {
-  return `${stream}:${record.shardId}:${record.sequenceNumber}:${record.subSequenceNumber}`;
+  const id = `${stream}:${record.shardId}:${record.sequenceNumber}:${record.subSequenceNumber}`;
+  return record.generation === 0 ? id : `${id}:${record.generation}`;
 }
 
 /** Returns null for an ID from another shard. Stream names and shard IDs contain no colon. */
-export function parseRecordId(id: string, stream: string, shardId: string): Checkpoint | null {
-  const [idStream, idShard, sequenceNumber = '', sub = '', ...rest] = id.split(':');
+export function parseRecordId(id: string, stream: string, shardId: string): StoredPosition | null {
+  const [idStream, idShard, sequenceNumber = '', sub = '', generation = '0', ...rest] =
+    id.split(':');
   const isOurs = idStream === stream && idShard === shardId && rest.length === 0;
-  if (!isOurs || !isSequenceNumber(sequenceNumber) || !/^\d{1,9}$/.test(sub)) return null;
-  return { sequenceNumber, subSequenceNumber: Number(sub) };
+  const hasNumbers = /^\d{1,9}$/.test(sub) && /^\d{1,10}$/.test(generation);
+  if (!isOurs || !isSequenceNumber(sequenceNumber) || !hasNumbers) return null;
+  return { sequenceNumber, subSequenceNumber: Number(sub), generation: Number(generation) };
 }

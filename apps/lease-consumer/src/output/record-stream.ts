@@ -8,7 +8,7 @@ export const messageBytesMax = 11 * 1024 * 1024;
 
 /**
  * The fence on each subject prevents duplicates. The server also rejects known IDs for this long,
- * even after a purge, which delays a replay. That can't be turned off: 0 means two minutes.
+ * even after a purge. That can't be turned off: 0 means two minutes.
  */
 const duplicateWindowMs = 1_000;
 

@@ -38,6 +38,8 @@ export type TestFleet = {
   readonly source: SourceStream;
   readonly reader: RecordLog;
   readonly nats: Pick<TestNats, 'prefix' | 'url'>;
+  /** The settings that all workers have. */
+  readonly env: Env;
   /** Starts a worker process, and waits until it is ready. `env` overrides the common settings. */
   readonly start: (worker: string, env?: Env) => Promise<LeaseConsumer>;
   /** Like `start`, but doesn't wait. */
@@ -120,6 +122,7 @@ export async function testFleet(servers: TestServers, options: FleetOptions): Pr
     source,
     reader,
     nats,
+    env: common,
     start,
     launch,
     startPair: (env) => Promise.all([start('consumer-0', env), start('consumer-1', env)]),

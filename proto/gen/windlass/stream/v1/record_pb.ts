@@ -13,10 +13,11 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file windlass/stream/v1/record.proto.
  */
 export const file_windlass_stream_v1_record: GenFile = /*@__PURE__*/
-  fileDesc("Ch93aW5kbGFzcy9zdHJlYW0vdjEvcmVjb3JkLnByb3RvEhJ3aW5kbGFzcy5zdHJlYW0udjEi1wEKDUtpbmVzaXNSZWNvcmQSDgoGc3RyZWFtGAEgASgJEhAKCHNoYXJkX2lkGAIgASgJEhcKD3NlcXVlbmNlX251bWJlchgDIAEoCRIbChNzdWJfc2VxdWVuY2VfbnVtYmVyGAQgASgNEhUKDXBhcnRpdGlvbl9rZXkYBSABKAkSGQoRZXhwbGljaXRfaGFzaF9rZXkYBiABKAkSHgoWYXBwcm94aW1hdGVfYXJyaXZhbF9tcxgHIAEoAxIMCgRkYXRhGAggASgMEg4KBm9iamVjdBgJIAEoCSIfCg1MZWFzZXNDaGFuZ2VkEg4KBndvcmtlchgBIAEoCWIGcHJvdG8z");
+  fileDesc("Ch93aW5kbGFzcy9zdHJlYW0vdjEvcmVjb3JkLnByb3RvEhJ3aW5kbGFzcy5zdHJlYW0udjEi6wEKDUtpbmVzaXNSZWNvcmQSDgoGc3RyZWFtGAEgASgJEhAKCHNoYXJkX2lkGAIgASgJEhcKD3NlcXVlbmNlX251bWJlchgDIAEoCRIbChNzdWJfc2VxdWVuY2VfbnVtYmVyGAQgASgNEhUKDXBhcnRpdGlvbl9rZXkYBSABKAkSGQoRZXhwbGljaXRfaGFzaF9rZXkYBiABKAkSHgoWYXBwcm94aW1hdGVfYXJyaXZhbF9tcxgHIAEoAxIMCgRkYXRhGAggASgMEg4KBm9iamVjdBgJIAEoCRISCgpnZW5lcmF0aW9uGAogASgNIh8KDUxlYXNlc0NoYW5nZWQSDgoGd29ya2VyGAEgASgJYgZwcm90bzM");
 
 /**
- * A record of a Kinesis stream. Nats-Msg-Id is `stream:shard:sequence:subsequence`.
+ * A record of a Kinesis stream. Nats-Msg-Id is `stream:shard:sequence:subsequence`, followed by
+ * `:generation` unless that is 0.
  *
  * @generated from message windlass.stream.v1.KinesisRecord
  */
@@ -84,6 +85,14 @@ export type KinesisRecord = Message<"windlass.stream.v1.KinesisRecord"> & {
    * @generated from field: string object = 9;
    */
   object: string;
+
+  /**
+   * 0 until the application is rewound, and greater after each rewind. A record that is read again
+   * has the same sequence number, and a greater generation.
+   *
+   * @generated from field: uint32 generation = 10;
+   */
+  generation: number;
 };
 
 /**
