@@ -113,7 +113,8 @@ export async function openKinesisConsumer(
   const observe = guard(options.observe ?? createWarningObserver(application, systemClock));
   const dynamodb = connectToTables(aws, {
     ...onCall,
-    onRenewalFailure: (reason) => observe({ kind: 'unavailable', what: 'table credentials', reason }),
+    onRenewalFailure: (reason) =>
+      observe({ kind: 'unavailable', what: 'table credentials', reason }),
   });
   const since = new Map<string, Date | null>();
   for (const schema of [leaseTableSchema(application), metadataTableSchema(application)]) {
@@ -129,7 +130,9 @@ export async function openKinesisConsumer(
         : describeDynamodbFailure(created);
     return fail({ kind: 'table-not-ready', tableName: schema.tableName, state });
   }
-  return ok(await createConsumer(dynamodb, { ...options, observe }, since.get(application) ?? null));
+  return ok(
+    await createConsumer(dynamodb, { ...options, observe }, since.get(application) ?? null),
+  );
 }
 
 /** @param leasesSince when the lease table was created */
@@ -142,7 +145,8 @@ async function createConsumer(
     options;
   const { observe } = options;
   const kinesis = connectToStream(aws, options.streamName, {
-    onRenewalFailure: (reason) => observe({ kind: 'unavailable', what: 'stream credentials', reason }),
+    onRenewalFailure: (reason) =>
+      observe({ kind: 'unavailable', what: 'stream credentials', reason }),
   });
   const directory = streamDirectory(kinesis, { streamName: options.streamName });
   const retrieval = options.retrieval ?? { mode: 'polling' };

@@ -1,4 +1,4 @@
-/** Credentials in a file that changes while the process runs, like a Kubernetes Secret. */
+/** The default credentials: a file that changes, like a Kubernetes Secret, and a source that fails. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -6,6 +6,38 @@ import { join } from 'node:path';
 import { ListStreamsCommand } from '@aws-sdk/client-kinesis';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { connectKinesis } from './connection.ts';
+
+it('reports a failure of the default provider chain, and keeps the old credentials', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'windlass-credentials-'));
+  const issued = join(folder, 'issued');
+  const Expiration = new Date(Date.now() + 290_000);
+  writeFileSync(
+    issued,
+    JSON.stringify({ Version: 1, AccessKeyId: 'old', SecretAccessKey: 'secret', Expiration }),
+  );
+  writeFileSync(join(folder, 'credentials'), `[vault]\ncredential_process=cat ${issued}\n`);
+  vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(folder, 'credentials'));
+  vi.stubEnv('AWS_PROFILE', 'vault');
+  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
+  const report = Promise.withResolvers<string>();
+  const { client, close } = connectKinesis({
+    region: 'eu-west-1',
+    onRenewalFailure: report.resolve,
+  });
+  onTestFinished(() => {
+    close();
+    vi.restoreAllMocks();
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  const getKey = async () => (await client.config.credentials()).accessKeyId;
+  await expect.poll(getKey).toBe('old');
+  rmSync(issued);
+  vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 11_000);
+  expect(await getKey()).toBe('old');
+  expect(await report.promise).toContain(Expiration.toISOString());
+  expect(await getKey()).toBe('old');
+});
 
 it('uses the new credentials when the old ones are rejected', async () => {
   let accepted = 'first';

@@ -8,21 +8,19 @@
  */
 import { KinesisClient } from '@aws-sdk/client-kinesis';
 import {
-  type AwsCredentials,
-  guardCredentials,
+  type CredentialOptions,
+  cacheCredentials,
   rereadFiles,
   unusedMiddleware,
   withFreshCredentials,
 } from './aws/index.ts';
 import { KinesisHandler } from './connection-handler.ts';
 
-export type KinesisConnectionOptions = {
+export type KinesisConnectionOptions = CredentialOptions & {
   /** Default: found by the SDK. */
   readonly region?: string;
   /** Default: AWS_ENDPOINT_URL_KINESIS, AWS_ENDPOINT_URL, or the endpoint of the region. */
   readonly endpoint?: string;
-  /** Default: found by the SDK (environment, files, web identity, container, instance). */
-  readonly credentials?: AwsCredentials;
 };
 
 export type KinesisConnection = {
@@ -37,13 +35,13 @@ export type KinesisConnection = {
 };
 
 export function connectKinesis(options: KinesisConnectionOptions = {}): KinesisConnection {
-  const { credentials, endpoint, region } = options;
+  const { endpoint, region } = options;
   const handler = new KinesisHandler();
-  const client = new KinesisClient({
+  const client: KinesisClient = new KinesisClient({
     ...rereadFiles,
     ...(region === undefined ? {} : { region }),
     ...(endpoint === undefined ? {} : { endpoint }),
-    ...(credentials === undefined ? {} : { credentials: guardCredentials(credentials) }),
+    credentials: cacheCredentials(options, () => client.config),
     maxAttempts: 1,
     cacheMiddleware: true,
     requestHandler: handler,

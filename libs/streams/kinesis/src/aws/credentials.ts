@@ -1,35 +1,43 @@
 /** The credentials that a caller can supply. The types match those of the AWS SDK. */
-import { formatDuration, getErrorMessage, raceDeadline } from '@windlass/base';
+import { required } from '@windlass/base';
+import { type AwsIdentity, CredentialCache, type ProviderProperties } from './credential-cache.ts';
 
-type AwsIdentity = {
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
-  readonly sessionToken?: string;
-  /** A provider is called again from 5 minutes before this time. */
-  readonly expiration?: Date;
-};
+type Provider = () => Promise<AwsIdentity>;
 
 /** Fixed credentials, or a provider such as those of `@aws-sdk/credential-providers`. */
-export type AwsCredentials = AwsIdentity | (() => Promise<AwsIdentity>);
+export type AwsCredentials = AwsIdentity | Provider;
 
-/** Less than the timeout of a call to Kinesis, so that the error names the provider. */
-const providerDeadlineMs = 8_000;
+export type CredentialOptions = {
+  /** Default: found by the SDK (environment, files, web identity, container, instance). */
+  readonly credentials?: AwsCredentials;
+  /** The provider has failed, but requests continue with the old credentials. Must not throw. */
+  readonly onRenewalFailure?: (reason: string) => void;
+};
+
+type ClientConfig = { readonly credentialDefaultProvider?: (init: object) => Provider };
 
 /**
- * Gives a provider a deadline, because the SDK would make all later calls wait for one that hangs.
- * Its errors get the name CredentialsProviderError, so that they aren't blamed on the service.
+ * Returns the option `credentials` for a client of the SDK.
+ *
+ * @param getConfig returns the configuration of that client, which has the default provider chain
  */
-export function guardCredentials(credentials: AwsCredentials): AwsCredentials {
-  if (typeof credentials !== 'function') return credentials;
-  // The SDK passes its client's region and connections to the provider.
-  return async (...properties) => {
-    try {
-      return await raceDeadline(credentials(...properties), providerDeadlineMs, () => {
-        throw new Error(`no credentials after ${formatDuration(providerDeadlineMs)}`);
-      });
-    } catch (cause) {
-      const error = new Error(getErrorMessage(cause), { cause });
-      throw Object.assign(error, { name: 'CredentialsProviderError' });
-    }
+export function cacheCredentials(
+  { credentials, onRenewalFailure = () => undefined }: CredentialOptions,
+  getConfig: () => ClientConfig,
+): AwsCredentials {
+  if (typeof credentials === 'object') return credentials;
+  const cache = new CredentialCache(credentials ?? toDefaultProvider(getConfig), onRenewalFailure);
+  // With `memoized`, the SDK doesn't put its own cache in front.
+  return Object.assign((properties?: ProviderProperties) => cache.get(properties), {
+    memoized: true,
+  });
+}
+
+/** Creates a new chain for each call. A used one hides failures, and never retries a call that hangs. */
+function toDefaultProvider(getConfig: () => ClientConfig): Provider {
+  return (...properties) => {
+    const config = getConfig();
+    const createChain = required(config.credentialDefaultProvider, 'the default provider chain');
+    return createChain({ ...config, parentClientConfig: config })(...properties);
   };
 }

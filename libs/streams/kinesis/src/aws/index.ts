@@ -3,7 +3,7 @@
  * that only uses the lease table shouldn't load the Kinesis client.
  */
 export { BoundedHandler } from './bounded-handler.ts';
-export { type AwsCredentials, guardCredentials } from './credentials.ts';
+export { type AwsCredentials, type CredentialOptions, cacheCredentials } from './credentials.ts';
 export { rereadFiles, withFreshCredentials } from './fresh-credentials.ts';
 
 /**

@@ -2,9 +2,9 @@
 import { Agent as HttpAgent } from 'node:http';
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import {
-  type AwsCredentials,
   BoundedHandler,
-  guardCredentials,
+  type CredentialOptions,
+  cacheCredentials,
   rereadFiles,
   unusedMiddleware,
   withFreshCredentials,
@@ -13,18 +13,17 @@ import { EgressAgent } from '@windlass/proxy';
 import { type Caller, type CallerOptions, newCaller } from './calls.ts';
 import { attemptDeadlineMs, connectDeadlineMs, socketsMax } from './limits.ts';
 
-export type DynamodbOptions = CallerOptions & {
-  /** Default: found by the AWS SDK (AWS_REGION, the profile, the instance). */
-  readonly region?: string;
-  /** Default: AWS_ENDPOINT_URL_DYNAMODB, AWS_ENDPOINT_URL, the profile, or the region's endpoint. */
-  readonly endpoint?: string;
-  /** Default: found by the AWS SDK (environment, web identity, container, instance, …). */
-  readonly credentials?: AwsCredentials;
-  /** For opening a connection. */
-  readonly connectDeadlineMs?: number;
-  /** For one request and its response. */
-  readonly attemptDeadlineMs?: number;
-};
+export type DynamodbOptions = CallerOptions &
+  CredentialOptions & {
+    /** Default: found by the AWS SDK (AWS_REGION, the profile, the instance). */
+    readonly region?: string;
+    /** Default: AWS_ENDPOINT_URL_DYNAMODB, AWS_ENDPOINT_URL, the profile, or the region's endpoint. */
+    readonly endpoint?: string;
+    /** For opening a connection. */
+    readonly connectDeadlineMs?: number;
+    /** For one request and its response. */
+    readonly attemptDeadlineMs?: number;
+  };
 
 export type Dynamodb = Caller & {
   /** Only use this client inside of `call`. */
@@ -34,13 +33,11 @@ export type Dynamodb = Caller & {
 };
 
 export function connectDynamodb(options: DynamodbOptions = {}): Dynamodb {
-  const client = new DynamoDBClient({
+  const client: DynamoDBClient = new DynamoDBClient({
     ...rereadFiles,
     ...(options.region === undefined ? {} : { region: options.region }),
     ...(options.endpoint === undefined ? {} : { endpoint: options.endpoint }),
-    ...(options.credentials === undefined
-      ? {}
-      : { credentials: guardCredentials(options.credentials) }),
+    credentials: cacheCredentials(options, () => client.config),
     // Only this library retries. Two retry policies would multiply.
     maxAttempts: 1,
     cacheMiddleware: true,
