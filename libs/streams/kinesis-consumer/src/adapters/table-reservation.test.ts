@@ -25,6 +25,7 @@ function reserve(
   theirs: StreamIdentity | null,
   described: Result<StreamSummary, KinesisFailure> = ok(summary),
   leaseKeys = ['shardId-000000000000'],
+  since: Date | null = new Date(leasesSince),
 ) {
   const written: StreamIdentity[] = [];
   const reported: string[] = [];
@@ -32,7 +33,7 @@ function reserve(
   const { reserveTables, recheckReservation } = createTableReservation({
     directory: { streamName: 'orders', describe: () => Promise.resolve(response) },
     leases: { tableName: 'app', scan: () => Promise.resolve(fakeScan(leaseKeys)) },
-    leasesSince: new Date(leasesSince),
+    leasesSince: since,
     metadata: {
       tableName: 'app-metadata',
       reserveTables: (stream) => {
@@ -105,6 +106,12 @@ describe('the tables of an application', () => {
     const { result, written } = reserve(null, ok(summary), leaseKeys);
     await result;
     expect(written).toMatchObject([{ createdAt }]);
+  });
+
+  it("record their first use as the stream's creation, if the lease table's is unknown", async () => {
+    const { result, written } = reserve(null, ok(summary), ['shardId-000000000000'], null);
+    await result;
+    expect(written).toMatchObject([{ createdAt: streamCreatedAt }]);
   });
 
   it.each([

@@ -40,8 +40,9 @@ export function createTableReservation(
       return ok(`${problem} (see lease ${other.leaseKey}). ${otherName}.`);
     }
     // If KCL created the table, LATEST means that time. Otherwise, records that arrived between KCL
-    // and this worker would be skipped.
-    const createdAt = scanned.leases.length > 0 ? (leasesSince?.toISOString() ?? null) : null;
+    // and this worker would be skipped. If that time is unknown, an earlier one skips nothing either.
+    const leasesCreatedAt = leasesSince?.toISOString() ?? own.value.streamCreatedAt;
+    const createdAt = scanned.leases.length > 0 ? leasesCreatedAt : null;
     const reserved = await catchFailures(() => metadata.reserveTables({ ...own.value, createdAt }));
     reservedStream = own.value;
     if (reserved.kind === 'done') return ok(null);

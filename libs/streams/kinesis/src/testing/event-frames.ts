@@ -35,6 +35,10 @@ export function isShardEvent(frame: Buffer): boolean {
   return frame.subarray(preludeBytes, headersEnd).includes('SubscribeToShardEvent');
 }
 
+export function getPayload(message: Buffer): Buffer {
+  return message.subarray(preludeBytes + message.readUInt32BE(4), -crcBytes);
+}
+
 /** `data` becomes the JSON of the event. */
 export function eventFrame(data: unknown): Buffer {
   return frame({ ':message-type': 'event', ':event-type': 'SubscribeToShardEvent' }, data);

@@ -12,8 +12,8 @@ import {
 } from 'node:http';
 import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { assert } from '@windlass/base';
-import { FrameSplitter, isShardEvent } from './event-frames.ts';
+import { assert, isObject } from '@windlass/base';
+import { eventFrame, FrameSplitter, getPayload, isShardEvent } from './event-frames.ts';
 
 export type Fault =
   /** Returns an error, like AWS. `fields` are added to its body. */
@@ -29,10 +29,17 @@ export type Fault =
   | { readonly kind: 'lose-response' }
   /** Closes the connection during the response. */
   | { readonly kind: 'cut-response' }
+  /**
+   * Replaces fields of the response, or of each event, by their paths. `undefined` removes a field:
+   * `{ 'Records.PartitionKey': undefined }` removes the key of each record.
+   */
+  | { readonly kind: 'replace'; readonly fields: Fields }
   /** Sends nothing for this time. */
   | { readonly kind: 'hold'; readonly ms: number }
   /** For a subscription: after some events, it closes, breaks, stalls, or sends other frames. */
   | { readonly kind: 'stream'; readonly events: number; readonly end: StreamEnd };
+
+type Fields = Readonly<Record<string, unknown>>;
 
 export type StreamEnd =
   | 'end'
@@ -176,6 +183,11 @@ function injectFault(fault: Fault, exchange: Exchange): void {
     case 'cut-response':
       forward(exchange, cutOff(response));
       return;
+    case 'replace': {
+      const replace = exchange.call.action === 'SubscribeToShard' ? replaceInEvents : replaceInBody;
+      forward(exchange, replace(response, fault.fields), ['content-length', 'x-amz-crc32']);
+      return;
+    }
     case 'hold':
       // Otherwise, a subscription would stay open after its client has gone.
       setTimeout(() => {
@@ -209,6 +221,48 @@ function cutOff(response: Response): UpstreamHandler {
       send(response, chunk.subarray(0, Math.max(1, chunk.length >> 1)), () => response.destroy());
     });
   };
+}
+
+function replaceInBody(response: Response, fields: Fields): UpstreamHandler {
+  return (upstream) => {
+    const chunks: Buffer[] = [];
+    upstream.on('data', (chunk: Buffer) => chunks.push(chunk));
+    upstream.on('end', () => {
+      finish(response, JSON.stringify(replaceFields(Buffer.concat(chunks), fields)));
+    });
+  };
+}
+
+function replaceInEvents(response: Response, fields: Fields): UpstreamHandler {
+  return (upstream) => {
+    if (upstream.statusCode !== 200) {
+      upstream.pipe(response);
+      return;
+    }
+    const splitter = new FrameSplitter();
+    upstream.on('data', (chunk: Buffer) => {
+      for (const frame of splitter.take(chunk)) {
+        if (isShardEvent(frame))
+          send(response, eventFrame(replaceFields(getPayload(frame), fields)));
+        else send(response, frame);
+      }
+    });
+    upstream.on('end', () => finish(response));
+  };
+}
+
+function replaceFields(json: Buffer, fields: Fields): unknown {
+  const body: unknown = JSON.parse(json.toString('utf8'));
+  for (const [path, value] of Object.entries(fields)) replaceAt(body, path.split('.'), value);
+  return body;
+}
+
+function replaceAt(parent: unknown, path: readonly string[], value: unknown): void {
+  const [name = '', ...rest] = path;
+  for (const item of [parent].flat().filter(isObject)) {
+    if (rest.length === 0) Object.assign(item, { [name]: value });
+    else replaceAt(item[name], rest, value);
+  }
 }
 
 /** Sends the first events, and then injects the fault. */
@@ -269,6 +323,7 @@ function send(response: Response, bytes: Buffer, sent: () => void = () => undefi
 function forward(
   { bytes, incoming, response, targetUrl }: Exchange,
   onUpstream: UpstreamHandler,
+  droppedHeaders: readonly string[] = [],
 ): void {
   const { hostname, port } = new URL(targetUrl);
   const outgoing = request(
@@ -281,6 +336,7 @@ function forward(
     },
     (upstream) => {
       const headers = 'stream' in response ? responseHeaders(upstream) : upstream.headers;
+      for (const name of droppedHeaders) delete headers[name];
       begin(response, upstream.statusCode ?? 500, headers);
       onUpstream(upstream);
     },

@@ -124,6 +124,7 @@ describe('classifyError', () => {
     [named('ThrottlingException'), 'throttled'],
     [named('RequestLimitExceeded'), 'throttled'],
     [named('UnrecognizedClientException'), 'access-denied'],
+    [named('SyntaxError', 200), 'unavailable'],
     [named('CredentialsProviderError', 0), 'access-denied'],
     [named('ResourceInUseException'), 'table-busy'],
     [named('SomethingNew', 503), 'unavailable'],

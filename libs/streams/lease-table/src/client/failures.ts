@@ -73,6 +73,8 @@ export function classifyError(error: unknown): ErrorClass {
   if (error.name === 'ResourceNotFoundException') return { kind: 'table-missing' };
   if (error.name === 'ResourceInUseException') return { kind: 'table-busy' };
   if (deniedNames.has(error.name)) return { kind: 'access-denied' };
+  // DynamoDB has carried out the request, but the SDK can't parse the response.
+  if (httpStatusCode === 200) return { kind: 'unavailable' };
   const transient = unavailableNames.has(error.name) || httpStatusCode >= 500 || isTransient(error);
   return { kind: transient ? 'unavailable' : 'rejected' };
 }

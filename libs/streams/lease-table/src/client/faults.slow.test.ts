@@ -46,6 +46,45 @@ async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}) {
   return { direct, dynamodb, table, lease, proxy, faults, reports };
 }
 
+describe('the fields of a response', () => {
+  it.each([
+    ['Attributes', undefined],
+    ['ConsumedCapacity', undefined],
+    ['ConsumedCapacity.CapacityUnits', undefined],
+    ['Count', undefined],
+    ['LastEvaluatedKey', undefined],
+    ['LastEvaluatedKey', {}],
+    ['Table', undefined],
+    ['Table.CreationDateTime', undefined],
+    ['Table.KeySchema', undefined],
+    ['Table.KeySchema.AttributeName', undefined],
+    ['Table.TableStatus', undefined],
+    ['Table.TableStatus', 'REPLICATION_NOT_AUTHORIZED'],
+  ])('may have %s = %j', async (path, value) => {
+    const { dynamodb, table, lease, proxy } = await setUp();
+    proxy.setRule(() => ({ kind: 'replace', fields: { [path]: value } }));
+    const ensured = await ensureTable(dynamodb, leaseTableSchema(table.tableName));
+    expect(ensured).toMatchObject({ kind: 'ready', created: false });
+    const renewed = await done(table.renew(lease));
+    expect(await leaseIn(table, 's')).toEqual(renewed);
+    expect(await table.renew(lease)).toEqual({ kind: 'conflict', current: renewed });
+  });
+
+  it('may only lack Items if the table is empty', async () => {
+    const { dynamodb, table, proxy } = await setUp();
+    proxy.setRule(() => ({ kind: 'replace', fields: { Items: undefined } }));
+    await expect(table.scan()).rejects.toThrow('Items');
+    expect(await (await newLeaseTable(dynamodb)).scan()).toMatchObject({ leases: [] });
+  });
+
+  it("don't turn a conflict into a success if Item is missing", async () => {
+    const { direct, table, lease, proxy } = await setUp();
+    await done(direct.take(lease, 'other'));
+    proxy.setRule(() => ({ kind: 'replace', fields: { Item: undefined } }));
+    expect(await table.renew(lease)).toEqual({ kind: 'conflict', current: null });
+  });
+});
+
 describe('a lost response', () => {
   it('causes no conflict if the write succeeded', async () => {
     const { table, lease, faults } = await setUp();

@@ -3,9 +3,9 @@ import {
   DeleteItemCommand,
   GetItemCommand,
   ScanCommand,
+  type ScanOutput,
   UpdateItemCommand,
 } from '@aws-sdk/client-dynamodb';
-import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
@@ -88,15 +88,22 @@ export async function updateRow(
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
   );
   if (result.kind === 'done') {
-    return { kind: 'done', row: required(result.output.Attributes, 'the row after the update') };
+    const row = result.output.Attributes;
+    if (row) return { kind: 'done', row };
+    const read = await readRow(dynamodb, `${operation}-result`, address);
+    return read.kind === 'read' ? inferOutcome(update, read.row) : read;
   }
   if (result.kind !== 'condition-failed') return assertNoConflict(result);
   const current = await getCurrentRow(dynamodb, operation, address, result.item);
   if (current.kind !== 'read') return current;
   const { row } = current;
-  if (!result.mayHaveHappened) return { kind: 'conflict', row };
-  const own = row !== null && isDoneBy(update, row);
-  return own ? { kind: 'done', row } : { kind: 'conflict', row, mayHaveHappened: true };
+  return result.mayHaveHappened ? inferOutcome(update, row) : { kind: 'conflict', row };
+}
+
+/** For an update whose response was lost or had no row. Another writer may have changed it since. */
+function inferOutcome(update: RowUpdate, row: DynamodbRow | null): WrittenRow {
+  const isOwn = row !== null && isDoneBy(update, row);
+  return isOwn ? { kind: 'done', row } : { kind: 'conflict', row, mayHaveHappened: true };
 }
 
 /** Deletes the row if the conditions are true. */
@@ -145,14 +152,22 @@ export async function scanRows(
       dynamodb.client.send(command, { abortSignal }),
     );
     if (result.kind !== 'done') return assertNoConflict(result);
-    rows.push(...(result.output.Items ?? []));
+    rows.push(...getItems(result.output, tableName));
     start = result.output.LastEvaluatedKey;
-    if (start === undefined) {
+    const isLastPage = Object.keys(start ?? {}).length === 0;
+    if (isLastPage) {
       const getKey = (row: DynamodbRow) => row[keyName]?.S ?? '';
       return { kind: 'read', rows: rows.toSorted((a, b) => (getKey(a) < getKey(b) ? -1 : 1)) };
     }
   }
   throw new WindlassError('internal', `the table ${tableName} has more than ${pagesMax} pages`);
+}
+
+/** A missing list only counts as empty if the count confirms it. Otherwise, leases would look deleted. */
+function getItems({ Count, Items }: ScanOutput, tableName: string): readonly DynamodbRow[] {
+  if (Array.isArray(Items)) return Items;
+  if (Count === 0) return [];
+  throw new WindlassError('unavailable', `DynamoDB returned a scan of ${tableName} without Items`);
 }
 
 async function getCurrentRow(

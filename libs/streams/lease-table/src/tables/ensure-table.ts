@@ -61,7 +61,7 @@ export async function ensureTable(
     const status = seen.kind === 'described' ? seen.description.TableStatus : undefined;
     if (seen.kind === 'described' && isUsable(status)) {
       const keyNames = listKeyNames(seen.description);
-      if (keyNames.length !== 1 || keyNames[0] !== schema.keyName) {
+      if (keyNames.some((name) => name !== schema.keyName)) {
         return { kind: 'other-keys', tableName: schema.tableName, keyNames };
       }
       return { kind: 'ready', created, since: seen.description.CreationDateTime ?? null };
@@ -84,8 +84,17 @@ export async function ensureTable(
  * While DynamoDB changes the capacity, indexes, tags or replicas of a table, which can take hours,
  * it still accepts reads and writes. It doesn't while the table is created, deleted or archived.
  */
+const unusableStatuses: ReadonlySet<TableStatus> = new Set([
+  'CREATING',
+  'DELETING',
+  'ARCHIVING',
+  'ARCHIVED',
+  'INACCESSIBLE_ENCRYPTION_CREDENTIALS',
+]);
+
+/** With a missing or unknown status, the first request shows whether the table works. */
 function isUsable(status: TableStatus | undefined): boolean {
-  return status === 'ACTIVE' || status === 'UPDATING';
+  return status === undefined || !unusableStatuses.has(status);
 }
 
 async function describe(
@@ -99,8 +108,8 @@ async function describe(
       dynamodb.client.send(new DescribeTableCommand({ TableName: tableName }), { abortSignal }),
     { signal },
   );
-  if (result.kind === 'done' && result.output.Table !== undefined) {
-    return { kind: 'described', description: result.output.Table };
+  if (result.kind === 'done') {
+    return { kind: 'described', description: result.output.Table ?? {} };
   }
   if (result.kind === 'throttled' || result.kind === 'access-denied') return result;
   return { kind: 'table-missing', tableName };
@@ -151,6 +160,7 @@ function toCreateTableInput({ tableName, keyName, index }: TableSchema): CreateT
   };
 }
 
+/** Empty if they are unknown. DynamoDB still rejects each write with a wrong key. */
 function listKeyNames(description: TableDescription): readonly string[] {
-  return (description.KeySchema ?? []).map((key) => key.AttributeName ?? '').toSorted();
+  return (description.KeySchema ?? []).flatMap((key) => key.AttributeName ?? []).toSorted();
 }
