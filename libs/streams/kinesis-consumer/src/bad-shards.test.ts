@@ -11,6 +11,29 @@ import { decodeUtf8, FleetModel } from './testing/fleet.ts';
 const never = () => new Promise<never>(() => undefined);
 const firstShardId = 'shardId-000000000000';
 
+describe('a bug in the background work on a lease', () => {
+  it.each(['checkpoint', 'lease-handed-over', 'shard-finished'])(
+    'reaches `failed`: %s',
+    async (kind) => {
+      const bug = new Error('a bug');
+      const fleet = new FleetModel(1, 1, {
+        observe: (_, event) => {
+          if (event.kind === kind) throw bug;
+        },
+      });
+      fleet.stream.put(0n, 'text');
+      fleet.start('worker-0');
+      await fleet.time.pass(30_000);
+      fleet.stream.split(firstShardId);
+      await fleet.time.pass(10_000);
+      fleet.scale(2);
+      fleet.start('worker-1');
+      await fleet.time.pass(30_000);
+      expect(fleet.failures).toContain(bug);
+    },
+  );
+});
+
 describe('the buffer', () => {
   it.each(['throws', 'hangs', 'is slow'])('is not held by a processor that %s', async (fault) => {
     const seen = new Map<string, string[]>();

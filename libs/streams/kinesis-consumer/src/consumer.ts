@@ -40,7 +40,7 @@ type StreamConsumerOptions = {
 
 /** Each component depends only on those created before it. */
 function createComponents(
-  { ports: given, settings: configured }: StreamConsumerOptions,
+  { failed, ports: given, settings: configured }: StreamConsumerOptions,
   leaving: AbortSignal,
 ) {
   const lastRewind = new LastRewind();

@@ -74,6 +74,8 @@ export type HeldLeasesDeps = {
   readonly lastRewind: LastRewind;
   /** Starts the next round of rebalancing early. */
   readonly rebalanceWake: Wake;
+  /** Gets the errors of work that no loop of the worker awaits. */
+  readonly failed: (error: unknown) => void;
 };
 
 export class HeldLeases {
@@ -197,12 +199,17 @@ export class HeldLeases {
   }
 
   #startWork(held: HeldLease, work: ShardWork, sentMs: number): void {
-    const ended = work.run();
+    const { failed } = this.#deps;
+    const ended = work.run().catch((error: unknown): WorkEnd => {
+      held.lose('the worker has failed');
+      failed(error);
+      return { kind: 'lost' };
+    });
     const holding: Holding = {
       held,
       work,
       ended,
-      over: ended.then((end) => this.#afterWork(holding, end)),
+      over: ended.then((end) => this.#afterWork(holding, end)).catch(failed),
       writtenMs: sentMs,
       isRenewing: false,
       handover: null,
@@ -249,7 +256,7 @@ export class HeldLeases {
       const isDue = renewsEach
         ? sinceMs >= computeRenewalMs(settings)
         : (hasProgress || showsLoad || idleMs >= idleSaveMs) && sinceMs >= settings.checkpointMs;
-      if (isDue) void this.#renew(holding, hasProgress);
+      if (isDue) this.#renew(holding, hasProgress).catch(this.#deps.failed);
     }
   }
 
@@ -328,7 +335,7 @@ export class HeldLeases {
     const runningMs = reason === 'unable' ? settings.failoverMs : balanceDrainMs;
     const untilMs = ports.time.monotonicMs() + (this.#isClosed ? settings.drainMs : runningMs);
     holding.drainUntilMs = Math.min(holding.drainUntilMs, untilMs);
-    holding.handover ??= this.#handOver(holding, to, reason);
+    holding.handover ??= this.#handOver(holding, to, reason).catch(this.#deps.failed);
     return holding.handover;
   }
 
@@ -340,7 +347,7 @@ export class HeldLeases {
     if (end?.kind !== 'drained') await this.#saveProgress(holding);
     if (end === null) {
       holding.held.lose(slowHandoverReason);
-      void holding.ended.then(() => this.#reportLost(holding));
+      holding.ended.then(() => this.#reportLost(holding)).catch(this.#deps.failed);
     }
     // If the shard has ended, it is finished here, and not handed over.
     if (end?.kind === 'ended') holding.handover = null;
