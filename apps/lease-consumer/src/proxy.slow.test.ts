@@ -47,10 +47,17 @@ it.each(['polling', 'fanout'])('%s: uses HTTPS_PROXY, and a role for the stream'
   const { port } = sts.address() as AddressInfo;
   const kinesis = await startFaultProxy(servers.kinesis().url, proxy.tls);
   onTestFinished(kinesis.close);
+  // Also checks that records without their optional fields reach JetStream, in both modes.
+  const fields = {
+    'Records.PartitionKey': undefined,
+    'Records.ApproximateArrivalTimestamp': undefined,
+  };
+  kinesis.setRule(() => ({ kind: 'replace', fields }));
   const dynamodb = await startFaultProxy(servers.dynamodb().current().url);
   onTestFinished(dynamodb.close);
   const fleet = await testFleet(servers, { shards: 2 });
   await fleet.source.put({ entries: 10 });
+  await fleet.source.put({ entries: 2, isAggregated: true });
   const worker = await fleet.start('consumer-0', {
     ...proxy.env,
     WORKER_COUNT: '1',
@@ -66,6 +73,9 @@ it.each(['polling', 'fanout'])('%s: uses HTTPS_PROXY, and a role for the stream'
     AWS_ENDPOINT_URL_KINESIS: kinesis.url.replace('127.0.0.1', proxy.host),
   });
   await fleet.expectAllStored();
+  const stored = await fleet.reader.all();
+  // The records of an aggregate have their keys inside it.
+  expect(stored.filter(({ envelope }) => envelope.partitionKey === '')).toHaveLength(10);
   await eventually(() => expect(listKeys(kinesis)).toContain('role-3'), longWait);
   expect(await worker.stop()).toEqual({ code: 0, signal: null });
   expect(listKeys(kinesis)).not.toContain('own');

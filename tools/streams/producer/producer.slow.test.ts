@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { PutRecordsCommandInput, PutRecordsCommandOutput } from '@aws-sdk/client-kinesis';
-import { assert } from '@windlass/base';
+import { assert, required } from '@windlass/base';
 import {
   connectKinesis,
   type KinesisConnection,
@@ -84,7 +84,8 @@ async function numbersByKey(stream: Stream): Promise<Map<string, number[]>> {
     return records.flatMap((record): UserRecord[] => {
       return [...disaggregate(record.data, md5)].flatMap((part): UserRecord[] => {
         if (part.kind === 'record') return [part.record];
-        return part.kind === 'plain' ? [{ ...record, explicitHashKey: null }] : [];
+        const partitionKey = required(record.partitionKey, 'the partition key');
+        return part.kind === 'plain' ? [{ ...record, partitionKey, explicitHashKey: null }] : [];
       });
     });
   }

@@ -208,7 +208,7 @@ async function findRecord(
     for (let reads = 1; ; reads += 1) {
       const read = await reader.next(signal, 1);
       const isInGap =
-        read.kind === 'records' && read.records.length === 0 && read.millisBehindLatest > 0;
+        read.kind === 'records' && read.records.length === 0 && read.millisBehindLatest !== 0;
       if (!isInGap || reads === readsMax) return read;
     }
   } catch (error) {
@@ -228,6 +228,7 @@ function findPositionAfter(
 ): Position | null {
   const last = read.records.at(-1);
   if (last !== undefined) return { kind: 'after-sequence', sequenceNumber: last.sequenceNumber };
+  if (read.millisBehindLatest === null) return null;
   const timestampMs = (read.readUntilMs ?? serviceMs - read.millisBehindLatest) - clockToleranceMs;
   return timestampMs > lastArrivalMs ? { kind: 'at-timestamp', timestampMs } : null;
 }

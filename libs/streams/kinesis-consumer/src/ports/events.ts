@@ -29,7 +29,8 @@ export type ConsumerEvent =
       readonly shardId: string;
       readonly records: number;
       readonly bytes: number;
-      readonly behindMs: number;
+      /** The lag of the shard. Null if Kinesis doesn't report it. */
+      readonly behindMs: number | null;
     }
   | { readonly kind: 'coordination-changed'; readonly coordination: Coordination }
   | { readonly kind: 'workers-changed'; readonly workers: readonly string[] }

@@ -7,9 +7,11 @@ export type ConsumedRecord = {
   readonly sequenceNumber: string;
   /** Position within a KPL aggregate. 0 if the record isn't aggregated. */
   readonly subSequenceNumber: number;
-  readonly partitionKey: string;
+  /** Null if the producer gave none, which streams with the distribution strategy AUTO allow. */
+  readonly partitionKey: string | null;
   readonly explicitHashKey: string | null;
-  readonly arrivalMs: number;
+  /** When Kinesis received the record, in ms since 1970. Null if Kinesis doesn't report it. */
+  readonly arrivalMs: number | null;
   readonly data: Uint8Array;
 };
 

@@ -42,7 +42,10 @@ export type BufferedRead = ReadState & {
   readonly lastArrivalMs: number | null;
 };
 
-type Fetched = { readonly result: ShardRead; readonly taken: number };
+/** A value, because nobody awaits a read ahead while it runs: its rejection would end the process. */
+type Thrown = { readonly kind: 'thrown'; readonly error: unknown };
+
+type Fetched = { readonly result: ShardRead | Thrown; readonly taken: number };
 
 export class ShardBuffer {
   readonly #deps: ShardBufferDeps;
@@ -76,7 +79,7 @@ export class ShardBuffer {
     this.#expectedBytes = deps.shards.firstReadBytes;
   }
 
-  /** Replaces the current read with the next one. Returns null after close(). */
+  /** Replaces the current read with the next one. Returns null after close(). Rejects if the reader does. */
   async next(): Promise<BufferedRead | null> {
     if (!this.#isEvicted) this.#recordsMax = Math.min(fetchRecordsMax, 2 * this.#recordsMax);
     this.#release();
@@ -86,6 +89,7 @@ export class ShardBuffer {
       const { result, taken } = await fetching;
       if (this.#isClosed || result.kind !== 'records') {
         this.#deps.budget.give(taken);
+        if (result.kind === 'thrown') throw result.error;
         continue;
       }
       const { records, ...read } = result;
@@ -187,22 +191,30 @@ export class ShardBuffer {
     const isProbe = this.#failures >= failuresUntilProbe;
     const taken = await budget.take(isProbe ? fetchBytesMin : this.#expectedBytes, signal);
     if (signal.aborted) return { result: { kind: 'aborted' }, taken };
-    const result = await this.#reader.next(signal, isProbe ? 1 : this.#recordsMax);
+    const result = await this.#read(signal, isProbe ? 1 : this.#recordsMax);
     if (signal.aborted) return { result: { kind: 'aborted' }, taken };
     if (result.kind === 'records') {
       const bytes = result.records.reduce((sum, record) => sum + estimateBytes(record), 0);
-      const bytesMin = result.millisBehindLatest > 0 ? backlogBytesMin : fetchBytesMin;
+      const bytesMin = result.millisBehindLatest === 0 ? fetchBytesMin : backlogBytesMin;
       if (!isProbe) this.#expectedBytes = Math.max(bytesMin, Math.min(fetchBytesMax, 2 * bytes));
       this.#failures = 0;
       return { result, taken: budget.adjust(taken, bytes) };
     }
     budget.give(taken);
-    if (result.kind !== 'aborted') {
+    if (result.kind === 'failed' || result.kind === 'throttled') {
       this.#failures += 1;
       const reason = result.kind === 'throttled' ? result.message : result.failure.message;
       observe({ kind: 'unavailable', what: shardId, reason });
       await time.sleep(backoffDelayMs(this.#failures, retryBackoff, random), signal);
     }
     return { result, taken: 0 };
+  }
+
+  async #read(signal: AbortSignal, recordsMax: number): Promise<ShardRead | Thrown> {
+    try {
+      return await this.#reader.next(signal, recordsMax);
+    } catch (error) {
+      return { kind: 'thrown', error };
+    }
   }
 }

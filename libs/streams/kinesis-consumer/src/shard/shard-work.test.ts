@@ -1,11 +1,11 @@
 /** Reads one shard: slow unpacking, timeouts, and buffer space. */
 import { createHash } from 'node:crypto';
 import { required } from '@windlass/base';
-import type { ShardRead, ShardRecord } from '@windlass/kinesis';
+import type { ShardRead, ShardReader, ShardRecord } from '@windlass/kinesis';
 import { trimHorizon, type UserRecord, unownedLease } from '@windlass/stream-model';
 import { aggregate } from '@windlass/testkit/kpl';
-import { describe, expect, it } from 'vitest';
-import type { ShardProcessor } from '../ports/index.ts';
+import { describe, expect, it, vi } from 'vitest';
+import type { ConsumedRecord, ConsumerEvent, ShardProcessor, ShardSource } from '../ports/index.ts';
 import { defaultSettings } from '../settings.ts';
 import { FleetModel } from '../testing/fleet.ts';
 import { BytesBudget } from './bytes-budget.ts';
@@ -41,6 +41,44 @@ describe('an aggregate', () => {
     fleet.start('worker-0');
     await fleet.time.pass(5_000);
     expect(fleet.stored()).toEqual(texts);
+  });
+});
+
+describe('an exception while a shard is read', () => {
+  const toRecord = (sequenceNumber: string): ShardRecord => {
+    return { sequenceNumber, approximateArrivalMs: null, partitionKey: null, data: Buffer.of(1) };
+  };
+  const throwError = () => {
+    throw new Error('unexpected');
+  };
+  /** Returns the first record, and then continues with `later`. */
+  const failLater = (later: ShardReader['next']) => () => {
+    const { next } = createReader([toRecord('1')]);
+    return { next: vi.fn<ShardReader['next']>(later).mockImplementationOnce(next) };
+  };
+
+  it.each([
+    ['opening', throwError],
+    ['the first read', () => ({ next: throwError })],
+    ['reading ahead', failLater(throwError)],
+    ['unpacking', failLater(createReader([toRecord('no number')]).next)],
+  ])('is reported and retried, without loss or duplicates: %s', async (_, openBroken) => {
+    const open = vi
+      .fn<ShardSource['open']>(() => createReader(['1', '2'].map(toRecord)))
+      .mockImplementationOnce(openBroken);
+    const events: ConsumerEvent[] = [];
+    const processed: ConsumedRecord[] = [];
+    const { time } = workOn({
+      shards: { list: notCalled, serviceMs, firstReadBytes, open },
+      observe: (event) => events.push(event),
+      processorOf: () => ({ process: async (records) => void processed.push(...records) }),
+    });
+    await time.pass(1_000);
+    expect(events.filter(({ kind }) => kind !== 'processed')).toMatchObject([{ what: shardId }]);
+    expect(processed).toMatchObject([
+      { sequenceNumber: '1', partitionKey: null, arrivalMs: null },
+      { sequenceNumber: '2' },
+    ]);
   });
 });
 
@@ -216,7 +254,7 @@ function untilAborted(signal: AbortSignal): Promise<ShardRead> {
 function largeAggregate(): ShardRecord {
   const part = { partitionKey: 'key', explicitHashKey: '0', data: new Uint8Array(1) };
   const data = toAggregate(Array.from({ length: partsCount }, () => part));
-  return { sequenceNumber: '1', approximateArrivalMs: 0, partitionKey: 'key', data };
+  return { sequenceNumber: '1', approximateArrivalMs: 0, partitionKey: null, data };
 }
 
 function toAggregate(parts: readonly UserRecord[]): Uint8Array {

@@ -4,6 +4,7 @@
  *
  * Read next: shard-buffer.ts (fetching), processor-calls.ts (retries and checkpoints).
  */
+import { backoffDelayMs, getErrorMessage } from '@windlass/base';
 import { type Checkpoint, compareCheckpoints, type ReadUntil } from '@windlass/stream-model';
 import { within } from '../concurrency.ts';
 import type { ConsumedRecord, ConsumerPorts } from '../ports/index.ts';
@@ -12,7 +13,7 @@ import { type BytesBudget, estimateBytes } from './bytes-budget.ts';
 import type { HeldLease } from './held-lease.ts';
 import { computeReadUntil, computeStartPosition } from './positions.ts';
 import { ProcessorCalls, type ProcessorCallsDeps } from './processor-calls.ts';
-import { type BufferedRead, ShardBuffer } from './shard-buffer.ts';
+import { type BufferedRead, retryBackoff, ShardBuffer } from './shard-buffer.ts';
 import { splitRecords } from './split-records.ts';
 
 /** The most that a processor gets in one call: as much as JetStream can store in one batch. */
@@ -62,6 +63,8 @@ export class ShardWork {
   #buffer: ShardBuffer | null = null;
   #readUntil: ReadUntil | null = null;
   #lastArrivalMs = 0;
+  /** The processor has got records that it hasn't accepted yet. */
+  #hasOpenBatch = false;
   #throughput = { kbps: 0, bytes: 0, sinceMs: 0 };
 
   constructor(deps: ShardWorkDeps) {
@@ -122,16 +125,16 @@ export class ShardWork {
   }
 
   /**
-   * Reads until the end of the shard, the end of the lease, or drain(). Never rejects. If the lease
-   * is lost, it waits for the processor only until the lease would have expired.
+   * Reads until the end of the shard, the end of the lease, or drain(). Only rejects after a bug.
+   * If the lease is lost, it waits for the processor only until the lease would have expired.
    */
   run(): Promise<WorkEnd> {
     const { held, time } = this.#deps;
     const working = this.#work();
-    const expired = new Promise<WorkEnd>((resolve) => {
+    const expired = new Promise<WorkEnd>((resolve, reject) => {
       held.signal.addEventListener('abort', () => {
         const leftMs = Math.max(0, held.validUntilMs - time.monotonicMs());
-        void within(time, leftMs, working).then(() => resolve({ kind: 'lost' }));
+        within(time, leftMs, working).then(() => resolve({ kind: 'lost' }), reject);
       });
     });
     return Promise.race([working, expired]);
@@ -140,7 +143,7 @@ export class ShardWork {
   async #work(): Promise<WorkEnd> {
     const { held, observe } = this.#deps;
     if (await this.#calls.start()) {
-      const end = await this.#read();
+      const end = await this.#readWithRetries();
       if (end?.isExpired === true) {
         const reason = 'the shard expired before it was read to its end';
         observe({ kind: 'records-lost', shardId: held.leaseKey, reason });
@@ -152,6 +155,24 @@ export class ShardWork {
     }
     this.#calls.stopped(held.lostReason);
     return held.signal.aborted ? { kind: 'lost' } : { kind: 'drained' };
+  }
+
+  /**
+   * Any exception between Kinesis and the processor fails only this shard. The reader's position is
+   * unknown then, so a new one starts after the last record that the processor got.
+   */
+  async #readWithRetries(): Promise<BufferedRead | null> {
+    const { held, observe, random, time } = this.#deps;
+    for (let attempts = 1; ; attempts += 1) {
+      try {
+        return await this.#read();
+      } catch (error) {
+        // A bug: the processor's own errors are retried earlier. A new reader would skip the batch.
+        if (this.#hasOpenBatch) throw error;
+        observe({ kind: 'unavailable', what: held.leaseKey, reason: getErrorMessage(error) });
+        await time.sleep(backoffDelayMs(attempts, retryBackoff, random), this.#stopping.signal);
+      }
+    }
   }
 
   /** Returns the last read of the shard, or null if the work stops before that. */
@@ -172,8 +193,10 @@ export class ShardWork {
         const read = await buffer.next();
         if (read === null) return null;
         if (this.#reportGap(positionMs)) isAtHorizon = true;
-        isAtHorizon &&= read.millisBehindLatest > horizonShare * (retentionMs() ?? 0);
-        const behindMs = isAtHorizon || read.isEmpty ? 0 : read.millisBehindLatest;
+        // If the lag is unknown, only the time between two reads can show a loss.
+        const behindMsMin = read.millisBehindLatest ?? 0;
+        isAtHorizon &&= behindMsMin > horizonShare * (retentionMs() ?? 0);
+        const behindMs = isAtHorizon || read.isEmpty ? 0 : behindMsMin;
         positionMs = (shards.serviceMs() ?? Infinity) - behindMs;
         if (read.isEnd && read.isEmpty) return read;
         this.#throughput.bytes += read.dataBytes;
@@ -211,12 +234,16 @@ export class ShardWork {
         turnMs = time.monotonicMs();
       }
       if (chunk === 'working') continue;
+      this.#hasOpenBatch = true;
       if (!(await this.#calls.process(chunk.records))) return false;
+      this.#hasOpenBatch = false;
       buffer.dropProcessed();
       const { length } = chunk.records;
       observe({ kind: 'processed', shardId, records: length, bytes: chunk.bytes, behindMs });
     }
-    this.#lastArrivalMs = read.lastArrivalMs ?? this.#lastArrivalMs;
+    // A record without a time has arrived by now at the latest.
+    const latestMs = read.isEmpty ? null : this.#deps.shards.serviceMs();
+    this.#lastArrivalMs = read.lastArrivalMs ?? latestMs ?? this.#lastArrivalMs;
     if (read.isEmpty) {
       this.#readUntil = computeReadUntil(this.#calls.handed, read.readUntilMs, this.#lastArrivalMs);
       observe({ kind: 'processed', shardId, records: 0, bytes: 0, behindMs });

@@ -300,7 +300,7 @@ function findStartIndex(records: readonly ShardRecord[], from: Position): number
     case 'at-timestamp':
       return firstFrom(
         records,
-        ({ approximateArrivalMs }) => approximateArrivalMs >= from.timestampMs,
+        ({ approximateArrivalMs }) => (approximateArrivalMs ?? Infinity) >= from.timestampMs,
       );
     case 'at-sequence':
       return firstFrom(

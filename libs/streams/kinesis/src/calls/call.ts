@@ -14,6 +14,7 @@ import { systemTiming, type Timing } from './timing.ts';
 /** Options for the SDK. */
 type SendOptions = { readonly abortSignal: AbortSignal };
 
+/** Sends a request, and parses its response. Whatever it throws becomes the failure of the attempt. */
 export type Send<Output> = (options: SendOptions) => Promise<Output>;
 
 /** The slowest of these calls, a page of 1,000 shards, takes less than a second. */

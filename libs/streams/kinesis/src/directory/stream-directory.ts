@@ -2,19 +2,21 @@
 import {
   CreateStreamCommand,
   DescribeStreamSummaryCommand,
+  type DescribeStreamSummaryOutput,
   ListShardsCommand,
   type ListShardsCommandInput,
+  type ListShardsOutput,
   type Shard as SdkShard,
-  type StreamDescriptionSummary,
 } from '@aws-sdk/client-kinesis';
-import { assert, fail, formatDuration, ok, type Result, required } from '@windlass/base';
+import { assert, fail, formatDuration, ok, type Result } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 import { callsUntil, toTimeout } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
+import { findText, findTimeMs, requireDigits, requireField, requireText } from '../calls/fields.ts';
 import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
-import type { StreamDirectory, StreamStatus, StreamSummary, WaitOptions } from './types.ts';
+import type { StreamDirectory, StreamSummary, WaitOptions } from './types.ts';
 
 export type StreamOptions = {
   /** Name or ARN. */
@@ -63,7 +65,7 @@ async function listShards(
   for (let pages = 1; pages <= pagesMax; pages += 1) {
     if (leftMs() <= 0) return fail(toTimeout('deadline', options.deadlineMs));
     const page = await call((sendOptions) =>
-      client.send(new ListShardsCommand(input), sendOptions),
+      client.send(new ListShardsCommand(input), sendOptions).then(parseShardPage),
     );
     if (!page.ok && page.error.kind === 'expired-token') {
       // The token of a page expires after 300 s. Start the list again.
@@ -72,12 +74,9 @@ async function listShards(
       continue;
     }
     if (!page.ok) return page;
-    for (const sdk of page.value.Shards ?? []) {
-      const shard = toShard(sdk);
-      shards.set(shard.shardId, shard);
-    }
-    const { NextToken } = page.value;
-    if (NextToken === undefined || NextToken === '') {
+    for (const shard of page.value.shards) shards.set(shard.shardId, shard);
+    const NextToken = page.value.nextToken;
+    if (NextToken === null) {
       return ok([...shards.values()].toSorted((a, b) => (a.shardId < b.shardId ? -1 : 1)));
     }
     // The token includes the stream's name, so Kinesis rejects a request with both.
@@ -101,17 +100,13 @@ async function ensure(
   return response.ok || response.error.kind === 'conflict' ? ok(null) : response;
 }
 
-async function describe(
+function describe(
   { address, client }: Directory,
   options: WaitOptions,
 ): Promise<Result<StreamSummary, KinesisFailure>> {
   const command = new DescribeStreamSummaryCommand(address);
   const { call } = callsUntil(options);
-  const response = await call((sendOptions) => client.send(command, sendOptions));
-  if (!response.ok) return response;
-  return ok(
-    toStreamSummary(required(response.value.StreamDescriptionSummary, 'the stream summary')),
-  );
+  return call((sendOptions) => client.send(command, sendOptions).then(parseStreamSummary));
 }
 
 async function whenActive(
@@ -131,37 +126,42 @@ async function whenActive(
   return fail({ kind: 'deadline', message });
 }
 
-function toStreamSummary(sdk: StreamDescriptionSummary): StreamSummary {
+function parseStreamSummary(response: DescribeStreamSummaryOutput): StreamSummary {
+  const sdk = requireField(response.StreamDescriptionSummary, 'StreamDescriptionSummary');
   return {
-    streamName: required(sdk.StreamName, 'StreamName'),
-    streamArn: required(sdk.StreamARN, 'StreamARN'),
-    status: parseStreamStatus(required(sdk.StreamStatus, 'StreamStatus')),
-    openShardCount: required(sdk.OpenShardCount, 'OpenShardCount'),
-    retentionHours: required(sdk.RetentionPeriodHours, 'RetentionPeriodHours'),
-    createdMs: sdk.StreamCreationTimestamp?.getTime() ?? 0,
+    streamName: requireText(sdk.StreamName, 'StreamName'),
+    streamArn: requireText(sdk.StreamARN, 'StreamARN'),
+    status: requireText(sdk.StreamStatus, 'StreamStatus'),
+    openShardCount: requireField(sdk.OpenShardCount, 'OpenShardCount', Number.isInteger),
+    retentionHours: requireField(
+      sdk.RetentionPeriodHours,
+      'RetentionPeriodHours',
+      Number.isInteger,
+    ),
+    createdMs: requireField(findTimeMs(sdk.StreamCreationTimestamp), 'StreamCreationTimestamp'),
   };
 }
 
-const statuses: readonly StreamStatus[] = ['CREATING', 'DELETING', 'ACTIVE', 'UPDATING'];
+type ShardPage = { readonly shards: readonly Shard[]; readonly nextToken: string | null };
 
-function parseStreamStatus(text: string): StreamStatus {
-  const status = statuses.find((each) => each === text);
-  assert(status !== undefined, `unknown stream status ${text}`);
-  return status;
+function parseShardPage(sdk: ListShardsOutput): ShardPage {
+  return {
+    // Optional for AWS. But if it counted as empty, the shards of this page would look expired.
+    shards: requireField(sdk.Shards, 'Shards', Array.isArray).map(toShard),
+    nextToken: findText(sdk.NextToken, 'NextToken'),
+  };
 }
 
-/** If Kinesis leaves a field out, the stand-in may return null instead. */
-function toShard(sdkShard: SdkShard): Shard {
+function toShard(sdk: SdkShard): Shard {
+  const { HashKeyRange: keys, SequenceNumberRange: numbers } = sdk;
   return {
-    shardId: required(sdkShard.ShardId, 'ShardId'),
-    parentShardId: sdkShard.ParentShardId ?? null,
-    adjacentParentShardId: sdkShard.AdjacentParentShardId ?? null,
-    startingHashKey: required(sdkShard.HashKeyRange?.StartingHashKey, 'StartingHashKey'),
-    endingHashKey: required(sdkShard.HashKeyRange?.EndingHashKey, 'EndingHashKey'),
-    startingSequenceNumber: required(
-      sdkShard.SequenceNumberRange?.StartingSequenceNumber,
-      'StartingSequenceNumber',
-    ),
-    endingSequenceNumber: sdkShard.SequenceNumberRange?.EndingSequenceNumber ?? null,
+    shardId: requireText(sdk.ShardId, 'ShardId'),
+    parentShardId: findText(sdk.ParentShardId, 'ParentShardId'),
+    adjacentParentShardId: findText(sdk.AdjacentParentShardId, 'AdjacentParentShardId'),
+    startingHashKey: requireDigits(keys?.StartingHashKey, 'StartingHashKey'),
+    endingHashKey: requireDigits(keys?.EndingHashKey, 'EndingHashKey'),
+    // Not checked further, because their values are never parsed.
+    startingSequenceNumber: requireField(numbers?.StartingSequenceNumber, 'StartingSequenceNumber'),
+    endingSequenceNumber: numbers?.EndingSequenceNumber ?? null,
   };
 }

@@ -4,12 +4,11 @@ import type { Shard } from '@windlass/stream-model';
 import type { KinesisFailure } from '../calls/failure.ts';
 import type { StreamAddress } from './stream-address.ts';
 
-export type StreamStatus = 'CREATING' | 'DELETING' | 'ACTIVE' | 'UPDATING';
-
 export type StreamSummary = {
   readonly streamName: string;
   readonly streamArn: string;
-  readonly status: StreamStatus;
+  /** CREATING, ACTIVE, UPDATING, DELETING, or a value that AWS adds. */
+  readonly status: string;
   readonly openShardCount: number;
   readonly retentionHours: number;
   readonly createdMs: number;

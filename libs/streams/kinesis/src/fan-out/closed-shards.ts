@@ -5,7 +5,7 @@
 import { systemClock } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 import type { StreamDirectory } from '../directory/types.ts';
-import { findChildShards } from '../reader/missing-shard.ts';
+import { findChildrenIfClosed } from '../reader/missing-shard.ts';
 import type { ChildShard } from '../reader/types.ts';
 
 /** A closed shard never opens again, so an old list isn't wrong, only late. */
@@ -31,9 +31,7 @@ export class ClosedShards {
   childrenIfClosed(shardId: string): readonly ChildShard[] | null {
     const ageMs = systemClock.monotonicMs() - this.#listedMs;
     if (ageMs > listAgeMaxMs && !this.#isListing) void this.#list();
-    const shard = this.#shards.find((each) => each.shardId === shardId);
-    if (shard === undefined || shard.endingSequenceNumber === null) return null;
-    return findChildShards(shardId, this.#shards);
+    return findChildrenIfClosed(shardId, this.#shards);
   }
 
   async #list(): Promise<void> {

@@ -11,7 +11,6 @@
  *
  * Read next: subscription.ts (one subscription), subscribe-pacing.ts (when the next one may start).
  */
-import type { SubscribeToShardEvent } from '@aws-sdk/client-kinesis';
 import { systemClock, systemRandom } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
@@ -22,10 +21,12 @@ import { checkMissingShard } from '../reader/missing-shard.ts';
 import { ReadGuard } from '../reader/read-guard.ts';
 import {
   endRead,
+  isIdle,
+  isIncomplete,
+  isLastPage,
   notEnded,
+  type Page,
   type ShardEnd,
-  toChildShards,
-  toShardRecord,
 } from '../reader/responses.ts';
 import { positionAfterRejection, positionAfterRequest } from '../reader/shard-cursor.ts';
 import type {
@@ -201,25 +202,19 @@ class FanOutReader implements ShardReader {
   }
 
   async #onEvent(
-    event: SubscribeToShardEvent,
+    event: Page,
     { requestedAtMs }: OpenSubscription,
     signal: AbortSignal,
   ): Promise<ShardRead> {
-    const continuation = event.ContinuationSequenceNumber ?? null;
-    const childShards = continuation === null ? this.#childrenAtEnd(event) : null;
-    if (continuation === null && childShards === null) {
-      this.#unsubscribe();
-      return this.#onFailure(incompleteEvent, null, signal);
-    }
-    const records = (event.Records ?? []).map(toShardRecord);
+    if (isIncomplete(event)) return this.#onIncomplete(event, signal);
+    const { childShards, millisBehindLatest, next: continuation, records } = event;
     const lastSequenceNumber = records.at(-1)?.sequenceNumber ?? null;
     // Prefer the number of a returned record. The number from Kinesis also skips empty parts.
     const sequenceNumber = lastSequenceNumber ?? continuation;
     if (sequenceNumber !== null) this.#position = { kind: 'after-sequence', sequenceNumber };
-    const millisBehindLatest = event.MillisBehindLatest ?? 0;
     this.#pacing.onEvent();
-    if (childShards === null) this.#onIdle(records.length === 0 && millisBehindLatest === 0);
-    else this.#finish({ childShards, isExpired: false });
+    if (isLastPage(event)) this.#finish({ childShards, isExpired: false });
+    else this.#countIdleEvents(event);
     return {
       kind: 'records',
       records,
@@ -230,10 +225,18 @@ class FanOutReader implements ShardReader {
     };
   }
 
-  /** Returns null unless the event has child shards, or the shard is listed as closed. */
-  #childrenAtEnd({ ChildShards }: SubscribeToShardEvent): readonly ChildShard[] | null {
-    const result = toChildShards(ChildShards ?? []);
-    return result.length > 0 ? result : this.#source.closedShards.childrenIfClosed(this.shardId);
+  /**
+   * ChildShards is optional, so this may be the end. It is if the shard was listed as closed before
+   * this subscription, and has no more records. Otherwise, a new subscription starts.
+   */
+  async #onIncomplete(event: Page, signal: AbortSignal): Promise<ShardRead> {
+    if (this.#closed !== null && isIdle(event)) {
+      const end = { ...this.#closed, isExpired: false };
+      this.#finish(end);
+      return endRead(end);
+    }
+    this.#checkIfClosed();
+    return this.#onFailure(incompleteEvent, null, signal);
   }
 
   /**
@@ -241,14 +244,17 @@ class FanOutReader implements ShardReader {
    * list of shards is checked. Waiting events can be from before the shard was closed. So only
    * events of a later subscription count.
    */
-  #onIdle(isIdle: boolean): void {
-    this.#idleEvents = isIdle ? this.#idleEvents + 1 : 0;
+  #countIdleEvents(event: Page): void {
+    this.#idleEvents = isIdle(event) ? this.#idleEvents + 1 : 0;
     if (this.#closed !== null) {
       if (this.#idleEvents >= idleEventsUntilEnd)
         this.#finish({ ...this.#closed, isExpired: false });
       return;
     }
-    if (this.#idleEvents < idleEventsUntilCheck) return;
+    if (this.#idleEvents >= idleEventsUntilCheck) this.#checkIfClosed();
+  }
+
+  #checkIfClosed(): void {
     const childShards = this.#source.closedShards.childrenIfClosed(this.shardId);
     if (childShards === null) return;
     this.#closed = { childShards };

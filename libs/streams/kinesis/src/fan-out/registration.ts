@@ -7,11 +7,13 @@
  */
 import {
   DescribeStreamConsumerCommand,
+  type DescribeStreamConsumerOutput,
   RegisterStreamConsumerCommand,
 } from '@aws-sdk/client-kinesis';
-import { fail, formatDuration, ok, type Result, required } from '@windlass/base';
+import { fail, formatDuration, ok, type Result } from '@windlass/base';
 import { callsUntil } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
+import { requireField, requireText } from '../calls/fields.ts';
 import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
@@ -75,14 +77,10 @@ export class ConsumerRegistration {
     const named = { StreamARN: stream.value.streamArn, ConsumerName };
     while (leftMs() > 0 && !signal.aborted) {
       const described = await call((sendOptions) =>
-        client.send(new DescribeStreamConsumerCommand(named), sendOptions),
+        client.send(new DescribeStreamConsumerCommand(named), sendOptions).then(parseConsumer),
       );
       if (described.ok) {
-        const { ConsumerARN, ConsumerStatus } = required(
-          described.value.ConsumerDescription,
-          'ConsumerDescription',
-        );
-        if (ConsumerStatus === 'ACTIVE') return ok(required(ConsumerARN, 'ConsumerARN'));
+        if (described.value.status === 'ACTIVE') return ok(described.value.arn);
       } else if (described.error.kind === 'not-found') {
         const registered = await call((sendOptions) =>
           client.send(new RegisterStreamConsumerCommand(named), sendOptions),
@@ -95,4 +93,15 @@ export class ConsumerRegistration {
     const message = `the consumer ${ConsumerName} is not ACTIVE after ${formatDuration(registrationDeadlineMs)}`;
     return fail({ kind: signal.aborted ? 'aborted' : 'deadline', message });
   }
+}
+
+function parseConsumer(sdk: DescribeStreamConsumerOutput): {
+  readonly arn: string;
+  readonly status: string;
+} {
+  const consumer = requireField(sdk.ConsumerDescription, 'ConsumerDescription');
+  return {
+    arn: requireText(consumer.ConsumerARN, 'ConsumerARN'),
+    status: requireText(consumer.ConsumerStatus, 'ConsumerStatus'),
+  };
 }

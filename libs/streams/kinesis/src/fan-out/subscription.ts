@@ -2,15 +2,13 @@
  * One subscription to a shard. Events are only decoded when the caller requests them. Otherwise,
  * flow control applies backpressure to Kinesis.
  */
-import {
-  SubscribeToShardCommand,
-  type SubscribeToShardEvent,
-  type SubscribeToShardEventStream,
-} from '@aws-sdk/client-kinesis';
-import { fail, ok, type Result, required } from '@windlass/base';
+import { SubscribeToShardCommand, type SubscribeToShardEventStream } from '@aws-sdk/client-kinesis';
+import type { Result } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
+import { requireField } from '../calls/fields.ts';
 import type { KinesisConnection } from '../connection.ts';
+import { type Page, parseEvent } from '../reader/responses.ts';
 import { iteratorInput } from '../reader/shard-cursor.ts';
 import type { Position } from '../reader/types.ts';
 
@@ -18,7 +16,7 @@ import type { Position } from '../reader/types.ts';
 const openTimeoutMs = 15_000;
 
 export type SubscriptionRead =
-  | { readonly kind: 'event'; readonly event: SubscribeToShardEvent }
+  | { readonly kind: 'event'; readonly event: Page }
   /** Kinesis has ended the subscription, as it does after 5 minutes. */
   | { readonly kind: 'over' };
 
@@ -35,17 +33,20 @@ export class Subscription {
    * Waits for the next event. Returns `unavailable` after `eventTimeoutMs` without one. Close the
    * subscription after any result other than an event. Never rejects.
    */
-  async next(
+  next(
     eventTimeoutMs: number,
     signal: AbortSignal,
   ): Promise<Result<SubscriptionRead, KinesisFailure>> {
+    return callOnce(() => this.#pull(), eventTimeoutMs, signal);
+  }
+
+  async #pull(): Promise<SubscriptionRead> {
     for (;;) {
-      const pulled = await callOnce(() => this.#events.next(), eventTimeoutMs, signal);
-      if (!pulled.ok) return pulled;
-      if (pulled.value.done === true) return ok({ kind: 'over' });
-      const event = pulled.value.value.SubscribeToShardEvent;
+      const pulled = await this.#events.next();
+      if (pulled.done === true) return { kind: 'over' };
+      const event = pulled.value.SubscribeToShardEvent;
       // Event types of newer versions of Kinesis are unknown here.
-      if (event !== undefined) return ok({ kind: 'event', event });
+      if (event !== undefined) return { kind: 'event', event: parseEvent(event) };
     }
   }
 
@@ -79,13 +80,14 @@ export async function subscribe(
   // Needed after the call too, to close the stream.
   const controller = new AbortController();
   const opened = await callOnce(
-    (sendOptions) => {
+    async (sendOptions) => {
       sendOptions.abortSignal.addEventListener('abort', () => controller.abort(), { once: true });
-      return client.send(command, { abortSignal: controller.signal });
+      const { EventStream } = await client.send(command, { abortSignal: controller.signal });
+      return new Subscription(requireField(EventStream, 'EventStream'), controller);
     },
     openTimeoutMs,
     signal,
   );
-  if (!opened.ok) return fail(opened.error);
-  return ok(new Subscription(required(opened.value.EventStream, 'EventStream'), controller));
+  if (!opened.ok) controller.abort();
+  return opened;
 }

@@ -42,7 +42,8 @@ export type PacedResponse = {
   readonly bytes: number;
   /** The requested number of records. */
   readonly recordsLimit: number;
-  readonly millisBehindLatest: number;
+  /** Null if unknown. */
+  readonly millisBehindLatest: number | null;
 };
 
 /** Used until the first records arrive. */
@@ -140,6 +141,7 @@ export class ShardPacing {
 
   #pauseAfter(response: PacedResponse): number {
     const { idlePauseMs } = this.#settings;
+    if (response.millisBehindLatest === null) return response.recordsCount > 0 ? 0 : idlePauseMs;
     const isFull = response.recordsCount >= response.recordsLimit;
     // A busy shard is always slightly behind, because records arrive during the call.
     return isFull || response.millisBehindLatest >= idlePauseMs ? 0 : idlePauseMs;

@@ -15,7 +15,7 @@ it('keeps its position after an unrelated error', async () => {
   const { inputs, reader } = createReader(checkpoint, [
     blocked,
     iterator,
-    { NextShardIterator: 'b' },
+    { Records: [], NextShardIterator: 'b' },
   ]);
   expect(await reader.next(signal)).toMatchObject({
     kind: 'failed',
@@ -28,8 +28,8 @@ it('keeps its position after an unrelated error', async () => {
 it('does not treat an incomplete response as the end of the shard', async () => {
   const { inputs, reader } = createReader(checkpoint, [
     iterator,
-    {},
-    { NextShardIterator: 'second' },
+    { Records: [] },
+    { Records: [], NextShardIterator: 'second' },
   ]);
   expect(await reader.next(signal)).toMatchObject({ kind: 'records', isEnd: false });
   expect(inputs.slice(1)).toMatchObject([{ ShardIterator: 'first' }, { ShardIterator: 'first' }]);

@@ -8,25 +8,29 @@
  * Read next: shard-cursor.ts (the position), ../pacing/shard-pacing.ts (the rate limits).
  */
 import { GetRecordsCommand, GetShardIteratorCommand } from '@aws-sdk/client-kinesis';
-import { assert, type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
+import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
+import { requireText } from '../calls/fields.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import { defaultPacing, type PacingSettings, ShardPacing } from '../pacing/shard-pacing.ts';
-import { checkMissingShard } from './missing-shard.ts';
+import { checkMissingShard, findChildrenIfClosed, listDeadlineMs } from './missing-shard.ts';
 import { ReadGuard } from './read-guard.ts';
 import {
   countBytes,
   endRead,
+  isIdle,
+  isIncomplete,
+  isLastPage,
   notEnded,
+  type Page,
+  parseRecordsResponse,
   type ShardEnd,
-  toChildShards,
-  toShardRecord,
 } from './responses.ts';
 import { iteratorInput, ShardCursor } from './shard-cursor.ts';
-import type { OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts';
+import type { ChildShard, OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts';
 
 export type PollingOptions = {
   readonly pacing?: Partial<PacingSettings>;
@@ -72,6 +76,8 @@ class PollingReader implements ShardReader {
   readonly #cursor: ShardCursor;
   readonly #guard: ReadGuard;
   #end: ShardEnd | null = null;
+  /** Set once the list of shards has shown that this one is closed. */
+  #listedChildren: readonly ChildShard[] | null = null;
   #failuresInRow = 0;
   #notBeforeMs: number;
 
@@ -142,7 +148,10 @@ class PollingReader implements ShardReader {
       ...iteratorInput(this.#cursor.position),
     });
     const response = await callOnce(
-      (sendOptions) => connection.client.send(command, sendOptions),
+      async (sendOptions) => {
+        const { ShardIterator } = await connection.client.send(command, sendOptions);
+        return requireText(ShardIterator, 'ShardIterator');
+      },
       attemptTimeoutMs,
       signal,
     );
@@ -150,9 +159,7 @@ class PollingReader implements ShardReader {
       if (response.error.kind === 'invalid') this.#cursor.onRejected();
       return response;
     }
-    const { ShardIterator } = response.value;
-    assert(ShardIterator !== undefined, 'GetShardIterator returns an iterator');
-    this.#cursor.onIterator(ShardIterator, requestedAtMs);
+    this.#cursor.onIterator(response.value, requestedAtMs);
     return ok(null);
   }
 
@@ -173,17 +180,15 @@ class PollingReader implements ShardReader {
     });
     this.#pacing.onCall(this.#nowMs());
     const response = await callOnce(
-      (sendOptions) => client.send(command, sendOptions),
+      (sendOptions) => client.send(command, sendOptions).then(parseRecordsResponse),
       attemptTimeoutMs,
       signal,
     );
     if (!response.ok) return response;
-    const nextIterator = response.value.NextShardIterator ?? null;
-    const childShards = toChildShards(response.value.ChildShards ?? []);
-    // The end of a shard has child shards. The call is repeated with the same iterator, as in KCL.
-    if (nextIterator === null && childShards.length === 0) return fail(incomplete);
-    const records = (response.value.Records ?? []).map(toShardRecord);
-    const millisBehindLatest = response.value.MillisBehindLatest ?? 0;
+    const page = response.value;
+    if (isIncomplete(page)) return this.#onIncomplete(page, signal);
+    // Without a next iterator, the next read gets a new one after the last record.
+    const { childShards, millisBehindLatest, next: nextIterator, records } = page;
     const nowMs = this.#nowMs();
     const bytes = countBytes(records);
     const recordsCount = records.length;
@@ -192,7 +197,7 @@ class PollingReader implements ShardReader {
     const last = records.at(-1) ?? null;
     this.#cursor.onRead({ last, nextIterator, millisBehindLatest, readUntilMs });
     this.#failuresInRow = 0;
-    if (nextIterator === null) this.#end = { childShards, isExpired: false };
+    if (isLastPage(page)) this.#end = { childShards, isExpired: false };
     return ok({
       kind: 'records',
       records,
@@ -201,6 +206,21 @@ class PollingReader implements ShardReader {
       isEnd: this.#end !== null,
       ...(this.#end ?? notEnded),
     });
+  }
+
+  /**
+   * ChildShards is optional, so this may be the end. It is if the shard was listed as closed before
+   * the call, and has no more records. Otherwise, the call is repeated with the same iterator.
+   */
+  async #onIncomplete(page: Page, signal: AbortSignal): Promise<Result<ShardRead, KinesisFailure>> {
+    if (!isIdle(page)) return fail(incomplete);
+    if (this.#listedChildren !== null) {
+      this.#end = { childShards: this.#listedChildren, isExpired: false };
+      return ok(endRead(this.#end));
+    }
+    const listed = await this.#source.directory.listShards({ deadlineMs: listDeadlineMs, signal });
+    if (listed.ok) this.#listedChildren = findChildrenIfClosed(this.shardId, listed.value);
+    return fail(incomplete);
   }
 
   /** Returns the result for the caller, or null to retry. Sets the delay for the next call. */

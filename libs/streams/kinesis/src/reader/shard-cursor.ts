@@ -35,7 +35,7 @@ export type Progress = {
   /** The last record. Null if there were none. */
   readonly last: ShardRecord | null;
   readonly nextIterator: string | null;
-  readonly millisBehindLatest: number;
+  readonly millisBehindLatest: number | null;
   readonly readUntilMs: number | null;
 };
 
@@ -75,19 +75,28 @@ export class ShardCursor {
    */
   onRead({ last, millisBehindLatest, nextIterator, readUntilMs }: Progress): void {
     this.#iterator = nextIterator;
-    const isCloser = last !== null || this.#behindMs - millisBehindLatest >= progressMsMin;
-    const isStuck = !isCloser && millisBehindLatest >= expiredBehindMs;
-    this.#stuckReads = isStuck ? this.#stuckReads + 1 : 0;
-    this.#behindMs = millisBehindLatest;
+    this.#countStuckReads(last !== null, millisBehindLatest);
     if (last !== null) {
       this.#position = { kind: 'after-sequence', sequenceNumber: last.sequenceNumber };
-      this.#sinceMs = Math.max(this.#sinceMs, last.approximateArrivalMs);
+      // Without the record's time, no timestamp is known to be after it.
+      this.#sinceMs = Math.max(this.#sinceMs, last.approximateArrivalMs ?? Infinity);
     } else if (readUntilMs !== null && readUntilMs - lateMsMax > this.#sinceMs) {
       this.#position = { kind: 'at-timestamp', timestampMs: readUntilMs - lateMsMax };
     } else if (this.#stuckReads >= stuckReadsMax && isSequenceNumber(this.#position)) {
       this.onRejected();
       this.loseIterator();
     }
+  }
+
+  #countStuckReads(hasRecords: boolean, behindMs: number | null): void {
+    if (behindMs === null) {
+      this.#stuckReads = 0;
+      return;
+    }
+    const isCloser = hasRecords || this.#behindMs - behindMs >= progressMsMin;
+    const isStuck = !isCloser && behindMs >= expiredBehindMs;
+    this.#stuckReads = isStuck ? this.#stuckReads + 1 : 0;
+    this.#behindMs = behindMs;
   }
 
   onRejected(): void {

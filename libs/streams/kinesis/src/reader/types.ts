@@ -15,9 +15,10 @@ export type Position =
 
 export type ShardRecord = {
   readonly sequenceNumber: string;
-  /** By the clock of Kinesis, in ms since 1970. 0 if unknown. */
-  readonly approximateArrivalMs: number;
-  readonly partitionKey: string;
+  /** By the clock of Kinesis, in ms since 1970. Null if unknown. */
+  readonly approximateArrivalMs: number | null;
+  /** Null if the producer gave none, which the distribution strategy AUTO allows. */
+  readonly partitionKey: string | null;
   /** Unchanged, so aggregated records are still aggregated. */
   readonly data: Uint8Array;
 };
@@ -35,8 +36,8 @@ export type ShardRead =
       readonly kind: 'records';
       /** In the order of the shard, and after the records of the previous read. Often empty. */
       readonly records: readonly ShardRecord[];
-      /** How far the reader is behind the end of the shard. 0 if there are no more records. */
-      readonly millisBehindLatest: number;
+      /** How far the reader is behind the end of the shard. 0: no more records. Null: unknown. */
+      readonly millisBehindLatest: number | null;
       /**
        * All records before this time have been returned. By the clock of Kinesis, in ms since 1970.
        * Null if unknown, or if the reader isn't at the end of the shard.

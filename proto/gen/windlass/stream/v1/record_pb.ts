@@ -51,7 +51,8 @@ export type KinesisRecord = Message<"windlass.stream.v1.KinesisRecord"> & {
   subSequenceNumber: number;
 
   /**
-   * The producer's partition key, which determines the shard unless the record was aggregated.
+   * The producer's partition key; empty if it gave none, which streams with the distribution
+   * strategy AUTO allow. In other streams, it determines the shard unless the record was aggregated.
    *
    * @generated from field: string partition_key = 5;
    */
@@ -66,7 +67,7 @@ export type KinesisRecord = Message<"windlass.stream.v1.KinesisRecord"> & {
 
   /**
    * When Kinesis received the record, in milliseconds since the Unix epoch. Records of one
-   * aggregate share this time.
+   * aggregate share this time. 0 if Kinesis didn't report it.
    *
    * @generated from field: int64 approximate_arrival_ms = 7;
    */
