@@ -50,6 +50,17 @@ updates:
       # It must match the NATS image in docker-compose.yml and the manifests.
       - dependency-name: github.com/nats-io/nats-server/*
 
+  - package-ecosystem: maven
+    directory: /libs/locks/lock-client/examples/java
+    schedule: { interval: monthly }
+    cooldown: { default-days: 7 }
+    groups:
+      java: { patterns: ["*"] }
+    ignore:
+      # Later major versions need a newer Maven than Debian 12 has.
+      - dependency-name: io.github.ascopes:protobuf-maven-plugin
+        update-types: ["version-update:semver-major"]
+
   # The other images are our own, or follow the versions of Node.js and NATS above.
   - package-ecosystem: docker
     directory: /deploy/kubernetes/postgres

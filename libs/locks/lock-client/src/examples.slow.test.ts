@@ -1,21 +1,22 @@
-/** The examples in four languages do what their README says. */
+/** The examples in five languages do what their README says. */
 import {
   eventually,
+  isMissing,
   type LockmgrCluster,
   type SecureLockmgr,
   startLockmgr,
   startSecureLockmgr,
 } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createLockClient } from './index.ts';
 import {
   type ExampleProgram,
   goExample,
   grpcurlExample,
+  javaExample,
   pythonExample,
   run,
   start,
-  ToolsMissingError,
   typescriptExample,
 } from './testing/example-programs.ts';
 import { startLossyProxy } from './testing/lossy-proxy.ts';
@@ -26,6 +27,9 @@ vi.setConfig({ testTimeout: 120_000 });
 /** The first build downloads packages and compiles gRPC. */
 const firstBuildMs = 1_200_000;
 
+const lacksPython = isMissing('python3-venv');
+const lacksJava = isMissing('maven', 'openjdk-17-jdk-headless');
+
 describe('the examples', () => {
   let cluster: LockmgrCluster;
   let secure: SecureLockmgr;
@@ -35,20 +39,6 @@ describe('the examples', () => {
   });
 
   afterAll(() => Promise.all([cluster.stop(), secure.stop()]));
-
-  /** Skips the test, with the reason, if the machine lacks the language. */
-  async function orSkip(
-    context: TestContext,
-    build: () => Promise<ExampleProgram>,
-  ): Promise<ExampleProgram> {
-    try {
-      return await build();
-    } catch (error) {
-      if (!(error instanceof ToolsMissingError)) throw error;
-      context.skip(`this machine can't build the example: ${error.message}`);
-      throw error;
-    }
-  }
 
   function address(): string {
     return cluster.addresses[0] ?? '';
@@ -86,20 +76,21 @@ describe('the examples', () => {
   });
 
   describe.for([
-    { language: 'Go', build: goExample, key: 'example/from-go' },
-    { language: 'Python', build: pythonExample, key: 'example/from-python' },
-  ])('$language', { timeout: firstBuildMs }, ({ build, key }) => {
+    { language: 'Go', build: goExample, key: 'example/from-go', skip: false },
+    { language: 'Python', build: pythonExample, key: 'example/from-python', skip: lacksPython },
+    { language: 'Java', build: javaExample, key: 'example/from-java', skip: lacksJava },
+  ])('$language', { timeout: firstBuildMs }, ({ build, key, skip }) => {
     const success = /^token [1-9]\d*\nvalid true\nreleased\n$/;
 
-    it('works while the leader dies, and as a tenant', async (context) => {
-      const program = await orSkip(context, build);
+    it('works while the leader dies, and as a tenant', { skip }, async () => {
+      const program = await build();
       expect(await runOverFailover(program, key)).toMatch(success);
       const env = { ...program.env, ...secure.env, LOCKS_TENANT: 'shop' };
       expect(await run({ ...program, env }, secure.address)).toMatch(success);
     });
 
-    it('leaves the queue when it is cancelled', async (context) => {
-      const program = await orSkip(context, build);
+    it('leaves the queue when it is cancelled', { skip }, async () => {
+      const program = await build();
       await using others = createLockClient({ addresses: cluster.addresses });
       await others.acquire(key);
       const running = start(program, address());
@@ -109,8 +100,8 @@ describe('the examples', () => {
       expect((await others.get(key)).lock.waiters).toEqual([]);
     });
 
-    it('leaves nothing behind if each response is lost once', async (context) => {
-      const program = await orSkip(context, build);
+    it('leaves nothing behind if each response is lost once', { skip }, async () => {
+      const program = await build();
       await using others = createLockClient({ addresses: cluster.addresses });
       using proxy = await startLossyProxy(address());
       const held = await others.acquire(key);
@@ -122,6 +113,36 @@ describe('the examples', () => {
         'OpenSession RenewSession Acquire Validate CloseSession',
       );
       expect((await others.get(key)).lock).toMatchObject({ holders: [], waiters: [] });
+    });
+  });
+
+  describe.skipIf(lacksJava)('Java, during long work', { timeout: firstBuildMs }, () => {
+    const key = 'example/from-java';
+
+    it('renews its session, and stops once it can no longer renew', async () => {
+      const program = { ...(await javaExample()), env: { WORK_SECONDS: '600' } };
+      // Less than the example prefers, but enough for a busy machine.
+      const ttlMs = 6_000;
+      const env = { LOCK_DEFAULT_TIMEOUT_MS: `${ttlMs}`, LOCK_MAX_TIMEOUT_MS: `${ttlMs}` };
+      await using single = await startLockmgr({ nodes: 1, env });
+      const node = await single.leader();
+      await using others = createLockClient({ addresses: single.addresses });
+      const running = start(program, node.address);
+      const failure = running.catch((error: unknown) => error);
+      onTestFinished(() => void running.child.kill('SIGKILL'));
+      const holder = await eventually(async () => (await others.get(key)).lock.holders[0] ?? null);
+
+      const longerThanTtl = others.acquire(key, { waitMs: ttlMs + 1_000 });
+      await expect(longerThanTtl).rejects.toMatchObject({ code: 'WaitTimeout' });
+      await others.close();
+
+      // No server reports the loss, so only the example's own clock can.
+      await node.kill();
+      expect(await failure).toMatchObject({
+        code: 1,
+        stdout: `token ${holder.token}\n`,
+        stderr: expect.stringContaining('LockLostException'),
+      });
     });
   });
 });

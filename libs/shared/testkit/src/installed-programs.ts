@@ -34,6 +34,11 @@ function findPython(): string | null {
   return spawnSync('python3', ['-c', check]).status === 0 ? 'python3' : null;
 }
 
+/** A JDK for Java 17 or later. Debian's Maven only brings a runtime, which has no compiler. */
+function findJavaCompiler(): string | null {
+  return spawnSync('javac', ['--release', '17', '--version']).status === 0 ? 'javac' : null;
+}
+
 /** Debian puts servers into /usr/sbin, which is only on root's PATH. */
 function findProgram(name: string): string | null {
   return findOnPath(name, { PATH: `${process.env['PATH'] ?? ''}${delimiter}/usr/sbin` });
@@ -42,6 +47,8 @@ function findProgram(name: string): string | null {
 /** By the name of Debian's package. `.ci/run` installs them. */
 const finders = {
   'chromium-headless-shell': findChromium,
+  maven: () => findProgram('mvn'),
+  'openjdk-17-jdk-headless': findJavaCompiler,
   'postgresql-15': findDebianPostgres,
   pgbouncer: findPgBouncer,
   'python3-venv': findPython,

@@ -10,7 +10,7 @@ type LineRule = {
 
 /** The package registry is a setting of the machine, not of the repository. */
 const registryHosts =
-  /registry[.]npmjs[.]org|registry[.]yarnpkg[.]com|npm[.]pkg[.]github[.]com|(?:proxy|sum)[.]golang[.]org|files[.]pythonhosted[.]org/;
+  /registry[.]npmjs[.]org|registry[.]yarnpkg[.]com|npm[.]pkg[.]github[.]com|(?:proxy|sum)[.]golang[.]org|files[.]pythonhosted[.]org|repo1?[.]maven[.]/;
 
 /**
  * Paths that exist only on one person's machine. In examples, the home folder of `me` is allowed.

@@ -16,6 +16,8 @@ const exampleFiles = [
   'go/go.sum',
   'go/lock.go',
   'go/main.go',
+  'java/pom.xml',
+  'java/src',
   'python/locks.py',
   'python/requirements.txt',
 ];

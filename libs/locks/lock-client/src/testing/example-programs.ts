@@ -1,12 +1,11 @@
 /**
  * Builds the examples in other languages, in the user's cache folder. They are only built again if
- * their sources change. Missing tools (Go, Python, their packages) are reported differently from
- * examples that don't build.
+ * their inputs change.
  */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { cacheDir, locateServers } from '@windlass/testkit';
@@ -24,10 +23,16 @@ const protoFile = 'windlass/lock/v1/lock.proto';
 /** The same flags as for the pinned servers, so Go's own packages are already in the cache. */
 const goFlags = '-gcflags=all=-dwarf=false';
 
-/** The machine lacks a tool that isn't part of this repository. The message names it. */
-export class ToolsMissingError extends Error {
-  override readonly name = 'ToolsMissingError';
-}
+/** For short runs, the optimizing compiler and the parallel collector only cost CPU time. */
+const jvmFlags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'];
+
+/** What the builds depend on, besides an example's own folder. */
+const sharedInputs = [
+  fileURLToPath(import.meta.url),
+  join(protoFolder, protoFile),
+  join(protoFolder, 'buf.yaml'),
+  join(packageFolder, 'buf.gen.yaml'),
+];
 
 /** A command that runs an example. The address of a node is added as the last argument. */
 export type ExampleProgram = {
@@ -55,10 +60,8 @@ export function grpcurlExample(): ExampleProgram {
   return { command: join(examplesFolder, 'grpcurl', 'locks.sh'), args: [], env };
 }
 
-/** @throws ToolsMissingError */
 export async function goExample(): Promise<ExampleProgram> {
   const folder = await built('go', async (target) => {
-    await fetchTool('go', ['mod', 'download'], target, {});
     await checkGeneratedGo(join(target, 'fresh'));
     await execute('go', ['vet', '.'], target, { GOFLAGS: goFlags });
     await execute('go', ['build', '-o', 'locks', '.'], target, { GOFLAGS: goFlags });
@@ -77,13 +80,12 @@ async function checkGeneratedGo(output: string): Promise<void> {
   throw new Error(`${generated} is out of date: ${fix}`);
 }
 
-/** @throws ToolsMissingError */
 export async function pythonExample(): Promise<ExampleProgram> {
   const folder = await built('python', async (target) => {
-    await fetchTool('python3', ['-m', 'venv', 'environment'], target, {});
+    await execute('python3', ['-m', 'venv', 'environment'], target, {});
     const python = join(target, 'environment', 'bin', 'python');
     const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check'];
-    await fetchTool(python, [...install, '-r', 'requirements.txt'], target, {});
+    await execute(python, [...install, '-r', 'requirements.txt'], target, {});
     const outputs = ['--python_out=.', '--grpc_python_out=.'];
     const protoc = ['-m', 'grpc_tools.protoc', `-I${protoFolder}`, protoFile, ...outputs];
     await execute(python, protoc, target, {});
@@ -95,9 +97,19 @@ export async function pythonExample(): Promise<ExampleProgram> {
   };
 }
 
+export async function javaExample(): Promise<ExampleProgram> {
+  const folder = await built('java', async (target) => {
+    const compile = ['--batch-mode', '--quiet', 'compile', `-Dproto.directory=${protoFolder}`];
+    const options = [...jvmFlags, process.env['MAVEN_OPTS'] ?? ''].join(' ');
+    await execute('mvn', compile, target, { MAVEN_OPTS: options });
+  });
+  const classPath = `${folder}/target/classes:${folder}/target/dependency/*`;
+  return { command: 'java', args: [...jvmFlags, '-cp', classPath, 'com.example.locks.Main'] };
+}
+
 /** Returns the folder of an example that was built from the current sources. */
 async function built(
-  language: 'go' | 'python',
+  language: 'go' | 'java' | 'python',
   build: (target: string) => Promise<void>,
 ): Promise<string> {
   const source = join(examplesFolder, language);
@@ -108,7 +120,8 @@ async function built(
   await mkdir(cache, { recursive: true });
   const target = await mkdtemp(join(cache, `.${language}-`));
   try {
-    await cp(source, target, { recursive: true });
+    const filter = (path: string) => isSource(relative(source, path));
+    await cp(source, target, { recursive: true, filter });
     await build(target);
     await discardOlder(cache, language);
     await rename(target, finished);
@@ -121,10 +134,15 @@ async function built(
   return finished;
 }
 
+/** Maven writes to `target` if somebody builds the example in the checkout. */
+function isSource(relativePath: string): boolean {
+  return relativePath.split('/')[0] !== 'target';
+}
+
 async function fingerprint(source: string): Promise<string> {
-  const hash = createHash('sha256').update(await readFile(join(protoFolder, protoFile)));
-  hash.update(await readFile(fileURLToPath(import.meta.url)));
-  for (const name of (await readdir(source, { recursive: true })).toSorted()) {
+  const hash = createHash('sha256');
+  for (const input of sharedInputs) hash.update(await readFile(input));
+  for (const name of (await readdir(source, { recursive: true })).filter(isSource).toSorted()) {
     const path = join(source, name);
     if ((await stat(path)).isFile()) hash.update(name).update(await readFile(path));
   }
@@ -138,23 +156,6 @@ async function discardOlder(cache: string, language: string): Promise<void> {
 
 async function exists(path: string): Promise<boolean> {
   return (await stat(path).catch(() => null)) !== null;
-}
-
-/** Failures count as missing tools: the program doesn't exist, or packages can't be downloaded. */
-async function fetchTool(
-  command: string,
-  args: readonly string[],
-  folder: string,
-  env: Readonly<Record<string, string>>,
-): Promise<void> {
-  try {
-    await execute(command, args, folder, env);
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new ToolsMissingError(`${command} ${args[0] ?? ''}: ${reason.slice(0, 500)}`, {
-      cause: error,
-    });
-  }
 }
 
 async function execute(
