@@ -37,7 +37,7 @@ it.each<[string, object]>([
   ['settings.failoverMs must be', { settings: { failoverMs: Number.NaN } }],
   ['settings.drainMs must be', { settings: { drainMs: 2 ** 31 } }],
   ['settings.attemptsMax must be', { settings: { attemptsMax: 0 } }],
-  ['settings.surveyMs must be at most a third', { settings: { failoverMs: 2_000 } }],
+  ['settings.surveyMs must be at most a third', { settings: { surveyMs: 4_000 } }],
 ])('rejects invalid options: %s', async (problem, changes) => {
   await expect(openKinesisConsumer({ ...valid, ...changes })).rejects.toMatchObject({
     code: 'validation-failed',
@@ -62,4 +62,8 @@ it('reports a processorOf that is async', async () => {
   expect(events.find(({ kind }) => kind === 'processing-failed')).toMatchObject({
     error: { message: 'processorOf() must be an object, but is a promise.' },
   });
+});
+
+it('lowers the default of surveyMs to fit a short failover time', () => {
+  expect(applyDefaults({ failoverMs: 2_000 }).surveyMs).toBe(666);
 });

@@ -121,9 +121,12 @@ export function checkOption(rule: OptionRule, value: unknown, name: string): voi
   if (problems.length > 0) throw new WindlassError('validation-failed', problems.join(' '));
 }
 
-/** A setting that is `undefined` keeps its default. */
+/** A setting that is `undefined` keeps its default. A short `failoverMs` lowers that of `surveyMs`. */
 export function applyDefaults(settings: Partial<Settings> | undefined): Settings {
-  return { ...defaultSettings, ...omitUndefined(settings) };
+  const failoverMs = settings?.failoverMs ?? defaultSettings.failoverMs;
+  const surveyMsMax = Math.floor(failoverMs / surveysPerFailoverMin);
+  const surveyMs = Math.min(defaultSettings.surveyMs, surveyMsMax);
+  return { ...defaultSettings, surveyMs, ...omitUndefined(settings) };
 }
 
 /**
