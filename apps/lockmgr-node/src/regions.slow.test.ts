@@ -107,7 +107,6 @@ describe('global locks', { timeout: 200_000 }, () => {
   it('can be acquired as the documentation shows', async () => {
     const complete = (example = '') => `
       import { createLockClient } from '@windlass/lock-client';
-import { skipOutages } from '@windlass/lock-client/testing';
       const invoice = 42;
       const saveInvoice = async (...written) => console.log(...written);
       ${example.replace('lockmgr:9090', getCluster('west').addresses[0] ?? '')}
