@@ -21,11 +21,13 @@ it.each([
 });
 
 it.each([
-  [501, null],
-  [500, 'SIGTERM'],
-  [100, 'SIGKILL'],
-])('%i ms left of a TTL of 1 s: %s', (remainingMs, sent) => {
-  expect(nextSignal({ ttlMs: 1_000, remainingMs, hasExited: false, stoppingMs: null })).toBe(sent);
+  [501, 1_000, null],
+  [500, 1_000, 'SIGTERM'],
+  [100, 1_000, 'SIGKILL'],
+  [11, 100, null],
+  [10, 100, 'SIGKILL'],
+])('%i ms left of a TTL of %i ms: %s', (remainingMs, ttlMs, sent) => {
+  expect(nextSignal({ ttlMs, remainingMs, hasExited: false, stoppingMs: null })).toBe(sent);
 });
 
 it.each([

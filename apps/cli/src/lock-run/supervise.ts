@@ -45,6 +45,15 @@ function scaleToTtl(durationMs: number, ttlMs: number): number {
   return durationMs * Math.min(1, ttlMs / fullTimesTtlMs);
 }
 
+/** A healthy session can go this long without a renewal, even if that leaves no time for SIGTERM. */
+const renewalDelayMsMax = 500;
+
+/** When the group gets its first signal. */
+function getStopBeforeExpiryMs(ttlMs: number): number {
+  const termMs = Math.min(scaleToTtl(termBeforeExpiryMs, ttlMs), ttlMs - renewalDelayMsMax);
+  return Math.max(termMs, scaleToTtl(killBeforeExpiryMs, ttlMs));
+}
+
 /** The same exit codes as in a shell. */
 export function toSignalExitCode(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
@@ -59,7 +68,7 @@ export async function supervise(
   [program = '', ...args]: readonly string[],
   { env, descriptors, ignored }: Inherited,
 ): Promise<number> {
-  if (lock.remainingMs <= scaleToTtl(termBeforeExpiryMs, lock.ttlMs)) {
+  if (lock.remainingMs <= getStopBeforeExpiryMs(lock.ttlMs)) {
     const { code, message } = toLockFailure(lock);
     throw new Failure(code, `${message}. The command was not started`);
   }
@@ -162,7 +171,7 @@ export function nextSignal(state: GroupState): 'SIGTERM' | 'SIGKILL' | null {
   if (remainingMs <= scaleToTtl(killBeforeExpiryMs, ttlMs)) return 'SIGKILL';
   // A renewal can't take back a SIGTERM, so it doesn't end the countdown.
   if (stoppingMs !== null) return stoppingMs >= graceMs ? 'SIGKILL' : null;
-  return hasExited || remainingMs <= scaleToTtl(termBeforeExpiryMs, ttlMs) ? 'SIGTERM' : null;
+  return hasExited || remainingMs <= getStopBeforeExpiryMs(ttlMs) ? 'SIGTERM' : null;
 }
 
 function toLockFailure({ key, signal }: Lock): Failure {
