@@ -63,3 +63,25 @@ describe('coversHashRange', () => {
     expect(plan).toMatchObject({ ok: false, error: { kind: 'hole' } });
   });
 });
+
+describe('a closed shard that no shard names as its parent', () => {
+  const shard = (id: number, parentId: number | null, isClosed: boolean) => ({
+    shardId: `shardId-${id}`,
+    parentShardId: parentId === null ? null : `shardId-${parentId}`,
+    adjacentParentShardId: null,
+    startingHashKey: '0',
+    endingHashKey: `${hashKeyMax}`,
+    startingSequenceNumber: '1',
+    endingSequenceNumber: isClosed ? '2' : null,
+  });
+
+  it('makes the list unusable, because its records would be skipped', () => {
+    const listed = [shard(0, null, true), shard(1, null, false)];
+    expect(coversHashRange(listed)).toMatchObject({ error: { kind: 'missing-parent' } });
+  });
+
+  it('is accepted if its child may have expired first', () => {
+    const listed = [shard(0, null, true), shard(2, 1, true), shard(3, 2, false)];
+    expect(coversHashRange(listed).ok).toBe(true);
+  });
+});

@@ -3,6 +3,7 @@
  * doesn't cover all hash keys, it was read during a change, and must not be used.
  */
 import { fail, ok, type Result } from '@windlass/base';
+import { compareShards, listParentIds } from './lineage.ts';
 import type { Shard } from './types.ts';
 
 export const hashKeyMax = 2n ** 128n - 1n;
@@ -15,8 +16,8 @@ export function isHashKey(text: string): boolean {
 export type HashRange = { readonly start: bigint; readonly end: bigint };
 
 export type CoverageProblem = {
-  readonly kind: 'hole' | 'overlap' | 'bad-range';
-  /** The first hash key that no shard has (hole) or two shards have (overlap), or the start of a bad range. */
+  readonly kind: 'hole' | 'overlap' | 'bad-range' | 'missing-parent';
+  /** The first hash key that no shard has (hole) or two shards have (overlap), or where the faulty shard starts. */
   readonly hashKey: string;
   /** For logs. */
   readonly message: string;
@@ -24,10 +25,39 @@ export type CoverageProblem = {
 
 type NamedRange = HashRange & { readonly shardId: string };
 
-/** Whether the open shards have each hash key from 0 to 2^128 - 1 exactly once. */
+/**
+ * Whether the open shards have each hash key from 0 to 2^128 - 1 exactly once, and their parents lead to
+ * all closed shards.
+ */
 export function coversHashRange(shards: readonly Shard[]): Result<null, CoverageProblem> {
   const open = shards.filter((shard) => shard.endingSequenceNumber === null);
-  return covers(open, { start: 0n, end: hashKeyMax });
+  const coverage = covers(open, { start: 0n, end: hashKeyMax });
+  return coverage.ok ? checkParents(shards) : coverage;
+}
+
+/** Closed shards are found through their children. A shard that no child names would never be read. */
+function checkParents(shards: readonly Shard[]): Result<null, CoverageProblem> {
+  const listedIds = new Set(shards.map(({ shardId }) => shardId));
+  const parentIds = new Set(shards.flatMap(listParentIds));
+  for (const shard of shards) {
+    if (shard.endingSequenceNumber === null || parentIds.has(shard.shardId)) continue;
+    const successor = findSuccessor(shard, shards);
+    if (successor === undefined) continue;
+    // The shard's own child may have expired first.
+    const hasExpiredParent = listParentIds(successor).some((id) => !listedIds.has(id));
+    if (hasExpiredParent) continue;
+    const message = `${successor.shardId} follows ${shard.shardId}, but doesn't name it as a parent`;
+    return fail({ kind: 'missing-parent', hashKey: successor.startingHashKey, message });
+  }
+  return ok(null);
+}
+
+/** The next shard that was created for any of this shard's hash keys. */
+function findSuccessor(shard: Shard, shards: readonly Shard[]): Shard | undefined {
+  const range = toHashRange(shard);
+  return shards
+    .filter((other) => compareShards(other, shard) > 0 && overlap(range, toHashRange(other)))
+    .toSorted(compareShards)[0];
 }
 
 /** Whether the shards have each hash key of the range exactly once, and no others. */
