@@ -7,7 +7,7 @@ export type Cursor<Response> = {
   readonly isDue: boolean;
   /** Does a limited amount of work. Returns null if that work yields nothing to send. */
   readonly next: () => Response | null;
-  /** The entry with this index has an event for a key with the stream's prefix. */
+  /** The entry with this index may have an event for a key with the stream's prefix. */
   readonly onEntry: (index: number) => void;
   /** A snapshot has replaced the state of this node, without events. */
   readonly onSnapshot: () => void;

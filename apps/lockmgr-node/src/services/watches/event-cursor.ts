@@ -6,6 +6,7 @@ import { type WatchResponse, WatchResponseSchema } from '@windlass/proto/lock/v1
 import type { ReplicaRunner } from '../../replica/replica-runner.ts';
 import type { Cursor } from './cursor.ts';
 import type { EventHistory } from './event-history.ts';
+import { hasPrefix } from './subscribers.ts';
 
 /**
  * A response ends after about this size: up to 500 events, which take a few milliseconds to encode.
@@ -110,7 +111,7 @@ export class EventCursor implements Cursor<WatchResponse> {
     const matching: LockEvent[] = [];
     let bytes = 0;
     for (const event of events.slice(this.#offset)) {
-      if (event.key.startsWith(this.#deps.prefix)) {
+      if (hasPrefix(event.key, this.#deps.prefix)) {
         if (bytes >= responseBytesMax) return matching;
         matching.push(event);
         bytes += numbersBytes + event.key.length + event.metadata.length;

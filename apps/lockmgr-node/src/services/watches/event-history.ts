@@ -61,7 +61,9 @@ export class EventHistory {
 
   /** The oldest stored entry after an index. Compare the index with `completeAfter` first. */
   findAfter(index: number): IndexedEvents | null {
-    return this.#entries[countLeading(this.#entries, (each) => each.index <= index)] ?? null;
+    const entries = this.#entries;
+    const olderCount = countLeading(entries.length, (at) => (entries[at]?.index ?? 0) <= index);
+    return entries[olderCount] ?? null;
   }
 
   /** True if this node knows that an operator has force-released this hold. */

@@ -24,3 +24,10 @@ it('finds each matching subscriber once, for every small set of prefixes and key
     expect(found).toEqual(expected);
   }
 });
+
+it('ends a long search by returning everybody', () => {
+  const keys = Array.from({ length: 3_000 }, (_, at) => `key-${at}`);
+  const subscribers = new Subscribers<string>();
+  for (const prefix of [...keys, 'other']) subscribers.add(prefix, prefix);
+  expect(new Set(subscribers.matching(keys)).size).toBe(3_001);
+});
