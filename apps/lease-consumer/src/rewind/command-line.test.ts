@@ -30,3 +30,7 @@ it('rejects a misspelled --dry-run', () => {
 it('only prints the help, whatever else is given', () => {
   expect(parseCommandLine(['--to=newest', '--yes', '--help'])).toEqual({ kind: 'help' });
 });
+
+it('rejects two targets', () => {
+  expect(parseCommandLine(['--to=oldest', '--to=newest'])).toMatchObject({ kind: 'wrong' });
+});

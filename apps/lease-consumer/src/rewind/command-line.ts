@@ -31,7 +31,7 @@ type CommandLine =
   | { readonly kind: 'wrong'; readonly message: string };
 
 const options = {
-  to: { type: 'string', default: '' },
+  to: { type: 'string', multiple: true },
   'dry-run': { type: 'boolean', default: false },
   yes: { type: 'boolean', default: false },
 } as const;
@@ -44,7 +44,9 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
   if (args.includes('--help') || args.includes('-h')) return { kind: 'help' };
   try {
     const { values } = parseArgs({ args: [...args], options });
-    const to = parseTarget(values.to);
+    const [target = '', ...others] = values.to ?? [];
+    if (others.length > 0) return { kind: 'wrong', message: '--to must be given only once.' };
+    const to = parseTarget(target);
     if (to === null) return { kind: 'wrong', message: wrongTarget };
     return { kind: 'rewind', given: { to, dryRun: values['dry-run'], allowSkipping: values.yes } };
   } catch (error) {

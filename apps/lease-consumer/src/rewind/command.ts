@@ -89,7 +89,7 @@ function describeSkipped({ skipped }: RewoundShard): string {
     case 'some':
       return `SKIPPED from ${new Date(skipped.sinceMs).toISOString()}`;
     case 'unknown':
-      return 'MAY BE SKIPPED';
+      return `MAY BE SKIPPED (${skipped.reason})`;
     default:
       return skipped satisfies never;
   }

@@ -90,6 +90,13 @@ describe('skipping unread records', () => {
     expect(await rewind(fleet, 'newest')).toMatchObject(failure('would-skip'));
   });
 
+  it("can be allowed for records that can't be read", async () => {
+    const { fleet } = await readHistory();
+    fleet.stream.unreadable.add(toShardId(3));
+    expect(await rewind(fleet, 'newest')).toMatchObject(failure('would-skip'));
+    expect(await rewind(fleet, 'newest', { allowSkipping: true })).toMatchObject(done);
+  });
+
   it('is never allowed for a time in the future', async () => {
     const to = new Date(beginningMs + 60_000);
     const rewound = await rewind(new FleetModel(1, 1), to, { allowSkipping: true });

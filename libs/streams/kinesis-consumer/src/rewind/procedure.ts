@@ -49,9 +49,7 @@ export async function runRewind(
     nowMs,
   });
   if (!plan.ok) return fail({ kind: 'unavailable', message: plan.error });
-  const built = await buildReport(ports, { request, tables, plan: plan.value, nowMs });
-  if (!built.ok) return fail(toReadFailure(built.error));
-  const report = built.value;
+  const report = await buildReport(ports, { request, tables, plan: plan.value, nowMs });
   if (request.dryRun) return ok(addNotice(report, running));
 
   const skipping = report.shards.filter(({ skipped }) => skipped.kind !== 'none');
@@ -62,7 +60,7 @@ export async function runRewind(
 
   const applied = await applyPlan(ports, tables, plan.value);
   if (applied.ok) return ok(report);
-  const message = `The rewind was interrupted: ${applied.error}. Make sure that all workers are stopped, and run it again.`;
+  const message = `The rewind was interrupted: ${applied.error}. Make sure that no worker and no other rewind is running, and run it again.`;
   return fail({ kind: 'interrupted', message });
 }
 

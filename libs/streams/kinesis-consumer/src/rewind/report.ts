@@ -1,8 +1,7 @@
 /** Describes what a plan means for the records of each shard. Writes nothing. */
-import { formatDuration, ok, type Result, required } from '@windlass/base';
+import { formatDuration, required } from '@windlass/base';
 import { isShardEnd, type LeaseReset, type RewindPlan } from '@windlass/stream-model';
 import { forEachConcurrently } from '../concurrency.ts';
-import type { Unavailable } from '../ports/index.ts';
 import { computeStartPosition } from '../shard/positions.ts';
 import type { Tables } from './activity.ts';
 import { findSkippedRecords } from './skipped-records.ts';
@@ -22,32 +21,29 @@ type ReportInput = {
   readonly nowMs: number;
 };
 
-export async function buildReport(
-  ports: RewindPorts,
-  input: ReportInput,
-): Promise<Result<RewindReport, Unavailable>> {
+export async function buildReport(ports: RewindPorts, input: ReportInput): Promise<RewindReport> {
   const { generation, position, resets } = input.plan;
-  const checks = new Map<LeaseReset, Result<SkippedRecords, Unavailable>>();
+  const checks = new Map<LeaseReset, SkippedRecords>();
   await forEachConcurrently(resets, async (reset) => {
     checks.set(reset, await checkShard(ports, input, reset));
   });
-  const shards: RewoundShard[] = [];
-  for (const reset of resets) {
-    const skipped = required(checks.get(reset), 'a check of each shard');
-    if (!skipped.ok) return skipped;
-    const { after, progress } = reset;
-    shards.push({ shardId: after.leaseKey, checkpoint: progress, skipped: skipped.value });
-  }
+  const shards = resets.map(
+    (reset): RewoundShard => ({
+      shardId: reset.after.leaseKey,
+      checkpoint: reset.progress,
+      skipped: required(checks.get(reset), 'a check of each shard'),
+    }),
+  );
   const timestampMs = position.kind === 'at-timestamp' ? position.timestampMs : null;
-  return ok({ generation, timestampMs, shards, notices: listNotices(input) });
+  return { generation, timestampMs, shards, notices: listNotices(input) };
 }
 
 async function checkShard(
   ports: RewindPorts,
   { plan: { position }, request, tables }: ReportInput,
   { after, before, progress: checkpoint }: LeaseReset,
-): Promise<Result<SkippedRecords, Unavailable>> {
-  if (position.kind === 'trim-horizon' || isShardEnd(checkpoint)) return ok({ kind: 'none' });
+): Promise<SkippedRecords> {
+  if (position.kind === 'trim-horizon' || isShardEnd(checkpoint)) return { kind: 'none' };
   const createdMs = Date.parse(tables.coordinator?.createdAt ?? '');
   const from = computeStartPosition(
     { checkpoint, readUntil: before?.readUntil ?? null },

@@ -47,7 +47,7 @@ const optionsRule = option.object<RewindOptions>({
   streamName: optionRules.streamName,
   aws: optionRules.aws,
   settings: optionRules.settings,
-  to: option.that("'oldest', 'newest' or a Date since 1970", isTarget),
+  to: option.that("'oldest', 'newest' or a valid Date since 1970", isTarget),
   dryRun: option.optional(option.boolean),
   allowSkipping: option.optional(option.boolean),
 });

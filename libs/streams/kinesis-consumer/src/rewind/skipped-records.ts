@@ -2,11 +2,10 @@
  * Finds out whether a rewind to a time skips records of a shard. A checkpoint has no time, so this
  * reads the record that a worker would get next.
  */
-import { fail, ok, type Result } from '@windlass/base';
 import type { OpenShard, ShardRecord } from '@windlass/kinesis';
 import type { Checkpoint } from '@windlass/stream-model';
 import { within } from '../concurrency.ts';
-import type { ConsumedRecord, Unavailable } from '../ports/index.ts';
+import type { ConsumedRecord } from '../ports/index.ts';
 import { splitRecords } from '../shard/split-records.ts';
 import type { RewindPorts, SkippedRecords } from './types.ts';
 
@@ -22,34 +21,35 @@ type Search = OpenShard & {
   readonly targetMs: number;
 };
 
-type Found = Result<SkippedRecords, Unavailable>;
-
-export async function findSkippedRecords(ports: RewindPorts, search: Search): Promise<Found> {
+export async function findSkippedRecords(
+  ports: RewindPorts,
+  search: Search,
+): Promise<SkippedRecords> {
   const { from, targetMs } = search;
-  if (from.kind === 'at-timestamp' && from.timestampMs >= targetMs) return ok({ kind: 'none' });
+  if (from.kind === 'at-timestamp' && from.timestampMs >= targetMs) return { kind: 'none' };
   const done = new AbortController();
   const found = await within(ports.time, searchMsMax, readToNextRecord(ports, search, done.signal));
   done.abort();
-  return found ?? ok({ kind: 'unknown' });
+  return found ?? { kind: 'unknown', reason: 'the search timed out' };
 }
 
 async function readToNextRecord(
   { shards }: RewindPorts,
   search: Search,
   signal: AbortSignal,
-): Promise<Found | null> {
+): Promise<SkippedRecords | null> {
   const reader = shards.open(search);
   while (!signal.aborted) {
     const read = await reader.next(signal, recordsPerRead);
     // `invalid`: the checkpoint has expired, and the reader continues with the oldest record.
     if (read.kind === 'failed' && read.failure.kind !== 'invalid') {
-      return fail({ kind: 'unavailable', reason: read.failure.message });
+      return { kind: 'unknown', reason: read.failure.message };
     }
     if (read.kind !== 'records') continue;
     const unread = findFirstUnread(read.records, search);
-    if (unread !== null) return ok(compareWithTarget(unread, search.targetMs));
+    if (unread !== null) return compareWithTarget(unread, search.targetMs);
     const isCaughtUp = read.records.length === 0 && read.readUntilMs !== null;
-    if (isCaughtUp || read.isEnd) return ok({ kind: 'none' });
+    if (isCaughtUp || read.isEnd) return { kind: 'none' };
   }
   return null;
 }
@@ -63,6 +63,6 @@ function findFirstUnread(records: readonly ShardRecord[], search: Search): Consu
 }
 
 function compareWithTarget({ arrivalMs }: ConsumedRecord, targetMs: number): SkippedRecords {
-  if (arrivalMs === null) return { kind: 'unknown' };
+  if (arrivalMs === null) return { kind: 'unknown', reason: 'a record has no arrival time' };
   return arrivalMs < targetMs ? { kind: 'some', sinceMs: arrivalMs } : { kind: 'none' };
 }

@@ -21,8 +21,8 @@ export type SkippedRecords =
   | { readonly kind: 'none' }
   /** `sinceMs`: when the first of them arrived, in milliseconds since 1970. */
   | { readonly kind: 'some'; readonly sinceMs: number }
-  /** The first unread record wasn't found in time, or has no arrival time. Counts as skipping. */
-  | { readonly kind: 'unknown' };
+  /** The first unread record can't be found or read, or has no time. Counts as skipping. */
+  | { readonly kind: 'unknown'; readonly reason: string };
 
 export type RewoundShard = {
   readonly shardId: string;
