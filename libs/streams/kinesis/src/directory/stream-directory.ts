@@ -154,14 +154,25 @@ function parseShardPage(sdk: ListShardsOutput): ShardPage {
 
 function toShard(sdk: SdkShard): Shard {
   const { HashKeyRange: keys, SequenceNumberRange: numbers } = sdk;
+  const shardId = requireText(sdk.ShardId, 'ShardId');
   return {
-    shardId: requireText(sdk.ShardId, 'ShardId'),
-    parentShardId: findText(sdk.ParentShardId, 'ParentShardId'),
-    adjacentParentShardId: findText(sdk.AdjacentParentShardId, 'AdjacentParentShardId'),
+    shardId,
+    parentShardId: findParentId(shardId, sdk.ParentShardId, 'ParentShardId'),
+    adjacentParentShardId: findParentId(
+      shardId,
+      sdk.AdjacentParentShardId,
+      'AdjacentParentShardId',
+    ),
     startingHashKey: requireDigits(keys?.StartingHashKey, 'StartingHashKey'),
     endingHashKey: requireDigits(keys?.EndingHashKey, 'EndingHashKey'),
     // Not checked further, because their values are never parsed.
     startingSequenceNumber: requireField(numbers?.StartingSequenceNumber, 'StartingSequenceNumber'),
     endingSequenceNumber: numbers?.EndingSequenceNumber ?? null,
   };
+}
+
+/** A parent is older than its child. In a cycle of parents, the leases would wait forever. */
+function findParentId(shardId: string, value: string | undefined, name: string): string | null {
+  const parentId = findText(value, name);
+  return parentId === null ? null : requireField(parentId, name, (id) => id < shardId);
 }

@@ -111,6 +111,7 @@ describe.concurrent('the directory', () => {
   it.each([
     ['Shards', undefined],
     ['Shards.ShardId', undefined],
+    ['Shards.ParentShardId', shardId],
     ['Shards.HashKeyRange.StartingHashKey', undefined],
     ['Shards.HashKeyRange.EndingHashKey', undefined],
     ['Shards.HashKeyRange.EndingHashKey', 'last'],
