@@ -21,6 +21,7 @@ it.each<[string, object]>([
   ['application must have', { application: 'a'.repeat(129), retrieval: { mode: 'fanout' } }],
   ['streamName must be', { streamName: 'arn:orders' }],
   ['worker must be', { worker: undefined }],
+  ['worker must be a name other than', { worker: 'coordinator' }],
   ['failed must be a function', { failed: undefined }],
   ['replicas must be an object such as fixedReplicas', { replicas: 2 }],
   ['policy is unknown', { policy: 'coverage' }],

@@ -1,6 +1,7 @@
 /** Checks the options of the library before it does anything. Many callers write JavaScript. */
 import { isObject, type OptionRule, type OptionRules, omitUndefined, option } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
+import { reservedWorkerIds } from '@windlass/stream-model';
 import type { ReplicaSource, ShardProcessor } from './ports/index.ts';
 import { type ConsumerSettings, defaultSettings } from './settings.ts';
 
@@ -56,7 +57,7 @@ export const optionRules = {
     'the name or the ARN of a Kinesis stream',
     /^(arn:[^:]+:kinesis:[^:]+:\d{12}:stream\/)?[\w.-]{1,128}$/,
   ),
-  worker: option.string,
+  worker: option.that(`a name other than ${reservedWorkerIds.join(' and ')}`, isWorkerName),
   processorOf: option.function,
   replicas: objectLike(
     'fixedReplicas(2)',
@@ -173,6 +174,10 @@ function objectLike(example: string, rule: OptionRule): OptionRule {
 
 function matching(allowed: string, pattern: RegExp): OptionRule {
   return option.that(allowed, (value) => typeof value === 'string' && pattern.test(value));
+}
+
+function isWorkerName(value: unknown): boolean {
+  return typeof value === 'string' && value !== '' && !reservedWorkerIds.includes(value);
 }
 
 function isHttpUrl(value: unknown): boolean {

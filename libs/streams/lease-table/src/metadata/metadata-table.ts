@@ -1,5 +1,12 @@
 /** The metadata table: the coordinator row, the worker rows and the rewind row. */
-import type { CoordinatorRow, FleetCounts, RewindRow, WorkerRow } from '@windlass/stream-model';
+import {
+  type CoordinatorRow,
+  coordinatorKey,
+  type FleetCounts,
+  type RewindRow,
+  rewindKey,
+  type WorkerRow,
+} from '@windlass/stream-model';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
@@ -22,7 +29,6 @@ import {
   type RowUpdate,
 } from '../rows/row-update.ts';
 import {
-  coordinatorKey,
   decodeCoordinator,
   decodeRewind,
   decodeStream,
@@ -34,7 +40,6 @@ import {
   encodeStream,
   encodeWorker,
   type Heartbeat,
-  rewindKey,
   type StreamIdentity,
   workerIdName,
 } from './rows.ts';

@@ -12,8 +12,11 @@
 import { assert, type Result } from '@windlass/base';
 import {
   type CoordinatorRow,
+  coordinatorKey,
   type FleetCounts,
   type RewindRow,
+  reservedWorkerIds,
+  rewindKey,
   type WorkerRow,
   workerStates,
 } from '@windlass/stream-model';
@@ -30,12 +33,6 @@ import {
 } from '../rows/attributes.ts';
 
 export const workerIdName = 'worker_id';
-
-/** Key of the coordinator row. No worker may have this ID. */
-export const coordinatorKey = 'coordinator';
-
-/** Key of the rewind row. No pod or host can have this name. */
-export const rewindKey = '#rewind';
 
 /** The stream that the tables belong to. */
 export type StreamIdentity = {
@@ -116,7 +113,10 @@ export function encodeCoordinator(row: Omit<CoordinatorRow, 'createdAt'>): Dynam
 
 /** Without the key. */
 export function encodeHeartbeat(beat: Heartbeat): DynamodbRow {
-  assert(beat.workerId !== coordinatorKey, `a worker must not be called ${coordinatorKey}`);
+  assert(
+    !reservedWorkerIds.includes(beat.workerId),
+    `a worker must not be called ${beat.workerId}`,
+  );
   return {
     heartbeat: toIntegerAttribute(beat.heartbeat),
     instance_id: toTextAttribute(beat.instanceId),

@@ -3,8 +3,11 @@ export type { LeaderLock, WorkerMetrics } from './kcl.ts';
 export {
   type Coordination,
   type CoordinatorRow,
+  coordinatorKey,
   type FleetCounts,
   type RewindRow,
+  reservedWorkerIds,
+  rewindKey,
   type WorkerRow,
   type WorkerStatus,
   workerStates,

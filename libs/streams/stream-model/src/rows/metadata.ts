@@ -1,6 +1,15 @@
 /** The rows of the metadata table: the coordinator row, one row per worker, and the rewind row. */
 import type { InitialPosition } from '../shards/index.ts';
 
+/** Key of the coordinator row. No worker may have this ID. */
+export const coordinatorKey = 'coordinator';
+
+/** Key of the rewind row. No pod or host can have this name. */
+export const rewindKey = '#rewind';
+
+/** These rows aren't workers. */
+export const reservedWorkerIds: readonly string[] = [coordinatorKey, rewindKey];
+
 export type FleetCounts = {
   /** Open shards of the stream. */
   readonly shardCount: number;
