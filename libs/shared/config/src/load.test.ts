@@ -54,9 +54,7 @@ describe('resolveSettings', () => {
     if (settled.ok) throw new Error('expected problems');
     expect(settled.error).toMatchObject({ exitCode: 1, stream: 'stderr' });
     expect(settled.error.text).toMatch(/^demo can't start: 4 problems with its settings\n/);
-    expect(settled.error.text).toContain(
-      '  --token=… is not a valid argument: the only one is --help',
-    );
+    expect(settled.error.text).toContain('  --token=… is not a valid argument: see --help');
     expect(settled.error.text).toContain('  start is not a valid argument');
     expect(settled.error.text).toContain('  LOG_LEVEL must be one of debug, info, warn, error');
     expect(settled.error.text).not.toContain('hunter4');

@@ -30,8 +30,7 @@ export function resolveSettings<const Map extends AnySettings>(
   const settings = parseSettings(definition, env);
   const rejected: SettingProblem[] = argv.map((argument) => ({
     env: argument.replace(/=.*$/s, '=…'),
-    message:
-      'is not a valid argument: the only one is --help, and settings come from the environment',
+    message: 'is not a valid argument: see --help. Settings come from the environment',
   }));
   if (settings.ok && rejected.length === 0) return ok(settings.value);
   const problems = [...rejected, ...(settings.ok ? [] : settings.error)];
