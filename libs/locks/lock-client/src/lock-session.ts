@@ -2,6 +2,7 @@
  * The client's session: its held locks, and its acquires that wait at the lock manager.
  * One timer and one stream drive the engine (session/session-engine.ts).
  */
+import { timerMsMax } from '@windlass/base';
 import { LockMode, type Revocation } from '@windlass/lock-wire';
 import { type AcquireRequest, AcquireTask } from './acquire-task.ts';
 import { type Grant, HeldLock, type HoldOwner, type Released } from './held-lock.ts';
@@ -333,6 +334,3 @@ function describe(reasons: AddressPlan['reasons']): string {
 }
 
 function noop(): void {}
-
-/** Maximum delay of setTimeout. */
-const timerMsMax = 2 ** 31 - 1;
