@@ -25,7 +25,11 @@ it('reports a NATS account limit that is too low, and recovers when it is raised
   const get = async (path: string) =>
     JSON.parse(await (await fetch(url + path, { headers })).text());
   const body = JSON.stringify({ image: 'nginx:1' });
-  await fetch(`${url}/api/v1/deployments/web`, { method: 'PUT', headers, body });
+  // A PUT is safe to repeat, for example after a 503 because the shared PostgreSQL was busy.
+  await eventually(async () => {
+    const response = await fetch(`${url}/api/v1/deployments/web`, { method: 'PUT', headers, body });
+    if (!response.ok) throw new Error(await response.text());
+  });
 
   await eventually(async () =>
     expect((await get('/api/v1/overview')).problems).toMatchObject([
@@ -38,8 +42,9 @@ it('reports a NATS account limit that is too low, and recovers when it is raised
 
   options.config = account('max_streams: 5, max_ack_pending: 100');
   await server.restart();
-  await eventually(async () =>
-    expect((await get('/api/v1/deployments/web')).health).toBe('Healthy'),
-  );
+  await eventually(async () => {
+    const deployment = await get('/api/v1/deployments/web');
+    if (deployment.health !== 'Healthy') throw new Error(JSON.stringify(deployment));
+  });
   await eventually(async () => expect((await get('/api/v1/overview')).problems).toEqual([]));
 });

@@ -2,16 +2,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
-  eventually,
   fewerCollectionsFlag,
   plainEnv,
   type TestNats,
   type TestPostgres,
+  waitForReadyApi,
 } from '@windlass/testkit';
 
 const podFile = new URL('../../../single-pod/src/main.ts', import.meta.url).pathname;
-/** Node loads all four apps, which can take 30 s on an overloaded machine. */
-const startDeadline = { deadlineMs: 180_000 };
 
 export type Pod = { readonly url: string; readonly stop: () => Promise<void> };
 
@@ -43,10 +41,9 @@ export async function startPod(
       log += text.toString();
     });
   }
-  const findUrl = () => /api_listening url=(\S+)\s/.exec(log)?.[1] ?? false;
-  const url = await eventually(findUrl, startDeadline).catch(async (cause: unknown) => {
+  const url = await waitForReadyApi(() => log).catch(async (error: unknown) => {
     await stop();
-    throw new Error(`the API has not started: ${log}`, { cause });
+    throw error;
   });
-  return { url: String(url), stop };
+  return { url, stop };
 }

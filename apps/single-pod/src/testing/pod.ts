@@ -1,23 +1,22 @@
 /** A single pod as a process, on real servers. */
 import { spawn } from 'node:child_process';
 import {
-  eventually,
   fewerCollectionsFlag,
   plainEnv,
   type TestKubernetes,
   type TestNats,
   type TestPostgres,
+  waitForReadyApi,
 } from '@windlass/testkit';
 
 const main = new URL('../main.ts', import.meta.url).pathname;
-/** Node loads all four apps, which can take 30 s on an overloaded machine. */
-const startDeadline = { deadlineMs: 180_000 };
 
 export type Pod = {
   readonly name: string;
   readonly output: () => string;
   readonly exited: Promise<number | null>;
   readonly signal: (signal: NodeJS.Signals) => void;
+  /** Resolves once the pod has been ready. */
   readonly url: () => Promise<string>;
 };
 
@@ -56,16 +55,15 @@ export function startPod(
       output += text;
     });
   }
+  let readyUrl: Promise<string> | null = null;
   return {
     name,
     output: () => output,
     exited: new Promise((resolve) => child.once('exit', resolve)),
     signal: (signal) => void child.kill(signal),
-    url: () =>
-      eventually(() => {
-        const [, url] = /api_listening url=(\S+)/.exec(output) ?? [];
-        if (url === undefined) throw new Error(`${name} does not listen yet: ${output}`);
-        return url;
-      }, startDeadline),
+    url: () => {
+      readyUrl ??= waitForReadyApi(() => output);
+      return readyUrl;
+    },
   };
 }

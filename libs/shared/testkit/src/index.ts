@@ -20,6 +20,7 @@ export { listLoopbackHosts, withIpv6Failure } from './ip-families.ts';
 export { movingName } from './moving-name.ts';
 export { installCommit, isCommit } from './other-commit.ts';
 export { type PublicDeployment, readPublicDeployments } from './public-manifests.ts';
+export { waitForReadyApi } from './ready-api.ts';
 export { getAppProgram } from './run/app-programs.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';
