@@ -96,6 +96,8 @@ function ImageDialog({ name }: Props) {
         autoCapitalize="none"
         spellCheck={false}
         value={image}
+        // The current image would otherwise arrive in the middle of an edit, and become a part of it.
+        readOnly={request === undefined}
         error={preview.findError(/^image$/)}
         onChange={({ target }) => setTyped(target.value.trim())}
       />

@@ -156,7 +156,14 @@ function edits(): void {
     await submit(page, /env\.NEW.*would accept/s, 'Save and deploy');
     await sees(status, /Revision 2 of edited is healthy/);
 
+    const slowResponse = Promise.withResolvers<void>();
+    await page.route(/deployments\/requests\?/, async (route) => {
+      await slowResponse.promise;
+      await route.fallback();
+    });
     await byKeyboard(button(page, 'Deploy image'));
+    expect(await field(page, 'Image').isEditable()).toBe(false);
+    slowResponse.resolve();
     await field(page, 'Image').fill('shop/edited:2');
     await submit(page, /edited:1.*edited:2.*would accept/s, 'Deploy', byKeyboard);
     await sees(status, /Revision 3 of edited is healthy/);
