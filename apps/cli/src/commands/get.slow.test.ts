@@ -29,3 +29,14 @@ it('does not mistake the list of engines for a database', async () => {
   const api = await standIn([[200, { items: [] }]]);
   expect(await api.run('get databases engines')).toMatchObject({ code: 2 });
 });
+
+it.each([
+  ['secret delete secret/keys --yes -n shop', '/secrets/shop/keys'],
+  ['secret unset secret/keys A -n shop', '/secrets/shop/keys'],
+  ['get audit secret/keys -n shop', 'target=shop/keys'],
+  ['get audit deployment/web.shop', 'target=web.shop'],
+])('accepts the name from -o name in: %s', async (line, expected) => {
+  const api = await standIn([[200, { items: [] }]]);
+  await api.run(line);
+  expect(decodeURIComponent(api.calls[0]?.url ?? '')).toContain(expected);
+});

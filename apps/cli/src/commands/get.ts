@@ -20,6 +20,7 @@ import {
   parseName,
   resolveName,
   resolveOwner,
+  splitName,
   withId,
 } from './names.ts';
 import { watch } from './watch.ts';
@@ -272,12 +273,22 @@ const readers: Readonly<Record<KindName, Reader>> = {
     return { data: application, names, lines: streamDetails(session, application), note };
   },
   audit: async (session, { name, user, since, limit = HISTORY_LIMIT }) => {
-    const [target] = name === '' ? [] : await listIdentifiers(session, name);
+    const target = name === '' ? undefined : await findAuditTarget(session, name);
     const from = since === undefined ? undefined : new Date(Date.now() - since).toISOString();
     const query = defined({ ...PAGE, user, target, since: from });
     return toListView(tables.audit, session.api.list('/api/v1/audit', { query }), limit);
   },
 };
+
+/** The audit trail has no kinds, and names a secret as NAMESPACE/NAME. */
+async function findAuditTarget(session: Session, text: string): Promise<string | undefined> {
+  if (text.startsWith('secret/') && session.namespace !== null)
+    return text.replace('secret', session.namespace);
+  // Short kinds are left alone, because `db/migration` is more likely the key of a lock.
+  const name = /^(?:deployment|database)\//.test(text) ? splitName(text).name : text;
+  const [identifier] = await listIdentifiers(session, name);
+  return identifier;
+}
 
 function ingressLines(url: string | null, ingress: Schemas['IngressStatus'] | null): string[] {
   if (ingress === null) return [];

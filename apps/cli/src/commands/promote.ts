@@ -1,7 +1,7 @@
 /** `promote`: deploys the image that runs in one namespace or context to another. */
 
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier, shortName } from '@windlass/base';
 import { parseNamespace } from '../config.ts';
 import { Failure, orNull, toFailure } from '../failure.ts';
 import { type Session, withSession } from '../session.ts';
@@ -18,7 +18,7 @@ export type PromoteOptions = SoakOptions & {
 
 export type Source = { readonly url: string; readonly name: string; readonly image: string };
 
-/** Unlike a default namespace, --from and --to can't be overridden by the name. */
+/** Unlike a default namespace, --from can't be overridden by the name. */
 function select(session: Session, namespace: string | undefined): Session {
   if (namespace === undefined) return session;
   return { ...inNamespace(session, parseNamespace(namespace)), hasNamespaceOption: true };
@@ -76,7 +76,9 @@ export async function promote(
   options: PromoteOptions,
 ): Promise<void> {
   const target = select(session, options.to);
-  const name = await resolveName(target, 'deployment', text);
+  // With --to, a namespace in the name, as -o name prints it, is that of the source.
+  const targetText = options.to === undefined ? text : shortName(source.name);
+  const name = await resolveName(target, 'deployment', targetText);
   if (name === source.name && target.endpoint.url === source.url) {
     const detail = `The source and the target are both ${formatIdentifier(name)}. Use --from and --to.`;
     throw new Failure('usage', detail);
@@ -87,5 +89,5 @@ export async function promote(
     throw new Failure('not-found', detail);
   }
   target.out.note(`Promoting ${source.image} to ${formatIdentifier(name)}.`);
-  await deploy(target, text, { ...options, image: source.image });
+  await deploy(target, targetText, { ...options, image: source.image });
 }

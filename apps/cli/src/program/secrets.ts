@@ -7,6 +7,9 @@ const load = () => import('../commands/secrets.ts');
 const restartHelp = "don't restart the deployments that use the secret";
 const append = (text: string, before: readonly string[] = []) => [...before, text];
 
+/** `-o name` prints `secret/NAME`. */
+const toName = (text: string) => text.replace(/^secrets?\/(?=[a-z\d])/, '');
+
 /** Any other error would repeat the value, and a name would take it into the API's access log. */
 function rejectValues(_secret: Command, command: Command): void {
   const { fromLiteral, body } = command.opts();
@@ -38,7 +41,7 @@ export function addSecrets(program: Command, run: Run): void {
     .addOption(new Option('-b, --body <value>').hideHelp())
     .allowExcessArguments()
     .action((name: string, key: string | undefined, options: SetOptions) =>
-      run(load, (cmd, session) => cmd.set(session, name, key, options)),
+      run(load, (cmd, session) => cmd.set(session, toName(name), key, options)),
     );
   defineChange(
     secret,
@@ -48,7 +51,7 @@ export function addSecrets(program: Command, run: Run): void {
   )
     .option('--no-restart', restartHelp)
     .action((name: string, keys: string[], options: ChangeOptions) =>
-      run(load, (cmd, session) => cmd.unset(session, name, keys, options)),
+      run(load, (cmd, session) => cmd.unset(session, toName(name), keys, options)),
     );
   define(secret, 'list', 'List secrets and their keys', 'secret list -n shop-staging').action(() =>
     run(load, (cmd, session) => cmd.list(session)),
@@ -56,6 +59,6 @@ export function addSecrets(program: Command, run: Run): void {
   define(secret, 'delete <name>', 'Delete a secret that no deployment uses', 'secret delete shop')
     .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .action((name: string, { yes }: { yes?: true }) =>
-      run(load, (cmd, session) => cmd.remove(session, name, yes)),
+      run(load, (cmd, session) => cmd.remove(session, toName(name), yes)),
     );
 }
