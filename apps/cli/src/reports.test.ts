@@ -23,6 +23,7 @@ describe('a database with an archive', () => {
     database: 'orders',
     type: 'update',
     status: 'queued',
+    reason: '',
     endedAt: null,
   };
   const spec = { version: '17.2', backupSchedule: '0 3 * * *' };

@@ -5,7 +5,7 @@ import { type Api, connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
-import type { Endpoint } from './text/next-steps.ts';
+import { addContext, type Endpoint } from './text/next-steps.ts';
 import { inTermsOfCommand, type Terms } from './text/terms.ts';
 import { trackChanges } from './unconfirmed.ts';
 
@@ -44,7 +44,7 @@ export async function withSession<Result>(
   const printed = new Set<string>();
   const warn: Session['warn'] = (deployment, warnings = []) => {
     for (const { message } of warnings) {
-      const line = `warning: deployment ${shortName(deployment)}: ${message}`;
+      const line = `warning: deployment ${shortName(deployment)}: ${addContext(message, { context: options.context ?? null })}`;
       if (!printed.has(line)) out.note(line);
       printed.add(line);
     }

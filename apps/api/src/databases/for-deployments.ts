@@ -5,9 +5,12 @@ import {
   Operator,
   possibleResourceNames,
 } from '@windlass/database-model';
-import type { DatabaseStore } from '@windlass/database-store';
+import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import type { RestoreOptions } from '@windlass/deployment-model/diagnosis';
+import type { KubeClient } from '@windlass/kube';
 import type { Scope, Transaction } from '@windlass/postgres';
+import { readDetail } from '../common/use-cases/reports.ts';
+import { readBackups } from './backups.ts';
 
 /** Maps each name to the namespace's databases that it may belong to. Skips other names. */
 export async function readObjectOwners(
@@ -34,20 +37,39 @@ export async function readObjectOwners(
 /** Skips databases outside the scope. */
 export async function readRestoreOptions(
   databases: Pick<DatabaseStore, 'resolveDatabase'>,
+  kube: KubeClient | null,
   scope: Scope,
   names: readonly string[],
   from: string,
 ): Promise<RestoreOptions> {
-  const options = [];
-  for (const variable of new Set(names)) {
+  const read = async (variable: string) => {
     const database = await databases.resolveDatabase(scope, variable, from);
-    if (database === null) continue;
-    const { name, namespace, operator, spec } = database;
-    const hasArchive = operator === Operator.CloudNativePg && spec.backupSchedule !== null;
-    options.push([
-      variable,
-      { name, namespace, delayMs: hasArchive ? archiveDelayMs : null },
-    ] as const);
-  }
-  return new Map(options);
+    if (database === null) return [];
+    const { name, namespace } = database;
+    return [[variable, { name, namespace, ...(await readCoverage(kube, database)) }] as const];
+  };
+  return new Map((await Promise.all([...new Set(names)].map(read))).flat());
+}
+
+/** How far back the backups and the archive of a database reach. */
+async function readCoverage(kube: KubeClient | null, database: DatabaseRecord) {
+  const found =
+    kube && (await readDetail(() => readBackups(kube, database), 'reading the backups'));
+  if (found === null) return estimateCoverage(database);
+  const oldest = found.backups.findLast(({ status }) => status === 'done');
+  const since = found.window?.isArchiving ? found.window.earliest : null;
+  return {
+    backupsSince: oldest === undefined ? null : new Date(oldest.createdAt),
+    archive: since === null ? null : { since, delayMs: archiveDelayMs },
+  };
+}
+
+/** Without the cluster, the record only tells whether there may be backups. */
+function estimateCoverage({ operator, spec, lastBackupAt, createdAt }: DatabaseRecord) {
+  const isScheduled = spec.backupSchedule !== null;
+  const hasArchive = isScheduled && operator === Operator.CloudNativePg;
+  return {
+    backupsSince: isScheduled || lastBackupAt !== null ? createdAt : null,
+    archive: hasArchive ? { since: createdAt, delayMs: archiveDelayMs } : null,
+  };
 }

@@ -1,6 +1,6 @@
 /** Reads what databases contribute to /overview and /why. The model diagnoses it. */
 
-import { findConflict, operationRules } from '@windlass/database-model';
+import { findConflict, OperationType, operationRules } from '@windlass/database-model';
 import {
   describeLastRestore,
   describeOperation,
@@ -8,14 +8,18 @@ import {
   summarizeDatabases,
   summarizeOperation,
 } from '@windlass/database-model/diagnosis';
-import type {
-  DatabaseOperation,
-  DatabaseStore,
-  DatabaseWithOperations,
+import {
+  type DatabaseOperation,
+  type DatabaseRecord,
+  type DatabaseStore,
+  type DatabaseWithOperations,
+  toQueue,
 } from '@windlass/database-store';
 import { problemsShownMax, problemThresholds } from '@windlass/diagnosis';
+import type { KubeClient } from '@windlass/kube';
 import type { Scope } from '@windlass/postgres';
-import type { SystemReports } from '../common/use-cases/reports.ts';
+import { readDetail, type SystemReports } from '../common/use-cases/reports.ts';
+import { findMissingForBackups } from './prerequisites.ts';
 
 /** Databases that only lack a backup schedule. Far more than one cluster can run. */
 const unscheduledMax = 100_000;
@@ -30,7 +34,11 @@ const changeStates = {
   superseded: 'cancelled',
 } as const;
 
-export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): SystemReports {
+export function createDatabaseReports(
+  store: DatabaseStore,
+  kube: KubeClient | null,
+  nowMs: () => number,
+): SystemReports {
   return {
     report: (scope) => report(store, scope, nowMs()),
     listProblems: async (scope) =>
@@ -41,8 +49,11 @@ export function createDatabaseReports(store: DatabaseStore, nowMs: () => number)
     diagnose: async (scope, name) => {
       const database = await store.getDatabase(scope, name);
       if (database === null) return [];
-      const found = await store.withOperations([database], problemThresholds.failureMs);
-      return found.map((each) => diagnose(each, nowMs()));
+      const [found, backupObstacle] = await Promise.all([
+        store.withOperations([database], problemThresholds.failureMs),
+        readBackupObstacle(kube, database),
+      ]);
+      return found.map((each) => diagnose({ ...each, backupObstacle }, nowMs()));
     },
     changes: async (scope, ageMs, limit) =>
       (await store.listRecentOperations(scope, ageMs, limit)).map((each) => ({
@@ -79,8 +90,20 @@ async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
   };
 }
 
-function diagnose({ database, operations }: DatabaseWithOperations, nowMs: number) {
-  const canRetry = (operation: DatabaseOperation) => findConflict(operation, database) === null;
+function readBackupObstacle(kube: KubeClient | null, database: DatabaseRecord) {
+  const backup = { type: OperationType.Backup, change: {} };
+  return readDetail(() => findMissingForBackups(kube, database, backup), 'checking for backups');
+}
+
+function diagnose(
+  facts: DatabaseWithOperations & { readonly backupObstacle?: string | null },
+  nowMs: number,
+) {
+  const { database, operations } = facts;
+  const unsettled = operations.filter(({ isSettled }) => !isSettled).toReversed();
+  const { projected } = toQueue(database, unsettled);
+  const accepts = (type: OperationType) => findConflict({ type }, projected) === null;
+  const canRetry = (operation: DatabaseOperation) => findConflict(operation, projected) === null;
   const withRetry = operations.map((each) => ({ ...each, canRetry: canRetry(each) }));
-  return diagnoseDatabase({ database, operations: withRetry }, nowMs);
+  return diagnoseDatabase({ ...facts, operations: withRetry, accepts }, nowMs);
 }

@@ -8,20 +8,15 @@ import {
 } from '@windlass/deployment-model/diagnosis';
 import type { DeploymentRecord, StatusStore } from '@windlass/deployment-store';
 import { problemsShownMax } from '@windlass/diagnosis';
-import { WindlassError } from '@windlass/errors';
-import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
 import type { Pod } from '../common/cluster/schemas.ts';
-import type { SystemReports } from '../common/use-cases/reports.ts';
+import { readDetail, type SystemReports } from '../common/use-cases/reports.ts';
 import { readPods } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
 type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions' | 'nowMs'> & {
   readonly status: StatusStore;
 };
-
-/** The pods only add a detail, so /why doesn't wait long for the cluster. */
-const podsDeadlineMs = 500;
 
 const changeStates = { OPEN: 'pending', SUCCESS: 'applied', FAILURE: 'failed' } as const;
 
@@ -38,9 +33,11 @@ export function createDeploymentReports(deps: Deps): SystemReports {
     diagnose: async (scope, name) => {
       const [found] = await status.readStatuses(scope, [name]);
       if (found === undefined) return [];
-      const pods = await tryReadPods(deps, found.deployment);
       const names = found.revisions.flatMap(({ release }) => release?.databases ?? []);
-      const restoreOptions = await deps.readRestoreOptions(scope, names, found.request.namespace);
+      const [pods, restoreOptions] = await Promise.all([
+        tryReadPods(deps, found.deployment),
+        deps.readRestoreOptions(scope, names, found.request.namespace),
+      ]);
       return [diagnoseDeployment({ ...found, pods, restoreOptions }, nowMs())];
     },
     changes: async (scope, ageMs, limit) =>
@@ -91,9 +88,5 @@ async function tryReadPods(
   deployment: DeploymentRecord | null,
 ): Promise<readonly Pod[] | null> {
   if (deployment === null) return null;
-  const read = (signal: AbortSignal) => readPods(deps, deployment, signal);
-  return withDeadline(read, podsDeadlineMs, 'reading the pods').catch((error: unknown) => {
-    if (error instanceof WindlassError) return null;
-    throw error;
-  });
+  return readDetail((signal) => readPods(deps, deployment, signal), 'reading the pods');
 }

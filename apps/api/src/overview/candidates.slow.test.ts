@@ -271,7 +271,10 @@ it('misses no database with a problem', async () => {
   const listUnhealthy = (found: Awaited<ReturnType<typeof store.withOperations>>) =>
     found.flatMap((each) => {
       const operations = each.operations.map((one) => ({ ...one, canRetry: false }));
-      const { name, severity } = diagnoseDatabase({ ...each, operations }, nowMs);
+      const { name, severity } = diagnoseDatabase(
+        { ...each, operations, accepts: () => true },
+        nowMs,
+      );
       return severity === 'none' ? [] : name;
     });
   // In turn: on a busy machine, a thousand reads at once wait too long for a connection.
@@ -290,7 +293,7 @@ it('misses no database with a problem', async () => {
   expect(expected.length).toBeGreaterThan(100);
   expect(listUnhealthy(candidates).toSorted()).toEqual(expected.toSorted());
 
-  const { listProblems } = createDatabaseReports(store, () => nowMs);
+  const { listProblems } = createDatabaseReports(store, null, () => nowMs);
   const severities = toSeverities(await listProblems(scope));
   expect(Object.keys(severities).toSorted()).toEqual(expected.toSorted());
   // The problems remain while the cluster can't be read.

@@ -76,6 +76,6 @@ function presentToCaller(diagnoses: readonly Diagnosis[], caller: Caller): Diagn
     const { namespace, userId = null } = each;
     if (namespace === null) return each;
     const access = isInScope(writable, { namespace, userId }) ? 'write' : 'read';
-    return { ...restrictToAccess(each, access), team: caller.teams.findTeam(namespace) };
+    return restrictToAccess({ ...each, team: caller.teams.findTeam(namespace) }, access);
   });
 }

@@ -130,10 +130,15 @@ async function finishProven(
   );
 }
 
-function adviseFirstBackup({ name, operator }: Schemas['Database'], list: Schemas['BackupList']) {
+function adviseFirstBackup(
+  { name, operator, spec }: Schemas['Database'],
+  list: Schemas['BackupList'],
+) {
   if (list.items.some(({ status }) => status === 'running'))
     return 'Wait for the one that is running.';
-  return operator === 'cloudnative-pg' && list.archive === null
+  if (spec.halted)
+    return `It is halted. Before you back it up, run \`windlass db resume ${toNameArguments(name)}\`.`;
+  return operator === 'cloudnative-pg' && spec.backupSchedule === null
     ? 'Its backups are off. To turn them on, see `windlass db schedule-backups --help`.'
     : `To create one, run \`windlass db backup ${toNameArguments(name)}\`.`;
 }

@@ -47,3 +47,33 @@ export function listSuggestions(): RegExp[] {
       new RegExp(`^(${text.replaceAll('*', '\\*').replaceAll(anyWord, '\\S+(?: -n \\S+)?')})`),
   );
 }
+
+/** A command that an output suggests. */
+export type Suggestion = {
+  /** As it was printed, without `windlass`. */
+  readonly command: string;
+  /** The line for `runWindlass`. It also confirms a deletion, as a user would at the prompt. */
+  readonly line: string;
+  /** It only shows something, so the advice may still be there afterwards. */
+  readonly isReadOnly: boolean;
+};
+
+/** In backticks, or at the end of a line: after a colon, or as a further next step. */
+const commandPattern = /`windlass ([^`]+)`|(?:^ +|(?<!usage): )windlass (.+)$/gm;
+
+/**
+ * The commands in an output, in order and once each. They can be alternatives, such as `replay` and
+ * `drop`. A mere mention, such as `windlass apply` without a file, is left out.
+ */
+export function findSuggestions(output: string): Suggestion[] {
+  const found = [...output.matchAll(commandPattern)].map(
+    ([, quoted, step]) => quoted ?? step ?? '',
+  );
+  return [...new Set(found)]
+    .filter((command) => !/^apply(?: --context \S+)?$/.test(command))
+    .map((command) => ({
+      command,
+      line: /^(?:db delete|delete|takeover) /.test(command) ? `${command} --yes` : command,
+      isReadOnly: /^(?:get|why|logs|status|export)\b| --help\b/.test(command),
+    }));
+}

@@ -31,7 +31,8 @@ const verbs = {
 
 /** For these actions, the dry run's diff doesn't explain the effect. */
 const notes: { readonly [Action in Change['action']]?: string } = {
-  rollback: 'The number of replicas stays the same.',
+  rollback:
+    'The number of replicas stays the same, unless a volume or a disruption budget determines it.',
   restart: 'All pods will be replaced.',
   pause: 'The pods keep running. Changes are not rolled out until you resume.',
   resume: 'Changes made during the pause will be rolled out.',
@@ -42,7 +43,7 @@ function send(
   api: ApiClient,
   { action, name, revision, replicas }: Change & { readonly replicas: number },
   how: {
-    readonly query?: { readonly dryRun?: 'server'; readonly acceptRisk?: 'all' };
+    readonly query?: { readonly dryRun?: 'server'; readonly acceptRisk?: string };
     readonly header?: { readonly 'If-Match': string; readonly 'X-Request-ID': string };
   },
   signal: AbortSignal | null = null,
@@ -173,16 +174,22 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
           {dataWarning.releases.map(({ message }) => (
             <Text key={message}>{message}.</Text>
           ))}
-          {dataWarning.restores?.map(({ database, time, acceptedAt, args }) => (
-            <Stack key={database} gap="xs">
-              <Text>
-                To get {shortName(database)} as it was before,{' '}
-                {acceptedAt ? `run this from ${acceptedAt} on` : `use a backup from before ${time}`}
-                :
-              </Text>
-              <Command args={args} />
-            </Stack>
-          ))}
+          {dataWarning.restores?.map(({ database, time, acceptedAt, args, message }) =>
+            args.length === 0 ? (
+              <Text key={database}>{message}.</Text>
+            ) : (
+              <Stack key={database} gap="xs">
+                <Text>
+                  To get {shortName(database)} as it was before,{' '}
+                  {acceptedAt
+                    ? `run this from ${acceptedAt} on`
+                    : `use a backup from before ${time}`}
+                  :
+                </Text>
+                <Command args={args} />
+              </Stack>
+            ),
+          )}
         </Warning>
       )}
     </>

@@ -28,7 +28,7 @@ export function checkAdopted({ database, operation, resource }: OperationContext
   if (adopted.isForeign && isCreation(operation.type)) return adviseRecreate(database);
   return resource === null || isSame || isManaged(resource.metadata)
     ? null
-    : `The resource was replaced by another one. To manage that one, run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`;
+    : `The resource was replaced by another one. To manage that one, ${adopted.isForeign ? 'run' : 'an admin can run'} \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`;
 }
 
 export type OwnerDeps = Cluster & {

@@ -86,7 +86,8 @@ function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
   if (view.state === 'off') return [];
   if (view.state !== 'working') return [diagnoseOutage(view, history)];
   // For GLOBAL, only whole regions count. Each region's own API reports its nodes.
-  const [type, members] = scope === 'GLOBAL' ? ['region', view.regions] : ['node', view.nodes];
+  const members = scope === 'GLOBAL' ? view.regions : view.nodes;
+  const lostState = scope === 'GLOBAL' ? 'region-lost' : 'node-lost';
   const stillWorks = `${scope === 'GLOBAL' ? 'Global locks' : 'Locks'} are still available`;
   return members
     .filter(({ state }) => state === 'lost' || state === 'behind')
@@ -99,7 +100,7 @@ function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
         { kind: 'locks', scope, name, stillWorks },
         {
           severity: 'warning',
-          state: `${type}-${state}`,
+          state: state === 'lost' ? lostState : 'node-behind',
           since,
           title: `${noun} ${state === 'lost' ? loss : `been lagging${duration} (${summary})`}`,
           summary: view.summary,
@@ -141,7 +142,7 @@ function diagnoseOutage(
     { kind: 'locks', scope, name: `${scope} locks`, stillWorks },
     {
       severity: 'critical',
-      state,
+      state: state === 'stopped' ? state : 'no-leader',
       since,
       title: `Unavailable${duration}`,
       summary: `Locks cannot be acquired or renewed. ${summary}`,

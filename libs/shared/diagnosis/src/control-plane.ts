@@ -114,12 +114,12 @@ export function diagnoseReplication(
   const { unreplicated, offline } = replication;
   const warnings = [
     unreplicated.length > 0 && {
-      state: 'one-replica',
+      state: 'one-replica' as const,
       title: `${formatCount(unreplicated.length, 'stream has', 'streams have')} only one replica`,
       summary: `Set NATS_STREAM_REPLICAS=3 to replicate ${unreplicated.join(', ')}`,
     },
     offline.length > 0 && {
-      state: 'server-down',
+      state: 'server-down' as const,
       title: `${formatCount(offline.length, 'server is', 'servers are')} down`,
       summary: `No response from ${offline.join(', ')}`,
     },

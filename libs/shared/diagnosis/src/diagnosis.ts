@@ -2,7 +2,8 @@
  * What /overview and /why report about one resource. The texts have ages, such as `14 min`, and no
  * time of day, because the API doesn't know the reader's time zone.
  */
-import { formatAge, formatNumber } from '@windlass/base';
+import { formatAge, formatNumber, shortName } from '@windlass/base';
+import type { DiagnosisState } from './states.ts';
 import type { Tile } from './tile.ts';
 
 const readActions = ['logs', 'run-logs', 'events', 'compare', 'backups', 'runbook'] as const;
@@ -63,13 +64,19 @@ export type Diagnosis = {
   readonly next: readonly NextStep[];
   /** Not public. Instructions for callers who may change the resource: see `restrictToAccess`. */
   readonly advice?: string;
+  /** Not public. Replaces `advice` in a shared namespace, where some commands don't work. */
+  readonly adviceWithoutTeam?: string;
   /** Not public. Ranks a stream as an outage. */
   readonly isLosingData?: boolean;
 };
 
 /** One observation about a resource. A resource can have several. */
-export type Finding = Pick<Diagnosis, 'severity' | 'state' | 'title' | 'advice' | 'isLosingData'> &
+export type Finding = Pick<
+  Diagnosis,
+  'severity' | 'title' | 'advice' | 'adviceWithoutTeam' | 'isLosingData'
+> &
   Partial<Pick<Diagnosis, 'summary' | 'causes' | 'suspect' | 'next'>> & {
+    readonly state: DiagnosisState;
     readonly since: Date | null;
   };
 
@@ -107,11 +114,12 @@ function describeOther({ title, summary }: Finding): string {
 
 /** Offers only what the caller is allowed to do. */
 export function restrictToAccess(
-  { advice, ...diagnosis }: Diagnosis,
+  { advice, adviceWithoutTeam = advice, ...diagnosis }: Diagnosis,
   access: 'read' | 'write',
 ): Diagnosis {
   if (access === 'write') {
-    return advice === undefined ? diagnosis : addCause(diagnosis, advice);
+    const text = diagnosis.team === null ? adviceWithoutTeam : advice;
+    return text === undefined ? diagnosis : addCause(diagnosis, text);
   }
   const next = diagnosis.next.filter(({ action }) => readActions.some((each) => each === action));
   return { ...diagnosis, next };
@@ -131,6 +139,14 @@ export function runbook(page: string): NextStep {
 
 export const showEvents: NextStep = { action: 'events', label: 'View events' };
 export const showLogs: NextStep = { action: 'logs', label: 'View logs' };
+
+/** With `-restored`, a database's name has at most 35 characters. */
+const restoredPrefixLengthMax = 26;
+
+/** The name that a suggested restore gives to the copy of a database. */
+export function toRestoredName(identifier: string): string {
+  return `${shortName(identifier).slice(0, restoredPrefixLengthMax)}-restored`;
+}
 
 /** These apply to both deployments and databases. */
 export const problemThresholds = {

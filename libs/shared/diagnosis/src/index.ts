@@ -3,4 +3,5 @@ export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
 export * from './diagnosis.ts';
 export * from './overview.ts';
 export { diagnoseRestore, diagnoseUnknownObjects, restoreShownMs } from './recovery.ts';
+export * from './states.ts';
 export * from './tile.ts';

@@ -21,7 +21,7 @@ const changes = { value: null, failure };
 const noFailures = { nats: null, kubernetes: null };
 
 const critical = (kind: Diagnosis['kind'], name: string, more: Partial<Diagnosis> = {}) => ({
-  ...toDiagnosis({ kind, name }, { severity: 'critical', state: '', since: null, title: '' }),
+  ...toDiagnosis({ kind, name }, { severity: 'critical', state: 'unknown', since: null, title: '' }),
   ...more,
 });
 
@@ -105,6 +105,8 @@ it('offers commands and changes only to callers with write access', () => {
   const next = [showLogs, { action: 'restart', label: 'Restart' } as const];
   const diagnosis = critical('deployment', 'web', { advice: 'Adopt it again', next });
   expect(restrictToAccess(diagnosis, 'write')).toMatchObject({ causes: ['Adopt it again'], next });
+  const shared = { ...diagnosis, team: null, adviceWithoutTeam: 'Use kubectl' };
+  expect(restrictToAccess(shared, 'write').causes).toEqual(['Use kubectl']);
   expect(restrictToAccess(diagnosis, 'read')).toEqual(
     critical('deployment', 'web', { next: [showLogs] }),
   );

@@ -58,7 +58,9 @@ function adviseAdoption(databases: readonly UnknownObject[]): readonly string[] 
   const commands = databases
     .slice(0, namesShownMax)
     .map((each) => `\`windlass db adopt ${each.namespace}/${each.name} --as ${each.identifier}\``);
-  return commands.map((command) => `Unless another installation manages it, run ${command}`);
+  return commands.map(
+    (command) => `Unless another installation manages it, an admin can run ${command}`,
+  );
 }
 
 /** The command isn't a next step, so that users read its condition before they paste it. */

@@ -1,4 +1,6 @@
 import type { Change, Diagnosis, PartReport } from '@windlass/diagnosis';
+import { WindlassError } from '@windlass/errors';
+import { withDeadline } from '@windlass/lifecycle';
 import type { FilteredScope, Scope } from '@windlass/postgres';
 
 export type Problem = Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'severity'>;
@@ -17,3 +19,17 @@ export type SystemReports = {
     limit: number,
   ) => Promise<readonly Change[]>;
 };
+
+/** Half of the time that /why has. */
+const detailDeadlineMs = 1_000;
+
+/** Reads a detail for an explanation. Null if the cluster fails, or doesn't respond in time. */
+export function readDetail<Value>(
+  read: (signal: AbortSignal) => Promise<Value>,
+  what: string,
+): Promise<Value | null> {
+  return withDeadline(read, detailDeadlineMs, what).catch((error: unknown) => {
+    if (error instanceof WindlassError) return null;
+    throw error;
+  });
+}

@@ -41,7 +41,9 @@ export const dataWarningSchema = Type.Object(
           acceptedAt: nullableTimestamp(
             'From when a restore accepts `time`. Null: it needs a backup.',
           ),
-          args: Type.Array(Type.String(), { description: 'Of the suggested `windlass` command.' }),
+          args: Type.Array(Type.String(), {
+            description: 'Of the suggested `windlass` command. Empty if no backup is old enough.',
+          }),
           message: Type.String(),
         }),
         { description: 'How to get the earlier data of each database.' },

@@ -2,10 +2,14 @@
 import { toNameArguments } from '@windlass/base';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
 import { Operator, operationRules } from '../spec/index.ts';
-import type { Database, DatabaseFacts } from './types.ts';
+import { canSuggest, canSuggestBackup } from './can-suggest.ts';
+import type { Context, Database, DatabaseFacts } from './types.ts';
 
 /** PostgreSQL retries a failed upload, so a short outage of the bucket does no harm. */
 export const archivingGraceMs = 300_000;
+
+export const showBackups = { action: 'backups', label: 'View backups' } as const;
+export const backUp = { action: 'backup', label: 'Back up now' } as const;
 
 export function checkBackupStore(database: Database): Finding | null {
   const { status, namespace, backupStore, backupStoreMissing } = database;
@@ -44,10 +48,12 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
 }
 
 /** The copy of `db verify` is deleted, so its failed operation is no warning. */
-export function checkRestore(database: Database, nowMs: number): Finding | null {
+export function checkRestore(context: Context): Finding | null {
+  const { database, nowMs } = context;
   const { name, status, spec, restoreFailedAt: since, restoreFailure } = database;
   const needsNone = spec.backupSchedule === null && spec.backupsDeclined;
   if (status !== 'present' || since === null || needsNone) return null;
+  const canBackUp = canSuggestBackup(context);
   return {
     severity: 'warning',
     state: 'restore-failed',
@@ -55,15 +61,18 @@ export function checkRestore(database: Database, nowMs: number): Finding | null 
     title: 'Its backups could not be restored',
     summary: restoreFailure,
     causes: [`That was ${formatSince(since, nowMs)} ago`],
-    advice: `Take a new backup. The warning ends when \`windlass db verify ${toNameArguments(name)}\` succeeds.`,
-    next: [{ action: 'backup', label: 'Back up now' }, runbook('backups-missing')],
+    advice: canBackUp
+      ? `Take a new backup. The warning ends when \`windlass db verify ${toNameArguments(name)}\` succeeds.`
+      : 'Once the database runs and its backups work, take a new backup and verify it',
+    next: [...(canBackUp ? [backUp] : []), runbook('backups-missing')],
   };
 }
 
 const scheduleBackups = { action: 'schedule-backups', label: 'Turn on backups' } as const;
 
-export function checkSchedule({ database, operations }: DatabaseFacts): Finding | null {
-  const { name, spec, operator, backupStore } = database;
+export function checkSchedule(facts: DatabaseFacts): Finding | null {
+  const { database, operations, backupObstacle } = facts;
+  const { spec, operator, backupStore } = database;
   const needsStore = operator === Operator.CloudNativePg;
   const isScheduled = spec.backupSchedule !== null;
   if (isScheduled ? !needsStore || backupStore !== null : spec.backupsDeclined) return null;
@@ -71,10 +80,7 @@ export function checkSchedule({ database, operations }: DatabaseFacts): Finding 
     ({ type, isSettled }) => !isSettled && operationRules[type].choosesSchedule,
   );
   if (isBeingSet) return null;
-  const command = `windlass db schedule-backups ${toNameArguments(name)} --backup-schedule`;
-  const restart = needsStore
-    ? ' This needs a backup store in the namespace, and restarts the database.'
-    : '';
+  const canTurnOn = backupObstacle === null && canSuggest('schedule-backups', facts);
   return {
     severity: 'warning',
     state: 'no-backups',
@@ -86,7 +92,20 @@ export function checkSchedule({ database, operations }: DatabaseFacts): Finding 
           'Its Cluster lacks the plugin. Or it has cnpg.io/skipWalArchiving or an archive_timeout above 5min, which you must remove first.',
         ]
       : [],
-    advice: `To turn backups on, run \`${command} '0 3 * * *'\`.${restart} If it needs none, run \`${command} none\`.`,
-    next: [...(isScheduled ? [] : [scheduleBackups]), runbook('backups-missing')],
+    ...(facts.accepts('schedule-backups') && { advice: adviseOnSchedule(facts, canTurnOn) }),
+    next: [...(canTurnOn && !isScheduled ? [scheduleBackups] : []), runbook('backups-missing')],
   };
+}
+
+function adviseOnSchedule({ database, backupObstacle }: DatabaseFacts, canTurnOn: boolean): string {
+  const name = toNameArguments(database.name);
+  // The overview doesn't read the cluster, so it can't know whether a schedule would be accepted.
+  if (backupObstacle === undefined)
+    return `To see how to turn backups on, or decline them, run \`windlass why database/${name}\``;
+  const decline = `If it needs no backups, run \`windlass db schedule-backups ${name} --backup-schedule none\`.`;
+  if (!canTurnOn)
+    return `${backupObstacle ?? 'The last attempt to set a schedule has failed.'} ${decline}`;
+  const restart =
+    database.operator === Operator.CloudNativePg ? ', which restarts the database' : '';
+  return `To turn backups on${restart}, run \`windlass db schedule-backups ${name} --backup-schedule '0 3 * * *'\`. ${decline}`;
 }

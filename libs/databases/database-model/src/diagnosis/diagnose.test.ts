@@ -1,9 +1,10 @@
 import type { Diagnosis } from '@windlass/diagnosis';
 import { formatActions, formatCases, formatState, listWording } from '@windlass/diagnosis/testing';
 import { expect, it } from 'vitest';
+import { findConflict } from '../operations/find-conflict.ts';
 import { defaultSpec } from '../spec/index.ts';
 import { describeLastRestore, diagnoseDatabase } from './diagnose.ts';
-import type { Database, Operation } from './types.ts';
+import type { Database, DatabaseFacts, Operation } from './types.ts';
 
 const nowMs = Date.parse('2026-12-26T03:12:00Z');
 const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
@@ -16,6 +17,9 @@ const operation = (fields: Partial<Operation> = {}): Operation => ({
   origin: 'user',
   status: 'failed',
   reason: 'no space',
+  step: 'ended',
+  removesData: false,
+  isCancelled: false,
   isSettled: true,
   canRetry: true,
   createdBy: 'alice',
@@ -56,8 +60,14 @@ function toDatabase(fields: Partial<Database>): Database {
   };
 }
 
-function diagnose(operations: readonly Operation[], fields: Partial<Database> = {}) {
-  return diagnoseDatabase({ database: toDatabase(fields), operations }, nowMs);
+function diagnose(
+  operations: readonly Operation[],
+  fields: Partial<Database> = {},
+  cluster: Pick<DatabaseFacts, 'backupObstacle'> = { backupObstacle: null },
+) {
+  const database = toDatabase(fields);
+  const accepts = (type: Operation['type']) => findConflict({ type }, database) === null;
+  return diagnoseDatabase({ database, operations, accepts, ...cluster }, nowMs);
 }
 
 const scheduled = (lastBackupAt: Date | null, backupsReadAt = ago(0)) => ({
@@ -99,7 +109,7 @@ const archiving = (minutes: number) => ({
   backupScheduleSince: ago(minutes),
 });
 const healthy = 'none healthy';
-const running = operation({ status: 'running', isSettled: false });
+const running = operation({ status: 'running', isSettled: false, startedAt: ago(1) });
 const repair = operation({ origin: 'drift', status: 'done' });
 const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
   ['a failed operation and missing backups', twoProblems, 'warning operation-failed'],
@@ -123,7 +133,7 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
   ],
   [
     'an operation past its deadline',
-    diagnose([{ ...running, status: 'deadline', deadline: ago(4) }]),
+    diagnose([{ ...running, status: 'deadline', startedAt: ago(10), deadline: ago(4) }]),
     'warning operation-stuck',
   ],
   [
@@ -190,6 +200,11 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
   ],
   ['a lost replica', diagnose([], { health: 'degraded' }), 'warning degraded'],
   ['a rolling restart', diagnose([running], { health: 'degraded' }), 'none degraded'],
+  [
+    'an outage during an operation that hangs',
+    diagnose([{ ...running, startedAt: ago(3) }], { health: 'unhealthy' }),
+    'critical unhealthy',
+  ],
   ['an outage', diagnose([running], { health: 'unhealthy' }), 'critical unhealthy'],
   ['four repairs', diagnose(Array(4).fill(repair)), healthy],
   ['five repairs', diagnose(Array(5).fill(repair)), 'warning repairs-held-back'],
@@ -199,10 +214,68 @@ it.each(cases)('diagnoses %s', (_name, diagnosis, state) => {
   expect(formatState(diagnosis)).toBe(state);
 });
 
+const noKubeStash = 'Backups require KubeStash, which is not installed in the cluster.';
+const scheduling = operation({ type: 'schedule-backups', change: { backupSchedule: '0 3 * * *' } });
+const overdue = scheduled(ago(50 * 60));
+const unrestorable = { ...scheduled(ago(9)), restoreFailedAt: ago(1) };
+const halted = { spec: { ...overdue.spec, halted: true }, health: 'halted' } as const;
+const lost = { operator: 'cloudnative-pg', health: 'missing', healthReason: 'NotFound' } as const;
+const backUp = /\bbackup,|windlass db verify/;
+const schedule = /schedule-backups,|0 3|retry,/;
+const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
+  [
+    'a schedule without KubeStash',
+    diagnose([], unscheduled, { backupObstacle: noKubeStash }),
+    schedule,
+  ],
+  ['a schedule before the cluster was read', diagnose([], unscheduled, {}), schedule],
+  [
+    'a schedule that lacked KubeStash',
+    diagnose([{ ...scheduling, reason: noKubeStash }], unscheduled),
+    schedule,
+  ],
+  ['a schedule that has failed twice', diagnose([scheduling, scheduling], unscheduled), schedule],
+  ['a backup that has just failed', diagnose([operation({ type: 'backup' })], overdue), backUp],
+  ['a second backup at once', diagnose([{ ...running, type: 'backup' }], overdue), backUp],
+  [
+    'a backup while uploads fail',
+    diagnose([], { ...overdue, archivingFailsSince: ago(9) }),
+    backUp,
+  ],
+  [
+    'a backup without its store',
+    diagnose([], { ...archiving(60), backupStoreMissing: true }),
+    backUp,
+  ],
+  ['a backup without its plugin', diagnose([], { ...overdue, operator: 'cloudnative-pg' }), backUp],
+  ['a backup of a halted database', diagnose([], { ...unrestorable, ...halted }), backUp],
+  ['a restore without a backup', diagnose([], { ...lost, ...scheduled(null) }), /db restore/],
+  [
+    'a restore to an invalid name',
+    diagnose([], { ...lost, ...scheduled(ago(9)) }),
+    /db restore \S+ [A-Z]/,
+  ],
+  ['a recreation without volumes', diagnose([], lost), /recreate,/],
+  [
+    'logs from a lost node',
+    diagnose([], { health: 'unhealthy', healthReason: 'NodeNotResponding' }),
+    /logs,/,
+  ],
+];
+
+it.each(deadEnds)('does not suggest %s', (_name, diagnosis, suggestion) => {
+  expect(`${formatActions(diagnosis)}, ${diagnosis.advice}`).not.toMatch(suggestion);
+});
+
+it('does not suggest halting a halted database instead of deleting it', () => {
+  const database = toDatabase({ ...halted, operator: 'cloudnative-pg' });
+  expect(findConflict({ type: 'delete' }, database)).not.toContain('db halt');
+});
+
 it('words each case as in the snapshot', async () => {
   const databases = [null, ago(9), ago(7)].map((lastRestoredAt) => toDatabase({ lastRestoredAt }));
   const texts = [
-    ...cases.map(([name, diagnosis]) => [name, ...listWording(diagnosis)]),
+    ...[...cases, ...deadEnds].map(([name, diagnosis]) => [name, ...listWording(diagnosis)]),
     ['the last restore in the overview', describeLastRestore(databases, nowMs)],
   ];
   await expect(formatCases(texts)).toMatchFileSnapshot('testdata/diagnose.txt');

@@ -17,13 +17,17 @@ import {
 } from '@windlass/diagnosis';
 import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
+import { describeWayOut } from '../operations/explain-wait.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
 import {
+  backUp,
   checkArchiving,
   checkBackupStore,
   checkRestore,
   checkSchedule,
+  showBackups,
 } from './backup-findings.ts';
+import { canSuggestBackup, needsRepairFirst } from './can-suggest.ts';
 import { describeOperation, summarizeOperation } from './describe-operation.ts';
 import { checkHealth, suggestEvents } from './health-finding.ts';
 import { type Context, type Database, type DatabaseFacts, type Operation } from './types.ts';
@@ -36,16 +40,17 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
   const { database } = facts;
   const context = { ...facts, nowMs };
   const health = checkHealth(context);
+  const stuck = checkStuckOperation(context);
   const [main = health, ...others] = [
     health.severity === 'none' ? null : health,
-    checkStuckOperation(context),
+    stuck,
     // Without its namespace, nothing else can be repaired.
     ...(database.healthReason === namespaceDeletedReason
       ? []
       : [
           checkBackupStore(database),
           checkArchiving(database, nowMs),
-          checkRestore(database, nowMs),
+          checkRestore(context),
           ...listFailedOperations(context),
           checkBackups(context),
           checkDrift(context),
@@ -56,7 +61,9 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
   const { name, namespace, userId, lastRestoredAt } = database;
   const stillWorks = main.severity === 'none' ? null : describeAvailability(database);
   const subject = { kind: 'database', name, namespace, userId, stillWorks } as const;
-  const diagnosis = toDiagnosis(subject, main, others);
+  // Whatever else would help has to wait behind a stuck operation.
+  const wayOut = stuck?.advice !== undefined && { advice: stuck.advice };
+  const diagnosis = toDiagnosis(subject, { ...main, ...wayOut }, others);
   if (lastRestoredAt === null || database.restoreFailedAt !== null) return diagnosis;
   return addCause(
     diagnosis,
@@ -124,16 +131,18 @@ function describeAvailability({ health, status, unreadSince }: Database): string
   return health === 'healthy' ? 'The database is healthy' : null;
 }
 
-/** An operation that doesn't start, or that is past its deadline and blocks later ones. */
+/** An operation that doesn't start, or that has run for minutes. */
 function checkStuckOperation({ database, operations, nowMs }: Context): Finding | null {
   const open = operations.filter(({ isSettled }) => !isSettled);
   const oldest = open.findLast(({ status }) => status !== 'queued') ?? open.at(-1);
   if (oldest === undefined) return null;
   const hasStarted = oldest.startedAt !== null;
-  const since = hasStarted ? oldest.deadline : oldest.createdAt;
-  if (nowMs - since.getTime() < (hasStarted ? 0 : problemThresholds.pendingMs)) return null;
+  const isOverdue = hasStarted && oldest.deadline.getTime() <= nowMs;
+  const since = isOverdue ? oldest.deadline : (oldest.startedAt ?? oldest.createdAt);
+  if (!isOverdue && nowMs - since.getTime() < problemThresholds.pendingMs) return null;
   const age = formatSince(since, nowMs);
-  const delay = hasStarted ? `is ${age} past its deadline` : `has been waiting to start for ${age}`;
+  const activity = hasStarted ? 'running' : 'waiting to start';
+  const delay = isOverdue ? `is ${age} past its deadline` : `has been ${activity} for ${age}`;
   const reason = oldest.reason === '' ? '' : `: ${oldest.reason}`;
   const suspect = toSuspect(oldest, nowMs);
   const queued = formatCount(open.length - 1, 'operation is', 'operations are');
@@ -141,16 +150,18 @@ function checkStuckOperation({ database, operations, nowMs }: Context): Finding 
     severity: 'warning',
     state: 'operation-stuck',
     since,
-    title: `The ${oldest.type} operation is stuck`,
+    title: `The ${oldest.type} operation ${hasStarted && !isOverdue ? 'may be' : 'is'} stuck`,
     summary: `It ${delay}${reason}`,
     causes: [suspect.text, ...(open.length > 1 ? [`${queued} queued behind it`] : [])],
     suspect,
+    ...(hasStarted && { advice: describeWayOut(oldest, database.name, nowMs) }),
     next: [...suggestEvents(database), runbook('operation-stuck')],
   };
 }
 
 /** A later operation of the same type resolves a failure. So does a successful `recreate`. */
-function listFailedOperations({ database, operations, nowMs }: Context): readonly Finding[] {
+function listFailedOperations(context: Context): readonly Finding[] {
+  const { database, operations, nowMs } = context;
   const recreated = operations.findIndex(
     ({ type, status }) => type === 'recreate' && status === 'done',
   );
@@ -170,6 +181,8 @@ function listFailedOperations({ database, operations, nowMs }: Context): readonl
       const accepts = type === 'create' && database.spec.restoredFrom?.isIncomplete;
       const label = accepts ? 'Accept the incomplete data' : `Retry ${type}`;
       const retry = { action: 'retry', label, id } as const;
+      const isRetryable = hasTarget && canRetry;
+      const isPremature = isRetryable && !accepts && needsRepairFirst(operation, context);
       const suspect = toSuspect(operation, nowMs);
       return {
         severity: 'warning',
@@ -179,9 +192,10 @@ function listFailedOperations({ database, operations, nowMs }: Context): readonl
         summary: capitalize(reason),
         causes: [suspect.text, ...(accepts ? ['A retry accepts the incomplete data'] : [])],
         suspect,
+        ...(isPremature && { advice: `Fix the cause first. Then retry the operation ${id}.` }),
         next: [
           ...suggestEvents(database),
-          ...(hasTarget && canRetry ? [retry] : []),
+          ...(isRetryable && !isPremature ? [retry] : []),
           runbook('operation-failed'),
         ],
       };
@@ -201,7 +215,8 @@ function hasFailed(operation: Operation, database: Database): boolean {
   );
 }
 
-function checkBackups({ database, operations, nowMs }: Context): Finding | null {
+function checkBackups(context: Context): Finding | null {
+  const { database, operations, nowMs } = context;
   const { spec, status, health, backupsReadAt, backupScheduleSince } = database;
   const schedule = spec.backupSchedule;
   if (schedule === null || backupsReadAt === null || backupScheduleSince === null) return null;
@@ -228,7 +243,6 @@ function checkBackups({ database, operations, nowMs }: Context): Finding | null 
       ? 'No backup has succeeded yet'
       : `The last successful backup was ${formatSince(lastAt, nowMs)} ago`;
   const count = missed === missedBackupsMax ? `${missed} or more` : missed;
-  const backUp = { action: 'backup', label: 'Back up now' } as const;
   return {
     severity: 'warning',
     state: 'backups-missing',
@@ -238,11 +252,7 @@ function checkBackups({ database, operations, nowMs }: Context): Finding | null 
     causes: [
       `${missed < missedBackupsMin ? 'The first backup' : `${count} backups in a row`} failed or did not start`,
     ],
-    next: [
-      { action: 'backups', label: 'View backups' },
-      ...(describeAvailability(database) === null ? [] : [backUp]),
-      runbook('backups-missing'),
-    ],
+    next: [showBackups, ...(canSuggestBackup(context) ? [backUp] : []), runbook('backups-missing')],
   };
 }
 

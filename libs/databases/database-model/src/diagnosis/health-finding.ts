@@ -11,9 +11,12 @@ import {
   runbook,
   showEvents,
   showLogs,
+  toRestoredName,
 } from '@windlass/diagnosis';
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { isCreation } from '../spec/index.ts';
+import { showBackups } from './backup-findings.ts';
+import { canSuggest } from './can-suggest.ts';
 import { describeOperation } from './describe-operation.ts';
 import type { Context, Database, Operation } from './types.ts';
 
@@ -60,7 +63,10 @@ function describeWithoutNamespace(context: Context): Finding {
       'Its volumes were in that namespace. Backups that are stored elsewhere are retained.',
       'If you have restored the namespace with its volumes, recreate the database instead of deleting it',
     ],
-    ...(database.deletionProtection && { next: [] }),
+    ...(database.deletionProtection && {
+      advice: `Before you can delete it, run \`windlass db unprotect ${toNameArguments(database.name)}\``,
+      next: [],
+    }),
   };
 }
 
@@ -103,33 +109,49 @@ function getHealthAgeMs({ database, nowMs }: Context): number {
 
 /** What the user can do about a bad health. */
 function chooseRemedy(
-  { database, operations }: Context,
+  context: Context,
   running: Operation | undefined,
 ): Pick<Finding, 'advice' | 'next'> {
-  const { name, namespace, health, healthReason, operator, spec, adopted } = database;
-  const isMissing = health === 'missing';
-  // CloudNativePG deletes the volumes together with the resource.
-  const hasArchive = operator === 'cloudnative-pg' && spec.backupSchedule !== null;
-  if (isMissing && hasArchive && healthReason === 'NotFound') {
-    const advice = `To get its data from the backups, run \`windlass db restore ${shortName(name)} NEW-NAME -n ${namespace}\`. If its volumes were kept, \`db recreate\` uses them.`;
-    return { advice, next: [runbook('database-unhealthy')] };
-  }
-  if (isMissing && adopted?.isForeign) return { advice: adviseRecreate(database) };
-
+  const { database } = context;
+  const { health, healthReason } = database;
+  if (health === 'missing') return chooseRemedyForMissing(context);
+  // Logs are read from the node.
+  const hasLog = health === 'degraded' || !isNodeReason(healthReason);
   const next = [
     ...suggestEvents(database),
-    ...(isMissing ? suggestRecreate(operations) : [showLogs]),
+    ...(hasLog && database.operator !== null ? [showLogs] : []),
     runbook(isNodeReason(healthReason) ? 'node-lost' : 'database-unhealthy'),
   ];
   if (running?.type !== 'resize') return { next };
   return { advice: "If its pod can't start with the new size, send another resize.", next };
 }
 
-/** After a failed creation, the finding about that operation has the next steps. */
-function suggestRecreate([newest]: readonly Operation[]): readonly NextStep[] {
+function chooseRemedyForMissing(context: Context): Pick<Finding, 'advice' | 'next'> {
+  const { database, operations } = context;
+  const { name, namespace, healthReason, operator, spec, adopted, lastBackupAt } = database;
+  const page = runbook('database-unhealthy');
+  // CloudNativePG deletes the volumes together with the resource.
+  const hasLostVolumes = operator === 'cloudnative-pg' && healthReason === 'NotFound';
+  const ifKept = adopted?.isForeign ? '' : ' If its volumes were kept, `db recreate` uses them.';
+  if (hasLostVolumes && lastBackupAt !== null) {
+    const advice = `To get its data from the backups, run \`windlass db restore ${shortName(name)} ${toRestoredName(name)} -n ${namespace}\`.${ifKept}`;
+    return { advice, next: [page] };
+  }
+  if (adopted?.isForeign) return { advice: adviseRecreate(database) };
+
+  // After a failed creation, the finding about that operation has the next steps.
+  const [newest] = operations;
   const isCreationIncomplete =
     newest !== undefined && isCreation(newest.type) && newest.status !== 'done';
-  return isCreationIncomplete ? [] : [{ action: 'recreate', label: 'Recreate with existing data' }];
+  if (isCreationIncomplete || !canSuggest('recreate', context))
+    return { next: [...suggestEvents(database), page] };
+  if (hasLostVolumes) {
+    const advice = `CloudNativePG deletes the volumes with the resource, and no backup is known.${ifKept} Otherwise, delete the database with its data.`;
+    // The reconciler may not have seen the first backup yet.
+    return { advice, next: spec.backupSchedule === null ? [page] : [showBackups, page] };
+  }
+  const recreate = { action: 'recreate', label: 'Recreate with existing data' } as const;
+  return { next: [...suggestEvents(database), recreate, page] };
 }
 
 /** For a deleted database whose data is kept. */

@@ -59,6 +59,11 @@ export type Operation = {
   readonly change: SpecChange;
   readonly origin: 'user' | 'drift';
   readonly status: FinalStatus | 'queued' | 'running';
+  /** See `OperationStep` in database-store. */
+  readonly step: 'queued' | 'starting' | 'pending' | 'progressing' | 'ended';
+  /** Only for deletions: also deletes volumes and credentials. */
+  readonly removesData: boolean;
+  readonly isCancelled: boolean;
   /** For users: why it finished, or what it is waiting for. */
   readonly reason: string;
   /**
@@ -81,6 +86,10 @@ export type DatabaseFacts = {
   readonly database: Database;
   /** Those that are open, or newer than `problemThresholds.failureMs`. Newest first. */
   readonly operations: readonly Operation[];
+  /** Whether the database's state allows such an operation after the open ones. */
+  readonly accepts: (type: OperationType) => boolean;
+  /** What the cluster lacks for backups, as a sentence. Null: nothing known. Only read for `why`. */
+  readonly backupObstacle?: string | null;
 };
 
 /** What each check of a diagnosis gets. */

@@ -34,7 +34,7 @@ export function findConflict(
 }
 
 function findDeletionConflict(
-  { name, status, deletionProtection, engine, operator, adopted }: Database,
+  { name, status, spec, deletionProtection, engine, operator, adopted }: Database,
   removesData: boolean,
 ): string | null {
   if (deletionProtection)
@@ -45,8 +45,11 @@ function findDeletionConflict(
   const reason = canKeepData(engine, operator)
     ? "Windlass can't create an adopted resource again"
     : `${operator} removes the volumes of a deleted database`;
+  const keep = spec.halted
+    ? 'leave it halted'
+    : `run \`windlass db halt ${toNameArguments(name)}\` instead`;
   return (
-    `${reason}. To keep the data, run \`windlass db halt ${toNameArguments(name)}\` instead. ` +
+    `${reason}. To keep the data, ${keep}. ` +
     `To remove it permanently, run \`windlass db delete ${toNameArguments(name)} --delete-data\`.`
   );
 }

@@ -79,13 +79,27 @@ it("names the releases of other deployments that are newer than the target's tim
   expect(warnWorker(15, 'other')).toBeNull();
 });
 
+const [before, after] = [new Date('2026-12-01'), new Date('2026-12-31')];
+const archive = { since: before, delayMs: 360_000 };
+const orders = { name: 'orders.shop', namespace: 'shop', backupsSince: before, archive };
+
+it.each([
+  ['no backups', { backupsSince: null, archive: null }, ''],
+  ['only later backups', { backupsSince: after, archive: { ...archive, since: after } }, ''],
+  ['backups in an earlier archive', { archive: { ...archive, since: after } }, 'get backups'],
+  ['an archive of that time', {}, 'db restore'],
+])('only suggests a restore that can work, with %s', (_name, fields, command) => {
+  const releases = [{ databases: ['orders'], startedAt: '2026-12-27T09:32:00.000Z' }];
+  const [restore] = listRestores(releases, new Map([['orders', { ...orders, ...fields }]]), 0);
+  expect(restore?.args.slice(0, 2).join(' ')).toBe(command);
+});
+
 it('words warnings and restore commands as in the snapshot', async () => {
   const releases = [
     { databases: ['orders', 'stock', 'hidden'], startedAt: '2026-12-27T09:32:00.000Z' },
     { databases: ['orders.shop'], startedAt: '2026-12-27T09:30:00.250Z' },
   ];
-  const orders = { name: 'orders.shop', namespace: 'shop', delayMs: 360_000 };
-  const stock = { name: 'stock', namespace: 'shop', delayMs: null };
+  const stock = { ...orders, name: 'stock', archive: null };
   const options = new Map(Object.entries({ orders, 'orders.shop': orders, stock }));
   const list = (now: string) =>
     listRestores(releases, options, Date.parse(now)).map(({ message }) => message);

@@ -1,6 +1,6 @@
 /** A rollback restores pods, but not data. This finds the releases that are newer than the pods. */
 import { formatCount, formatNames, shortName } from '@windlass/base';
-import { addCause, type Diagnosis, formatSince } from '@windlass/diagnosis';
+import { addCause, type Diagnosis, formatSince, toRestoredName } from '@windlass/diagnosis';
 import type { ReleaseCommandRecord } from '../release/index.ts';
 import type { DeploymentDetails, RestoreOptions, Revision } from './types.ts';
 
@@ -13,9 +13,6 @@ export type ReleaseCommandHistory = readonly (Entry & { readonly identifier: str
 
 /** More would hide the rest of a diagnosis. Older ones are only listed by number. */
 const releasesDescribedMax = 3;
-
-/** With `-restored`, a database's name has at most 35 characters. */
-const copyPrefixLengthMax = 26;
 
 /** With these reasons, the command has never started. */
 const notStarted = /Image|^(?:CreateContainerConfigError|FailedCreate|FailedMount|Unschedulable)$/;
@@ -93,7 +90,7 @@ type RestoreAdvice = {
   readonly time: string;
   /** From when a restore to `time` is accepted. Null if only a backup can be restored. */
   readonly acceptedAt: string | null;
-  /** The arguments of the `windlass` command that `message` suggests. */
+  /** The arguments of the `windlass` command that `message` suggests. Empty without a backup. */
   readonly args: string[];
   readonly message: string;
 };
@@ -114,17 +111,21 @@ export function listRestores(
     .toSorted((left, right) => left.time.localeCompare(right.time));
   // A variable can use either form of a name.
   const firstUses = uses.filter((use) => uses.find(({ name }) => name === use.name) === use);
-  return firstUses.map(({ name: database, namespace, delayMs, time }) => {
+  return firstUses.map(({ name: database, namespace, backupsSince, archive, time }) => {
     const name = shortName(database);
+    if (backupsSince === null || backupsSince > new Date(time)) {
+      const message = `No backup of ${name} from before ${time} is known, so you would have to undo the changes yourself`;
+      return { database, time, acceptedAt: null, args: [], message };
+    }
     const start = `To get ${name} as it was before`;
-    if (delayMs === null) {
+    if (archive === null || archive.since > new Date(time)) {
       const args = ['get', 'backups', name, '-n', namespace];
       const message = `${start}, you need a backup from before ${time}: see \`windlass ${args.join(' ')}\``;
       return { database, time, acceptedAt: null, args, message };
     }
-    const accepted = new Date(Math.ceil((Date.parse(time) + delayMs) / 1_000) * 1_000);
+    const accepted = new Date(Math.ceil((Date.parse(time) + archive.delayMs) / 1_000) * 1_000);
     const acceptedAt = accepted.toISOString().replace('.000', '');
-    const copy = `${name.slice(0, copyPrefixLengthMax)}-restored`;
+    const copy = toRestoredName(database);
     const wait =
       accepted.getTime() > nowMs
         ? `will be accepted from ${acceptedAt}, in ${formatSince(new Date(nowMs), accepted.getTime())}`

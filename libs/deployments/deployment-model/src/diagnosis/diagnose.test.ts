@@ -98,7 +98,7 @@ it.each([
 ])('suggests setting a secret after: %s', (healthMessage, words) => {
   const observed = { healthReason: 'CreateContainerConfigError', healthMessage };
   const { advice } = diagnoseDeployment(createDetails([broke], observed), nowMs);
-  expect(/`windlass secret set (.*)`/.exec(advice ?? '')?.[1] ?? null).toBe(words);
+  expect(/`windlass secret set (.*) -n shop`/.exec(advice ?? '')?.[1] ?? null).toBe(words);
 });
 
 const healthy = { health: 'Healthy' } as const;
@@ -208,6 +208,62 @@ const states: [name: string, details: DeploymentDetails, state: string][] = [
 
 it.each(states)('diagnoses %s', (_name, details, state) => {
   expect(formatState(diagnose(details))).toBe(state);
+});
+
+const deletion = { type: 'DELETE', status: 'CREATED' } as const;
+const rejected = { status: 'FAILURE' } as const;
+const unstarted = { ready: false, reason: 'ErrImagePull', revision: 41, deletedAt: null };
+
+it.each([
+  ['rollback', 'during a deletion', createDetails([broke, worked], {}, deletion)],
+  ['resume', 'during a deletion', createDetails([worked], { health: 'Suspended' }, deletion)],
+  [
+    'rollback',
+    'after it has failed',
+    createDetails([{ ...back(42, 40), ...rejected }, broke, worked], {}, failed(1)),
+  ],
+  [
+    'restart',
+    'after it has failed',
+    createDetails([restart(42, rejected), worked], { health: 'Missing' }, failed(1)),
+  ],
+  ['logs', 'of paused pods that never started', { ...paused(0), pods: [unstarted] }],
+  ['run-job', 'while the job is running', withJob('running')],
+  ['run-logs', 'of a job that never exited', withJob('scheduled', null)],
+  [
+    'run-logs',
+    'of a release without a Job',
+    createDetails(
+      [
+        released(
+          41,
+          { status: 'running', uid: null, startedAt: ago(1).toISOString() },
+          { status: 'OPEN' },
+        ),
+      ],
+      healthy,
+    ),
+  ],
+  [
+    'run-logs',
+    'of a release whose Job has expired',
+    { ...createDetails([released(41, exited)], {}, failed(20_000)), deployment: null },
+  ],
+])('does not suggest %s %s', (action, _when, details) => {
+  expect(diagnose(details).next.map((step) => step.action)).not.toContain(action);
+});
+
+it("names the key that the pods need, and doesn't set a database's secret", () => {
+  const advise = (source: object) => {
+    const env = [{ name: 'A', secretKeyRef: { name: 'keys', key: 'token' }, ...source }];
+    const healthMessage = 'secret "keys" not found';
+    const observed = { healthReason: 'CreateContainerConfigError', healthMessage };
+    return diagnose(createDetails([{ ...broke, spec: { ...bad, env } }], observed)).advice;
+  };
+  expect(advise({})).toContain('secret set keys token -n shop');
+  expect(advise({ database: { name: 'orders', key: 'password' } })).toContain(
+    'why database/orders -n shop',
+  );
 });
 
 const remedies: [
@@ -327,7 +383,7 @@ const remedies: [
   ],
   [
     'a failed job',
-    withJob('running'),
+    withJob('scheduled'),
     'warning job-failed',
     null,
     'run-logs, run-job, /runbooks/job-failed',

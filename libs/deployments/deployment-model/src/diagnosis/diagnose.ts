@@ -18,7 +18,9 @@ import {
 } from '@windlass/diagnosis';
 import { isNodeReason } from '@windlass/kube-model';
 import { getShownHealth, ShownHealth } from '../health/index.ts';
+import { keptSeconds } from '../jobs/index.ts';
 import { addDataWarning } from './data-warning.ts';
+import { removeDeadEnds } from './dead-ends.ts';
 import {
   describeLastChange,
   findCause,
@@ -40,14 +42,21 @@ import {
   listDriftProblems,
   listWarnings,
 } from './problems.ts';
-import { adviseOnSecret, getSteps, getTitle, isQuotaError } from './reasons.ts';
+import {
+  adviseOnSecret,
+  getSteps,
+  getTitle,
+  hasStarted,
+  healthStates,
+  isQuotaError,
+} from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
 type Context = DeploymentDetails & { readonly nowMs: number };
 type Explanation = Omit<Finding, 'severity' | 'state' | 'since'>;
 
 export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): Diagnosis {
-  return addDataWarning(explainState(details, nowMs), details, nowMs);
+  return addDataWarning(removeDeadEnds(explainState(details, nowMs), details), details, nowMs);
 }
 
 function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
@@ -188,7 +197,7 @@ function explainHealth(observed: Observed, context: Context): Finding {
   const { healthSince: since, unreadSince } = observed;
   const { nowMs } = context;
   const severity = getHealthSeverity(context, nowMs);
-  const state = getShownHealth(observed).toLowerCase();
+  const state = healthStates[getShownHealth(observed)];
   const explanation = explainLastKnownHealth(observed, context, severity !== 'none');
   const finding = { severity, state, since, ...explanation };
   if (severity === 'none') {
@@ -233,7 +242,8 @@ function explainLastKnownHealth(
   };
 }
 
-function explainFailure(observed: Observed, { revisions, exitCode, nowMs }: Context): Explanation {
+function explainFailure(observed: Observed, context: Context): Explanation {
+  const { revisions, exitCode, nowMs } = context;
   const { health, healthSince, healthReason, healthMessage, readyReplicas, downSince } = observed;
   const { next, hasWorked = false, ...cause } = findCause(observed, revisions, nowMs);
   const [age, downAge] = [healthSince, downSince ?? healthSince].map((at) =>
@@ -246,7 +256,7 @@ function explainFailure(observed: Observed, { revisions, exitCode, nowMs }: Cont
     summary: `${health} for ${age}${outage} (${healthReason}). ${healthMessage}`,
     ...cause,
     next: [...getSteps(observed), ...next],
-    ...adviseOnSecret(observed),
+    ...adviseOnSecret(observed, context),
   };
 }
 
@@ -263,6 +273,7 @@ function explainPause(observed: Observed, context: Context, isProblem: boolean):
   // Otherwise, the health of a paused deployment doesn't reflect its pods.
   const failing = pods?.filter((pod) => pod.reason !== null && pod.deletedAt === null) ?? [];
   if (!isProblem && failing.length === 0) return { ...paused, next: [resume] };
+  const hasLog = failing.length === 0 || failing.some(({ reason }) => hasStarted(reason));
   const count = formatCount(failing.length, 'pod is', 'pods are');
   const { causes, next, suspect } = findCause(observed, revisions, nowMs);
   return {
@@ -272,7 +283,7 @@ function explainPause(observed: Observed, context: Context, isProblem: boolean):
       ...failing.slice(0, 1).map((pod) => `${count} not running (${pod.reason})`),
       ...causes,
     ],
-    next: [showEvents, showLogs, ...next, resume],
+    next: [showEvents, ...(hasLog ? [showLogs] : []), ...next, resume],
   };
 }
 
@@ -328,7 +339,7 @@ function explainChange(context: Context): Finding | null {
       title: `Releasing for ${formatSince(since, nowMs)}`,
       summary: `New pods start when the release of ${formatRevision(revision, nowMs)} has succeeded`,
       causes: revision.error === null ? [] : [describePending(revision)],
-      next: [showReleaseCommandLog(revision.release)],
+      next: revision.release.uid === null ? [] : [showReleaseCommandLog(revision.release)],
     };
   }
   if (revision === undefined || (problem === null && !explainsAbsence)) return null;
@@ -361,7 +372,9 @@ function explainChange(context: Context): Finding | null {
       : [];
   const failed = revision.release?.status === 'failed' ? revision.release : null;
   // Without an exit code, it was stopped or never started, and has no log.
-  const log = failed === null || failed.exitCode === null ? [] : [showReleaseCommandLog(failed)];
+  const hasLog = failed !== null && failed.exitCode !== null;
+  const isLogKept = nowMs - since.getTime() < keptSeconds * 1_000;
+  const log = hasLog && isLogKept ? [showReleaseCommandLog(failed)] : [];
   return {
     ...finding,
     state: 'change-failed',

@@ -1,9 +1,23 @@
 /** The title and the next steps for each reason why a rollout fails. */
-import { type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
+import { shortName } from '@windlass/base';
+import { type Finding, type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
 import { isNodeReason, NodeReason } from '@windlass/kube-model';
 import { isCrash } from '../health/index.ts';
+import { listVariables } from '../spec/index.ts';
 import { normalProgressReasons } from './problems.ts';
-import type { Observed } from './types.ts';
+import type { DeploymentDetails, Observed } from './types.ts';
+
+/** The state of a diagnosis for each health. */
+export const healthStates = {
+  Healthy: 'healthy',
+  Progressing: 'progressing',
+  Degraded: 'degraded',
+  Suspended: 'suspended',
+  Stopped: 'stopped',
+  Missing: 'missing',
+  Deleting: 'deleting',
+  Unknown: 'unknown',
+} as const;
 
 const imageReasons = ['ErrImageNeverPull', 'ErrImagePull', 'ImagePullBackOff', 'InvalidImageName'];
 
@@ -60,12 +74,34 @@ export function getSteps({ healthReason, healthMessage }: Observed): readonly Ne
   return [healthReason === 'NotReady' ? showLogs : showEvents, runbook(page)];
 }
 
+/** Whether a pod that fails for this reason has run its container, and so has a log. */
+export function hasStarted(reason: string | null): boolean {
+  return reason === 'Error' || reason === 'Completed' || isCrash(reason ?? '');
+}
+
 /** Matches the kubelet's messages for a missing Secret or key. */
-export function adviseOnSecret({ healthReason, healthMessage }: Observed): { advice?: string } {
+export function adviseOnSecret(
+  { healthReason, healthMessage }: Observed,
+  { request: { namespace }, revisions }: DeploymentDetails,
+): Pick<Finding, 'advice' | 'adviceWithoutTeam'> {
   const pattern = /secret "([\w.-]+)" not found|find key ([\w.-]+) in Secret [\w-]+\/([\w.-]+)/;
-  const [, missing, key = 'KEY', name = missing] = pattern.exec(healthMessage) ?? [];
+  const [, missing, missingKey, name = missing] = pattern.exec(healthMessage) ?? [];
   if (name === undefined || isCrash(healthReason)) return {};
-  return { advice: `To set the missing value, run \`windlass secret set ${name} ${key}\`` };
+  const spec = revisions.find(({ status }) => status === 'SUCCESS')?.spec ?? {};
+  const variable = listVariables(spec)
+    .map((each) => each.variable)
+    .find(({ secretKeyRef }) => secretKeyRef?.name === name);
+  if (variable?.database !== undefined) {
+    const database = shortName(variable.database.name);
+    return {
+      advice: `That Secret belongs to a database. Run \`windlass why database/${database} -n ${namespace}\`.`,
+    };
+  }
+  const key = missingKey ?? variable?.secretKeyRef?.key ?? 'KEY';
+  return {
+    advice: `To set the missing value, run \`windlass secret set ${name} ${key} -n ${namespace}\``,
+    adviceWithoutTeam: `Windlass only manages the secrets of teams. Create or complete the Secret ${name} with kubectl.`,
+  };
 }
 
 /** Kubernetes has no `reason` code for quota errors, so this matches the message. */

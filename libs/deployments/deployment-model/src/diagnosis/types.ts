@@ -39,8 +39,10 @@ export type RestoreOptions = ReadonlyMap<
   {
     readonly name: string;
     readonly namespace: string;
-    /** How old a time must be to restore it. Null: only backups can be restored. */
-    readonly delayMs: number | null;
+    /** The time of its oldest completed backup. Null: none is known. */
+    readonly backupsSince: Date | null;
+    /** Any time from `since` can be restored once it is `delayMs` old. Null: only backups can. */
+    readonly archive: { readonly since: Date; readonly delayMs: number } | null;
   }
 >;
 

@@ -11,6 +11,7 @@ export {
   databaseProblems,
   fillFromDatabases,
   listUrlSecrets,
+  listVariables,
   restoreDatabases,
   type VariableUser,
 } from './database-variables.ts';

@@ -2,6 +2,7 @@
 import { formatAge, formatCount, formatNumber } from '@windlass/base';
 import {
   type Diagnosis,
+  type Finding,
   type PartReport,
   runbook,
   type Tile,
@@ -194,7 +195,7 @@ function diagnose(view: ApplicationView, formatTime: TimeFormat): Diagnosis {
   });
 }
 
-function describeActivity(application: Application) {
+function describeActivity(application: Application): Pick<Finding, 'state' | 'title' | 'summary'> {
   const { stream, workers } = application;
   if (workers.some(({ state }) => state === 'running')) {
     const summary = `Reading ${stream}: ${describeFleet(application)}`;
