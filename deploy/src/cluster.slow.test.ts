@@ -168,7 +168,7 @@ const forApplications = [
 
 const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest[]>> = {
   api: [
-    ...of('deployments.apps', 'get', 'create', 'patch', 'delete'),
+    ...of('deployments.apps', 'get', 'list', 'create', 'patch', 'delete'),
     ...of('services', 'get', 'create', 'patch'),
     ...of('ingresses.networking.k8s.io', 'get', 'create', 'patch', 'delete'),
     ...of('replicasets.apps', 'list'),
@@ -237,7 +237,10 @@ describe('the permissions', { timeout: 180_000 }, () => {
     const still = chart === 'worker' ? of('deployments.apps', 'list') : [];
     const gone = needed[chart].filter(([, resource]) => resource !== 'deployments.apps');
     expect(await listDenied(chart, elsewhere, gone)).toEqual(gone);
-    await granted(chart, elsewhere, still);
+    const storage = ['storageclasses.storage.k8s.io', 'persistentvolumes'].flatMap((each) =>
+      of(each, 'list'),
+    );
+    await granted(chart, elsewhere, [...still, ...storage]);
     const writes = of('deployments.apps', 'create', 'patch', 'delete');
     expect(await listDenied(chart, elsewhere, writes)).toEqual(writes);
   });

@@ -7,20 +7,13 @@ import {
   findObject,
   type KubeClient,
   listAndWatch,
-  type Resource,
+  storageClasses,
+  persistentVolumes as volumes,
 } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { createWorkQueue } from './work-queue.ts';
 
 const fieldManager = 'simulated-volumes';
-
-const storageClasses: Resource = {
-  group: 'storage.k8s.io',
-  version: 'v1',
-  plural: 'storageclasses',
-  kind: 'StorageClass',
-  namespaced: false,
-};
 
 const storageClass = {
   metadata: {
@@ -29,14 +22,6 @@ const storageClass = {
   },
   provisioner: 'stand-in.windlass.dev/nothing',
   allowVolumeExpansion: true,
-};
-
-const volumes: Resource = {
-  group: '',
-  version: 'v1',
-  plural: 'persistentvolumes',
-  kind: 'PersistentVolume',
-  namespaced: false,
 };
 
 type VolumesOptions = {

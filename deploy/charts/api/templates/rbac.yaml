@@ -10,7 +10,7 @@ rules:
     resources: [deployments]
     # `apply` compares these objects with its file. A dry run needs the permissions of the real request.
     {{- $write := ternary ", create, patch, delete" "" .Values.rbac.dryRun }}
-    verbs: [get{{ $write }}]
+    verbs: [get, list{{ $write }}]
   - apiGroups: [""]
     resources: [services]
     verbs: [get{{ $write }}]
@@ -93,13 +93,20 @@ rules:
     verbs: [get, list, create, patch, delete]
   {{- end }}
 {{- include "windlass.bindings" . }}
-{{- if .Values.rbac.databases }}
 {{- include "windlass.lists" (list . "api.listRules") }}
 {{- end }}
-{{- end }}
 
-{{/* Databases and the versions that the operators offer. They are listed in all namespaces. */}}
+{{/* These are listed in the whole cluster. */}}
 {{- define "api.listRules" -}}
+# The preflight check finds a misspelt storage class with these.
+- apiGroups: [storage.k8s.io]
+  resources: [storageclasses]
+  verbs: [list]
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [list]
+{{- if .Values.rbac.databases }}
+# Databases, and the versions that the operators offer.
 - apiGroups: [kubedb.com]
   resources: [postgreses, mysqls, redises]
   verbs: [list]
@@ -109,4 +116,5 @@ rules:
 - apiGroups: [postgresql.cnpg.io]
   resources: [clusters, clusterimagecatalogs]
   verbs: [list]
+{{- end }}
 {{- end -}}

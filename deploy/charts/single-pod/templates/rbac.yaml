@@ -101,6 +101,13 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [list, watch]
+# The preflight check finds a misspelt storage class with these.
+- apiGroups: [storage.k8s.io]
+  resources: [storageclasses]
+  verbs: [list]
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [list]
 # Their labels and annotations define the teams.
 - apiGroups: [""]
   resources: [namespaces]

@@ -36,6 +36,7 @@ export type Ingress = Stored<k8s.V1Ingress>;
 export type Job = Stored<k8s.V1Job>;
 export type KubeNode = Stored<k8s.V1Node>;
 export type NetworkPolicy = Stored<k8s.V1NetworkPolicy>;
+export type PersistentVolume = Stored<k8s.V1PersistentVolume>;
 export type PersistentVolumeClaim = Stored<k8s.V1PersistentVolumeClaim>;
 export type Pod = Stored<k8s.V1Pod>;
 export type PodDisruptionBudget = Stored<k8s.V1PodDisruptionBudget>;

@@ -23,6 +23,7 @@ export {
   jobs,
   namespaces,
   persistentVolumeClaims,
+  persistentVolumes,
   podDisruptionBudgets,
   podMetrics,
   pods,
@@ -32,6 +33,7 @@ export {
   serviceAccounts,
   services,
   statefulSets,
+  storageClasses,
 } from './resources.ts';
 export type { SocketRequest } from './socket.ts';
 export { toUserLabel } from './user-label.ts';

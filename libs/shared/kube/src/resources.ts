@@ -9,6 +9,7 @@ import type {
   Job,
   KubeEvent,
   KubeObject,
+  PersistentVolume,
   PersistentVolumeClaim,
   Pod,
   ReplicaSet,
@@ -60,6 +61,20 @@ export const persistentVolumeClaims = defineResource<PersistentVolumeClaim>(
   'persistentvolumeclaims',
   'PersistentVolumeClaim',
 );
+export const persistentVolumes: Resource<PersistentVolume> = {
+  group: '',
+  version: 'v1',
+  plural: 'persistentvolumes',
+  kind: 'PersistentVolume',
+  namespaced: false,
+};
+export const storageClasses: Resource = {
+  group: 'storage.k8s.io',
+  version: 'v1',
+  plural: 'storageclasses',
+  kind: 'StorageClass',
+  namespaced: false,
+};
 /** Events of the core group, which have involvedObject. All components still write these. */
 export const events = defineResource<KubeEvent>('', 'v1', 'events', 'Event');
 export const horizontalPodAutoscalers = defineResource<HorizontalPodAutoscaler>(
