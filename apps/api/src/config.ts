@@ -4,6 +4,7 @@
  */
 
 import {
+  backupSettings,
   defineSettings,
   httpSettings,
   type InferSettings,
@@ -286,6 +287,7 @@ export const settings = defineSettings(
     ...natsSettings,
     ...kubeSettings,
     ...ingressSettings,
+    ...backupSettings,
     ...telemetrySettings,
     ...lifecycleSettings,
   },

@@ -9,6 +9,7 @@ const ownCodes: Readonly<Record<string, ExitCode>> = {
   'outcome-unknown': ExitCode.Failure,
   superseded: ExitCode.Rejected,
   'unsafe-change': ExitCode.Rejected,
+  'object-missing': ExitCode.Rejected,
   'lock-held': ExitCode.Rejected,
   unreachable: ExitCode.TryAgain,
   timeout: ExitCode.TryAgain,

@@ -31,7 +31,11 @@ beforeAll(async () => {
   await send('PATCH', '', {
     metadata: { labels: { 'windlass.dev/team': namespace }, annotations },
   });
-  const settings = { KUBECONFIG: cluster.kubeconfigPath, STATUS_SYNC_INTERVAL: '5' };
+  const settings = {
+    KUBECONFIG: cluster.kubeconfigPath,
+    STATUS_SYNC_INTERVAL: '5',
+    BACKUP_ENCRYPTION_SECRET: `${namespace}/backups`,
+  };
   ({ url } = cleanups.adopt(await startPod(database, nats, settings), ({ stop }) => stop()));
   await eventually(async () => (await apply([{ deployment: 'a' }], '--dry-run')).startsWith('0 '));
 });
@@ -105,12 +109,28 @@ it('refuses an outage in the dry run and in the worker, and overrides that for o
 });
 
 it('counts the volume claim of an earlier document as present, and refuses to replace a lost one', async () => {
-  const volumeClaims = [{ name: 'files', size: '1Gi', accessMode: 'ReadWriteMany' }];
+  // A static volume, whose class has no StorageClass.
+  const storageClassName = namespace;
+  await kube.send('POST', '/api/v1/persistentvolumes', {
+    metadata: { name: namespace },
+    spec: {
+      storageClassName,
+      capacity: { storage: '1Gi' },
+      accessModes: ['ReadWriteMany'],
+      hostPath: { path: '/files' },
+    },
+  });
+  cleanups.defer(
+    async () => void (await kube.send('DELETE', `/api/v1/persistentvolumes/${namespace}`)),
+  );
+  const volumeClaims = [
+    { name: 'files', size: '1Gi', accessMode: 'ReadWriteMany', storageClassName },
+  ];
   const volumes = [
     { name: 'files', mountPath: '/files', persistentVolumeClaim: { claimName: 'files' } },
   ];
   const [owner, reader] = [
-    { deployment: 'owner', volumeClaims },
+    { deployment: 'owner', replicas: 0, volumeClaims, volumes },
     { deployment: 'reader', strategy },
   ];
   await apply([reader]);
@@ -121,8 +141,12 @@ it('counts the volume claim of an earlier document as present, and refuses to re
   await send('DELETE', claim);
   await eventually(async () => (await send('GET', claim)).code === 404);
   expect(await apply([{ ...owner, image: 'shop:2' }])).toMatch(/^3 .*creates an empty one/s);
+  expect(await run('deploy owner --image shop:2')).toMatch(/^1 .*acceptRisk=data-loss/s);
   expect(await send('GET', claim)).toMatchObject({ code: 404 });
-  expect(await apply([owner], '--accept-risk')).toMatch(/^0 .*warning: .*creates an empty one/s);
+  expect(await run('deploy owner --image shop:2 --accept-risk')).toMatch(
+    /^0 .*warning: .*creates an empty one/s,
+  );
+  expect(await send('GET', claim)).toMatchObject({ spec: { storageClassName } });
 });
 
 it("rolls back the Service's target, but only returns to another database if asked", async () => {
@@ -131,6 +155,7 @@ it("rolls back the Service's target, but only returns to another database if ask
     {
       deployment: 'shop',
       env: [{ name: 'URL', database: { name, key: 'url' } }],
+      ports: [{ containerPort: targetPort }],
       service: { ports: [{ port: 80, targetPort }] },
     },
   ];
@@ -152,6 +177,16 @@ it("rolls back the Service's target, but only returns to another database if ask
   expect((await send('GET', '/services/shop')).spec.ports).toMatchObject([{ targetPort: 8080 }]);
 });
 
+it('follows a database through another key and name', async () => {
+  const using = (name: string, key: string) => [
+    { deployment: 'keys', env: [{ name: 'DB', database: { name, key } }] },
+  ];
+  const ledger = { database: 'ledger', engine: 'postgres' };
+  expect(await apply([ledger, ...using('ledger', 'host')])).toMatch(silent);
+  expect(await apply(using(`ledger.${namespace}`, 'url'))).toMatch(silent);
+  expect(await run('rollback keys --dry-run')).toMatch(silent);
+});
+
 it('suggests a probe only in apply, and reports a certificate while it is missing', async () => {
   const host = 'door.preflight.test';
   const { certificate: cert, key } = await (await testAuthority('test')).issue(host, [host]);
@@ -166,6 +201,81 @@ it('suggests a probe only in apply, and reports a certificate while it is missin
   await eventually(async () => expect(await run('status')).toContain("Secret door doesn't exist"));
   await send('POST', '/secrets', secret);
   await eventually(async () => expect(await run('why door')).toMatch(/^0 (?!.*Secret door)/s));
+});
+
+const servedAt = (deployment: string, host: string, more = {}) => ({
+  deployment,
+  service: { ports: [{ port: 80 }] },
+  ingress: { host, ...more },
+});
+
+it.each([
+  [
+    'a missing certificate',
+    servedAt('new', 'new.file.test', { tlsSecret: 'typo' }),
+    'secret set typo',
+  ],
+  [
+    "the backups' key",
+    { deployment: 'new', envFrom: [{ secretRef: { name: 'backups' } }] },
+    'encrypts',
+  ],
+])(
+  'rejects %s before it creates the database, even with --accept-risk',
+  async (_name, app, text) => {
+    const env = [{ name: 'URL', database: { name: 'early', key: 'url' } }];
+    const output = await apply(
+      [
+        { database: 'early', engine: 'postgres' },
+        { ...app, env },
+      ],
+      '--accept-risk',
+    );
+    expect(output).toMatch(new RegExp(`^3 .*${text}`, 's'));
+    expect(await run('get database early')).toMatch(/^3 /);
+  },
+);
+
+it('replaces all hosts only if that risk is accepted, and never against the policy', async () => {
+  expect(await apply([servedAt('site', 'one.file.test')])).toMatch(silent);
+  const { deployment: _name, ...other } = servedAt('site', 'two.file.test');
+  const put = async (query: string) => {
+    const response = await fetch(`${url}/api/v1/deployments/site.${namespace}?${query}`, {
+      method: 'PUT',
+      headers: { 'x-user-id': 'ada', 'content-type': 'application/json' },
+      body: JSON.stringify({ image: 'blog:1', ...other }),
+    });
+    return response.json();
+  };
+  const wait = 'wait=applied&timeoutSeconds=120';
+  expect(await put('dryRun=server')).toMatchObject({ problems: [{ risk: 'host-swap' }] });
+  expect(await put(`${wait}&acceptRisk=outage`)).toMatchObject({
+    error: { code: 'unsafe-change' },
+  });
+  expect(await put(`${wait}&acceptRisk=outage,host-swap`)).toMatchObject({ status: 'SUCCESS' });
+  expect(await apply([servedAt('site', 'bank.test')], '--accept-risk')).toMatch(
+    /^3 .*must be one of the hosts/s,
+  );
+});
+
+it('warns once about an unknown target, and keeps that in the status until it is corrected', async () => {
+  const targeting = (port: number) => [{ deployment: 'deaf', service: { ports: [{ port }] } }];
+  expect(await apply(targeting(81))).toMatch(/^0 .*warning: .*port 81/s);
+  expect(await run('scale deaf 2')).toMatch(silent);
+  expect(await run('why deaf')).toContain('requests to port 81');
+  expect(await apply(targeting(80))).toMatch(silent);
+  expect(await run('why deaf')).not.toContain('requests to port 81');
+});
+
+it('refuses to stop the only pod for a misspelt storage class', async () => {
+  const volumeClaims = [{ name: 'disk', size: '1Gi', storageClassName: 'misspelt' }];
+  const volumes = [
+    { name: 'disk', mountPath: '/disk', persistentVolumeClaim: { claimName: 'disk' } },
+  ];
+  await apply([{ deployment: 'single' }]);
+  expect(
+    await apply([{ deployment: 'single', strategy, volumeClaims, volumes }], '--dry-run'),
+  ).toMatch(/^3 .*storage class misspelt.*acceptRisk=outage/s);
 });
 
 it('reports a change that a quota has stopped halfway, until the next one succeeds', async () => {

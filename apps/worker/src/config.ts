@@ -1,4 +1,5 @@
 import {
+  backupSettings,
   defineSettings,
   httpSettings,
   type InferSettings,
@@ -54,15 +55,7 @@ export const settings = defineSettings(
       description:
         "Number of databases that are checked or changed at the same time. Databases that wait for their operator don't count.",
     }),
-    backupEncryptionSecret: setting.string({
-      env: 'BACKUP_ENCRYPTION_SECRET',
-      optional: true,
-      maxLength: 317,
-      pattern: /^[a-z0-9-]+\/[a-z0-9.-]+$/,
-      form: 'namespace/name of a Secret',
-      description:
-        'Secret with the key RESTIC_PASSWORD, which encrypts the backups of KubeDB. Unset: KubeDB has no backups.',
-    }),
+    ...backupSettings,
     otherInstallations: setting.list({
       env: 'OTHER_INSTALLATIONS',
       default: [],

@@ -1,6 +1,6 @@
 /** What a worker is given, and what its consumers and loops share. */
 import type { BackoffPolicy } from '@windlass/base';
-import { type DatabaseStore, readConnections } from '@windlass/database-store';
+import type { DatabaseStore } from '@windlass/database-store';
 import type { PreflightSources } from '@windlass/deployment-cluster';
 import type { DeploymentStores } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
@@ -94,7 +94,13 @@ export function createWorkerContext(
     },
     preflightSources: {
       kube,
-      readDatabases: (names, from) => readConnections(databases, { userId: null }, names, from),
+      backupSecret: settings.backupEncryptionSecret,
+      findDatabase: databases.findDatabaseBySource,
+      findAllowedHosts: async (namespace) => {
+        const assigned = await deps.teams.listNamespaces();
+        return assigned.find((each) => each.namespace === namespace)?.hosts;
+      },
+      readLastingWarnings: revisions.readLastingWarnings,
       findHealthySpec: revisions.findHealthySpec,
     },
   };

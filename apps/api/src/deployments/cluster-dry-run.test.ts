@@ -20,7 +20,13 @@ const input = {
   patch: null,
   applied: null,
   uid: null,
-  sources: { readDatabases: async () => new Map(), findHealthySpec: async () => null },
+  sources: {
+    backupSecret: null,
+    findDatabase: async () => null,
+    findAllowedHosts: async () => undefined,
+    readLastingWarnings: async () => [],
+    findHealthySpec: async () => null,
+  },
   operation: 'UPDATE',
 } as const;
 

@@ -105,7 +105,7 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
     manifest: appliesSpec ? toDeployment(spec, identity, selector) : null,
     service: appliesSpec ? toService(spec, identity, selector) : null,
     ingress: appliesSpec ? toIngress(spec, identity, settings) : null,
-    runsRelease: needsReleaseCommand(change),
+    runsRelease: needsReleaseCommand(change, identity.namespace),
   };
   // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
   // object.
@@ -114,8 +114,8 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const scope = { namespace: identity.namespace, deadlineMs: clusterDeadlineMs };
   const check = createPreflight({ kube, ...input.sources }, scope);
   if (input.isUnchanged) {
-    const { lasting = [] } = state.deployment ? await check({ change, state, calls: [] }) : {};
-    return { ...manifests, problems: [], diff: [], warnings: [...lasting] };
+    const { warnings = [] } = state.deployment ? await check({ change, state, calls: [] }) : {};
+    return { ...manifests, problems: [], diff: [], warnings: [...warnings] };
   }
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') {
@@ -132,9 +132,7 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const release = manifests.runsRelease
     ? await dryRunReleaseCommand(kube, change, state, plan.calls)
     : [];
-  const { warnings = [], refusals = [] } = appliesSpec
-    ? await check({ change, state, ...plan })
-    : {};
+  const { warnings, refusals } = await check({ change, state, calls: plan.calls });
   return {
     ...manifests,
     ...(warnings.length > 0 && { warnings: [...warnings] }),

@@ -1,4 +1,5 @@
 /** The dependencies of the deployment endpoints. app.ts provides them. */
+import type { PreflightSources } from '@windlass/deployment-cluster';
 import type {
   DatabaseConnections,
   DeploymentNames,
@@ -56,6 +57,8 @@ export type DeploymentDeps = {
     deploymentNamespace: string,
     tx?: Transaction,
   ) => Promise<DatabaseConnections>;
+  readonly findDatabase: PreflightSources['findDatabase'];
+  readonly backupSecret: PreflightSources['backupSecret'];
   /** How these databases can be restored, if they are in the scope. */
   readonly readRestoreOptions: (
     scope: Scope,

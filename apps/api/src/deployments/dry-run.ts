@@ -75,7 +75,7 @@ export async function dryRunChange(
     uid: seen?.uid ?? null,
     operation: input?.operation ?? Operation.Update,
     acceptedRisk: input?.acceptedRisk ?? null,
-    sources: toSources(deps),
+    sources: toSources(deps, caller),
     isUnchanged,
     ingressSettings: deps.ingressSettings,
     isTeam: caller.teams.findTeam(namespace) !== null,
@@ -91,8 +91,14 @@ export async function dryRunChange(
 }
 
 /** Like the worker, the check sees all databases. It only reports on those that the spec has. */
-function toSources({ readDatabaseConnections, requests: { findHealthySpec } }: DeploymentDeps) {
-  return { readDatabases: readDatabaseConnections.bind(null, { userId: null }), findHealthySpec };
+function toSources({ findDatabase, backupSecret, requests }: DeploymentDeps, { teams }: Caller) {
+  return {
+    backupSecret,
+    findDatabase,
+    findAllowedHosts: async (namespace: string) => teams.find(namespace)?.hosts,
+    findHealthySpec: requests.findHealthySpec,
+    readLastingWarnings: requests.readLastingWarnings,
+  };
 }
 
 /** Null for other operations, and for a version that was made with kubectl. */
@@ -143,7 +149,7 @@ export async function dryRunCreation(
     patch: null,
     applied: null,
     uid: null,
-    sources: toSources(deps),
+    sources: toSources(deps, caller),
     ingressSettings: deps.ingressSettings,
     operation: adopted === null ? Operation.Create : Operation.Adopt,
   });

@@ -23,7 +23,7 @@ beforeAll(async () => {
     NAMESPACE_ALLOW_LIST: '*',
     POD_FIELDS_ALLOWED: 'persistentVolumeClaim',
   };
-  api = await startTestApi({ kubernetes: true, env });
+  api = await startTestApi({ kubernetes: true, kubedb: true, env });
 });
 afterAll(async () => {
   await api.stop();
@@ -170,6 +170,16 @@ describe('a variable that names a database', () => {
     expect(await listRejectedFields('mallory', 'elsewhere', 'elsewhere')).toEqual([password]);
     // An admin sees the database, but the policy for Secrets still applies.
     expect(await listRejectedFields('root', 'admins', api.namespace)).toEqual([password]);
+  });
+
+  it('leads back to its database by host or Secret, without its name', async () => {
+    const { filled } = await createDatabase('traced');
+    const [host, password] = filled;
+    const find = (source: string, from = api.namespace) =>
+      api.databases.findDatabaseBySource(source, from);
+    expect(await find(host.value, 'elsewhere')).toMatchObject({ name: 'traced' });
+    expect(await find(password.secretKeyRef.name)).toMatchObject({ name: 'traced' });
+    expect(await find(password.secretKeyRef.name, 'elsewhere')).toBeNull();
   });
 
   it("doesn't break a retry after the database is gone", async () => {

@@ -2,8 +2,8 @@
  * The type of a Secret follows from its first keys, and can't change. A kubelet silently ignores a
  * pull secret with another type.
  */
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isObject } from '@windlass/base';
+import { parseCertificate, parseKeyPair } from '@windlass/deployment-cluster';
 import { WindlassError } from '@windlass/errors';
 import type { Secret } from '@windlass/kube-model';
 import { toBase64, type Values } from './plan-secret.ts';
@@ -37,10 +37,7 @@ export function chooseType(
     );
   // Ingress controllers also serve the pair in a Secret of another type.
   const setsPair = certificate && key && (changes.has('tls.crt') || changes.has('tls.key'));
-  if (
-    (type === tlsType || setsPair) &&
-    !holds(() => new X509Certificate(certificate).checkPrivateKey(createPrivateKey(key)))
-  )
+  if ((type === tlsType || setsPair) && parseKeyPair(certificate, key) === undefined)
     throw invalid(
       'tls.key',
       'must be the unencrypted key of the certificate in tls.crt, both in PEM. Set them together',
@@ -67,7 +64,7 @@ export function withOtherLogins(live: Secret | null, values: Values): Values {
 
 /** @param certificate PEM, in base64 */
 export function coversHost(certificate: string, host: string): boolean {
-  return holds(() => new X509Certificate(atob(certificate)).checkHost(host) !== undefined);
+  return parseCertificate(atob(certificate))?.checkHost(host) !== undefined;
 }
 
 function hasCredentials(entry: unknown): boolean {

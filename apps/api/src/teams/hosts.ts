@@ -1,5 +1,5 @@
 /** Keeps a team's Ingresses and certificates off the hosts of other teams, and off our own. */
-import { X509Certificate } from 'node:crypto';
+import { listCertificateNames } from '@windlass/deployment-cluster';
 import type { TeamNamespace } from '@windlass/postgres';
 import type { Caller } from '../common/http/caller.ts';
 import type { ApiSettings } from '../config.ts';
@@ -59,7 +59,7 @@ export function findCertificateProblem(
   { 'tls.crt': certificate, 'tls.key': key }: Readonly<Record<string, string | null>> = {},
 ): string | null {
   if (!certificate || !key) return null;
-  const names = listNames(atob(certificate));
+  const names = listCertificateNames(atob(certificate));
   if (names === null) return 'must contain only valid certificates in PEM';
   const foreign = names.find(
     (name) =>
@@ -68,30 +68,4 @@ export function findCertificateProblem(
   );
   if (foreign === undefined) return null;
   return `must not have a certificate for ${foreign}, which covers a reserved host or one of another namespace. Only an admin can upload it`;
-}
-
-/** Of the whole chain, because parsers disagree on which block is the first. Null if one is invalid. */
-function listNames(pem: string): readonly string[] | null {
-  const blocks = pem
-    .split(/(?=-----BEGIN )/)
-    .filter((each) => /^-----BEGIN .*CERTIFICATE/.test(each));
-  try {
-    const fields = (blocks.length === 0 ? [pem] : blocks)
-      .map((block) => new X509Certificate(block))
-      .flatMap(({ subject, subjectAltName = '' }) => [
-        // Despite its type, it is undefined in a certificate that only has alternative names.
-        ...(subject || '').split(/\n| \+ /),
-        ...subjectAltName.split(', '),
-      ])
-      .flatMap((field) => /^(?:CN=|DNS:)(.*)/s.exec(field)?.[1] ?? []);
-    // Traefik folds the case of Unicode too, and splits a name at its commas, which Node.js escapes.
-    const text = fields
-      .join()
-      .replaceAll(/\\u.{4}/g, ',')
-      .toLowerCase()
-      .replaceAll(/\p{M}/gu, '');
-    return [...new Set(text.match(/[\w*-]+(?:\.[\w*-]+)*/g))];
-  } catch {
-    return null;
-  }
 }

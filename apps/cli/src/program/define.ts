@@ -101,7 +101,7 @@ export function defineChange(
 export function riskOption(): Option {
   return new Option(
     '--accept-risk',
-    'continue even if this would cause an outage, or swap or empty data',
+    'continue even if this would cause an outage, swap or empty data, or replace all hosts',
   );
 }
 

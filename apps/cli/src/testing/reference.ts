@@ -7,7 +7,7 @@ const introduction = `# CLI reference
 This is the help of each command. [The guide](../getting-started/cli.md) explains how to install and configure \`windlass\`. In a checkout, it is \`tools/bin/windlass\`.
 
 \`--timeout\` is how long a command waits for its change, by default 15m. With \`--no-wait\`, it returns as soon as the change is accepted.
-\`--accept-risk\` continues even if the change [would cause an outage, or swap or empty data](../deployments/preflight.md).
+\`--accept-risk\` continues even if the change [would cause an outage, swap or empty data, or replace all hosts](../deployments/preflight.md).
 
 This page is generated. After a change, run \`npx vitest run --project unit apps/cli -u\`.
 `;

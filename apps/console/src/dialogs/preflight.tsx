@@ -8,7 +8,7 @@ type Preflight = {
   /** True if the dry run has passed, or the user has accepted its risk. */
   readonly canSend: boolean;
   /** For the request that makes the change. */
-  readonly query: { readonly acceptRisk?: 'all' };
+  readonly query: { readonly acceptRisk?: string };
   readonly findings: ReactNode;
 };
 
@@ -18,10 +18,12 @@ export function usePreflight(dryRun: Schemas['DryRun'] | null | undefined): Pref
   const isRefused =
     dryRun?.valid === false && dryRun.problems.every((it) => it.code === 'unsafe-change');
   const isAccepted = isRefused && accepted === dryRun;
+  // The cluster can change after the dry run, and the user hasn't seen the risks that this adds.
+  const shownRisks = new Set(dryRun?.problems.flatMap(({ risk }) => risk ?? []));
   const warnings = dryRun?.warnings?.map(({ message }) => <div key={message}>{message}</div>);
   return {
     canSend: dryRun?.valid || isAccepted,
-    query: isAccepted ? ({ acceptRisk: 'all' } as const) : {},
+    query: isAccepted ? { acceptRisk: [...shownRisks].join(',') } : {},
     findings: warnings && (
       <Warning title={isRefused ? 'This change is unsafe' : 'Check this first'}>
         {warnings}

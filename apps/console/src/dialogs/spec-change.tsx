@@ -48,7 +48,7 @@ export async function readRequest(
 function send(
   api: ApiClient,
   change: SpecChange,
-  how: { idempotencyKey: string; query: { acceptRisk?: 'all' } } | { signal: AbortSignal },
+  how: { idempotencyKey: string; query: { acceptRisk?: string } } | { signal: AbortSignal },
 ) {
   const { method, id, etag } = change;
   const isDryRun = 'signal' in how;

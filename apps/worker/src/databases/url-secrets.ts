@@ -18,7 +18,7 @@ import type { Cluster } from './observe.ts';
 const instanceLabel = 'app.kubernetes.io/instance';
 
 export type UrlSecretDeps = Cluster & {
-  readonly databases: Pick<DatabaseStore, 'resolveDatabase'>;
+  readonly databases: Pick<DatabaseStore, 'findDatabaseBySource'>;
 };
 
 /** Returns null if the revision can continue. @throws KubeError */
@@ -27,11 +27,10 @@ export async function writeUrlSecrets(
   { namespace, spec }: LeasedRevision,
 ): Promise<AttemptOutcome | null> {
   for (const [secretName, name] of listUrlSecrets(spec)) {
-    const database = await deps.databases.resolveDatabase({ userId: null }, name, namespace);
-    if (database?.namespace !== namespace || database.operator === null) continue;
+    // The name may belong to another database by now, which the API hasn't checked.
+    const database = await deps.databases.findDatabaseBySource(secretName, namespace);
+    if (database === null || database.status === 'gone' || database.operator === null) continue;
     const driver = getDriver(database.engine, database.operator);
-    // The name may belong to a newer database by now, which the API hasn't checked.
-    if (driver.connection(database).urlSecret.name !== secretName) continue;
     const result = await writeUrlSecret(deps, database, driver);
     if (result === 'written') continue;
     if (result === 'foreign') {

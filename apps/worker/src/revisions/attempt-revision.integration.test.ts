@@ -162,7 +162,9 @@ function attemptAs(
     databases: fixture.databases,
     revisions: fixture.revisions,
     teams: fixture.teams,
-    readDatabases: async () => new Map(),
+    findDatabase: async () => null,
+    findAllowedHosts: async () => undefined,
+    readLastingWarnings: async () => [],
     findHealthySpec: async () => null,
   };
   return attemptRevision(deps, lease);

@@ -25,7 +25,7 @@ import {
 } from '@windlass/deployment-model';
 import type { LeasedRevision } from '@windlass/deployment-store';
 import { classifyKubeError, KubeError } from '@windlass/kube';
-import { checkAddedSecrets } from './check-backup-secret.ts';
+import { finalizeAllRuns } from './finalize-runs.ts';
 import { type DeletionDeps, finishDeletion } from './finish-deletion.ts';
 import { type AttemptOutcome, FailureCode, toErrorOutcome, toPermanent } from './outcome.ts';
 import { type Planned, type PrepareDeps, prepareChange } from './prepare-change.ts';
@@ -47,7 +47,7 @@ export async function attemptRevision(
   deps: AttemptDeps,
   lease: LeasedRevision,
 ): Promise<AttemptOutcome> {
-  const rejection = checkSpec(deps, lease);
+  const rejection = checkSpec(lease);
   if (rejection !== null) return rejection;
 
   for (let pass = 1; pass <= passesMax; pass += 1) {
@@ -65,11 +65,9 @@ export async function attemptRevision(
   return { kind: 'transient', error, retryAfterMs: null, counts: true };
 }
 
-/** The checks that don't need the cluster. A bad spec never prevents a removal. */
-function checkSpec({ backupSecret }: AttemptDeps, lease: LeasedRevision): AttemptOutcome | null {
+/** A bad spec never prevents a removal. */
+function checkSpec(lease: LeasedRevision): AttemptOutcome | null {
   if (operationProperties[lease.operation].isRemoval) return null;
-  const rejection = checkAddedSecrets(lease, backupSecret);
-  if (rejection !== null) return rejection;
 
   // When an earlier change fails, its fields are removed from the specs that are queued behind it.
   // This spec may need one of those fields, such as the Service for its Ingress.
@@ -87,7 +85,7 @@ async function applyRevision(
 ): Promise<AttemptOutcome> {
   const prepare = () => prepareChange(deps, lease, isFirstPass);
 
-  if (needsReleaseCommand(lease)) {
+  if (needsReleaseCommand(lease, lease.namespace)) {
     // The release's Job runs the planned pod, so starting a release calls `prepare` too. After the
     // release, the cluster is read again below.
     const earlyOutcome = await runReleaseCommand(deps, lease, prepare);
@@ -102,6 +100,7 @@ async function applyRevision(
 
   await recordFindings(deps, planned, sent);
 
+  if (operationProperties[lease.operation].isRemoval) await finalizeAllRuns(deps, lease);
   if (leavesNoDeployment(planned)) return finishDeletion(deps, lease);
   return { kind: 'done', written: sent.written };
 }

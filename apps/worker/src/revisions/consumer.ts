@@ -78,7 +78,6 @@ function toAttemptDeps(
     databases,
     teams,
     ingressSettings: { ingressClass, certificateIssuer },
-    backupSecret: settings.backupEncryptionSecret,
     holdsLease: async () => isLeased() || revisions.renewLease(lease, settings.leaseMs),
     findSpec: revisions.findSpec,
     recordFound: (object) => recordFound(sync, lease, object),

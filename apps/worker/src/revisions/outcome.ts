@@ -30,12 +30,10 @@ export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 export const FailureCode = {
   /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',
-  /** An adopted Deployment was deleted with another tool, or a certificate doesn't exist. */
+  /** An adopted Deployment was deleted with another tool. */
   ObjectMissing: 'object-missing',
   /** PostgreSQL has lost later revisions, which the cluster has. */
   RecordsOutdated: 'records-outdated',
-  /** The spec uses something that is forbidden, even though the API accepted it. */
-  PolicyViolation: 'policy-violation',
   /** It was accepted on top of a change that has failed since, and is incomplete without it. */
   EarlierChangeFailed: 'earlier-change-failed',
   /** It needs the URL of a database whose operator hasn't created the credentials. */

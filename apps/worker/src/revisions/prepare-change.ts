@@ -12,27 +12,22 @@ import {
   type DesiredChange,
   operationProperties,
   type PlannedCall,
-  type Preflight,
   planRevision,
+  type Refusal,
   type Warning,
 } from '@windlass/deployment-model';
 import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube-model';
 import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
-import { checkTakenOverSecrets } from './check-backup-secret.ts';
-import { checkIngress, type IngressCheckDeps } from './check-ingress.ts';
 import { checkRecords, type RecordChecks } from './check-records.ts';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome, toPermanent } from './outcome.ts';
 import { addUnexpectedSpec, type ReadDeps, readChange, readState } from './read-change.ts';
 
 export type PrepareDeps = ReadDeps &
   RecordChecks &
-  IngressCheckDeps &
   PreflightSources & {
     readonly databases: UrlSecretDeps['databases'];
     readonly revisions: Pick<RevisionQueue, 'addWarnings'>;
-    /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
-    readonly backupSecret: string | null;
     /** Records a version of the Deployment without waiting for the watcher. Never rejects. */
     readonly recordFound: (object: Deployment) => Promise<void>;
     /** Confirms that this worker still holds the lease on the revision. */
@@ -95,29 +90,16 @@ async function checkPlan(
   lease: LeasedRevision,
   proposal: Proposal,
 ): Promise<Planned | AttemptOutcome> {
-  const { state, calls } = proposal;
-  const rejection =
-    checkTakenOverSecrets(lease, state, deps.backupSecret) ??
-    (await checkIngress(deps, lease, state, calls));
-  if (rejection !== null) return rejection;
-
-  const { refusals, warnings, lasting } = await runPreflight(deps, lease, proposal);
+  const check = createPreflight(deps, { namespace: lease.namespace, signal: deps.signal });
+  const { refusals, warnings, lasting } = await check(proposal);
   const [firstRefusal] = refusals;
   if (firstRefusal !== undefined) {
-    return toPermanent(firstRefusal.code, refusals.map(({ message }) => message).join(' '));
+    return toPermanent(firstRefusal.code, refusals.map(describeRefusal).join(' '));
   }
   if (warnings.length > 0) await deps.revisions.addWarnings(lease, warnings);
   return { kind: 'planned', ...proposal, lasting };
 }
 
-/** Finds what would harm the application, such as a missing Secret. */
-async function runPreflight(
-  deps: PrepareDeps,
-  { namespace, operation }: LeasedRevision,
-  proposal: Proposal,
-): Promise<Preflight> {
-  if (!operationProperties[operation].appliesSpec)
-    return { refusals: [], warnings: [], lasting: [] };
-  const check = createPreflight(deps, { namespace, signal: deps.signal });
-  return check(proposal);
+function describeRefusal({ code, field, message }: Refusal): string {
+  return code === 'unsafe-change' ? message : `${field} ${message}.`;
 }

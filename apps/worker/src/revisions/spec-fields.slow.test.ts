@@ -128,10 +128,10 @@ it('creates, changes and removes the Ingress, which belongs to the Deployment', 
     spec: { rules: [ingress] },
   });
 
-  const moved = { host: 'www.example.com', path: '/shop' };
+  const moved = { host: 'www.example.com', aliases: [ingress.host], path: '/shop' };
   await update(name, (spec) => ({ ...spec, ingress: moved }));
   expect(await findIngress(name)).toMatchObject({
-    spec: { rules: [{ host: moved.host, http: { paths: [{ path: moved.path }] } }] },
+    spec: { rules: [{ host: moved.host, http: { paths: [{ path: moved.path }] } }, ingress] },
   });
   const scope = { userId: 'ada' };
   const shown = { identifier: name, url: 'https://www.example.com/shop' };
@@ -201,6 +201,8 @@ it('uses no new kind for a spec without the fields of a whole application', asyn
   expect(deleted.status).toBe('SUCCESS');
   // The drift check lists the Ingresses of the other tests.
   calls.delete('listAll ingresses');
+  // Any deployment can have one-off commands. This request may be denied.
+  calls.delete('listMetadata jobs');
   const old = / (?:deployments|services|replicasets|pods|events|namespaces)$/;
   expect([...calls].filter((call) => !old.test(call))).toEqual([
     'listAll horizontalpodautoscalers',

@@ -23,6 +23,7 @@ import {
 } from '@windlass/deployment-model';
 import type { DriftCandidate, LeasedRevision } from '@windlass/deployment-store';
 import { KubeError } from '@windlass/kube';
+import { finalizeExpiredRuns } from '../revisions/finalize-runs.ts';
 import { checkCronJobs, listRuns } from './check-jobs.ts';
 import type { SyncDeps } from './handle-sync.ts';
 
@@ -84,6 +85,7 @@ async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<
     // Yields to the event loop, so that thousands of comparisons don't delay the renewal of leases.
     await setImmediate();
   }
+  await finalizeExpiredRuns(deps, namespace, Date.now());
 }
 
 /** The warnings that apply to the deployment as it is, such as a Secret that is missing. */
@@ -92,7 +94,14 @@ async function findWarnings(
   candidate: DriftCandidate,
   objects: LiveObjects,
 ): Promise<readonly Warning[]> {
-  const change = { ...candidate, identity: toIdentity(candidate), patch: null, applied: null };
+  const identity = toIdentity(candidate);
+  const change = {
+    ...candidate,
+    identity,
+    operation: 'UPDATE',
+    patch: {},
+    applied: candidate,
+  } as const;
   try {
     const { lasting } = await preflight({ change, state: objects, calls: [] });
     return lasting;

@@ -2,7 +2,7 @@ import { type ConnectionInfo, getDriver } from '@windlass/database-model';
 import type { Scope, Transaction } from '@windlass/postgres';
 import type { DatabaseStore } from './store.ts';
 
-type Connection = ConnectionInfo & { readonly namespace: string; readonly isDeleted: boolean };
+type Connection = ConnectionInfo & { readonly namespace: string };
 
 /** Skips databases outside the scope. Null: the address is unknown, as there is no operator yet. */
 export async function readConnections(
@@ -17,10 +17,9 @@ export async function readConnections(
     const database = await databases.resolveDatabase(scope, name, from, tx);
     if (database === null) continue;
     const { engine, operator, namespace } = database;
-    const isDeleted = database.status === 'deleted';
     connections.set(
       name,
-      operator && { ...getDriver(engine, operator).connection(database), namespace, isDeleted },
+      operator && { ...getDriver(engine, operator).connection(database), namespace },
     );
   }
   return connections;

@@ -1,6 +1,7 @@
 /** Reads databases and operations. Rows outside the scope are never found. */
 
 import { isUuid, required, splitIdentifier } from '@windlass/base';
+import { getDriver, possibleResourceNames } from '@windlass/database-model';
 import {
   isInScope,
   type Page,
@@ -84,6 +85,33 @@ export function resolveDatabase(
   // Only names count. An ID differs between regions.
   const rest = sql`d.status <> 'gone' AND ${inScope('d', scope)} AND ${matchName(name, from)}`;
   return queryDatabase(transaction, rest);
+}
+
+/**
+ * The database that a deployment's variable was filled in from, whoever has its name now. Also finds
+ * deleted databases, but not unadopted ones. It ignores scopes.
+ *
+ * @param source the database's host, or the name of one of its Secrets in the namespace `from`
+ */
+export async function findDatabaseBySource(
+  { prisma }: Postgres,
+  source: string,
+  from: string,
+): Promise<DatabaseRecord | null> {
+  const [objectName = '', namespace = from] = source.split('.');
+  const rows = await prisma.$queryRaw<DatabaseRow[]>`
+    SELECT ${databaseColumns} FROM databases d
+     WHERE d.resource_name = ANY(${possibleResourceNames(objectName)}::text[]) AND d.namespace = ${namespace}`;
+  const candidates = rows.map((row) => toDatabaseRecord(row));
+  return candidates.find((database) => listSources(database).includes(source)) ?? null;
+}
+
+function listSources(database: DatabaseRecord): string[] {
+  if (database.operator === null) return [];
+  const { host, secret, urlSecret } = getDriver(database.engine, database.operator).connection(
+    database,
+  );
+  return [host, secret.name, urlSecret.name];
 }
 
 /** SQL: either form of the name in its namespace, or else the exact name anywhere. The newest. */

@@ -21,6 +21,7 @@ import {
   setDeadlineClock,
 } from './lease-database.ts';
 import {
+  findDatabaseBySource,
   getDatabase,
   getLastDatabase,
   getOperation,
@@ -50,6 +51,7 @@ export function createDatabaseStore(postgres: Postgres) {
       getDatabase,
       getLastDatabase,
       resolveDatabase,
+      findDatabaseBySource,
       listDatabases,
       getOperation,
       listOperations,

@@ -1,4 +1,5 @@
 /** Reads and writes the objects of deployments in Kubernetes. README.md lists the files. */
+export { listCertificateNames, parseCertificate, parseKeyPair } from './certificates.ts';
 export { isWindlassRevision, toIdentity } from './identity.ts';
 export { expireJob, makeRoomForJob } from './job-quota.ts';
 export { listNamespace } from './list-namespace.ts';

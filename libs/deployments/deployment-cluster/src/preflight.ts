@@ -1,71 +1,129 @@
 /** Reads what the preflight check of deployment-model needs, and runs it. */
 import {
-  databaseNames,
-  listReferences,
+  checkBackupSecret,
+  type DatabaseState,
+  type DeploymentSpec,
+  listUnknownTargets,
+  type ObjectName,
+  operationProperties,
   type Preflight,
   type Proposal,
   preflight,
-  type Referenced,
   readRestored,
   type Surroundings,
-  toMergedDeployment,
+  toUsageAfter,
+  type Usage,
+  type Warning,
 } from '@windlass/deployment-model';
-import { deployments, type KubeClient } from '@windlass/kube';
-import { createReferenceReader, ignoreDenial, type ReferenceCache } from './read-references.ts';
+import type { KubeClient } from '@windlass/kube';
+import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
+import type { ReferenceCache } from './read-references.ts';
 import type { NamespaceScope } from './resources.ts';
 
 export type PreflightSources = {
   readonly kube: Pick<KubeClient, 'get' | 'listAll' | 'listMetadata'>;
-  readonly readDatabases: (
-    names: readonly string[],
-    from: string,
-  ) => Promise<Surroundings['databases']>;
-  readonly findHealthySpec: (request: string) => Promise<Surroundings['healthySpec']>;
+  /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
+  readonly backupSecret: string | null;
+  /** @param source a host, or the name of a Secret in the namespace */
+  readonly findDatabase: (
+    source: string,
+    namespace: string,
+  ) => Promise<{ readonly status: string } | null>;
+  /** Undefined if the namespace has never belonged to a team. */
+  readonly findAllowedHosts: (namespace: string) => Promise<readonly string[] | undefined>;
+  readonly findHealthySpec: (request: string) => Promise<DeploymentSpec | null>;
+  readonly readLastingWarnings: (
+    identifier: string,
+    request: string,
+  ) => Promise<readonly Warning[]>;
 };
+
+const noFindings: Preflight = { refusals: [], warnings: [], lasting: [] };
 
 /**
  * Creates the check for the deployments of one namespace. Each object is read once, and only if a
- * spec refers to it.
+ * rule needs it.
  *
  * @param cache for the periodic check, which keeps it between its runs
- * @returns the check, which throws KubeError
+ * @returns the check for any operation. It throws KubeError
  */
 export function createPreflight(
-  { kube, readDatabases, findHealthySpec }: PreflightSources,
+  sources: PreflightSources,
   scope: NamespaceScope,
   cache?: ReferenceCache,
 ): (proposal: Proposal) => Promise<Preflight> {
-  const readReference = createReferenceReader(kube, scope, cache);
-  /** By kind and name. Null if the object doesn't exist, and undefined if Windlass may not read it. */
-  const objects = new Map<string, Referenced | null | undefined>();
-  /** The namespace's Deployments. They are only read for a volume claim, which they may use too. */
-  let neighbors: Surroundings['neighbors'] | undefined;
-
+  const cluster = createClusterReader(sources.kube, scope, cache);
   return async (proposal) => {
-    const { spec, patch, identity } = proposal.change;
-    const proposed = toMergedDeployment(proposal.state.deployment, proposal.calls);
-    const databases = await readDatabases(databaseNames(spec), scope.namespace);
-    for (const reference of listReferences(spec, proposed, databases)) {
-      const key = `${reference.kind}/${reference.name}`;
-      if (!objects.has(key)) objects.set(key, await readReference(reference).catch(ignoreDenial));
-      if (reference.kind === 'PersistentVolumeClaim') {
-        neighbors ??= await listDeploymentsIfPermitted(kube, scope);
-      }
-    }
-    return preflight(proposal, {
-      objects,
-      neighbors: neighbors ?? [],
-      databases,
-      healthySpec: readRestored(patch) ? await findHealthySpec(identity.requestId) : null,
-      nowMs: Date.now(),
-    });
+    const { isRemoval, appliesSpec } = operationProperties[proposal.change.operation];
+    if (isRemoval) return noFindings;
+    const refusals = checkBackupSecret(proposal, sources.backupSecret);
+    if (refusals.length > 0 || !appliesSpec) return { ...noFindings, refusals };
+    return preflight(proposal, await readSurroundings(sources, cluster, proposal));
   };
 }
 
-async function listDeploymentsIfPermitted(
-  kube: PreflightSources['kube'],
-  scope: NamespaceScope,
-): Promise<Surroundings['neighbors']> {
-  const list = await kube.listAll(deployments, scope).catch(ignoreDenial);
-  return list?.items ?? [];
+/** Each step shows what the next one must read. */
+async function readSurroundings(
+  sources: PreflightSources,
+  cluster: ClusterReader,
+  proposal: Proposal,
+): Promise<Surroundings> {
+  const nowMs = Date.now();
+  const draft = toUsageAfter(proposal, { nowMs });
+  const records = { nowMs, ...(await readRecords(sources, proposal, draft)) };
+
+  // The Secrets of a database are only read if Windlass has no record of it.
+  const usage = draft.databases.length > 0 ? toUsageAfter(proposal, records) : draft;
+  const claims = usage.claims.map(
+    ({ name }): ObjectName => ({ kind: 'PersistentVolumeClaim', name }),
+  );
+  const objects = await cluster.readObjects([...usage.objects, ...claims]);
+
+  const usesStorage = claims.length > 0 || usage.volumeRequests.length > 0;
+  const known = { ...records, objects };
+  return usesStorage ? addStorage(cluster, proposal, known) : known;
+}
+
+/** What Windlass itself knows. Most changes need none of these queries. */
+async function readRecords(sources: PreflightSources, { change, calls }: Proposal, usage: Usage) {
+  const { identifier, namespace, requestId } = change.identity;
+  const writesIngress = calls.some(({ kind }) => kind === 'Ingress');
+  const isRollback = readRestored(change.patch) !== undefined;
+  const hasUnknownTarget = listUnknownTargets(usage.ports).length > 0;
+  return {
+    databases: await readDatabaseStates(sources, usage, namespace),
+    allowedHosts: writesIngress ? await sources.findAllowedHosts(namespace) : undefined,
+    healthySpec: isRollback ? await sources.findHealthySpec(requestId) : null,
+    reported: hasUnknownTarget ? await sources.readLastingWarnings(identifier, requestId) : [],
+  };
+}
+
+async function readDatabaseStates(
+  { findDatabase }: PreflightSources,
+  usage: Usage,
+  namespace: string,
+) {
+  const states = new Map<string, DatabaseState>();
+  for (const { id, sources } of usage.databases) {
+    const record = await findDatabase(sources[0], namespace);
+    if (record === null) states.set(id, 'unmanaged');
+    else states.set(id, record.status === 'present' ? 'present' : 'deleted');
+  }
+  return states;
+}
+
+async function addStorage(
+  cluster: ClusterReader,
+  proposal: Proposal,
+  known: Surroundings,
+): Promise<Surroundings> {
+  const neighbors = await cluster.listDeployments();
+  const storageClasses = await cluster.readStorageClasses();
+  const surroundings = { ...known, neighbors, storageClasses };
+
+  // A cluster can have thousands of volumes, so they are only listed if no StorageClass matches.
+  const { volumeRequests } = toUsageAfter(proposal, { ...surroundings, volumeClasses: [] });
+  const needsStaticVolume = volumeRequests.some(({ isClassMissing }) => isClassMissing);
+  if (!needsStaticVolume) return surroundings;
+  return { ...surroundings, volumeClasses: await cluster.listVolumeClasses() };
 }

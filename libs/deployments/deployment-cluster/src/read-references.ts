@@ -1,8 +1,8 @@
 /** Reads the objects that a spec refers to, such as Secrets, for the preflight check. */
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { Reference, Referenced } from '@windlass/deployment-model';
+import type { ObjectName, Referenced } from '@windlass/deployment-model';
 import { findObject, isDenied, type KubeClient } from '@windlass/kube';
 import type { ConfigMap, KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
+import { parseKeyPair } from './certificates.ts';
 import { type NamespaceScope, resources } from './resources.ts';
 
 type Reader = Pick<KubeClient, 'get' | 'listAll' | 'listMetadata'>;
@@ -19,10 +19,10 @@ export function createReferenceReader(
   kube: Reader,
   scope: NamespaceScope,
   cache?: ReferenceCache,
-): (reference: Reference) => Promise<Referenced | null> {
+): (reference: ObjectName) => Promise<Referenced | null> {
   if (cache === undefined) return (reference) => readReferenced(kube, reference, scope);
 
-  const metadataLists = new Map<Reference['kind'], Promise<readonly KubeObject[]>>();
+  const metadataLists = new Map<ObjectName['kind'], Promise<readonly KubeObject[]>>();
   return async (reference) => {
     const { kind, name } = reference;
     const list = metadataLists.get(kind) ?? kube.listMetadata(resources[kind], scope);
@@ -39,7 +39,7 @@ export function createReferenceReader(
 
 async function readReferenced(
   kube: Reader,
-  { kind, name }: Reference,
+  { kind, name }: ObjectName,
   scope: NamespaceScope,
 ): Promise<Referenced | null> {
   const resource = resources[kind];
@@ -58,31 +58,18 @@ async function readReferenced(
   return listed === undefined ? null : toReferenced(listed);
 }
 
-/**
- * For `catch`. If the permission is missing, the result is unknown, and the check continues. All other
- * errors end the attempt, which is then repeated.
- */
-export function ignoreDenial(error: unknown): undefined {
-  if (!isDenied(error)) throw error;
-}
-
 /** Keeps what the check needs to know about an object. That includes no value of a Secret. */
 export function toReferenced(object: ConfigMap & PersistentVolumeClaim): Referenced {
   const { metadata, data = {}, binaryData, spec } = object;
   return {
     keys: Object.keys({ ...data, ...binaryData }),
     isDeleting: metadata.deletionTimestamp !== undefined,
-    accessModes: spec?.accessModes,
-    certificate: parseCertificate(data['tls.crt'], data['tls.key']),
+    claimSpec: spec,
+    certificate: parseKeyPair(decode(data['tls.crt']), decode(data['tls.key'])),
   };
 }
 
-/** Undefined unless the key belongs to the certificate. Both are PEM, in base64. */
-function parseCertificate(certificate = '', key = ''): X509Certificate | undefined {
-  try {
-    const parsed = new X509Certificate(atob(certificate));
-    return parsed.checkPrivateKey(createPrivateKey(atob(key))) ? parsed : undefined;
-  } catch {
-    return undefined;
-  }
+/** Unlike `atob`, this doesn't throw for the plain text of a ConfigMap. */
+function decode(base64 = ''): string {
+  return Buffer.from(base64, 'base64').toString();
 }

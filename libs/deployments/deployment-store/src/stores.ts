@@ -19,6 +19,7 @@ import { catchUp } from './observed/catch-up.ts';
 import {
   listDriftCandidates,
   listDriftNamespaces,
+  readLastingWarnings,
   recordCronJobResults,
   recordDrift,
 } from './observed/drift.ts';
@@ -45,6 +46,7 @@ import { getDeployment, listDeployments } from './requests/read-deployments.ts';
 import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
 import {
   findSecretUsers,
+  listRestarts,
   listSecretUsers,
   readTime,
   restartSecretUsers,
@@ -89,6 +91,7 @@ export function createDeploymentStores(postgres: Postgres) {
         listDatabaseReleaseCommands,
         getAwaited,
         readWarnings,
+        readLastingWarnings,
         findHealthySpec,
         findRevisionByKey,
         getAdopted,
@@ -100,6 +103,7 @@ export function createDeploymentStores(postgres: Postgres) {
       find: findSecretUsers,
       list: listSecretUsers,
       restart: restartSecretUsers,
+      listRestarts,
     }),
     revisions: {
       leaseRevision: withErrorConversion(createLeaseRevision(postgres)),
@@ -108,6 +112,7 @@ export function createDeploymentStores(postgres: Postgres) {
       ...bindAll(postgres, {
         renewLease,
         addWarnings,
+        readLastingWarnings,
         findHealthySpec,
         requeueRevision,
         readReleaseCommand,

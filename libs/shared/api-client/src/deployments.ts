@@ -27,7 +27,7 @@ type DeploymentMethods = {
   readonly putDeployment: (
     id: string,
     body: Schemas['PutDeploymentRequest'],
-    options?: ChangeOptions & { readonly acceptRisk?: 'all' },
+    options?: ChangeOptions & { readonly acceptRisk?: string },
   ) => Promise<ChangedRequest>;
   /** Takes over a running Deployment. The request's `spec` is the live spec. */
   readonly adoptDeployment: (

@@ -174,6 +174,19 @@ export const ingressSettings = {
   }),
 };
 
+/** The worker uses the Secret, and keeps deployments from reading it. So do the API's dry runs. */
+export const backupSettings = {
+  backupEncryptionSecret: setting.string({
+    env: 'BACKUP_ENCRYPTION_SECRET',
+    optional: true,
+    maxLength: 317,
+    pattern: /^[a-z0-9-]+\/[a-z0-9.-]+$/,
+    form: 'namespace/name of a Secret',
+    description:
+      'Secret with the key RESTIC_PASSWORD, which encrypts the backups of KubeDB. Unset: KubeDB has no backups.',
+  }),
+};
+
 export const telemetrySettings = {
   logLevel: setting.oneOf({
     env: 'LOG_LEVEL',

@@ -6,6 +6,7 @@ export {
   type SettingsDefinition,
 } from './definition.ts';
 export {
+  backupSettings,
   configFileSettings,
   httpSettings,
   ingressSettings,

@@ -3,7 +3,7 @@ import type { WindlassError } from '@windlass/errors';
 import { type Static, Type } from 'typebox';
 import { nullableText } from './schemas/primitives.ts';
 
-const problemSchema = Type.Object({
+export const problemSchema = Type.Object({
   code: Type.String({
     description: 'A code as in problem documents, or a reason from the cluster.',
   }),

@@ -1,7 +1,8 @@
 /** The response to `?dryRun=server`. */
+import { risks } from '@windlass/deployment-model';
 import { type Static, Type } from 'typebox';
-import { dryRunProperties } from '../../common/http/dry-run.ts';
-import { nullableText } from '../../common/http/schemas/primitives.ts';
+import { dryRunProperties, problemSchema } from '../../common/http/dry-run.ts';
+import { nullableText, oneOf } from '../../common/http/schemas/primitives.ts';
 import { dataWarningSchema } from './release.ts';
 
 /** Differences between two specs, in readable form. */
@@ -29,6 +30,14 @@ function manifestSchema(description: string) {
 export const dryRunSchema = Type.Object(
   {
     ...dryRunProperties,
+    problems: Type.Array(
+      Type.Object({
+        ...problemSchema.properties,
+        risk: Type.Optional(
+          oneOf('Only with the code `unsafe-change`: what `acceptRisk` must list.', risks),
+        ),
+      }),
+    ),
     changes: specChangesSchema('What would change in the spec.'),
     warnings: Type.Optional(
       warningsSchema(
@@ -50,9 +59,19 @@ export const dryRunSchema = Type.Object(
       ),
     ),
     volumeClaims: Type.Optional(
-      Type.Array(Type.Object({ name: Type.String(), usedBy: Type.Array(Type.String()) }), {
-        description: 'For a deletion, also a past one: the claims that exist, and other users.',
-      }),
+      Type.Array(
+        Type.Object({
+          name: Type.String(),
+          managed: Type.Boolean({
+            description: 'Whether Windlass created it, and so may delete it.',
+          }),
+          usedBy: Type.Array(Type.String()),
+        }),
+        {
+          description:
+            'For a deletion, also a past one: the claims that exist, and other users. Absent if they cannot be read.',
+        },
+      ),
     ),
     dataWarning: Type.Optional(dataWarningSchema),
     manifest: manifestSchema(

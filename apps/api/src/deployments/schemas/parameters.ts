@@ -1,4 +1,5 @@
 /** Query and path parameters that several endpoints of deployments share. */
+import { risks } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import { timeoutSecondsSchema } from '../../common/http/schemas/parameters.ts';
 import { idempotencyKey, oneOf } from '../../common/http/schemas/primitives.ts';
@@ -25,14 +26,19 @@ export const waitQuery = Type.Object(
   { additionalProperties: false },
 );
 
+const riskPattern = `(?:${risks.join('|')})`;
+
 export const changeQuery = Type.Object(
   {
     ...waitProperties,
     acceptRisk: Type.Optional(
-      oneOf(
-        'For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim.',
-        ['all', 'outage', 'data-loss', 'data-swap'],
-      ),
+      Type.String({
+        description:
+          'For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served.',
+        maxLength: 100,
+        pattern: `^(?:all|${riskPattern}(?:,${riskPattern})*)$`,
+        'x-form': `all, or some of ${risks.join(', ')}, separated by commas`,
+      }),
     ),
     dryRun: Type.Optional(
       oneOf('server: checks everything, including a dry run in the cluster, but changes nothing.', [
@@ -43,7 +49,10 @@ export const changeQuery = Type.Object(
   { additionalProperties: false },
 );
 
-const data = oneOf('delete: also deletes the `volumeClaims`, if unused.', ['keep', 'delete']);
+const data = oneOf(
+  'delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them.',
+  ['keep', 'delete'],
+);
 export const deleteQuery = Type.Object(
   { ...changeQuery.properties, data: Type.Optional(data) },
   { additionalProperties: false },

@@ -51,6 +51,7 @@ export type Driver = {
   readonly backups: BackupDriver;
   readonly adoption: AdoptionDriver;
 
+  /** Deployments recognize a database by its host and Secrets: see `toDatabaseId` of deployment-model. */
   readonly connection: (
     identity: Pick<DatabaseIdentity, 'resourceName' | 'namespace'>,
   ) => ConnectionInfo;

@@ -17,7 +17,7 @@ export type DesiredChange = {
    * rollbacks.
    */
   readonly isTeam?: boolean;
-  /** The risk for which the preflight check only warns, or `all`. */
+  /** The risks for which the preflight check only warns, separated by commas, or `all`. */
   readonly acceptedRisk?: string | null;
   readonly ingressSettings?: IngressSettings;
   /** UID of the Deployment when it was last seen; null if there was none. */
@@ -71,7 +71,7 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   /**
    * - `input`: the pods need it, so it is created first. It is never patched.
    * - `shared`: an input that others may use too. It gets no owner, and is never deleted.
-   * - `storage`: like `shared`, but it can grow. If it is missing, only a change of its field creates an empty one.
+   * - `storage`: like `shared`, but it can grow. If it is missing, only a change of its field, or new pods that need it, create an empty one.
    * - `pods`: it runs the Deployment's pod. Every revision creates it if it is missing, unless paused.
    */
   readonly role?: 'input' | 'shared' | 'storage' | 'pods';

@@ -88,7 +88,13 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
   if (message !== null) return { kind: 'obstacle', obstacle: Obstacle.VolumeClaim, message };
   const dependents = listDependents(change, state, merged);
   const isPaused = merged.spec?.paused === true;
-  const calls = planDependents(dependents, call, { change, state, baseline, isPaused });
+  const calls = planDependents(dependents, call, {
+    change,
+    state,
+    baseline,
+    isPaused,
+    next: merged,
+  });
   const written = dependents.filter(({ row }) => calls.some((each) => each?.kind === row.kind));
   return (
     dependents.map((each) => findDependentObstacle(each, change)).find(Boolean) ??

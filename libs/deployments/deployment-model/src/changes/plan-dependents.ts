@@ -2,7 +2,8 @@
 
 import type { Deployment, KubeObject } from '@windlass/kube-model';
 import { toFields } from '../pod/fields.ts';
-import { applyMergePatch, readOwnership, toDeployment } from '../spec/index.ts';
+import { listVolumeClaimNames } from '../policy/references.ts';
+import { applyMergePatch, isEquivalent, readOwnership, toDeployment } from '../spec/index.ts';
 import { issuerAnnotation } from '../spec/service-manifest.ts';
 import { toDeleteCall, toPatchCall, withOwnMetadata } from './calls.ts';
 import { dependentRows, isInput } from './dependents.ts';
@@ -10,7 +11,7 @@ import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DependentRow, DesiredChange, PlannedCall } from './objects.ts';
 import { canWriteDependent } from './ownership.ts';
 import type { Baseline } from './plan-deployment.ts';
-import { planVolumeClaim } from './volume-claim-row.ts';
+import { planVolumeClaim, setsVolumeClaims } from './volume-claim-row.ts';
 
 /** One object that is desired, or live, or both. */
 export type Dependent = {
@@ -70,6 +71,8 @@ type PlanInput = {
   readonly baseline: Baseline;
   /** Whether the Deployment is paused after the change. */
   readonly isPaused: boolean;
+  /** The Deployment after the change. */
+  readonly next: Deployment;
 };
 
 /** All calls in their order: the pods' inputs, the Deployment, the other objects, the deletions. */
@@ -98,7 +101,7 @@ function planWrite({ row, name, desired, live }: Dependent, input: PlanInput): P
   const { kind, field, keep = (manifest) => manifest } = row;
   if (desired === null) return null;
   if (live === null)
-    return staysMissing(row, input) ? null : { kind, name, verb: 'create', object: desired };
+    return staysMissing(row, name, input) ? null : { kind, name, verb: 'create', object: desired };
   if (isInput(row))
     return row.role === 'storage' ? planVolumeClaim(input.change, desired, live) : null;
   const { change, state, baseline, isPaused } = input;
@@ -128,14 +131,29 @@ function planWrite({ row, name, desired, live }: Dependent, input: PlanInput): P
  * An object that others have deleted is only recreated by a change that sets its field: an Ingress
  * would lack the authentication that they had added. A new Deployment gets all its objects.
  */
-function staysMissing({ field, role }: DependentRow, input: PlanInput): boolean {
-  if (role !== undefined && role !== 'storage') return role === 'pods' && input.isPaused;
+function staysMissing({ field, role }: DependentRow, name: string, input: PlanInput): boolean {
+  if (role === 'storage') return !setsVolumeClaims(input.change) && !needsLostClaim(name, input);
+  if (role !== undefined) return role === 'pods' && input.isPaused;
   const { patch, applied } = input.change;
   const { metadata = {} } = input.state.deployment ?? {};
   const isOld =
     readOwnership(metadata).revision === applied?.revision || (metadata.generation ?? 0) > 1;
-  const wasRemoved = applied?.spec[field] !== undefined && (isOld || role === 'storage');
+  const wasRemoved = applied?.spec[field] !== undefined && isOld;
   return wasRemoved && patch !== null && !(field in patch);
+}
+
+/**
+ * New pods can't start without their claim, so a change such as `deploy` plans an empty one. The
+ * preflight check refuses that until the user accepts the loss of the data.
+ */
+function needsLostClaim(name: string, { change, state, next }: PlanInput): boolean {
+  const live = state.deployment?.spec;
+  const { template = {}, replicas = 1 } = next.spec ?? {};
+  const wasListed = change.applied?.spec.volumeClaims?.some((each) => each.name === name) ?? false;
+  const isNeeded = listVolumeClaimNames(template).includes(name);
+  const addsPods = replicas > (live?.replicas ?? 0);
+  const replacesPods = !isEquivalent(live?.template, template, 'template');
+  return wasListed && isNeeded && (addsPods || replacesPods);
 }
 
 /** Deletes an object that is no longer in the spec, but only if Windlass owns it. */

@@ -16,12 +16,16 @@ export function checkHost(
   const had = context.present.flatMap((spec) => listAddresses(spec.ingress));
   return listAddresses(ingress).flatMap(({ field, host, address }) => {
     const isKept = had.some((each) => each.address === address);
-    const message = isKept ? null : describeRejection(host, context);
+    const message = isKept ? null : describeHostRejection(host, context);
     return message === null ? [] : [{ rule: 'Ingress Hosts', field, message }];
   });
 }
 
-function describeRejection(host: string, { namespace, team }: NamespaceContext): string | null {
+/** The broken rule, which follows the name of a field. Null if the namespace may use the host. */
+export function describeHostRejection(
+  host: string,
+  { namespace, team }: NamespaceContext,
+): string | null {
   // Don't reveal the team or its hosts to non-members.
   if (team?.isOpen !== true) {
     return `can only be set in a namespace of your team. Ask an admin for a namespace with the label windlass.dev/team, and with ${host} in the annotation ${annotation}`;

@@ -2,7 +2,6 @@
 export { checkMetadata } from './allow-lists.ts';
 export { checkPod } from './check-pod.ts';
 export { checkPolicy, type PolicyContext } from './check-policy.ts';
-export { checkHost } from './hosts.ts';
 export { checkImagePattern } from './image-pattern.ts';
 export { checkNamespace, isReservedNamespace, type NamespaceContext } from './namespaces.ts';
 export { formatPath } from './paths.ts';

@@ -1,4 +1,9 @@
-/** Checks a change against the objects that it refers to. Pure. Start with preflight.ts. See ADR 0080. */
-export * from './preflight.ts';
-export { checkCertificate, listReferences, type Reference } from './references.ts';
+/** Checks a change against what runs, and what it refers to. Pure. Start with preflight.ts. */
+export { checkBackupSecret } from './backup-secret.ts';
+export { toUsageAfter } from './comparison.ts';
+export { preflight } from './preflight.ts';
+export { checkCertificate } from './rules/certificates.ts';
+export { listUnknownTargets } from './rules/ports.ts';
 export * from './types.ts';
+export { listReferences } from './usage/references.ts';
+export type { Usage } from './usage/usage.ts';

@@ -1,65 +1,78 @@
-/** The one check that dry runs, workers and the drift check share. */
-import type { Deployment } from '@windlass/kube-model';
-import { toMergedDeployment } from '../changes/plan-dependents.ts';
-import { isEquivalent, readOwnership } from '../spec/index.ts';
-import { findDataChanges } from './data.ts';
-import { findOverwritten } from './overwritten.ts';
-import { checkPorts, checkReferences, findLostTarget } from './references.ts';
-import type { Finding, Proposal, Surroundings, Warning } from './types.ts';
-
-export type Preflight = {
-  /** All findings, including those that refuse the change. */
-  readonly warnings: readonly Warning[];
-  /** The warnings whose cause remains after the change. */
-  readonly lasting: readonly Warning[];
-  readonly refusals: readonly (Warning & { readonly code: 'unsafe-change' })[];
-};
+/**
+ * The one check that dry runs, workers and the drift check share. See ADR 0085.
+ *
+ *     1. Reduce the deployment, before and after the change, to what it uses.   usage/usage.ts
+ *     2. Let each rule compare the two records.                                 rules/rules.ts
+ *
+ * This file turns the rules' findings into a verdict.
+ */
+import { readOwnership } from '../spec/index.ts';
+import { type Finding, toComparison } from './comparison.ts';
+import { rules } from './rules/rules.ts';
+import {
+  type Preflight,
+  type Proposal,
+  type Refusal,
+  type Risk,
+  risks,
+  type Surroundings,
+  type Warning,
+} from './types.ts';
 
 /** A spec can have hundreds of references. */
-const findingsMax = 20;
+const warningsMax = 20;
 
-const consequences = {
+const explanations: Readonly<Record<Risk, string>> = {
   outage: 'This change would stop all ready pods before new ones can start.',
   'data-loss': 'To keep the data, restore the claim first.',
   'data-swap': 'To keep the current data, deploy the earlier image instead.',
+  'host-swap':
+    'If this is another application, give its deployment another name. To keep a host, list it in ingress.aliases.',
 };
 
+/** Judges a change that applies a spec. The same inputs always give the same verdict. */
 export function preflight(proposal: Proposal, surroundings: Surroundings): Preflight {
-  const { change, state, calls } = proposal;
-  const live = state.deployment;
-  const next = toMergedDeployment(live, calls);
-  const lasting = [...checkReferences(proposal, next, surroundings), ...checkPorts(change, next)];
-  // An attempt that has written the Deployment has passed this check, and must be completed.
-  const isWritten = readOwnership(live?.metadata ?? {}).revision === change.identity.revision;
-  const findings = isWritten
-    ? lasting
-    : [
-        ...findDataChanges(proposal, surroundings),
-        ...lasting,
-        ...findLostTarget(change),
-        ...findOverwritten(proposal, next),
-      ];
-  const refusals = findings.flatMap(({ field, message, risk }) => {
-    if (!risk || isWritten || ['all', risk].includes(change.acceptedRisk ?? '')) return [];
-    if (risk === 'outage' && !stopsAllPods(live, next)) return [];
-    const text = `${message} ${consequences[risk]} To continue anyway, add --accept-risk (in the API, acceptRisk=${risk}).`;
-    return { code: 'unsafe-change' as const, field, message: text };
+  const comparison = toComparison(proposal, surroundings);
+  const rejections = rules.rejections.flatMap((rule) => rule(comparison));
+  const ofChange = rules.ofChange.flatMap((rule) => rule(comparison));
+  const ofResult = rules.ofResult.flatMap((rule) => rule(comparison));
+  const reminders = rules.reminders.flatMap((rule) => rule(comparison));
+  const lasting = toWarnings([...ofResult, ...reminders]);
+
+  // An earlier attempt has judged the risks. Stopping now would leave the change half done.
+  if (isWritten(proposal)) return { refusals: rejections, warnings: toWarnings(ofResult), lasting };
+
+  const findings = [...ofChange, ...ofResult];
+  // Don't offer to accept a risk while that can't help.
+  const refusals = rejections.length > 0 ? rejections : refuseRisks(findings, proposal);
+  return { refusals, warnings: toWarnings(findings), lasting };
+}
+
+function isWritten({ change, state }: Proposal): boolean {
+  return readOwnership(state.deployment?.metadata ?? {}).revision === change.identity.revision;
+}
+
+function refuseRisks(findings: readonly Finding[], { change }: Proposal): Refusal[] {
+  const accepted = change.acceptedRisk?.split(',') ?? [];
+  if (accepted.includes('all')) return [];
+
+  const found = risks.filter((risk) => findings.some((each) => each.risk === risk));
+  const override = `To continue anyway, add --accept-risk (in the API, acceptRisk=${found.join(',')}).`;
+  return withoutRepeats(findings).flatMap(({ field, message, risk }) => {
+    if (risk === undefined || accepted.includes(risk)) return [];
+    const explained = `${message} ${explanations[risk]} ${override}`;
+    return { code: 'unsafe-change', risk, field, message: explained };
   });
-  return { warnings: toWarnings(findings), lasting: toWarnings(lasting), refusals };
 }
 
-function toWarnings(findings: readonly Finding[]): readonly Warning[] {
-  return findings.slice(0, findingsMax).map(({ field, message }) => ({ field, message }));
+function toWarnings(findings: readonly Finding[]): Warning[] {
+  return withoutRepeats(findings)
+    .slice(0, warningsMax)
+    .map(({ field, message }) => ({ field, message }));
 }
 
-/** A rolling update that may make every pod unavailable has the same effect as `Recreate`. */
-function stopsAllPods(live: Deployment | null, { spec }: Deployment): boolean {
-  const { readyReplicas = 0, updatedReplicas = 0, replicas: total = 0 } = live?.status ?? {};
-  const { replicas = 1, strategy, paused, template } = spec ?? {};
-  const isSame =
-    updatedReplicas >= total && isEquivalent(live?.spec?.template, template, 'template');
-  if (readyReplicas === 0 || replicas === 0 || paused || isSame) return false;
-  const { maxUnavailable, maxSurge } = strategy?.rollingUpdate ?? {};
-  if (strategy?.type === 'Recreate' || maxUnavailable === '100%') return true;
-  return Number(maxUnavailable) >= replicas || (replicas === 1 && /^0%?$/.test(String(maxSurge)));
+/** Several variables or containers can have the same problem. */
+function withoutRepeats(findings: readonly Finding[]): Finding[] {
+  const byMessage = new Map(findings.map((finding) => [finding.message, finding]));
+  return [...byMessage.values()];
 }

@@ -1,38 +1,85 @@
-import type { Deployment } from '@windlass/kube-model';
+/** The inputs and the result of the preflight check. */
+import type { Deployment, PersistentVolumeClaim } from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
-import type { DatabaseConnections } from '../spec/database-variables.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 
-/** `field` is a path in the spec, or an object such as `Secret/shop`. `message` has whole sentences. */
-export type Warning = { readonly field: string; readonly message: string };
-
-export type Finding = Warning & {
-  /** If set, the change is refused unless it accepts this risk. */
-  readonly risk?: 'outage' | 'data-loss' | 'data-swap' | undefined;
+/** A planned change. With the applied spec and no calls, it describes the present state. */
+export type Proposal = {
+  readonly change: DesiredChange;
+  readonly state: Pick<ClusterState, 'deployment' | 'dependents'> &
+    Partial<Pick<ClusterState, 'formerTemplate'>>;
+  readonly calls: readonly PlannedCall[];
 };
 
-/** A planned change. Without `applied` and `calls`, it describes the present state. */
-export type Proposal = {
-  readonly change: Omit<DesiredChange, 'operation'>;
-  readonly state: Pick<ClusterState, 'deployment' | 'dependents'>;
-  readonly calls: readonly PlannedCall[];
+export type ObjectName = {
+  readonly kind: 'Secret' | 'ConfigMap' | 'PersistentVolumeClaim' | 'ServiceAccount';
+  readonly name: string;
 };
 
 /** What the check needs of an object. It has no secret values. */
 export type Referenced = {
   readonly keys: readonly string[];
   readonly isDeleting?: boolean;
-  readonly accessModes?: readonly string[] | undefined;
+  readonly claimSpec?: PersistentVolumeClaim['spec'];
+  /** Only set if the Secret also has the certificate's key. */
   readonly certificate?: { validToDate: Date; checkHost(host: string): unknown } | undefined;
 };
 
+/** `unmanaged`: Windlass has no record of it, but it may still run. */
+export type DatabaseState = 'present' | 'deleted' | 'unmanaged';
+
+export type StorageClasses = {
+  readonly names: readonly string[];
+  /** Empty if the cluster has no default class. */
+  readonly defaultName: string;
+};
+
+/**
+ * What exists around a deployment. Whatever is undefined is unknown, because it wasn't needed or
+ * Windlass may not read it. No rule reports something unknown as missing.
+ */
 export type Surroundings = {
-  /** By `KIND/NAME`. Null: it doesn't exist. Undefined: it can't be read, so it is unknown. */
-  readonly objects: ReadonlyMap<string, Referenced | null | undefined>;
-  readonly databases: DatabaseConnections;
-  /** The Deployments of the namespace. Only needed if the pods mount a volume claim. */
-  readonly neighbors: readonly Deployment[];
-  /** The last spec that was healthy. Only needed for a rollback. */
-  readonly healthySpec: DeploymentSpec | null;
   readonly nowMs: number;
+  /** By `KIND/NAME`. Null: it doesn't exist. */
+  readonly objects?: ReadonlyMap<string, Referenced | null | undefined>;
+  /** By the ID that `toDatabaseId` returns. */
+  readonly databases?: ReadonlyMap<string, DatabaseState>;
+  /** The Deployments of the namespace. */
+  readonly neighbors?: readonly Deployment[] | undefined;
+  readonly storageClasses?: StorageClasses | undefined;
+  /** The classes of the PersistentVolumes. A static volume's class needs no StorageClass. */
+  readonly volumeClasses?: readonly string[] | undefined;
+  /** The hosts of the namespace's team, such as `*.shop.example.com`. */
+  readonly allowedHosts?: readonly string[] | undefined;
+  /** The last spec that was healthy. Null if there is none. */
+  readonly healthySpec?: DeploymentSpec | null;
+  /** The lasting warnings that the deployment has now. */
+  readonly reported?: readonly Warning[];
+};
+
+/** The kinds of harm that a user can accept. docs/deployments/preflight.md explains them. */
+export const risks = ['outage', 'data-loss', 'data-swap', 'host-swap'] as const;
+export type Risk = (typeof risks)[number];
+
+/** `field` is a path in the spec, or an object such as `Secret/shop`. `message` has whole sentences. */
+export type Warning = { readonly field: string; readonly message: string };
+
+/** Nothing overrides it. As in a validation error, `message` continues the name of the field. */
+export type Rejection = {
+  readonly code: 'policy-violation' | 'object-missing';
+  readonly field: string;
+  readonly message: string;
+};
+
+export type Refusal =
+  | Rejection
+  | (Warning & { readonly code: 'unsafe-change'; readonly risk: Risk });
+
+export type Preflight = {
+  /** The change may only be made if there are none. */
+  readonly refusals: readonly Refusal[];
+  /** For whoever makes the change. They include its risks, accepted or not. */
+  readonly warnings: readonly Warning[];
+  /** For the deployment's status: the warnings whose cause remains after the change. */
+  readonly lasting: readonly Warning[];
 };

@@ -5,7 +5,7 @@ import type { ClusterState, DesiredChange, PlannedCall } from '../changes/object
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { toJobLabels, toJobSpec } from '../jobs/index.ts';
 import { operationProperties } from '../requests/index.ts';
-import { isOtherDatabase } from '../spec/database-variables.ts';
+import { listVariables, toDatabaseId, toDatabaseSource } from '../spec/database-variables.ts';
 import {
   containerName,
   type DeploymentIdentity,
@@ -20,21 +20,30 @@ import type { ReleaseCommandFailure } from './next-step.ts';
 import type { ReleaseCommandRecord } from './record.ts';
 
 /** Compares specs, because any operation may be the first to succeed, and create the Deployment. */
-export function needsReleaseCommand(change: Omit<DesiredChange, 'identity' | 'uid'>): boolean {
+export function needsReleaseCommand(
+  change: Omit<DesiredChange, 'identity' | 'uid'>,
+  namespace: string,
+): boolean {
   const { operation, spec, patch, applied } = change;
   if (spec.release === undefined || !operationProperties[operation].mayRunRelease) return false;
   // The replay of a rollback has another operation, but the same patch.
   if (readRestored(patch)) return false;
-  if (applied === null || toKey(spec) !== toKey(applied.spec)) return true;
-  return databaseNames(spec).some((name) => isOtherDatabase(name, applied.spec, spec));
+  return applied === null || toKey(spec, namespace) !== toKey(applied.spec, namespace);
 }
 
-function toKey(spec: DeploymentSpec) {
-  return toNormalForm([spec.image, spec.release ?? null, listDatabases(spec)], 'release');
+function toKey(spec: DeploymentSpec, namespace: string) {
+  return toNormalForm(
+    [spec.image, spec.release ?? null, listDatabaseIds(spec, namespace)],
+    'release',
+  );
 }
 
-function listDatabases(spec: DeploymentSpec): readonly string[] {
-  return databaseNames(spec).toSorted(compareText);
+function listDatabaseIds(spec: DeploymentSpec, namespace: string): readonly string[] {
+  const ids = listVariables(spec)
+    .filter(({ variable }) => variable.database !== undefined)
+    .flatMap(({ variable }) => toDatabaseSource(variable) ?? [])
+    .map((source) => toDatabaseId(source, namespace));
+  return [...new Set(ids)].toSorted(compareText);
 }
 
 /** At most 63 characters, because pods have it as a label. @param suffix 8 characters */
@@ -55,7 +64,7 @@ export function toReleaseCommandRecord(
   return {
     job,
     startedAt,
-    databases: listDatabases(spec),
+    databases: databaseNames(spec).toSorted(compareText),
     uid: null,
     status: 'running',
     ...result,

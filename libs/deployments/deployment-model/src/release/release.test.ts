@@ -32,9 +32,26 @@ it.each<[string, boolean, Partial<DesiredChange>]>([
   ['a patch that only removes that mark', true, { applied: null, patch: { restores: null } }],
   ['a takeover', false, { operation: 'ADOPT', applied: null }],
 ])('%s needs a release: %s', (_name, expected, change) => {
-  expect(needsReleaseCommand({ operation: 'UPDATE', spec, patch: {}, applied, ...change })).toBe(
-    expected,
-  );
+  expect(
+    needsReleaseCommand({ operation: 'UPDATE', spec, patch: {}, applied, ...change }, 'shop'),
+  ).toBe(expected);
+});
+
+it.each([
+  ['the same database', 'orders-aaaaa-app', false],
+  ['a database that was created again', 'orders-bbbbb-app', true],
+])('compares databases by ID: %s', (_name, secret, expected) => {
+  const host = {
+    name: 'DB',
+    database: { name: 'orders.shop', key: 'host' },
+    value: 'orders-aaaaa-rw.shop.svc',
+  } as const;
+  const url = { ...env[0], secretKeyRef: { name: secret, key: 'uri' } };
+  const change = {
+    spec: { ...spec, env: [url] },
+    applied: { revision: 1, spec: { ...spec, env: [host] } },
+  };
+  expect(needsReleaseCommand({ operation: 'UPDATE', patch: {}, ...change }, 'shop')).toBe(expected);
 });
 
 it('keeps the release of a queued image, if the change that added it fails', () => {

@@ -11,8 +11,6 @@ export const databasesPerSpecMax = 20;
 
 export type DatabaseConnection = {
   readonly namespace: string;
-  /** Only its data is left. */
-  readonly isDeleted?: boolean;
   readonly host: string;
   readonly port: number;
   /** Null if the engine has no named databases. */
@@ -51,24 +49,19 @@ export function toDatabaseSource({
   return value ?? (variable.valueFrom ?? variable).secretKeyRef?.name ?? '';
 }
 
-/** The names that no longer belong to the database from which the variables were filled in. */
-export function listOutdatedDatabases(
-  spec: VariableUser,
-  connections: DatabaseConnections,
-): string[] {
-  const filled = fillFromDatabases(spec, connections);
-  const isGone = (name: string) => !connections.has(name) || connections.get(name)?.isDeleted;
-  return databaseNames(spec).filter((name) => isGone(name) || isOtherDatabase(name, spec, filled));
-}
-
-/** Also true if the specs have no key in common that could show that it is the same one. */
-export function isOtherDatabase(name: string, ...specs: [VariableUser, VariableUser]): boolean {
-  const [before = [], after = []] = specs.map((spec) =>
-    listVariables(spec)
-      .filter(({ variable }) => variable.database?.name === name)
-      .flatMap(({ variable }) => toDatabaseSource(variable) ?? []),
-  );
-  return after.length > 0 && !after.some((source) => before.includes(source));
+/**
+ * Identifies a database by its resource, such as `orders-x7k2p.shop`. All keys of one database give
+ * the same ID, because the drivers name its host `RESOURCE[-rw].NAMESPACE.svc`, and its Secrets
+ * `RESOURCE-SUFFIX`.
+ *
+ * @param source from `toDatabaseSource`
+ * @param namespace of the deployment
+ */
+export function toDatabaseId(source: string, namespace: string): string {
+  const [name = '', hostNamespace] = source.split('.');
+  const isSecret = hostNamespace === undefined;
+  const resource = isSecret ? name.replace(/-[^-]+$/, '') : name;
+  return `${resource.replace(/(?:-rw)+$/, '')}.${hostNamespace ?? namespace}`;
 }
 
 /** Maps the URL Secrets that the worker writes to the names of their databases. Only those have the key `url`. */

@@ -8,7 +8,7 @@ import {
   type Warning,
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { fromJson, sql, toSanitizedJson } from '@windlass/postgres/sql';
 import type { LeasedRevision } from '../revisions/revisions.ts';
 import { changedData } from './deployment-row.ts';
 
@@ -87,6 +87,18 @@ export async function recordDrift(
     SELECT user_id, namespace, identifier, request_id::uuid, 'deployment.changed', ${changedData}
       FROM written w`;
   return count > 0;
+}
+
+/** The warnings that `recordDrift` has stored for the deployment of this request. */
+export async function readLastingWarnings(
+  { prisma }: Postgres,
+  identifier: string,
+  requestId: string,
+): Promise<readonly Warning[]> {
+  const query = { where: { identifier, requestId }, select: { warnings: true } };
+  const row = await prisma.deployment.findFirst(query);
+  const warnings: readonly Warning[] = fromJson(row?.warnings ?? []);
+  return warnings;
 }
 
 /** Null: it has no jobs any more. */

@@ -438,7 +438,7 @@ export interface paths {
         put?: never;
         /**
          * Roll back to an earlier revision
-         * @description Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. A second rollback in a row changes nothing. The number of replicas does not change, and a paused rollout stays paused. A rollback runs no release and restores no data: `dataWarning` names the releases that it goes back past.
+         * @description Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. It is rejected (409) if the current pods were healthy, and a secret, the Service or the Ingress has changed since. A second rollback in a row changes nothing. The number of replicas only goes back if a volume or a disruption budget determines it. A paused rollout stays paused. A rollback runs no release and restores no data: `dataWarning` names the releases that it goes back past.
          */
         post: operations["rollbackDeployment"];
         delete?: never;
@@ -784,8 +784,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Cancel an operation that has not started
-         * @description Once the operator has started an operation, it can't be cancelled (409).
+         * Cancel an operation
+         * @description Possible until the operator starts it, and again once it has run for two minutes. A backup can always be cancelled. A started create, update or delete can't (409).
          */
         post: operations["cancelOperation"];
         delete?: never;
@@ -1470,7 +1470,7 @@ export interface components {
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
                 name: string;
-                /** @description Such as 10Gi. It can only grow. */
+                /** @description Such as 10Gi. A volume never shrinks. */
                 size: string;
                 /** @description Default: the cluster's default class. */
                 storageClassName?: string;
@@ -1847,7 +1847,7 @@ export interface components {
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
                 name: string;
-                /** @description Such as 10Gi. It can only grow. */
+                /** @description Such as 10Gi. A volume never shrinks. */
                 size: string;
                 /** @description Default: the cluster's default class. */
                 storageClassName?: string;
@@ -2169,7 +2169,7 @@ export interface components {
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
                 name: string;
-                /** @description Such as 10Gi. It can only grow. */
+                /** @description Such as 10Gi. A volume never shrinks. */
                 size: string;
                 /** @description Default: the cluster's default class. */
                 storageClassName?: string;
@@ -2600,7 +2600,7 @@ export interface components {
             volumeClaims?: {
                 /** @description Name of the claim in its namespace. */
                 name: string;
-                /** @description Such as 10Gi. It can only grow. */
+                /** @description Such as 10Gi. A volume never shrinks. */
                 size: string;
                 /** @description Default: the cluster's default class. */
                 storageClassName?: string;
@@ -2780,7 +2780,7 @@ export interface components {
                      * @description From when a restore accepts `time`. Null: it needs a backup.
                      */
                     acceptedAt: string | null;
-                    /** @description Of the suggested `windlass` command. */
+                    /** @description Of the suggested `windlass` command. Empty if no backup is old enough. */
                     args: string[];
                     message: string;
                 }[];
@@ -3256,6 +3256,11 @@ export interface components {
                 /** @description The invalid field, if there is one. */
                 field: string | null;
                 message: string;
+                /**
+                 * @description Only with the code `unsafe-change`: what `acceptRisk` must list.
+                 * @enum {string}
+                 */
+                risk?: "outage" | "data-loss" | "data-swap" | "host-swap";
             }[];
             /** @description What would change in the spec. */
             changes: {
@@ -3279,9 +3284,11 @@ export interface components {
                 /** @description Null unless that revision crashed, or was never healthy. */
                 warning: string | null;
             };
-            /** @description For a deletion, also a past one: the claims that exist, and other users. */
+            /** @description For a deletion, also a past one: the claims that exist, and other users. Absent if they cannot be read. */
             volumeClaims?: {
                 name: string;
+                /** @description Whether Windlass created it, and so may delete it. */
+                managed: boolean;
                 usedBy: string[];
             }[];
             /** @description Only for a rollback past releases that may have changed data. */
@@ -3329,7 +3336,7 @@ export interface components {
                      * @description From when a restore accepts `time`. Null: it needs a backup.
                      */
                     acceptedAt: string | null;
-                    /** @description Of the suggested `windlass` command. */
+                    /** @description Of the suggested `windlass` command. Empty if no backup is old enough. */
                     args: string[];
                     message: string;
                 }[];
@@ -5116,10 +5123,23 @@ export interface components {
             step: "queued" | "starting" | "pending" | "progressing" | "ended";
             /** @description The reason for its result, or what it is waiting for. */
             reason: string;
-            /** @description True until the operator has started. */
+            /** @description Whether it can be cancelled now. */
             cancellable: boolean;
             /** @description Only in lists. */
             canRetry?: boolean;
+            /** @description The restarts that a `rotate-credentials` has queued, which can still fail. Only when you get the operation by its ID. */
+            restarts?: {
+                identifier: string;
+                /** @description The ID of its request. */
+                request: string;
+                /**
+                 * @description After `queue-full`, repeat the call.
+                 * @enum {string}
+                 */
+                outcome: "restarted" | "up-to-date" | "queue-full";
+                /** @description The revision whose pods get the new values. */
+                revision: number | null;
+            }[];
             /** @description Name of the request to the operator, such as a PostgresOpsRequest; null: none. */
             requestName: string | null;
             createdBy: string;
@@ -6521,8 +6541,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -6767,8 +6787,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -6939,11 +6959,11 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
-                /** @description delete: also deletes the `volumeClaims`, if unused. */
+                /** @description delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them. */
                 data?: "keep" | "delete";
             };
             header?: {
@@ -7299,11 +7319,11 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
-                /** @description delete: also deletes the `volumeClaims`, if unused. */
+                /** @description delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them. */
                 data?: "keep" | "delete";
             };
             header?: {
@@ -7467,8 +7487,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -8271,8 +8291,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -8449,8 +8469,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -8619,8 +8639,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -8789,8 +8809,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -8959,8 +8979,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -9137,8 +9157,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -9296,8 +9316,8 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns a refusal with the code `unsafe-change` into a warning. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. */
-                acceptRisk?: "all" | "outage" | "data-loss" | "data-swap";
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
             };
@@ -11646,7 +11666,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The operation will be `cancelled`, unless the operator starts it first. */
+            /** @description The operation will be `cancelled`, unless the operator starts or finishes it first. */
             202: {
                 headers: {
                     [name: string]: unknown;

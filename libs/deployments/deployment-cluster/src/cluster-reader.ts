@@ -1,0 +1,82 @@
+/** The reads of the preflight check. Each is made once, and gives undefined without the permission. */
+import { compareText } from '@windlass/base';
+import type { ObjectName, Referenced, StorageClasses } from '@windlass/deployment-model';
+import {
+  deployments,
+  isDenied,
+  type KubeClient,
+  persistentVolumes,
+  storageClasses,
+} from '@windlass/kube';
+import type { Deployment, KubeObject } from '@windlass/kube-model';
+import { createReferenceReader, type ReferenceCache } from './read-references.ts';
+import type { NamespaceScope } from './resources.ts';
+
+/** By `KIND/NAME`. Null: it doesn't exist. */
+type Objects = Map<string, Referenced | null | undefined>;
+
+export type ClusterReader = {
+  readonly readObjects: (names: readonly ObjectName[]) => Promise<Objects>;
+  readonly listDeployments: () => Promise<readonly Deployment[] | undefined>;
+  readonly readStorageClasses: () => Promise<StorageClasses | undefined>;
+  /** The class of each PersistentVolume. Empty if it has none. */
+  readonly listVolumeClasses: () => Promise<readonly string[] | undefined>;
+};
+
+export function createClusterReader(
+  kube: Pick<KubeClient, 'get' | 'listAll' | 'listMetadata'>,
+  scope: NamespaceScope,
+  cache?: ReferenceCache,
+): ClusterReader {
+  const readReference = createReferenceReader(kube, scope, cache);
+  const objects: Objects = new Map();
+  const clusterScope = { ...scope, namespace: null };
+  return {
+    readObjects: async (names) => {
+      for (const each of names) {
+        const key = `${each.kind}/${each.name}`;
+        if (!objects.has(key)) objects.set(key, await readReference(each).catch(ignoreDenial));
+      }
+      return objects;
+    },
+    listDeployments: readOnce(async () => (await kube.listAll(deployments, scope)).items),
+    readStorageClasses: readOnce(async () =>
+      toStorageClasses(await kube.listMetadata(storageClasses, clusterScope)),
+    ),
+    listVolumeClasses: readOnce(async () => {
+      const { items } = await kube.listAll(persistentVolumes, clusterScope);
+      return items.map(({ spec }) => spec?.storageClassName ?? '');
+    }),
+  };
+}
+
+function readOnce<Value>(read: () => Promise<Value>): () => Promise<Value | undefined> {
+  let result: Promise<Value | undefined> | undefined;
+  return () => {
+    result ??= read().catch(ignoreDenial);
+    return result;
+  };
+}
+
+/** Without the permission, the check continues. Other errors end the attempt, which is then repeated. */
+function ignoreDenial(error: unknown): undefined {
+  if (!isDenied(error)) throw error;
+}
+
+const defaultClassAnnotations = [
+  'storageclass.kubernetes.io/is-default-class',
+  'storageclass.beta.kubernetes.io/is-default-class',
+];
+
+/** If several classes are marked as the default, Kubernetes uses the newest. */
+function toStorageClasses(objects: readonly KubeObject[]): StorageClasses {
+  const oldestFirst = objects
+    .map(({ metadata }) => metadata)
+    .toSorted((left, right) =>
+      compareText(left.creationTimestamp ?? '', right.creationTimestamp ?? ''),
+    );
+  const defaultClass = oldestFirst.findLast(({ annotations }) =>
+    defaultClassAnnotations.some((key) => annotations?.[key] === 'true'),
+  );
+  return { names: oldestFirst.map(({ name = '' }) => name), defaultName: defaultClass?.name ?? '' };
+}

@@ -1,0 +1,15 @@
+import type { KubeObject } from '@windlass/kube-model';
+import type { PlannedCall } from '../changes/objects.ts';
+import { applyMergePatch } from '../spec/index.ts';
+
+/** The object as it will be after the call, if there is one. Null: the object won't exist. */
+export function applyCall(
+  live: KubeObject | null,
+  call: PlannedCall | undefined,
+): KubeObject | null {
+  if (call === undefined || call.verb === 'own') return live;
+  if (call.verb === 'delete') return null;
+  const written = call.verb === 'create' ? call.object : applyMergePatch(live, call.patch);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a call keeps the shape
+  return written as KubeObject;
+}

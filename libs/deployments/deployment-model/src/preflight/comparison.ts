@@ -1,0 +1,77 @@
+/** All that a rule gets to see. It contains no spec, so a rule can't depend on a spelling. */
+import type { Ingress } from '@windlass/kube-model';
+import { toMergedDeployment } from '../changes/plan-dependents.ts';
+import { type DeploymentSpec, toDeployment } from '../spec/index.ts';
+import { readRestored } from '../spec/operation-change.ts';
+import { applyCall } from './apply-call.ts';
+import { stopsAllPods } from './stops-all-pods.ts';
+import type { Proposal, Risk, Surroundings, Warning } from './types.ts';
+import { listUndoneEdits, type UndoneEdit } from './undone-edits.ts';
+import { noUsage, toUsage, type Usage } from './usage/usage.ts';
+
+export type Comparison = {
+  /** Empty for a new deployment. */
+  readonly before: Usage;
+  readonly after: Usage;
+  /** When the pods were last healthy. Empty if they never were, or if this is no rollback. */
+  readonly lastHealthy: Usage;
+  readonly isRollback: boolean;
+  /** Whether the ready pods stop before a new one is ready. */
+  readonly stopsAllPods: boolean;
+  readonly undoneEdits: readonly UndoneEdit[];
+  readonly namespace: string;
+} & Pick<Surroundings, 'allowedHosts' | 'reported' | 'nowMs'>;
+
+/** With a risk, the change is refused unless it accepts that risk. */
+export type Finding = Warning & { readonly risk?: Risk | undefined };
+
+export function toComparison(proposal: Proposal, surroundings: Surroundings): Comparison {
+  const { change, state, calls } = proposal;
+  const { healthySpec, allowedHosts, reported = [], nowMs } = surroundings;
+  const next = toMergedDeployment(state.deployment, calls);
+  const after = toUsageAfter(proposal, surroundings);
+  // This saves the drift check a second record for each of thousands of deployments.
+  const isPresentState = calls.length === 0 && change.spec === change.applied?.spec;
+  return {
+    before: isPresentState ? after : toUsageBefore(proposal, surroundings),
+    after,
+    lastHealthy: healthySpec ? toUsageOfSpec(healthySpec, proposal, surroundings) : noUsage,
+    isRollback: readRestored(change.patch) !== undefined,
+    stopsAllPods: !isPresentState && stopsAllPods(state.deployment, next),
+    undoneEdits: isPresentState ? [] : listUndoneEdits(proposal, next),
+    namespace: change.identity.namespace,
+    allowedHosts,
+    reported,
+    nowMs,
+  };
+}
+
+/** What the deployment uses after the change. With empty surroundings, it shows what to read. */
+export function toUsageAfter(proposal: Proposal, surroundings: Surroundings): Usage {
+  const { change, state, calls } = proposal;
+  const { spec, identity } = change;
+  const deployment = toMergedDeployment(state.deployment, calls);
+  const ingressCall = calls.find(({ kind }) => kind === 'Ingress');
+  const ingress = applyCall(findLiveIngress(proposal), ingressCall);
+  return toUsage({ spec, identity, deployment, ingress, calls }, surroundings);
+}
+
+function toUsageBefore(proposal: Proposal, surroundings: Surroundings): Usage {
+  const { applied, identity } = proposal.change;
+  if (applied === null) return noUsage;
+  const { spec } = applied;
+  // The data is still there if somebody has deleted the Deployment.
+  const deployment = proposal.state.deployment ?? toDeployment(spec, identity);
+  const ingress = findLiveIngress(proposal);
+  return toUsage({ spec, identity, deployment, ingress, calls: [] }, surroundings);
+}
+
+function toUsageOfSpec(spec: DeploymentSpec, { change }: Proposal, surroundings: Surroundings) {
+  const { identity } = change;
+  const deployment = toDeployment(spec, identity);
+  return toUsage({ spec, identity, deployment, ingress: null, calls: [] }, surroundings);
+}
+
+function findLiveIngress({ state }: Proposal): Ingress | null {
+  return state.dependents.Ingress?.[0] ?? null;
+}

@@ -1,0 +1,43 @@
+/**
+ * Whether the Service reaches the pods. A pod can listen on a port that nothing mentions, so only
+ * the change that causes a mismatch gets a warning. Moving a probe doesn't move the application.
+ */
+import { formatNames } from '@windlass/base';
+import type { Comparison, Finding } from '../comparison.ts';
+import type { Ports, Target } from '../usage/ports.ts';
+
+/** The change sets a target that matches no known port, or takes a target's port out of `ports`. */
+export function findNewUnknownTargets({ before, after }: Comparison): Finding[] {
+  const changesDeclaredPorts = before.ports.declared.join() !== after.ports.declared.join();
+  const caused = listUnknownTargets(after.ports).filter(({ port }) => {
+    const isNewTarget = !before.ports.targets.some((target) => target.port === port);
+    const losesItsPort = changesDeclaredPorts && before.ports.known.includes(port);
+    return isNewTarget || losesItsPort;
+  });
+  return caused.map((target) => toFinding(target, after.ports));
+}
+
+/** Keeps the warning of an earlier change until the target matches a known port. */
+export function recallUnknownTargets({ after, reported = [] }: Comparison): Finding[] {
+  return listUnknownTargets(after.ports)
+    .filter((target) => reported.some(({ message }) => message.startsWith(describeTarget(target))))
+    .map((target) => toFinding(target, after.ports));
+}
+
+/** The Service's targets on which the pods don't seem to listen. */
+export function listUnknownTargets({ targets, known, describesMainContainer }: Ports): Target[] {
+  return targets.filter(
+    ({ port, isUndefinedName }) =>
+      isUndefinedName || (describesMainContainer && !known.includes(port)),
+  );
+}
+
+function toFinding(target: Target, { known }: Ports): Finding {
+  const { field } = target;
+  const message = `${describeTarget(target)} but the pods declare or probe ${formatNames(known)}. Set ${field}, or add the port to \`ports\`.`;
+  return { field, message };
+}
+
+function describeTarget({ port }: Target): string {
+  return `The Service sends requests to port ${port},`;
+}

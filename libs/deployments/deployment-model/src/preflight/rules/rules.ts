@@ -1,0 +1,43 @@
+/** Step 2: all rules. To add one, list it here, and add its cases to ../testing/cases.ts. */
+import { findBadCertificate, rejectMissingCertificate } from './certificates.ts';
+import { findUndoneEdits } from './edits.ts';
+import { findDroppedRoutes, rejectForbiddenHosts } from './hosts.ts';
+import { findContinuingJobs } from './jobs.ts';
+import { findNewUnknownTargets, recallUnknownTargets } from './ports.ts';
+import { findBadPullSecrets, findDeletedDatabases, findMissingObjects } from './references.ts';
+import { findClaimSwaps, findDatabaseSwaps } from './swaps.ts';
+import {
+  findContestedClaims,
+  findLostClaims,
+  findLostClaimsOfOthers,
+  findMissingClasses,
+  findUnmountedClaims,
+} from './volumes.ts';
+
+export const rules = {
+  /** They stop the change, whichever risks it accepts. */
+  rejections: [rejectForbiddenHosts, rejectMissingCertificate],
+  /** What the change does. This is reported once. */
+  ofChange: [
+    findLostClaims,
+    findLostClaimsOfOthers,
+    findClaimSwaps,
+    findDatabaseSwaps,
+    findDroppedRoutes,
+    findUndoneEdits,
+    findContinuingJobs,
+  ],
+  /** What is wrong after the change. The deployment's status shows this too. */
+  ofResult: [
+    findMissingObjects,
+    findDeletedDatabases,
+    findMissingClasses,
+    findBadPullSecrets,
+    findBadCertificate,
+    findUnmountedClaims,
+    findContestedClaims,
+    findNewUnknownTargets,
+  ],
+  /** Only the deployment's status shows these. */
+  reminders: [recallUnknownTargets],
+} as const;

@@ -1,0 +1,72 @@
+/**
+ * Step 1: reduces a version of a deployment to what it really uses. Names are resolved, and defaults
+ * are filled in, so two specs with the same effect give the rules the same facts.
+ */
+import { compareText } from '@windlass/base';
+import type { Surroundings } from '../types.ts';
+import { type Database, listDatabases } from './databases.ts';
+import { type Link, listMountLinks, listVariableLinks } from './links.ts';
+import { type Ports, toPorts } from './ports.ts';
+import { listUsedObjects, type UsedObject } from './references.ts';
+import { listRoutes, type Route } from './routes.ts';
+import type { Version } from './version.ts';
+import { type Claim, listClaims, listVolumeRequests, type VolumeRequest } from './volumes.ts';
+
+export type Usage = {
+  readonly ports: Ports;
+  readonly routes: readonly Route[];
+  readonly objects: readonly UsedObject[];
+  readonly databases: readonly Database[];
+  readonly claims: readonly Claim[];
+  readonly volumeRequests: readonly VolumeRequest[];
+  readonly mounts: readonly Link[];
+  readonly variables: readonly Link[];
+  /** How many pods can exist at the same time, also during a rollout. */
+  readonly podsAtOnce: 'none' | 'one' | 'several';
+  readonly isPaused: boolean;
+  /** The names of the cron jobs that aren't suspended. */
+  readonly activeJobs: readonly string[];
+};
+
+export const noUsage: Usage = {
+  ports: { declared: [], known: [], describesMainContainer: false, targets: [] },
+  routes: [],
+  objects: [],
+  databases: [],
+  claims: [],
+  volumeRequests: [],
+  mounts: [],
+  variables: [],
+  podsAtOnce: 'none',
+  isPaused: false,
+  activeJobs: [],
+};
+
+export function toUsage(version: Version, surroundings: Surroundings): Usage {
+  const databases = listDatabases(version, surroundings);
+  const claims = listClaims(version, surroundings);
+  return {
+    ports: toPorts(version),
+    routes: listRoutes(version),
+    objects: listUsedObjects(version, databases, surroundings),
+    databases,
+    claims,
+    volumeRequests: listVolumeRequests(version, claims, surroundings),
+    mounts: listMountLinks(version),
+    variables: listVariableLinks(version),
+    podsAtOnce: countPodsAtOnce(version),
+    isPaused: version.deployment.spec?.paused === true,
+    activeJobs: listActiveJobs(version),
+  };
+}
+
+function countPodsAtOnce({ deployment }: Version): Usage['podsAtOnce'] {
+  const { replicas = 1, strategy } = deployment.spec ?? {};
+  if (replicas === 0) return 'none';
+  return replicas === 1 && strategy?.type === 'Recreate' ? 'one' : 'several';
+}
+
+function listActiveJobs({ spec: { jobs = [] } }: Version): string[] {
+  const active = jobs.filter(({ suspend }) => !suspend);
+  return active.map(({ name }) => name).toSorted(compareText);
+}
