@@ -51,7 +51,7 @@ async function undo(session: Session, own: Request, options: WaitOptions): Promi
   const back = { params: { ...params, query: { acceptRisk: 'data-swap' as const } }, body };
   let request = await bodyOf(api.POST('/api/v1/deployments/{id}/rollback', back));
   printDataWarning(session, request);
-  // A rollback keeps the number of replicas.
+  // A rollback usually keeps the number of replicas.
   const { replicas, autoscale } = target.spec;
   const isAutoscaled = autoscale !== undefined && replicas > 0 && own.spec.replicas > 0;
   if ('spec' in request && replicas !== request.spec.replicas && !isAutoscaled) {

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { settleReplicas } from './autoscale.ts';
+import { checkSpec } from './check-spec.ts';
 import { operationChange, rebaseSpec } from './operation-change.ts';
 import { hasSamePodFields } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
@@ -112,4 +114,59 @@ describe('a queued change after an earlier one has failed', () => {
     expect(rebaseSpec(base, 'ROLLBACK', back)).toEqual({ ...current, replicas: 2 });
     expect(rebaseSpec(base, 'DELETE', { spec: current, patch: null })).toEqual(base);
   });
+});
+
+describe.each([true, false])('what a rollback keeps must fit its pods (named: %s)', (isNamed) => {
+  const rolling = { image: 'a', replicas: 3, resources: { requests: { cpu: '1' } } };
+  const volumeClaims = [{ name: 'data', size: '1Gi' }];
+  const volumes = [{ name: 'v', mountPath: '/v', persistentVolumeClaim: { claimName: 'data' } }];
+  const borrowing = { image: 'b', replicas: 1, strategy: { type: 'Recreate' }, volumes } as const;
+  const stored = { ...borrowing, volumeClaims };
+  const scalable: DeploymentSpec[] = [
+    rolling,
+    { ...rolling, volumeClaims },
+    { ...rolling, disruptionBudget: { minAvailable: 2 } },
+    { ...rolling, replicas: 1, autoscale: { min: 2, max: 5, cpu: 70 } },
+  ];
+  const served = {
+    ...rolling,
+    ports: [{ name: 'http', containerPort: 8080 }],
+    service: { ports: [{ port: 80, targetPort: 'http' }] },
+  };
+
+  function rollBack(from: DeploymentSpec, spec: DeploymentSpec) {
+    const change = operationChange('ROLLBACK', from, { spec, podHash: null, isNamed });
+    return settleReplicas({ spec: from, liveReplicas: 2 }, change).spec;
+  }
+
+  it('gives a valid spec for each pair of versions', () => {
+    const all = [...scalable, stored, borrowing, served, { ...rolling, replicas: 1 }];
+    const results = all.flatMap((from) => all.map((to) => rollBack(from, to)));
+    expect(results.flatMap(checkSpec)).toEqual([]);
+  });
+
+  it.each(scalable)('restores the scaling with a volume, in both directions: %j', (spec) => {
+    expect(rollBack(stored, spec)).toEqual(spec);
+    expect(rollBack(spec, stored)).toEqual(stored);
+    expect(rollBack(borrowing, spec).replicas).toBe(spec.replicas);
+  });
+
+  it('neither starts nor stops a deployment, and keeps the size of a claim', () => {
+    expect(rollBack({ ...stored, replicas: 0 }, rolling).replicas).toBe(0);
+    expect(rollBack(stored, { ...rolling, replicas: 0 }).replicas).toBe(1);
+    const grown = { ...stored, volumeClaims: [{ name: 'data', size: '5Gi' }] };
+    expect(rollBack(grown, stored)).toEqual(grown);
+  });
+});
+
+it("takes only the Service's targets back in a rollback, also after a failed change", () => {
+  const pods = { image: 'shop:1', replicas: 1 };
+  const at = (port: number) => ({ ...pods, service: { ports: [{ port }] } });
+  const change = operationChange('ROLLBACK', at(3000), {
+    spec: at(8080),
+    podHash: null,
+    isNamed: false,
+  });
+  expect(change.spec.service).toEqual({ ports: [{ port: 3000, targetPort: 8080 }] });
+  expect(rebaseSpec(at(8080), 'ROLLBACK', change)).toEqual(at(8080));
 });

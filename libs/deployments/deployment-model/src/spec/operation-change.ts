@@ -3,8 +3,7 @@
 import { unreachable } from '@windlass/base';
 import { getMember, split } from '../pod/fields.ts';
 import { type Operation, operationProperties } from '../requests/index.ts';
-import { listMissingCpuRequests } from './checks/scaling.ts';
-import { findExclusiveVolumeClaim } from './checks/volume-claims.ts';
+import { fitScaling, fitService, fitVolumeClaims } from './fit-rollback.ts';
 import { applyMergePatch } from './merge-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
@@ -30,6 +29,8 @@ export type Restored = {
   readonly revision?: number;
   /** The Service that was in front of these pods. */
   readonly service?: DeploymentSpec['service'];
+  /** The claims that this version listed. They aren't in the patch, so a rollback never writes to one. */
+  readonly volumeClaims?: DeploymentSpec['volumeClaims'];
 };
 
 /**
@@ -52,8 +53,8 @@ export type OperationCall =
  * - SCALE sets the replicas.
  * - RESTART sets restartedAt, which replaces the pods.
  * - PAUSE pauses the rollout, RESUME continues it.
- * - ROLLBACK restores the pods of an earlier spec, and the Service's target ports. For a named revision, it also
- *   restores the other fields, except the volume claims, the number of replicas and whether the rollout is paused.
+ * - ROLLBACK restores the pods of an earlier spec, and what depends on them (see fit-rollback.ts). For a named revision,
+ *   it also restores the other fields, except the volume claims, the number of replicas and whether the rollout is paused.
  */
 export function operationChange(...[operation, current, args]: OperationCall): SpecChange {
   switch (operation) {
@@ -70,8 +71,17 @@ export function operationChange(...[operation, current, args]: OperationCall): S
       return toPatchChange(current, { paused: null });
     case 'ROLLBACK': {
       const { spec, ...version } = args;
-      const restores = { ...version, ...(spec.service && { service: spec.service }) };
-      const patch = { ...toRollbackPatch(current, spec, restores.isNamed), restores };
+      const { service, volumeClaims } = spec;
+      const restores = {
+        ...version,
+        ...(service && { service }),
+        ...(volumeClaims && { volumeClaims }),
+      };
+      const requested = { ...toRollbackPatch(current, spec, restores.isNamed), restores };
+      const patch = {
+        ...requested,
+        ...fitScaling(current, spec, applyRollback(current, requested)),
+      };
       return { spec: applyRollback(current, patch), patch };
     }
     default:
@@ -125,15 +135,9 @@ const nonPodFields: ReadonlySet<string> = new Set([
 function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNamed: boolean) {
   const absent = [...Object.keys(current), ...nonPodFields].map((name) => [name, null] as const);
   const fields = { ...Object.fromEntries(absent), ...restored };
-  // Volume claims stay, and so does what they require.
-  const required = findExclusiveVolumeClaim(current) ? ['strategy', 'autoscale'] : [];
-  const [, patch] = split(
-    fields,
-    isNamed ? new Set(['replicas', 'paused', 'volumeClaims', ...required]) : nonPodFields,
-  );
-  // An autoscaler can't scale pods without a CPU request, and that must not block the rollback.
-  const isUnscalable = current.autoscale && listMissingCpuRequests(restored).length > 0;
-  return isUnscalable ? { ...patch, autoscale: null } : patch;
+  const kept = isNamed ? new Set(['replicas', 'paused', 'volumeClaims']) : nonPodFields;
+  const [, patch] = split(fields, kept);
+  return patch;
 }
 
 /**
@@ -141,32 +145,19 @@ function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNa
  * spec didn't have.
  */
 function applyRollback(current: DeploymentSpec, patch: object): DeploymentSpec {
-  const service = restoreTargets(current, readRestored(patch)?.service);
-  const fields = Object.entries<unknown>({
-    ...split(current, nonPodFields)[0],
-    service,
-    ...patch,
-  }).filter(([name, value]) => value !== null && name !== 'restores');
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a rollback keeps the shape
-  return Object.fromEntries(fields) as DeploymentSpec;
+  const restored = readRestored(patch);
+  const pods = toSpec({ ...split(current, nonPodFields)[0], ...patch });
+  const service = fitService(current, pods, restored?.service);
+  const volumeClaims = fitVolumeClaims(current, pods, restored?.volumeClaims);
+  return toSpec({ ...pods, service, volumeClaims, ...patch });
 }
 
-/** Clients keep the ports that they use now. Only the targets belong to the pods. */
-function restoreTargets({ service }: DeploymentSpec, former: DeploymentSpec['service']) {
-  if (service === undefined) return null;
-  const ports = service.ports.map((port, index) => {
-    const alike = former?.ports.filter((it) => (it.protocol ?? 'TCP') === (port.protocol ?? 'TCP'));
-    const old =
-      alike?.find((each) => each.name === port.name) ??
-      alike?.find((each) => each.port === port.port) ??
-      // The first port is the one that the Ingress publishes.
-      alike?.find((each) => index === 0 && service.ports.every((it) => it.port !== each.port));
-    const targetPort = old?.targetPort ?? old?.port;
-    return !targetPort || targetPort === (port.targetPort ?? port.port)
-      ? port
-      : { ...port, targetPort };
-  });
-  return { ...service, ports };
+function toSpec(fields: object): DeploymentSpec {
+  const entries = Object.entries(fields).filter(
+    ([name, value]) => value !== null && name !== 'restores',
+  );
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a rollback keeps the shape
+  return Object.fromEntries(entries) as DeploymentSpec;
 }
 
 /** @param patch that of a restart. Returns null if a user has requested it. */

@@ -61,6 +61,10 @@ const hasSamePods = sql`(
   (s.pod_hash, s.spec -> 'labels', s.spec -> 'annotations')
   IS NOT DISTINCT FROM (w.pod_hash, w.spec -> 'labels', w.spec -> 'annotations'))`;
 
+/** The row's version now works with another number of replicas, which a rollback may restore. */
+const wasScaled = sql`(w.works AND s.spec -> 'replicas' <> w.spec -> 'replicas' AND ${hasSamePods}
+  AND s.spec - ${nonVersionFields} = w.spec - ${nonVersionFields})`;
+
 /**
  * Parts of a WITH clause. They read `input`, and the new rows of `deployments` in `written`.
  *
@@ -70,7 +74,7 @@ const hasSamePods = sql`(
  * 3. `confirmed` marks that revision as healthy.
  * 4. `followed` updates the rows that aren't proven yet. Those with the same pods get the state of
  *    step 2. The others no longer run, so their `ready_since` is cleared. They become proven if
- *    they have run long enough.
+ *    they have run long enough. The version that works also gets its present number of replicas.
  * 5. `kept` adds a row if the spec works, and is another version than the newest row.
  * 6. `forgotten` then deletes the rows beyond `workingSpecsMax`.
  * 7. `withdrawn` marks the revisions of a deleted row as not healthy, if that row had crashed.
@@ -109,12 +113,14 @@ seen AS MATERIALIZED (
      SET state = CASE WHEN ${hasSamePods} THEN w.state
                       WHEN ${hasRunLong} THEN 'proven'
                       ELSE s.state END,
+         spec = CASE WHEN ${wasScaled} THEN jsonb_set(s.spec, '{replicas}', w.spec -> 'replicas')
+                     ELSE s.spec END,
          ready_since = CASE WHEN NOT ${hasSamePods} OR w.crashed OR w.ready_replicas = 0 THEN NULL
                             WHEN w.works THEN coalesce(s.ready_since, now())
                             ELSE s.ready_since END,
          revisions = CASE WHEN ${hasSamePods} THEN s.revisions || w.confirmed ELSE s.revisions END
     FROM judged w
-   WHERE s.request_id = w.request_id AND s.state <> 'proven'
+   WHERE s.request_id = w.request_id AND (s.state <> 'proven' OR ${wasScaled})
      AND (${hasSamePods} OR s.ready_since IS NOT NULL)
 ), kept AS (
   INSERT INTO working_specs AS s

@@ -75,6 +75,18 @@ describe('a rollback', () => {
     expect(await db.store.changeRequest(first)).toEqual({ kind: 'no-rollback-target' });
   });
 
+  it('knows the number of replicas with which a version worked last', async () => {
+    await accept(db.store, 'grown', { spec: { image: 'one', replicas: 1 } });
+    for (const [index, next] of [{ replicas: 3 }, { image: 'broken', replicas: 1 }].entries()) {
+      const revision = index + 1;
+      await finish(db.store, 'grown');
+      await db.store.recordObserved(working('grown', revision, { revision, image: 'one' }));
+      await change(db.store, updating('grown', next));
+    }
+    const { spec } = await change(db.store, rollingBack(null, 'grown'));
+    expect(spec).toMatchObject({ image: 'one', replicas: 3 });
+  });
+
   it('does not count a revision as healthy if it only works after an edit with kubectl', async () => {
     await accept(db.store, 'rescued', { spec: { image: 'one', replicas: 1 } });
     await finish(db.store, 'rescued');

@@ -1,6 +1,7 @@
 /** Volume claims, and what they require of the rollout. */
 import type { SpecProblem } from '@windlass/base';
 import { parseQuantityNanos } from '@windlass/kube-model';
+import { listOtherContainers } from '../../pod/index.ts';
 import { duplicateProblems } from '../spec-problem.ts';
 import type { DeploymentSpec, VolumeClaim } from '../types.ts';
 
@@ -23,11 +24,23 @@ export function volumeClaimProblems({ volumeClaims = [] }: DeploymentSpec): read
   ];
 }
 
-/** A claim that only one node can mount. */
-export function findExclusiveVolumeClaim({
-  volumeClaims,
-}: DeploymentSpec): VolumeClaim | undefined {
-  return volumeClaims?.find(({ accessMode }) => accessMode !== 'ReadWriteMany');
+/** The claims that a container mounts or uses as a device, also if `volumeClaims` doesn't list them. */
+export function listMountedClaimNames(spec: DeploymentSpec): readonly string[] {
+  const containers = [spec, ...listOtherContainers(spec).map(({ container }) => container)];
+  const usedVolumes = containers
+    .flatMap(({ volumeMounts = [], volumeDevices = [] }) => [...volumeMounts, ...volumeDevices])
+    .map(({ name }) => name);
+  return (spec.volumes ?? [])
+    .filter(({ name, mountPath }) => mountPath !== undefined || usedVolumes.includes(name))
+    .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+}
+
+/** A mounted claim that only one node can use at a time. */
+function findExclusiveVolumeClaim(spec: DeploymentSpec): VolumeClaim | undefined {
+  return spec.volumeClaims?.find(
+    ({ name, accessMode }) =>
+      accessMode !== 'ReadWriteMany' && listMountedClaimNames(spec).includes(name),
+  );
 }
 
 /** A second pod would wait forever on another node, or write to the same files on the same one. */
