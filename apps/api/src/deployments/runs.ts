@@ -6,10 +6,12 @@ import { makeRoomForJob, readJobs } from '@windlass/deployment-cluster';
 import {
   checkPod,
   containerName,
+  type DeploymentSpec,
   formatPath,
   isDeleted,
   type JobCommand,
   jobLabelNames,
+  keepRunResult,
   type ObservedJob,
   readJobResult,
   readOwnership,
@@ -111,13 +113,13 @@ export async function startRun(
   const detail = `Started ${body.job ? `job ${body.job}` : describeProgram(body.command)} as ${name}`;
   const entry = { ...toEntry(context, 'run.start', detail), data: { name, job: body.job ?? null } };
   try {
-    await fromCluster(makeRoomForJob(kube, object, options));
+    const admitted = await fromCluster(makeRoomForJob(kube, object, options));
     await deps.journal.auditIf(entry, since, (recent) => {
       if (recent.some((each) => each['name'] === name)) return false;
       checkLimits(existing.map(presentRun), recent, body.job);
       return true;
     });
-    const job = await fromCluster(kube.create(jobs, object, options));
+    const job = await fromCluster(kube.create(jobs, keepRunResult(object, admitted), options));
     return {
       run: presentRun({ job, pod: undefined, result: readJobResult(job, [], 0) }),
       isNew: true,
@@ -180,13 +182,22 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   if (live === null) throw conflict('The deployment is not in the cluster, so nothing can run.');
   const { template = {}, selector } = live.spec ?? {};
   const { revision } = readOwnership(live.metadata);
-  const chosen = await findCommand(context, revision, body);
+  // The spec of the revision in the cluster, because a job must match the pod.
+  const declared = (await deps.requests.getAwaited(request, revision))?.spec;
+  const chosen = findCommand(declared, body);
   const main = containerName(names);
   // Judged as the same change of the Deployment's pod, so a run grants no more than a PATCH.
   const resources = chosen.resources && { resources: chosen.resources };
   const fields = { ...readPod(template, main), command: chosen.command, ...resources };
   admitPod(deps, { caller, namespace, main }, toPod(fields, main), template);
-  const job = { ...chosen, requestId, type: 'run', main, selector } as const;
+  const job = {
+    ...chosen,
+    requestId,
+    type: 'run',
+    main,
+    selector,
+    ...(declared && { declared }),
+  } as const;
   const owner = { name: live.metadata.name ?? '', uid: live.metadata.uid ?? '' };
   const metadata = {
     name,
@@ -198,8 +209,7 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   return { metadata, spec: toJobSpec(template, job) };
 }
 
-/** @param revision the one in the cluster: a job must match the pod */
-async function findCommand({ deps, request }: RunContext, revision: number, body: RunBody) {
+function findCommand(spec: DeploymentSpec | undefined, body: RunBody) {
   const { job, command, ...overrides } = body;
   if ((job === undefined) === (command === undefined)) {
     const message = job ? "can't be set together with job" : 'is required, unless job is set';
@@ -209,10 +219,9 @@ async function findCommand({ deps, request }: RunContext, revision: number, body
   // Kubernetes would replace `$$` with `$`, and `$(NAME)` with a variable.
   if (command)
     return { command: command.map((word) => word.replaceAll('$', '$$$$')), ...overrides };
-  const applied = await deps.requests.getAwaited(request, revision);
-  const found = applied?.spec.jobs?.find(({ name }) => name === job);
+  const found = spec?.jobs?.find(({ name }) => name === job);
   if (found !== undefined) return { ...found, ...overrides };
-  const names = applied?.spec.jobs?.map(({ name }) => name).join(', ') || 'none';
+  const names = spec?.jobs?.map(({ name }) => name).join(', ') || 'none';
   throw new WindlassError('not-found', `There is no job ${job}. The deployment's jobs: ${names}.`);
 }
 

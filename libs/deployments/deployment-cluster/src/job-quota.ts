@@ -1,6 +1,6 @@
 /** Finished Jobs are kept for their logs, but they must not use up the quota that a new Job needs. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { jobLabelNames } from '@windlass/deployment-model';
+import { jobLabelNames, toFinalizePatch } from '@windlass/deployment-model';
 import { type CallOptions, fieldManager, jobs, type KubeClient, KubeError } from '@windlass/kube';
 import type { Job } from '@windlass/kube-model';
 
@@ -19,23 +19,24 @@ const jobQuotaExceeded = /exceeded quota.* count\/jobs\.batch/;
  * the oldest of another deployment.
  *
  * @param options with `dryRun`, this deletes nothing, and succeeds if there is a Job to delete
+ * @returns the Job as admission webhooks would change it; unchanged if a dry run has found no room
  * @throws KubeError if the Job is still rejected
  */
 export async function makeRoomForJob(
   kube: KubeClient,
   job: Job,
   { dryRun, ...options }: CallOptions & { readonly dryRun?: boolean },
-): Promise<void> {
+): Promise<Job> {
   let hasExpiredJob = false;
   for (let retries = 0; ; retries += 1) {
-    const quotaError = await findQuotaError(kube, job, options);
-    if (quotaError === null) return;
-    if (retries === retriesMax) throw quotaError;
+    const result = await dryRunJob(kube, job, options);
+    if (!(result instanceof KubeError)) return result;
+    if (retries === retriesMax) throw result;
 
     const finishedJobs = await listFinishedJobs(kube, job.metadata.namespace ?? '', options);
     // After a deletion, it is worth waiting even if no finished Job is left: the quota lags behind.
-    if (finishedJobs.length === 0 && !hasExpiredJob) throw quotaError;
-    if (dryRun) return;
+    if (finishedJobs.length === 0 && !hasExpiredJob) throw result;
+    if (dryRun) return job;
     const expendable = chooseJobToExpire(finishedJobs, job, Date.now());
     if (expendable !== null) {
       await expireJob(kube, expendable, options);
@@ -45,15 +46,14 @@ export async function makeRoomForJob(
   }
 }
 
-/** Creates the Job as a dry run. Returns null if it is accepted, and throws all other errors. */
-async function findQuotaError(
+/** Creates the Job as a dry run. Returns the error of a full quota, and throws all others. */
+async function dryRunJob(
   kube: KubeClient,
   job: Job,
   options: CallOptions,
-): Promise<KubeError | null> {
+): Promise<Job | KubeError> {
   try {
-    await kube.create(jobs, job, { ...options, fieldManager, dryRun: true });
-    return null;
+    return await kube.create(jobs, job, { ...options, fieldManager, dryRun: true });
   } catch (error) {
     if (error instanceof KubeError && jobQuotaExceeded.test(error.message)) return error;
     throw error;
@@ -82,12 +82,11 @@ function chooseJobToExpire(oldestFirst: readonly Job[], newJob: Job, nowMs: numb
 }
 
 /** Lets Kubernetes delete the Job and its pod once it has finished. */
-export async function expireJob(
-  kube: KubeClient,
-  { metadata: { namespace = '', name = '' } }: Job,
-  options: CallOptions,
-): Promise<void> {
-  const patch = { spec: { ttlSecondsAfterFinished: 0 } };
+export async function expireJob(kube: KubeClient, job: Job, options: CallOptions): Promise<void> {
+  const { namespace = '', name = '', labels } = job.metadata;
+  // Only the worker knows whether it has stored the result of a release.
+  const isRun = labels?.[jobLabelNames.type] === 'run';
+  const patch = { ...(isRun && toFinalizePatch(job)), spec: { ttlSecondsAfterFinished: 0 } };
   try {
     await kube.mergePatch(jobs, { namespace, name }, patch, { ...options, fieldManager });
   } catch (error) {

@@ -2,3 +2,4 @@
 export * from './job-result.ts';
 export * from './job-spec.ts';
 export * from './job-status.ts';
+export * from './keep-result.ts';

@@ -151,13 +151,19 @@ function readEndWithoutExit(
 ): JobResult {
   const ended = { ...pending, active: false, finishedAt: end?.lastTransitionTime ?? null };
   if (end?.type === 'Complete') return { ...ended, ...toOutcome(0) };
-  const keptExitCode = job.metadata.annotations?.[exitCodeAnnotation];
+  const keptExitCode = job.metadata.annotations?.[exitCodeAnnotation] ?? findPolicyExitCode(end);
   if (keptExitCode !== undefined) return { ...ended, ...toOutcome(Number(keptExitCode)) };
   const defaultCause =
     end?.reason === 'DeadlineExceeded'
       ? { reason: end.reason, message: 'did not finish in time' }
       : { reason: 'PodDeleted', message: 'failed, and its pod no longer exists' };
   return { ...ended, state: 'failed', ...(findStop(job) ?? startProblem ?? defaultCause) };
+}
+
+/** See `keepRunResult`. Kubernetes only has the code in its message. */
+function findPolicyExitCode(end: ObjectCondition | undefined): string | undefined {
+  if (end?.reason !== 'PodFailurePolicy') return undefined;
+  return /exit code (\d+)/.exec(end.message ?? '')?.[1];
 }
 
 /** The kubelet reports the exit of the last container before the phase, which reveals an eviction. */

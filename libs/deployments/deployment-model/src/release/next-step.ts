@@ -8,18 +8,14 @@
  * ever resumed. So if a paused worker creates a Job late, it never runs.
  */
 
+import { isStuckTerminating, isTerminated, type Job, type Pod } from '@windlass/kube-model';
 import {
-  isStuckTerminating,
-  isTerminated,
-  type Job,
-  type KubeObject,
-  type Pod,
-} from '@windlass/kube-model';
-import {
-  keptSeconds,
+  expiresEarly,
   type ObservedJob,
   readJobResult,
+  resultFinalizer,
   toEndPatch,
+  toFinalizePatch,
   toStopPatch,
 } from '../jobs/index.ts';
 import type { Operation } from '../requests/index.ts';
@@ -57,9 +53,6 @@ const logKeptSeconds = 30;
 
 /** A termination message that doesn't look like a version isn't stored: it may be anything. */
 const versionPattern = /^[\w.+-]{1,64}$/;
-
-/** Keeps a Job until its result is stored. Only set if a webhook has shortened the Job's life. */
-const resultFinalizer = 'windlass.dev/result';
 
 const jobDeleted: Cause = { reason: 'JobDeleted', message: 'failed, because its Job was deleted' };
 const jobSuspended: Cause = { reason: 'Suspended', message: 'was suspended outside of Windlass' };
@@ -168,19 +161,10 @@ function getAgeSeconds(job: Job, nowMs: number): number {
 /** A merge patch that starts a suspended Job, and adds our finalizer if the Job needs it. */
 function toResumePatch(job: Job): object {
   const { resourceVersion, finalizers = [] } = job.metadata;
-  const expiresEarly = (job.spec?.ttlSecondsAfterFinished ?? keptSeconds) < keptSeconds;
-  const metadata = expiresEarly
+  const metadata = expiresEarly(job)
     ? { resourceVersion, finalizers: [...finalizers, resultFinalizer] }
     : { resourceVersion };
   return { metadata, spec: { suspend: false } };
-}
-
-/** A merge patch that removes our finalizer. Null if the object doesn't have that finalizer. */
-export function toFinalizePatch({ metadata }: KubeObject): object | null {
-  const { resourceVersion, finalizers = [] } = metadata;
-  if (!finalizers.includes(resultFinalizer)) return null;
-  const others = finalizers.filter((name) => name !== resultFinalizer);
-  return { metadata: { resourceVersion, finalizers: others } };
 }
 
 function toFailStep({ reason, message }: Cause): ReleaseCommandStep {
