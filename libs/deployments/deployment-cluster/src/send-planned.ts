@@ -8,15 +8,16 @@ import {
 } from '@windlass/deployment-model';
 import {
   type CallOptions,
+  classifyKubeError,
   fieldManager,
-  findObject,
   type KubeClient,
+  KubeError,
   type KubeInput,
 } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
 import { resources } from './resources.ts';
 
-type Writer = Pick<KubeClient, 'get' | 'create' | 'mergePatch' | 'delete'>;
+type Writer = Pick<KubeClient, 'create' | 'mergePatch' | 'delete'>;
 
 type Target = {
   readonly identity: { readonly namespace: string };
@@ -51,13 +52,16 @@ export async function sendPlanned(
   const writeOptions = { ...options, fieldManager };
   const withOwner = (object: Partial<KubeInput>) => addOwner(object, call.kind, target.owner);
   switch (call.verb) {
-    case 'create':
-      if (call.after !== undefined) {
-        // A dry run deletes nothing, so the cluster would reject the name as taken.
-        if (options.dryRun) return { metadata: {}, ...call.object };
-        await deleteAndWait(kube, call.after, target, options);
-      }
-      return kube.create(resource, withOwner(call.object), writeOptions);
+    case 'create': {
+      const create = () => kube.create(resource, withOwner(call.object), writeOptions);
+      if (call.after === undefined) return create();
+      // This deletes nothing, so it only shows whether the cluster has other objections.
+      const dryRun = { ...writeOptions, dryRun: true };
+      await kube.create(resource, withOwner(call.object), dryRun).catch(ignorePredecessor);
+      if (options.dryRun) return { metadata: {}, ...call.object };
+      await sendPlanned(kube, call.after, target, options);
+      return createAfterRemoval(create, options);
+    }
     case 'patch':
       return kube.mergePatch(resource, key, withOwner(call.patch), writeOptions);
     case 'own':
@@ -73,19 +77,25 @@ export async function sendPlanned(
   }
 }
 
-/** Also returns if the object is still there after the last check. Its replacement then fails. */
-async function deleteAndWait(
-  kube: Writer,
-  deletion: PlannedCall,
-  target: Target,
-  options: SendOptions,
-): Promise<void> {
-  const key = { namespace: target.identity.namespace, name: deletion.name };
-  let remaining = await sendPlanned(kube, deletion, target, options);
-  for (let checks = 0; remaining !== null && checks < removalChecksMax; checks += 1) {
-    await pause(removalCheckIntervalMs, options.signal);
-    remaining = await findObject(kube, resources[deletion.kind], { ...key, ...options });
+/** Retries until the deleted object is gone, and no longer counts towards a quota. */
+async function createAfterRemoval(
+  create: () => Promise<KubeObject>,
+  { signal }: SendOptions,
+): Promise<KubeObject> {
+  for (let checks = 0; checks < removalChecksMax; checks += 1) {
+    const created = await create().catch(ignorePredecessor);
+    if (created !== null) return created;
+    await pause(removalCheckIntervalMs, signal);
   }
+  return create();
+}
+
+/** Rethrows the error, unless the replaced object may have caused it. Quota errors have no code. */
+function ignorePredecessor(error: unknown): null {
+  if (!(error instanceof KubeError)) throw error;
+  const isNameTaken = classifyKubeError(error) === 'already-exists';
+  if (isNameTaken || error.message.includes('exceeded quota')) return null;
+  throw error;
 }
 
 /** Shared objects, such as volume claims, get no owner, because they must outlive the Deployment. */

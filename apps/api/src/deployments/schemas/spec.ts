@@ -140,7 +140,7 @@ const volumeClaims = Type.Array(
   Type.Object(
     {
       name: label('Name of the claim in its namespace.'),
-      size: text('Such as 10Gi. It can only grow.', 32, 1),
+      size: text('Such as 10Gi. A volume never shrinks.', 32, 1),
       storageClassName: Type.Optional(subdomain("Default: the cluster's default class.")),
       accessMode: Type.Optional(
         oneOf('ReadWriteOnce by default.', ['ReadWriteOnce', 'ReadWriteMany']),

@@ -33,5 +33,5 @@ export {
   isOverwritten,
   isScaling,
 } from './superseded.ts';
-export { volumeClaimLabel } from './volume-claim-row.ts';
+export { listedByLabel, volumeClaimLabel } from './volume-claim-row.ts';
 export { listVolumeClaimUsers } from './volume-claim-users.ts';

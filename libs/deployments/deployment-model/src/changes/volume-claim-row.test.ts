@@ -30,3 +30,33 @@ it.each([
   );
   expect(result.kind === 'calls' && result.calls.some((call) => 'after' in call)).toBe(isReplaced);
 });
+
+const bound = (storage?: string) => ({
+  dependents: {
+    PersistentVolumeClaim: [live(claim, { status: { phase: 'Bound', capacity: { storage } } })],
+  },
+});
+
+it.each([
+  ['1500Mi', '1Gi', '"storage":"1500Mi"'],
+  ['1Gi', '1Gi', 'must be more than 1Gi'],
+  ['1500Mi', '2Gi', 'must be at least 2Gi'],
+  ['1500Mi', undefined, 'must be at least 2Gi'],
+])('lowers a request of 2Gi to %s, with a capacity of %s: %s', (size, capacity, expected) => {
+  const result = plan({ patch: { volumeClaims: [{ ...item, size }] }, applied }, bound(capacity));
+  expect(JSON.stringify(result)).toContain(expected);
+});
+
+it.each([bound('1Gi'), {}])('leaves a claim alone that a rollback lists again: %#', (state) => {
+  const restored = { ...spec, volumeClaims: [{ ...item, size: '1Gi' }] };
+  const result = plan({ operation: 'ROLLBACK', patch: {}, spec: restored }, state);
+  expect(result).toMatchObject({ calls: [{ kind: 'Deployment' }] });
+});
+
+it('replaces the pods while a claim that they do not use is being deleted', () => {
+  const dependents = {
+    PersistentVolumeClaim: [live(claim, { metadata: { deletionTimestamp: 'now' } })],
+  };
+  const patch = { image: 'new', volumeClaims: [item] };
+  expect(plan({ patch, applied }, { dependents }).kind).toBe('calls');
+});

@@ -29,3 +29,8 @@ it.each<[Partial<DeploymentSpec>, number]>([
 it("lets a size that it can't parse exceed any quota", () => {
   expect(countStorageBytes([claim('a', '1e015')])).toBeGreaterThan(Number.MAX_SAFE_INTEGER);
 });
+
+it('counts an expansion that is still running after its request was lowered', () => {
+  const status = { allocatedResources: { storage: '9k' } };
+  expect(countStorageBytes([], [{ metadata: {}, ...request('2k'), status }])).toBe(9_000);
+});

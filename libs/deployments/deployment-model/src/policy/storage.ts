@@ -11,6 +11,11 @@ const sum = (sizes: Iterable<number>) => [...sizes].reduce((total, size) => tota
 const sumAt = (value: unknown, path: string) =>
   sum(find({ path: [], value }, path).map((each) => toBytes(each.value)));
 
+/** As in a ResourceQuota, an expansion that has started counts, even if its request was lowered. */
+function countClaimBytes(claim: PersistentVolumeClaim): number {
+  return Math.max(sumAt(claim, sizePath), sumAt(claim, 'status.allocatedResources.storage'));
+}
+
 /**
  * Each volume claim counts once, with its largest size. So do the ephemeral volumes of each
  * deployment, of which every replica and job gets its own.
@@ -19,7 +24,7 @@ export function countStorageBytes(
   specs: readonly { readonly identifier: string; readonly spec: DeploymentSpec }[],
   live: readonly PersistentVolumeClaim[] = [],
 ): number {
-  const sizes = new Map(live.map((claim) => [claim.metadata.name, sumAt(claim, sizePath)]));
+  const sizes = new Map(live.map((claim) => [claim.metadata.name, countClaimBytes(claim)]));
   const raise = (key: string, bytes: number) =>
     sizes.set(key, Math.max(sizes.get(key) ?? 0, bytes));
   for (const { identifier, spec } of specs) {
