@@ -11,9 +11,12 @@ import {
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startPod } from './testing/pod.ts';
 import { runWindlass } from './testing/run.ts';
+import { type Admission, startWebhook } from './testing/search/admission.ts';
 import { type Kind, toPath } from './testing/search/objects.ts';
 
 const cleanups = new AsyncDisposableStack();
+const storageClassName = 'other-tools';
+const admission: Admission = { active: new Set(), writes: [] };
 let kube: KubeRequester;
 let [url, namespace] = ['', ''];
 
@@ -30,6 +33,14 @@ beforeAll(async () => {
   await kube.send('PATCH', `/api/v1/namespaces/${namespace}`, {
     metadata: { labels: { 'windlass.dev/team': namespace }, annotations },
   });
+  cleanups.defer(await startWebhook(kube, namespace, new Map([[namespace, admission]])));
+  const classes = '/apis/storage.k8s.io/v1/storageclasses';
+  await kube.send('POST', classes, {
+    metadata: { name: storageClassName },
+    provisioner: 'example.com/none',
+    allowVolumeExpansion: true,
+  });
+  cleanups.defer(async () => void (await kube.send('DELETE', `${classes}/${storageClassName}`)));
   // No periodic check runs, so each command must look for itself.
   const settings = {
     KUBECONFIG: cluster.kubeconfigPath,
@@ -50,9 +61,9 @@ async function run(line: string, stdin?: string) {
   return `${code} ${stdout}${stderr}`;
 }
 
-function apply(deployment: string, spec: object = {}) {
+function apply(deployment: string, spec: object = {}, options = '') {
   const base = { deployment, image: 'shop:1.0', readinessProbe: { tcpSocket: { port: 80 } } };
-  return run('apply -f -', JSON.stringify({ ...base, ...spec }));
+  return run(`apply -f - ${options}`.trim(), JSON.stringify({ ...base, ...spec }));
 }
 
 async function send(method: string, kind: Kind, name: string, body?: object) {
@@ -67,7 +78,9 @@ const exposed = (name: string, more = {}) => ({
 });
 const stored = (name: string, more = {}) => ({
   strategy: { type: 'Recreate' },
-  volumeClaims: [{ name, size: '2Gi', ...more }],
+  volumeClaims: [{ name, size: '2Gi', storageClassName, ...more }],
+  volumes: [{ name, mountPath: '/data', persistentVolumeClaim: { claimName: name } }],
+  labels: { volumes: 'simulated' },
 });
 const awaitHealth = (name: string, health: string) =>
   eventually(async () => expect(await run(`why ${name}`)).toContain(health));
@@ -139,7 +152,7 @@ it('fails if the pods are stopped during the wait, but not if they were stopped 
 });
 
 it.each([
-  [{ volumeClaims: [{ name: 'a', size: '1Gi' }] }, 'strategy.type must be Recreate'],
+  [{ ...stored('a'), strategy: undefined }, 'strategy.type must be Recreate'],
   [{ ...stored('a'), replicas: 2 }, 'replicas must be at most 1'],
   [stored('a', { size: '10' }), 'volumeClaims[0].size must be a quantity'],
   [{ ...stored('a'), namespace: 'default' }, 'can only be set in a namespace of your team'],
@@ -158,21 +171,23 @@ it.each([
   expect(await apply('bad', spec)).toContain(message);
 });
 
-it('grows a volume claim, and never shrinks, shares or deletes it', async () => {
+it('resizes a volume claim as far as Kubernetes allows, and never shares or deletes it', async () => {
   await apply('disk');
-  const classes = '/apis/storage.k8s.io/v1/storageclasses';
-  await kube.send('POST', classes, {
-    metadata: { name: namespace },
-    provisioner: 'example.com/none',
-    allowVolumeExpansion: true,
-  });
-  cleanups.defer(async () => void (await kube.send('DELETE', `${classes}/${namespace}`)));
-  await apply('disk', stored('disk', { storageClassName: namespace }));
-  await send('PATCH', 'persistentvolumeclaims', 'disk/status', { status: { phase: 'Bound' } });
-  expect(await apply('disk', stored('disk', { size: '3Gi' }))).toMatch(/^0 /);
-  expect(await apply('disk', stored('disk'))).toContain('size must be at least 3Gi');
+  await apply('disk', stored('disk'));
+  const status = { phase: 'Bound', capacity: { storage: '2Gi' } };
+  await send('PATCH', 'persistentvolumeclaims', 'disk/status', { status });
+  expect(await apply('disk', stored('disk', { size: '9000Gi' }))).toMatch(/^0 /);
+  const tryAnother = () => apply('another', stored('another', { size: '9000Gi' }), '--dry-run');
+  expect(await tryAnother()).toContain('would exceed the limit');
+  for (const options of ['--dry-run', '']) {
+    expect(await apply('disk', stored('disk'), options)).toContain('size must be more than 2Gi');
+    expect(await apply('disk', stored('disk', { size: '3Gi' }), options)).toMatch(/^0 /);
+  }
+  expect(await tryAnother()).toMatch(/^0 /);
+  const smallest = { spec: { resources: { requests: status.capacity } } };
+  expect((await send('PATCH', 'persistentvolumeclaims', 'disk', smallest)).code).toBe(422);
   expect(await run('scale disk 2')).toContain('<replicas> must be at most 1');
-  for (const line of ['rollback disk 1', 'delete disk --yes'])
+  for (const line of ['rollback disk 1 --accept-risk', 'delete disk --yes'])
     expect(await run(line)).toMatch(/^0 /);
   const { metadata, spec } = await send('GET', 'persistentvolumeclaims', 'disk');
   expect([metadata.ownerReferences, spec.resources.requests.storage]).toEqual([undefined, '3Gi']);
@@ -185,22 +200,53 @@ it('grows a volume claim, and never shrinks, shares or deletes it', async () => 
 it('corrects an unbound volume claim, and deletes it with its last user', async () => {
   const remove = (name: string) => run(`delete ${name} --delete-data --yes`);
   const read = () => send('GET', 'persistentvolumeclaims', 'photos');
-  const shared = (storageClassName: string) =>
-    stored('photos', { storageClassName, accessMode: 'ReadWriteMany' });
-  await apply('album', shared('fsat'));
-  expect(await apply('album', shared('fast'))).toMatch(/^0 /);
-  expect((await read()).spec.storageClassName).toBe('fast');
-  await apply('gallery', shared('fast'));
+  const shared = (size: string) => stored('photos', { size, accessMode: 'ReadWriteMany' });
+  await apply('album', shared('2000Gi'));
+  expect(await apply('album', shared('2Gi'))).toMatch(/^0 /);
+  expect((await read()).spec.resources.requests.storage).toBe('2Gi');
+  await apply('gallery', shared('2Gi'));
   expect(await remove('album')).toMatch(
     /^0 .*photos stays, because deployment gallery.*was not deleted/s,
   );
+  await apply('gallery');
   expect(await run('delete gallery --yes')).toMatch(/^0 .*photos stays\./s);
-  expect(await remove('gallery')).toMatch(/^0 (?!.*will be).*photos is left over/s);
-  await apply('album', shared('fast'));
-  expect(await run('delete -f - --delete-data --yes', 'deployment: album')).toMatch(
+  expect(await run('delete -f - --delete-data --yes', 'deployment: gallery')).toMatch(
     /^0 (?!.*stays).*photos will be deleted/s,
   );
   expect((await read()).code).toBe(404);
+}, 240_000);
+
+it('returns to three rolling pods if a release with a volume fails, and deletes its claim later', async () => {
+  await apply('trio', { replicas: 3 });
+  const stuck = { nodeSelector: { pool: 'none' }, progressDeadlineSeconds: 1 };
+  const release = { ...stored('trio'), ...stuck, replicas: 1 };
+  const rolling = { spec: { replicas: 3, strategy: { type: 'RollingUpdate' } } };
+  expect(await apply('trio', release, '--rollback-on-failure')).toContain('was rolled back');
+  expect(await send('GET', 'deployments', 'trio')).toMatchObject(rolling);
+  expect(await run('rollback trio 2')).toMatch(/Revision 4 .* failed/);
+  expect((await send('GET', 'deployments', 'trio')).spec.strategy).toEqual({ type: 'Recreate' });
+  // This keeps the short progress deadline, which a busy machine could exceed.
+  await run('rollback trio --no-wait');
+  await eventually(async () =>
+    expect(await send('GET', 'deployments', 'trio')).toMatchObject(rolling),
+  );
+  await run('delete trio --yes --no-wait');
+  expect(await run('delete trio --delete-data --yes')).toMatch(/^0 .*trio will be deleted/s);
+  expect((await send('GET', 'persistentvolumeclaims', 'trio')).code).toBe(404);
+}, 240_000);
+
+it("runs a command without a webhook's limit, and keeps its result under a TTL of 0", async () => {
+  admission.active.add('limits');
+  await apply('brief').finally(() => admission.active.clear());
+  const list = async (path: string) =>
+    JSON.parse((await kube.send('GET', `${path}?labelSelector=windlass.dev/job-type`)).text).items;
+  const listJobs = () => list(`/apis/batch/v1/namespaces/${namespace}/jobs`);
+  expect(await run('run brief -- exit 7')).toMatch(/^7 /);
+  await eventually(async () => (await list(`/api/v1/namespaces/${namespace}/pods`)).length === 0);
+  expect(await run('get runs brief -o json')).toContain('"exitCode": 7');
+  expect((await listJobs())[0].spec.template.spec.containers[0].resources).toEqual({});
+  await run('delete brief --yes');
+  await eventually(async () => expect(await listJobs()).toEqual([]));
 }, 240_000);
 
 it('keeps the pods that keep a deleted volume claim alive', async () => {
@@ -266,7 +312,7 @@ it('makes pull secrets and TLS secrets, and keeps cert-manager away from them', 
   const status = { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } };
   await send('PATCH', 'ingresses', 'tls/status', { status });
   expect(await apply('tls', exposed('tls', { tlsSecret: 'pull' }))).toMatch(
-    /^1 .*with a certificate/s,
+    /^3 .*with a certificate/s,
   );
   expect(await applyWith({ tlsSecret: 'cert' })).toEqual([undefined, 'cert']);
   await shows('deployment', /192.0.2.1 \(A record\)\nCertificate +valid \(expiry: \d{4}-/);

@@ -1,7 +1,6 @@
 /** Changes an existing deployment: a patch, an operation or a deletion. Each one adds a revision. */
 
 import { fail, ok, type Result } from '@windlass/base';
-import { readVolumeClaims } from '@windlass/deployment-cluster';
 import {
   dependencyProblems,
   Operation,
@@ -10,20 +9,21 @@ import {
   type SpecChange,
   settleReplicas,
 } from '@windlass/deployment-model';
-import { findDataWarning, listRestores } from '@windlass/deployment-model/diagnosis';
+import { checkRollback, findDataWarning, listRestores } from '@windlass/deployment-model/diagnosis';
 import {
+  addDataDeletion,
   addRevision,
   type CurrentRequest,
   checkRequestState,
   findRetry,
   findRollbackSpec,
   lockRequest,
-  type RequestRecord,
   type RequestTarget,
+  readRollbackFacts,
 } from '@windlass/deployment-store';
-import type { WindlassError } from '@windlass/errors';
+import { WindlassError } from '@windlass/errors';
 import type { Scope, Transaction } from '@windlass/postgres';
-import { clusterDeadlineMs, fromCluster, requireKube } from '../common/cluster/connection.ts';
+import { requireKube } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { applyPatch, checkReplicas, invalidChange, type SpecValidator } from './apply-patch.ts';
@@ -36,6 +36,7 @@ import { admitChange, toProposal } from './policy.ts';
 import { checkUnadoption } from './read-adoption.ts';
 import type { PatchBody } from './schemas/request.ts';
 import { checkStorage } from './storage-quota.ts';
+import { describeVolumeClaims, toDataDeletion } from './volume-claims.ts';
 
 /** `body` is what the client sent. Its hash identifies a retry. */
 export type Change =
@@ -69,6 +70,8 @@ export async function changeDeployment(
     isDryRun: command.isDryRun,
     acceptedRisk: command.acceptedRisk,
   };
+  const deletesData =
+    operation === Operation.Delete && change.body === 'delete' && !command.isDryRun;
   using slot = deps.waits.reserve(command);
   const outcome = await deps.requests.transaction(async (tx): Promise<Outcome> => {
     const locked = await lockRequest(tx, input.scope, target);
@@ -77,6 +80,9 @@ export async function changeDeployment(
     if (retry !== null) return retry;
     checkPrecondition(command, 'deployment', locked.record.version);
     const blocked = checkRequestState(locked, input);
+    // The earlier deletion may have kept volume claims.
+    if (blocked?.kind === 'replayed' && deletesData)
+      return addDataDeletion(tx, locked, input, toDataDeletion(locked.current.spec));
     if (blocked !== null) return blocked;
     const planned = await planChange(deps, tx, command.caller, locked.current, change);
     if (!planned.ok) return { kind: 'rejected', error: planned.error };
@@ -85,24 +91,8 @@ export async function changeDeployment(
   const dataWarning = operation === 'ROLLBACK' && (await warnAboutData(deps, input.scope, outcome));
   const result = await completeChange(deps, command, slot, outcome);
   if (operation === 'DELETE' && 'valid' in result && 'request' in outcome)
-    return { ...result, volumeClaims: await listVolumeClaims(deps, outcome.request) };
+    return { ...result, ...(await describeVolumeClaims(deps, outcome.request)) };
   return dataWarning ? { ...result, dataWarning } : result;
-}
-
-/** After a rollback, the pods can mount a volume claim that `volumeClaims` no longer lists. */
-function toVolumeClaimNames({ volumeClaims = [], volumes = [] }: RequestRecord['spec']) {
-  const mounted = volumes.flatMap((each) => each.persistentVolumeClaim?.claimName ?? []);
-  return [...new Set([...volumeClaims.map(({ name }) => name), ...mounted])];
-}
-
-async function listVolumeClaims({ kube, requests }: DeploymentDeps, request: RequestRecord) {
-  const { identifier, namespace, spec } = request;
-  const names = toVolumeClaimNames(spec);
-  if (names.length === 0 || !kube) return [];
-  const own = { identifier, adopted: await requests.getAdopted(identifier), names };
-  const scope = { namespace, deadlineMs: clusterDeadlineMs };
-  const volumeClaims = await fromCluster(readVolumeClaims({ ...requests, kube }, own, scope));
-  return volumeClaims.map(({ name, usedBy }) => ({ name, usedBy }));
 }
 
 async function warnAboutData(
@@ -172,17 +162,12 @@ async function planChange(
     case Operation.Resume:
       return admitIfAbsent(operationChange(change.operation, spec));
     case Operation.Rollback: {
-      const revision = change.body?.revision ?? null;
-      const target = await findRollbackSpec(tx, current, revision);
-      if (target === null) throw noRollbackTarget(current, revision);
-      if (target === 'unreleased') return fail(notReleased(revision));
+      const planned = await planRollback(tx, current, change.body?.revision ?? null);
       // The policy may have changed since that revision.
-      return admit(operationChange('ROLLBACK', spec, target));
+      return planned.ok ? admit(planned.value) : planned;
     }
-    case Operation.Delete: {
-      const deletesVolumeClaims = change.body === 'delete' && toVolumeClaimNames(spec);
-      return ok({ spec, patch: deletesVolumeClaims ? { deletesVolumeClaims } : {} });
-    }
+    case Operation.Delete:
+      return ok(change.body === 'delete' ? toDataDeletion(spec) : { spec, patch: {} });
     case Operation.Unadopt: {
       const error = checkUnadoption(deps, caller, current);
       return error === null ? ok({ spec, patch: {} }) : fail(error);
@@ -192,4 +177,19 @@ async function planChange(
     default:
       return change satisfies never;
   }
+}
+
+/** @param revision null: the last version that worked. @throws `not-found` if there is none */
+async function planRollback(
+  tx: Transaction,
+  current: CurrentRequest,
+  revision: number | null,
+): Promise<Result<SpecChange, WindlassError>> {
+  const target = await findRollbackSpec(tx, current, revision);
+  if (target === 'unreleased') return fail(notReleased(revision));
+  const facts = revision === null ? await readRollbackFacts(tx, current) : null;
+  const objection = facts === null ? null : checkRollback(facts, target);
+  if (objection !== null) return fail(new WindlassError('conflict', objection));
+  if (target === null) throw noRollbackTarget(current, revision);
+  return ok(operationChange('ROLLBACK', current.spec, target));
 }

@@ -8,9 +8,15 @@ import { commandLine } from '../text/next-steps.ts';
 import { deleteDatabase, finishOperation, warnOfDependents } from './databases.ts';
 import { assertValid, type DeleteOptions, deleteDeployment } from './deployments.ts';
 import { checkFirst } from './dry-run.ts';
-import { type FileOptions, mapDocuments, readFiles, resolveDocuments } from './files.ts';
+import {
+  changeDocuments,
+  type FileOptions,
+  readFiles,
+  resolveDocuments,
+  withPlace,
+} from './files.ts';
 import { fetchDatabase, fetchRequest } from './names.ts';
-import { noteVolumeClaims } from './volume-claims.ts';
+import { mayHaveKeptData, noteVolumeClaims } from './volume-claims.ts';
 import { confirm } from './wait.ts';
 
 /** What happens to a document. The notes say what stays. */
@@ -22,8 +28,8 @@ export async function deleteAll(
 ): Promise<void> {
   const documents = await resolveDocuments(session, await readFiles(session, options, 'delete'));
   const steps: Step[] = [];
-  const plan = (each: Document) => planDeletion(session, each, options);
-  for await (const step of mapDocuments(session, documents.toReversed(), plan)) steps.push(step);
+  const plan = withPlace(session, (each) => planDeletion(session, each, options));
+  for (const each of documents.toReversed()) steps.push(await plan(each));
   const found = steps.flatMap(({ document, deletes }) => (deletes ? document : []));
   await checkFirst(session, found, options, (each) => dryRunDeletion(session, each));
   const databases = found.filter(({ kind }) => kind === 'database');
@@ -33,9 +39,13 @@ export async function deleteAll(
   const data = options.deleteData ? ', and the data permanently' : ', and keep the data';
   const action = `delete ${found.map(formatDocument).join(', ')}${databases.length > 0 || options.deleteData ? data : ''}`;
   if (found.length > 0) await confirm(session, action, options.yes);
+  // Even with --no-wait, a deployment whose deletion fails must keep its database.
+  const wait = options.wait || databases.length > 0;
   await session.out.printEach(
-    mapDocuments(session, found, ({ kind, name }) =>
-      (kind === 'database' ? deleteDatabase : deleteDeployment)(session, name, options),
+    changeDocuments(session, found, 'deleted', ({ kind, name }) =>
+      kind === 'database'
+        ? deleteDatabase(session, name, options)
+        : deleteDeployment(session, name, { ...options, wait }),
     ),
   );
   for (const note of steps.flatMap(({ notes }) => notes)) session.out.note(note);
@@ -50,7 +60,10 @@ async function planDeletion(
   const { kind, name } = document;
   const absent = { document, deletes: false, notes: [`${formatDocument(document)} doesn't exist`] };
   const deletion = { document, deletes: true, notes: [] };
-  if (kind === 'deployment') return (await fetchRequest(session, name)) ? deletion : absent;
+  if (kind === 'deployment') {
+    if (await fetchRequest(session, name)) return deletion;
+    return options.deleteData && (await mayHaveKeptData(session, name)) ? deletion : absent;
+  }
   const database = await fetchAfterDeletion(session, name, options);
   if (database === null) return absent;
   const suggest = (verb: string, option?: string) =>

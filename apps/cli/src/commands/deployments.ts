@@ -145,11 +145,22 @@ export async function remove(
   text: string,
   options: DeleteOptions,
 ): Promise<void> {
-  const name = await resolveName(session, 'deployment', text);
+  const name = await resolveDeletion(session, text, options);
   await noteVolumeClaims(session, [name], options.deleteData);
   const data = options.deleteData ? ' and its data permanently' : '';
   await confirm(session, `delete deployment ${formatIdentifier(name)}${data}`, options.yes);
   session.out.print(await deleteDeployment(session, name, options));
+}
+
+/** A deleted deployment may have left data. Its name alone could mean any earlier preview. */
+async function resolveDeletion(session: Session, text: string, { deleteData }: DeleteOptions) {
+  const name = parseName('deployment', text);
+  const match = await findMatch(session, 'deployment', name);
+  const mayHaveData = deleteData && match?.isDeleted && match.team;
+  if (!mayHaveData) return resolveName(session, 'deployment', text, 'change', match);
+  if (session.namespace !== null || name.includes('.')) return match.name;
+  const detail = `The deployment "${name}" is already deleted. To delete its data, add -n ${match.namespace}.`;
+  throw new Failure('usage', detail);
 }
 
 export async function deleteDeployment(

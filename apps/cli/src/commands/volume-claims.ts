@@ -1,12 +1,13 @@
 /** Before deployments are deleted, says which volume claims go with them, and which stay. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import type { Session } from '../session.ts';
 
 type Request = Schemas['DeploymentRequest'];
 type Claim = NonNullable<Schemas['DryRun']['volumeClaims']>[number];
-type Deletion = { readonly ids: readonly string[]; readonly deleteData: boolean };
 
-const LEFT_OVER = "is left over. Deleting again doesn't remove it";
+/** As long as the API waits for the cluster. Retries during an outage must not hold up a deletion. */
+const CHECK_DEADLINE_MS = 10_000;
 
 /** Prints one note for each volume claim, even if several of the deployments use it. */
 export async function noteVolumeClaims(
@@ -14,34 +15,36 @@ export async function noteVolumeClaims(
   ids: readonly string[],
   deleteData = false,
 ): Promise<void> {
-  const notes = new Map<string, string>();
+  const notes = new Set<string>();
   for (const id of ids) {
-    for (const { name, note } of await describeClaims(session, id, { ids, deleteData })) {
-      // The deletion of another deployment may still remove a claim that this one has left over.
-      const keepsEarlierNote = note === LEFT_OVER && notes.has(name);
-      if (!keepsEarlierNote) notes.set(name, note);
-    }
+    const claims = await listClaims(session, id);
+    if (claims === null)
+      notes.add(`The volume claims of ${formatIdentifier(id)} could not be checked.`);
+    for (const claim of claims ?? [])
+      notes.add(`The volume claim ${claim.name} ${describeFate(claim, ids, deleteData)}.`);
   }
-  for (const [name, note] of notes) session.out.note(`The volume claim ${name} ${note}.`);
+  for (const note of notes) session.out.note(note);
 }
 
-/** What the deletion does to each claim of one deployment. */
-async function describeClaims(
-  session: Session,
-  id: string,
-  deletion: Deletion,
-): Promise<{ readonly name: string; readonly note: string }[]> {
+/** Whether a deleted deployment has left volume claims. Also true if that is unknown. */
+export async function mayHaveKeptData(session: Session, id: string): Promise<boolean> {
+  const claims = await listClaims(session, id);
+  return claims === null || claims.some(({ managed }) => managed);
+}
+
+/**
+ * Null if the claims are unknown. That must not stop the command, because a deletion is accepted
+ * during an outage of the cluster, but its dry run isn't.
+ */
+async function listClaims(session: Session, id: string): Promise<readonly Claim[] | null> {
   const request = await findRequest(session, id);
   if (request === undefined || !mayHaveClaims(request)) return [];
-  const claims = await dryRunDeletion(session, id);
-  if (claims === null) {
-    const listed = request.spec.volumeClaims ?? [];
-    return listed.map(({ name }) => ({ name, note: 'was not checked' }));
-  }
-  return claims.map((claim) => ({
-    name: claim.name,
-    note: describeFate(claim, request, deletion),
-  }));
+  const params = { path: { id }, query: { dryRun: 'server' } } as const;
+  const signal = AbortSignal.timeout(CHECK_DEADLINE_MS);
+  const call = session.api.DELETE('/api/v1/deployments/{id}', { params, signal });
+  const result = await bodyOf(call).catch(() => null);
+  const isDryRun = result !== null && 'valid' in result;
+  return isDryRun ? (result.volumeClaims ?? null) : null;
 }
 
 async function findRequest({ api }: Session, id: string): Promise<Request | undefined> {
@@ -50,30 +53,22 @@ async function findRequest({ api }: Session, id: string): Promise<Request | unde
   return items[0];
 }
 
-function mayHaveClaims({ spec, status }: Request): boolean {
-  // After a failure, an earlier spec is running, which may have claims that this one lacks.
-  if (status === 'FAILURE') return true;
-  const { volumeClaims = [], volumes } = spec;
-  return volumeClaims.length > 0 || volumes !== undefined;
+function mayHaveClaims({ spec, team, operation, status }: Request): boolean {
+  const isUnadopted = operation === 'UNADOPT' && status !== 'FAILURE';
+  if (isUnadopted) return false;
+  // In a team's namespace, any earlier spec may have created claims.
+  return Boolean(team) || spec.volumeClaims !== undefined || spec.volumes !== undefined;
 }
 
-/**
- * Returns the deployment's claims, or null if the dry run fails. That must not stop the command,
- * because a deletion is accepted during an outage of the cluster, but its dry run isn't.
- */
-async function dryRunDeletion({ api }: Session, id: string): Promise<readonly Claim[] | null> {
-  const params = { path: { id }, query: { dryRun: 'server' } } as const;
-  const result = await bodyOf(api.DELETE('/api/v1/deployments/{id}', { params })).catch(() => null);
-  if (result === null) return null;
-  const isDryRun = 'valid' in result;
-  return isDryRun ? (result.volumeClaims ?? []) : [];
-}
-
-function describeFate({ usedBy }: Claim, request: Request, { ids, deleteData }: Deletion): string {
+function describeFate(
+  { managed, usedBy }: Claim,
+  ids: readonly string[],
+  deleteData: boolean,
+): string {
+  if (!managed) return "stays, because Windlass didn't create it";
   const deletedUsers = ids.map((id) => `deployment ${id}`);
   const remainingUser = usedBy.find((user) => !deletedUsers.includes(user));
   if (remainingUser !== undefined) return `stays, because ${remainingUser} uses it`;
-  if (!deleteData) return 'stays. A deployment that lists it gets its data';
-  const isAlreadyDeleted = request.type === 'DELETE' && request.status !== 'FAILURE';
-  return isAlreadyDeleted ? LEFT_OVER : 'will be deleted permanently';
+  if (deleteData) return 'will be deleted permanently';
+  return 'stays. A deployment that lists it gets its data. To delete it, repeat this command with --delete-data';
 }

@@ -14,6 +14,16 @@ const toPod = (owner: string, labels = {}) => ({
   spec,
 });
 
+const toLabels = (deployment: string) => ({
+  'windlass.dev/volume-claim': 'true',
+  'windlass.dev/listed-by': deployment,
+});
+const claims = [
+  { metadata: { name: 'data', labels: toLabels('web') } },
+  { metadata: { name: 'taken-over', labels: toLabels('api') } },
+  { metadata: { name: 'foreign' } },
+];
+
 it.each<[string, boolean, Record<string, unknown>]>([
   ['its own spec and pod', true, { specs: [{ identifier: 'web', spec }], pods: [toPod('web')] }],
   ['the pod of its job', true, { pods: [toPod('job', { 'windlass.dev/request': 'r' })] }],
@@ -37,10 +47,7 @@ it.each<[string, boolean, Record<string, unknown>]>([
   const deleted: string[] = [];
   const kube = {
     listAll: async ({ plural }: { plural: string }) => ({ items: world[plural] ?? [] }),
-    listMetadata: async (_resource: unknown, { labelSelector }: { labelSelector?: string }) =>
-      ['data', 'unlisted', ...(labelSelector ? [] : ['foreign'])].map((name) => ({
-        metadata: { name },
-      })),
+    listMetadata: async () => claims,
     delete: async (_resource: unknown, { name }: { name: string }) => {
       const message = 'x is forbidden: User "w" cannot delete resource "persistentvolumeclaims"';
       const denial = { operation: 'delete', status: 403, reason: 'Forbidden', message };
@@ -53,7 +60,7 @@ it.each<[string, boolean, Record<string, unknown>]>([
     vi.fn<(claim: unknown, warnings: readonly { message: string }[]) => Promise<void>>();
   const revisions = { addWarnings, listSpecs: async () => world['specs'] ?? [] };
   const deps = { kube, revisions, holdsLease: async () => !world['isLost'] };
-  const revision = { identifier: 'web', patch: { deletesVolumeClaims: ['data', 'foreign'] } };
+  const revision = { identifier: 'web', patch: { deletesVolumeClaims: ['foreign'] } };
   const { kind } = await deleteVolumeClaims(
     deps as unknown as VolumeClaimDeps,
     revision as LeasedRevision,

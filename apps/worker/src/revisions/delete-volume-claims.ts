@@ -3,7 +3,7 @@
 import { readVolumeClaims } from '@windlass/deployment-cluster';
 import { Obstacle } from '@windlass/deployment-model';
 import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
-import { deployments, isDenied, type KubeClient, persistentVolumeClaims } from '@windlass/kube';
+import { isDenied, type KubeClient, persistentVolumeClaims } from '@windlass/kube';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome } from './outcome.ts';
 
 export type VolumeClaimDeps = {
@@ -28,27 +28,21 @@ export async function deleteVolumeClaims(
   deps: VolumeClaimDeps,
   lease: LeasedRevision,
 ): Promise<AttemptOutcome> {
-  const { deletesVolumeClaims: names = [] }: { deletesVolumeClaims?: string[] } = lease.patch ?? {};
-  if (names.length === 0) return nothingToDo;
+  const { deletesVolumeClaims: names }: { deletesVolumeClaims?: string[] } = lease.patch ?? {};
+  if (names === undefined) return nothingToDo;
 
   const { kube, signal, revisions } = deps;
   const scope = { namespace: lease.namespace, signal };
   const terminating: string[] = [];
   try {
-    const { items } = await kube.listAll(deployments, scope);
-    const claims = await readVolumeClaims(
-      { ...revisions, kube },
-      { ...lease, names },
-      scope,
-      items,
-    );
-    for (const claim of claims) {
+    const claims = await readVolumeClaims({ ...revisions, kube }, { ...lease, names }, scope);
+    for (const claim of claims.filter(({ managed }) => managed)) {
       const isTerminating = await deleteIfUnused(deps, lease, claim);
       if (isTerminating) terminating.push(claim.name);
     }
   } catch (error) {
     if (!isDenied(error)) throw error;
-    await warn(deps, lease, `These volume claims stay: ${names.join(', ')}. ${error.message}`);
+    await warn(deps, lease, `The deployment's volume claims stay. ${error.message}`);
   }
   if (terminating.length === 0) return nothingToDo;
   const message = `The PersistentVolumeClaim ${terminating[0]} is being deleted.`;

@@ -4,6 +4,7 @@ export * from './dead-letters/replay-dead-letter.ts';
 export type { DriftCandidate } from './observed/drift.ts';
 export type * from './observed/observed.ts';
 export {
+  addDataDeletion,
   addRevision,
   checkRequestState,
   findPutRetry,
@@ -11,7 +12,7 @@ export {
   readPutState,
   recordPutKey,
 } from './requests/change-request.ts';
-export { findRollbackSpec } from './requests/find-rollback-spec.ts';
+export { findRollbackSpec, readRollbackFacts } from './requests/find-rollback-spec.ts';
 export { lockSpecs } from './requests/lock-specs.ts';
 export { type LockedRequest, lockRequest } from './requests/locked-request.ts';
 export type * from './requests/requests.ts';

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { freePorts, type KubeRequester, testAuthority } from '@windlass/testkit';
+import { storageClassName } from './files.ts';
 
 type Container = { name: string; image: string; resources: object };
 type Template = { metadata: { annotations?: object }; spec: { containers: Container[] } };
@@ -12,6 +13,9 @@ type Spec = {
   template?: Template;
   jobTemplate?: { spec: Spec };
   behavior?: object;
+  ttlSecondsAfterFinished?: number;
+  storageClassName?: string;
+  volumeName?: string;
   volumes?: Volume[];
 };
 type Admitted = { kind: string; metadata: { labels?: object }; spec?: Spec };
@@ -20,9 +24,15 @@ export const mutations = ['digests', 'limits', 'sidecars', 'defaults'] as const;
 export type Admission = { readonly active: Set<(typeof mutations)[number]>; writes: string[] };
 
 function mutate({ kind, metadata, spec = {} }: Admitted, { active }: Admission): void {
+  if (kind === 'Job') {
+    spec.ttlSecondsAfterFinished = 0;
+    return;
+  }
   // Simulated pods start without their Secrets. This lets them start without their claims too, so
   // that no step waits for a timeout, and a claim can vanish while it is mounted.
   for (const volume of spec.volumes ?? []) delete volume.persistentVolumeClaim;
+  // Nothing binds claims here, and Windlass may replace one that has no volume.
+  if (spec.storageClassName === storageClassName) spec.volumeName = 'simulated';
   const template = (spec.jobTemplate?.spec ?? spec).template;
   const containers = template?.spec.containers ?? [];
   if (active.has('sidecars') && !JSON.stringify(spec).includes('other-proxy'))
@@ -101,10 +111,17 @@ export async function startWebhook(
     rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }],
     objectSelector: { matchLabels: { volumes: 'simulated' } },
   };
+  // The Jobs of a deployment named `brief` get a TTL of 0.
+  const forJobs = {
+    ...webhook,
+    name: 'jobs.search.example.com',
+    rules: webhook.rules.map((rule) => ({ ...rule, resources: ['jobs'] })),
+    matchConditions: [{ name: 'brief', expression: "request.name.startsWith('brief-')" }],
+  };
   const path = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
   const created = await kube.send('POST', path, {
     metadata: { name: team },
-    webhooks: [webhook, forPods],
+    webhooks: [webhook, forPods, forJobs],
   });
   if (created.status !== 201) throw new Error(created.text);
   return async () => {

@@ -114,6 +114,37 @@ export function checkRequestState(
     : { kind: 'deleting' };
 }
 
+/**
+ * Deletes the data of a deployment that is deleted or being deleted, by repeating the deletion. The
+ * identifier is in use again until that has finished. Only one such revision is open at a time.
+ *
+ * @returns `deleting` if another request has taken the identifier, and with it the data
+ */
+export async function addDataDeletion(
+  tx: Queryable,
+  { record }: LockedRequest,
+  { operation, key, payloadHash, actor, traceparent }: ChangeInput,
+  change: SpecChange,
+): Promise<ChangeOutcome> {
+  const open = await tx.$queryRaw<unknown[]>`
+    SELECT revision FROM revisions
+     WHERE identifier = ${record.identifier} AND request_id = ${record.id} AND status = 'OPEN'
+       AND patch ? 'deletesVolumeClaims'`;
+  if (open.length > 0) return { kind: 'replayed', request: record };
+  const request = await openRevision(tx, {
+    request: record,
+    type: RequestType.Delete,
+    operation,
+    ...change,
+    actor,
+    action: 'request.delete',
+    outcome: 'accepted',
+    key: key === null ? null : { key, payloadHash },
+    traceparent,
+  });
+  return request === null ? { kind: 'deleting' } : { kind: 'accepted', request };
+}
+
 /** Checks the address and the quota, then adds the revision. Call `checkRequestState` first. */
 export async function addRevision(
   tx: Queryable,
