@@ -1,6 +1,8 @@
 /** Changes an existing database: starts, retries or cancels an operation, or changes a setting. */
 
 import {
+  canCancel,
+  describeWayOut,
   findChangeProblems,
   type Offer,
   OperationType,
@@ -11,7 +13,6 @@ import {
   type DatabaseRecord,
   type DatabaseSettings,
   enqueueOperation,
-  findPendingDeletion,
   findRetry,
   lockDatabase,
   type PlannedOperation,
@@ -28,6 +29,7 @@ import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { invalidChange, noDatabase, noOperation } from './errors.ts';
 import { requireDatabase, requireOperation } from './find.ts';
+import { findMissing, requireInstalled } from './prerequisites.ts';
 import type { StartOperationBody } from './schemas/operation.ts';
 
 export async function startOperation(
@@ -104,6 +106,8 @@ async function acceptOperation(
   { target, body, operation, offers }: OperationRequest,
 ): Promise<ChangeResult> {
   const context = { ...toWriteContext(command, `OPERATION ${target}`, body), ...deps.limits };
+  const existing = await deps.databases.getDatabase(context.scope, target);
+  const missing = await findMissing(deps.kube, existing, operation);
   const outcome = await deps.databases.transaction(async (tx) => {
     const database = await lockDatabase(tx, context.scope, target);
     if (database === null) throw noDatabase(target);
@@ -111,8 +115,9 @@ async function acceptOperation(
     if (retry !== null) return retry;
     checkPrecondition(command, 'database', database.version);
     if (operation.type === OperationType.Unadopt) requireUnadopter(deps, command.caller, database);
+    requireInstalled(missing, operation.type);
     const queue = await readQueue(tx, database);
-    requireNoConflict(operation, queue.projected);
+    requireNoConflict(operation, queue.projected, queue.open);
     const { spec } = queue.projected;
     const version =
       operation.change.version &&
@@ -126,7 +131,7 @@ async function acceptOperation(
   return completeOperation(deps, command, target, outcome);
 }
 
-/** @throws `not-found`; `conflict` if the operator has started it, or it has finished */
+/** @throws `not-found`; `conflict` if it can't be stopped now, or has finished */
 export async function cancelOperation(
   deps: DatabaseDeps,
   caller: Caller,
@@ -134,12 +139,11 @@ export async function cancelOperation(
 ): Promise<DatabaseOperation> {
   const outcome = await deps.databases.cancelOperation(toScope(caller), id, toActor(caller));
   if (outcome.kind === 'not-found') throw noOperation(id);
-  const { step, status, type } = outcome.operation;
+  const { isSettled, status, type, database } = outcome.operation;
   if (outcome.kind === 'too-late') {
-    const detail =
-      step === 'ended'
-        ? `The operation has already finished with the status ${status}.`
-        : `The operator has already started this operation (${type}), so it can't be cancelled.`;
+    const detail = isSettled
+      ? `The operation has already finished with the status ${status}.`
+      : `The operator has already started this operation (${type}), so it can't be cancelled now. ${describeWayOut(outcome.operation, database, Date.now())}`;
     throw new WindlassError('conflict', detail);
   }
   deps.onCommitted(outcome.database);
@@ -158,10 +162,13 @@ export function changeSettings(
     if (database === null) throw noDatabase(target);
     checkPrecondition(command, 'database', database.version);
     // Protection doesn't stop an accepted deletion, so it would give a false sense of safety.
-    const deletion = settings.deletionProtection ? await findPendingDeletion(tx, database) : null;
-    if (deletion !== null) {
-      const detail = `The database is being deleted. To keep it, run \`windlass db cancel ${deletion}\` first.`;
-      throw new WindlassError('conflict', detail);
+    const { open } = await readQueue(tx, database);
+    const deletion = open.find(({ type }) => type === OperationType.Delete);
+    if (settings.deletionProtection && deletion !== undefined) {
+      const advice = canCancel(deletion, Date.now())
+        ? `To keep it, run \`windlass db cancel ${deletion.id}\` first.`
+        : "That can't be stopped any more.";
+      throw new WindlassError('conflict', `The database is being deleted. ${advice}`);
     }
     return writeSettings(tx, database, toActor(command.caller), settings);
   });

@@ -2,11 +2,16 @@
 
 import {
   type DatabaseSpec,
+  describeStuck,
   findConflict,
   operationRules,
   type SpecChange,
 } from '@windlass/database-model';
-import { type DatabaseRecord, type PlannedOperation } from '@windlass/database-store';
+import {
+  type DatabaseOperation,
+  type DatabaseRecord,
+  type PlannedOperation,
+} from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { type DatabaseDeps } from './dependencies.ts';
 import { invalidChange } from './errors.ts';
@@ -29,10 +34,16 @@ export function toSpecChange({ type, ...given }: StartOperationBody): SpecChange
   return sets ?? given;
 }
 
-/** @param database as it will be when the operation starts. @throws `conflict` */
-export function requireNoConflict(operation: PlannedOperation, database: DatabaseRecord): void {
+/** @param database as it will be after the `open` operations. @throws `conflict` */
+export function requireNoConflict(
+  operation: PlannedOperation,
+  database: DatabaseRecord,
+  open: readonly DatabaseOperation[],
+): void {
   const conflict = findConflict(operation, database);
-  if (conflict !== null) throw new WindlassError('conflict', conflict);
+  if (conflict === null) return;
+  const stuck = describeStuck(open, database.name, Date.now());
+  throw new WindlassError('conflict', stuck === null ? conflict : `${conflict} ${stuck}`);
 }
 
 /** A database and its copies keep the extensions that were allowed earlier. */

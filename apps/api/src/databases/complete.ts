@@ -1,5 +1,6 @@
 /** The last step of a use case: after a change or a read, waits if the client has set `wait`. */
 import { required } from '@windlass/base';
+import { explainWait } from '@windlass/database-model';
 import type {
   CreateDatabaseOutcome,
   DatabaseOperation,
@@ -44,10 +45,12 @@ export async function completeChange(
   const { isAccepted, database } = result;
   if (isAccepted) onCommitted(database);
   using slot = result.operations.some(isOpen) ? waits.tryReserve(command) : null;
-  if (slot === null) return result;
+  if (slot === null)
+    return { ...result, operations: await explainWaits(databases, database, result.operations) };
   const { caller } = command;
-  const operations = await waitForOperations(databases, caller, slot, result.operations);
+  const awaited = await waitForOperations(databases, caller, slot, result.operations);
   const latest = await nullIfUnavailable(databases.getDatabase(toScope(caller), database.id));
+  const operations = await explainWaits(databases, latest ?? database, awaited);
   return { isAccepted, database: latest ?? database, operations };
 }
 
@@ -59,9 +62,36 @@ export async function readOperation(
 ): Promise<DatabaseOperation> {
   const operation = await requireOperation(deps, command.caller, id);
   using slot = isOpen(operation) ? deps.waits.reserve(command) : null;
-  if (slot === null) return operation;
-  const [latest] = await waitForOperations(deps.databases, command.caller, slot, [operation]);
-  return latest ?? operation;
+  const { databases } = deps;
+  const [latest = operation] =
+    slot === null ? [] : await waitForOperations(databases, command.caller, slot, [operation]);
+  if (latest.isSettled) return latest;
+  const database = await nullIfUnavailable(
+    databases.getDatabase(toScope(command.caller), latest.databaseId),
+  );
+  const [explained = latest] =
+    database === null ? [] : await explainWaits(databases, database, [latest]);
+  return explained;
+}
+
+async function explainWaits(
+  databases: DatabaseStore,
+  database: DatabaseRecord,
+  operations: readonly DatabaseOperation[],
+): Promise<readonly DatabaseOperation[]> {
+  if (operations.every(({ isSettled }) => isSettled)) return operations;
+  const queue = await nullIfUnavailable(databases.readQueue(database));
+  return operations.map((each) => addWaitReason(each, queue?.unsettled ?? [], database));
+}
+
+/** Adds what the operation waits for, and the way out. That changes with time, so it isn't stored. */
+export function addWaitReason(
+  operation: DatabaseOperation,
+  queue: readonly DatabaseOperation[],
+  database: DatabaseRecord,
+): DatabaseOperation {
+  const wait = explainWait(operation.id, queue, database, Date.now());
+  return { ...operation, reason: `${operation.reason} ${wait}`.trim() };
 }
 
 export function isOpen({ endedAt }: DatabaseOperation): boolean {

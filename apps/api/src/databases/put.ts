@@ -1,10 +1,18 @@
 /** Creates or updates a database. `planPut` decides, and the store accepts all of it or nothing. */
 
 import { splitIdentifier } from '@windlass/base';
-import { type Offer, operationRules, planPut } from '@windlass/database-model';
+import {
+  describeStuck,
+  describeWayOut,
+  type Offer,
+  OperationType,
+  operationRules,
+  planPut,
+} from '@windlass/database-model';
 import {
   type AcceptedPut,
   createByPut,
+  type DatabaseOperation,
   type DatabaseRecord,
   DatabaseStatus,
   findPutRetry,
@@ -17,7 +25,7 @@ import {
   recordPutKey,
   updateByPut,
 } from '@windlass/database-store';
-import { type ErrorCode, WindlassError } from '@windlass/errors';
+import { type ErrorCode, type FieldProblem, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
@@ -28,6 +36,7 @@ import { type ChangeResult, completeChange } from './complete.ts';
 import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { invalidChange, toError } from './errors.ts';
+import { findMissing, requireInstalled } from './prerequisites.ts';
 import { readRestoreRequest } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { DatabaseDryRun } from './schemas/put.ts';
@@ -90,6 +99,9 @@ async function acceptPut(
   // Everything that needs the cluster happens first, so that no row is locked meanwhile.
   const existing = await deps.databases.getDatabase(context.scope, name);
   const offer = existing && body.version ? await findOffer(deps.kube, existing) : null;
+  // The operations aren't planned yet. None of them needs more than a recreation with these fields.
+  const recreation = { type: OperationType.Recreate, change: getRequestedFields(body) };
+  const missing = await findMissing(deps.kube, existing, recreation);
   // An error waits until a retry is ruled out: the first attempt may have caused it.
   const creation = existing === null ? prepareCreation(deps, command.caller, body) : null;
   await Promise.allSettled([creation]);
@@ -120,13 +132,39 @@ async function acceptPut(
       const retry = await findPutRetry(tx, context);
       if (retry !== null) return retry;
       const put = await write(tx, database);
-      if ('added' in put) await recordPutKey(tx, context, put.database);
+      if (!('added' in put)) return put;
+      for (const { type } of put.added) requireInstalled(missing, type);
+      await recordPutKey(tx, context, put.database);
       return put;
     },
     { rollBack: command.isDryRun },
   );
   if (!('added' in outcome)) throw toError(outcome, name);
   return outcome;
+}
+
+/** If the running operation has set the field, the request may be an attempt to correct it. */
+function addWayOut(problem: FieldProblem, [first]: readonly DatabaseOperation[]): FieldProblem {
+  if (first === undefined || first.status === 'queued') return problem;
+  if (first.type !== OperationType.Create && !(problem.field in first.change)) return problem;
+  const wayOut = describeWayOut(first, first.database, Date.now());
+  return {
+    ...problem,
+    message: `${problem.message}. The ${first.type} is still running. ${wayOut}`,
+  };
+}
+
+/** No later operation can repair a creation, so a corrected file would wait in vain. */
+function requireNoStuckCreation(
+  open: readonly DatabaseOperation[],
+  { name }: DatabaseRecord,
+): void {
+  const stuck = describeStuck(open, name, Date.now());
+  if (open[0]?.type !== OperationType.Create || stuck === null) return;
+  throw new WindlassError(
+    'conflict',
+    `The database can't be changed until it is created. ${stuck}`,
+  );
 }
 
 async function updateExisting(
@@ -139,7 +177,11 @@ async function updateExisting(
 ): Promise<PutDatabaseOutcome> {
   const queue = await readQueue(tx, database);
   const { open } = queue;
-  if (open.some(({ type }) => operationRules[type].isRemoval)) return { kind: 'deleting' };
+  if (open.some(({ type }) => operationRules[type].isRemoval)) {
+    const stuck = describeStuck(open, database.name, Date.now());
+    if (stuck === null) return { kind: 'deleting' };
+    throw new WindlassError('deletion-in-progress', `The database is being deleted. ${stuck}`);
+  }
   const isDeleted = database.status === DatabaseStatus.Deleted;
   if (isDeleted && !isOwn(database, context)) return { kind: 'name-taken', own: null };
   if (isDeleted && body.engine !== database.engine) return { kind: 'name-taken', own: database };
@@ -159,9 +201,11 @@ async function updateExisting(
     spec: getRequestedFields(body),
   };
   const plan = planPut({ ...database, open, isDeleted, isMissing, wasCreated }, requested, offers);
-  if (!plan.ok) throw invalidChange(plan.error);
+  if (!plan.ok) throw invalidChange(plan.error.map((problem) => addWayOut(problem, open)));
+  const hasChanges = plan.value.operations.length > 0 || open.length > 1;
+  if (hasChanges) requireNoStuckCreation(open, database);
   // With a new spec, the database starts over, whatever its state.
   if (plan.value.spec === null)
-    for (const each of plan.value.operations) requireNoConflict(each, queue.projected);
+    for (const each of plan.value.operations) requireNoConflict(each, queue.projected, open);
   return updateByPut(tx, context, queue, plan.value, body.deletionProtection);
 }

@@ -18,7 +18,7 @@ import {
 } from '../text/documents.ts';
 import { finishOperation, warnIfArchiveEnds } from './databases.ts';
 import { checkFirst, createDryRun } from './dry-run.ts';
-import { mapDocuments, resolveDocuments, tryEach, withPlace } from './files.ts';
+import { changeDocuments, resolveDocuments, tryEach, withPlace } from './files.ts';
 import { suggestRestart } from './image.ts';
 import { fetchDatabase } from './names.ts';
 import { type Change, finish } from './rollout.ts';
@@ -51,7 +51,7 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
   const isNeeded = documents.some(({ kind }) => kind === 'deployment');
   const changes: Change[] = [];
   try {
-    yield* mapDocuments(session, documents, async (document) => {
+    yield* changeDocuments(session, documents, 'applied', async (document) => {
       if (document.kind === 'database') return applyDatabase(session, document, options, isNeeded);
       const body = deploymentBody(document.body);
       const change = await session.api.putDeployment(document.name, body, session.risk);
@@ -91,7 +91,12 @@ async function applyDatabase(
     } catch (error) {
       const isCorrected = put.operations.findLast(({ type }) => type === each.type) !== each;
       const expected = each.status === 'deadline' ? 'change-failed' : 'superseded';
-      if (!(error instanceof Failure && error.code === expected && isCorrected)) throw error;
+      // It depended on a corrected operation, and the file no longer asks for it.
+      const fields = Object.keys(each.change);
+      const isDropped =
+        each.status === 'queued' && fields.length > 0 && !fields.some((field) => field in body);
+      if (!(error instanceof Failure && error.code === expected && (isCorrected || isDropped)))
+        throw error;
     }
   }
   if (options.wait && (await waitUntilSettled(session, name, options)) === 'halted') {

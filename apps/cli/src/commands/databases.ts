@@ -1,11 +1,12 @@
 /** `db`: starts an operation, and waits for it to finish. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, shortName, toNameArguments } from '@windlass/base';
+import { formatIdentifier, shortName } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { formatValue } from '../text/lines.ts';
+import { commandLine } from '../text/next-steps.ts';
 import { assertValid, type DeleteOptions } from './deployments.ts';
 import {
   defined,
@@ -15,6 +16,7 @@ import {
   resolveName,
   withId,
 } from './names.ts';
+import { awaitRestarts } from './restarts.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
@@ -27,6 +29,7 @@ export async function finishOperation(
 ): Promise<Operation> {
   const { api, out } = session;
   const { id, type, database: name } = operation;
+  if (!options.wait && operation.reason !== '') out.note(operation.reason);
   if (!options.wait) return operation;
   const owner = { kind: 'database', name } as const;
   const last = await waitWithProgress(
@@ -60,7 +63,9 @@ function toView(operation: Operation): View {
 }
 
 async function report(session: Session, accepted: { operation: Operation }, options: WaitOptions) {
-  session.out.print(toView(await finishOperation(session, accepted.operation, options)));
+  const operation = await finishOperation(session, accepted.operation, options);
+  await awaitRestarts(session, operation.restarts ?? [], 'The password is changed', options);
+  session.out.print(toView(operation));
 }
 
 export async function create(
@@ -114,6 +119,7 @@ export async function operate(
 ): Promise<void> {
   const id = await resolveName(session, 'database', name);
   await warnIfArchiveEnds(session, id, body);
+  if (body.type === 'halt') await warnOfDependents(session, id);
   const init = { ...withId(id), body };
   const call = session.api.POST('/api/v1/databases/{id}/operations', init);
   await report(session, await bodyOf(call), options);
@@ -158,12 +164,15 @@ export async function warnIfArchiveEnds(
   if (backupSchedule !== null && from === to) return;
   const change = backupSchedule === null ? 'Turning backups off' : 'A major update';
   session.out.note(
-    `warning: ${change} leaves up to five minutes of writes out of the archive. To keep them, first run \`windlass db backup ${toNameArguments(database.name)}\`.`,
+    `warning: ${change} leaves up to five minutes of writes out of the archive. To keep them, first run \`${commandLine(session.endpoint, 'db', 'backup', { name: database.name })}\`.`,
   );
 }
 
 /** A halt archives the last writes, and a deletion doesn't. */
-async function warnOfUnarchivedWrites({ api, out }: Session, database: Schemas['Database']) {
+async function warnOfUnarchivedWrites(
+  { api, out, endpoint }: Session,
+  database: Schemas['Database'],
+) {
   const { name: id, operator, spec } = database;
   if (operator !== 'cloudnative-pg' || spec.backupSchedule === null) return;
   // A deletion is also accepted while the cluster is unreachable.
@@ -175,7 +184,7 @@ async function warnOfUnarchivedWrites({ api, out }: Session, database: Schemas['
   else if (list?.isArchiving === false) out.note(`warning: ${describeStaleArchive(list)}`);
   else if (!spec.halted)
     out.note(
-      `warning: The backups may lack the last five minutes of writes. To keep them, first run \`windlass db halt ${toNameArguments(id)}\`.`,
+      `warning: The backups may lack the last five minutes of writes. To keep them, first run \`${commandLine(endpoint, 'db', 'halt', { name: id })}\`.`,
     );
 }
 
@@ -223,11 +232,14 @@ export async function cancel(session: Session, id: string, options: WaitOptions)
   const { api } = session;
   const call = api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} });
   const cancelling = await bodyOf(call);
-  if (!options.wait) return session.out.print(toView(cancelling));
+  const isOverdue = cancelling.endedAt !== null;
+  if (isOverdue) session.out.note('It is being stopped, and keeps the status deadline.');
+  if (!options.wait || isOverdue) return session.out.print(toView(cancelling));
   const owner = { kind: 'database', name: cancelling.database } as const;
   const waitUntilFinished = () => api.waitForOperation(id, { deadlineMs: options.timeout });
   const last = await waitWithProgress(session, owner, waitUntilFinished, async () => '');
   if (last.endedAt === null) throw timedOut(session, owner, options);
+  if (cancelling.step === 'progressing' && last.reason !== '') session.out.note(last.reason);
   if (last.status === 'cancelled') return session.out.print(toView(last));
   throw new Failure('conflict', `The ${last.type} has already finished (${last.status}).`);
 }

@@ -159,7 +159,7 @@ export function addDatabases(program: Command, run: Run): void {
     );
   for (const [verb, help] of [
     ['retry', 'Retry a failed operation'],
-    ['cancel', "Cancel an operation that hasn't started"],
+    ['cancel', 'Cancel an operation that is waiting or stuck'],
   ] as const) {
     const example = `db ${verb} 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e`;
     defineChange(

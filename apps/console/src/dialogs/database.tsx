@@ -1,7 +1,7 @@
 import { Group, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName } from '@windlass/base';
+import { formatNames, shortName } from '@windlass/base';
 import { isSameValue, type SizeField } from '@windlass/database-model';
 import { describeSchedule, nextRun } from '@windlass/kube-model';
 import { useState } from 'react';
@@ -11,7 +11,7 @@ import { capitalize, formatOperation, formatValue } from '../data/format.ts';
 import { getNowMs } from '../data/now.ts';
 import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
-import { Changes, Confirm, type FieldChange } from './confirm.tsx';
+import { Changes, Confirm, type FieldChange, Warning } from './confirm.tsx';
 import { type DatabaseView, sendIfUnchanged, sizeProblem, toCommand } from './database-view.ts';
 import type { Accepted, DialogProps } from './dialog.ts';
 import { readBodyAndEtag, type Seen, useSeen } from './seen.ts';
@@ -194,6 +194,12 @@ export function DatabaseDialog({ name, action }: DialogProps<'database'>) {
         {(it) => (
           <>
             <NewestOperation of={it} />
+            {action === 'halt' && it.database.usedBy.length > 0 && (
+              <Warning title="The database is in use">
+                These deployments can't connect until you resume it:{' '}
+                {formatNames(it.database.usedBy.map(shortName))}.
+              </Warning>
+            )}
             {isValid && changes.length > 0 && (
               <PreviewBox>
                 <Changes of={changes} />
@@ -252,6 +258,9 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
               {capitalize(formatOperation(it))} by {it.createdBy}, {it.status}
               {it.reason && `: ${it.reason}`}
             </div>
+            {action === 'cancel' && it.type === 'backup' && (
+              <div>A deletion that waits for this backup then starts without it.</div>
+            )}
             <Loaded once result={seen}>
               {(shown) =>
                 action === 'retry' && (

@@ -73,7 +73,7 @@ function Progress({ of: { status, startedAt, endedAt, deadline, reason } }: { of
 
 function renderActions(it: Operation, hasFailed: boolean, canChange: boolean) {
   if (!hasFailed && !(it.cancellable && canChange)) return null;
-  const action = hasFailed ? 'retry' : 'cancel';
+  const action = it.cancellable ? 'cancel' : 'retry';
   const dialog = { kind: 'operation', name: it.database, action, id: it.id } as const;
   return (
     <div className="steps">

@@ -172,43 +172,6 @@ it('withdraws a cancelled request, even if that request is no longer valid', asy
   });
 });
 
-it.each(['resize', 'delete'] as const)('lets %s supersede a stuck resize', async (type) => {
-  const database = databaseWith({});
-  const stuck = { step: 'progressing', startedAt: new Date(0), change: { cpu: '64' } } as const;
-  const update = await check(
-    database,
-    buildOperation(database, 'resize', stuck),
-    { postgreses: [ready] },
-    { later: [{ type, change: {} }] },
-  );
-  expect(update).toMatchObject({ operation: { status: 'superseded' }, spec });
-  expect(update.isCorrected ?? false).toBe(type === 'resize');
-});
-
-it.each([
-  ['10Gi', ['delete postgresopsrequests'], /^$/],
-  ['2000Gi', [], /restore a backup/],
-])('only withdraws a stuck grow if no volume grows: %s', async (storage, writes, reason) => {
-  const database = databaseWith({});
-  const stuck = {
-    step: 'progressing',
-    startedAt: new Date(0),
-    change: { storage: '2000Gi' },
-  } as const;
-  const claim = { metadata, spec: { resources: { requests: { storage } } } };
-  const objects = {
-    postgreses: [ready],
-    postgresopsrequests: [{ metadata }],
-    persistentvolumeclaims: [claim],
-  };
-  const later = [
-    { type: 'restart', change: {} },
-    { type: 'grow', change: { storage: '10Gi' } },
-  ] as const;
-  const update = await check(database, buildOperation(database, 'grow', stuck), objects, { later });
-  expect(update).toMatchObject({ writes, operation: { reason: expect.stringMatching(reason) } });
-});
-
 it.each([
   [1, 'initializing', ['delete persistentvolumeclaims', 'delete jobs']],
   [1, 'ready', ['delete jobs']],

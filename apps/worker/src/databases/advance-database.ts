@@ -11,7 +11,7 @@
  * starts the next check, on any worker.
  *
  * Usually, `nextStep` decides when an operation is finished. The other cases are in check-write.ts,
- * adoption.ts, apply.ts, restore.ts, marks.ts, record.ts and the store's lease-database.ts.
+ * adoption.ts, apply.ts, restore.ts, marks.ts, record.ts and the model's queue.ts.
  */
 
 import { formatNames, shortName } from '@windlass/base';
@@ -33,6 +33,7 @@ import { applyStep, deleteResource, type StepOutcome } from './apply.ts';
 import { addDefaultSchedule } from './backups.ts';
 import { chooseOperator, completeVersion } from './choose-operator.ts';
 import { addInstances } from './instances.ts';
+import { restoreValidation } from './lower-storage.ts';
 import { catchUpIfNewer, markResource } from './marks.ts';
 import {
   findResource,
@@ -112,6 +113,7 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   if (caughtUp !== null) return caughtUp;
   // An adoption fails if the resource changes.
   if (operation?.type !== OperationType.Adopt) await cleanUpRestore(deps, driver, resource);
+  if (operation?.type !== OperationType.Delete) await restoreValidation(deps, driver, resource);
   if (operation === null) {
     await deleteStrayResource(deps, lease, driver, resource);
     return updateWithoutOperation(lease, driver, resource);

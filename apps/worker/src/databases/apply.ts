@@ -9,10 +9,12 @@ import {
   type DatabaseIdentity,
   type Driver,
   getRequestDriver,
+  type Interruption,
   isCreation,
   isHandover,
   OperationType,
   operationRules,
+  queueRules,
   type ScheduleWrite,
   type SecretReference,
   type Step,
@@ -34,6 +36,7 @@ import type { KubeObject } from '@windlass/kube-model';
 import { type OwnerDeps, writeHandover } from './adoption.ts';
 import { describeData, describeKeptBackups, listIfServed } from './backups.ts';
 import { checkWrite } from './check-write.ts';
+import { lowerClaims, lowerResource } from './lower-storage.ts';
 import { type Cluster, findData, type OperationContext } from './observe.ts';
 
 type ApplyDeps = OwnerDeps & {
@@ -59,8 +62,14 @@ export async function applyStep(
   if (step.kind === 'end' && step.status === 'done')
     return finishBackups(deps, context, { ...step, reason: step.reason || describeData(context) });
   if (step.kind === 'end' || step.kind === 'report-deadline') return step;
-  if (step.kind === 'wait') await removeSurplusJoins(deps, context);
-  if (step.kind === 'wait') return { kind: step.isPending ? 'pending' : 'progressing' };
+  if (step.kind === 'stop') return stopOperation(deps, context, step.cause);
+  if (step.kind === 'wait') {
+    await removeSurplusJoins(deps, context, context.operation.change.replicas);
+    // CloudNativePG never lowers a claim, and raises it again until it has seen the new size.
+    if (context.operation.type === OperationType.Grow) await renewLease(deps, context);
+    await lowerClaims(deps, context, { dryRun: false });
+    return { kind: step.isPending ? 'pending' : 'progressing' };
+  }
   if (step.kind === 'wait-to-start')
     return { kind: 'starting', reason: 'The resource is still being deleted.' };
   const problem = await checkWrite(deps, context, step.kind);
@@ -81,16 +90,65 @@ export async function applyStep(
   return { kind: step.kind === 'make-request' ? 'pending' : 'progressing' };
 }
 
+const interruptionReasons: Record<Interruption, string> = {
+  cancellation: 'The operation was cancelled.',
+  correction: 'It did not finish in two minutes, so a later operation has replaced it.',
+  deletion: 'It did not finish in two minutes, and a deletion was waiting.',
+};
+
+/** Doesn't wait for the operator to react, because the operator may be what hangs. */
+async function stopOperation(
+  deps: ApplyDeps,
+  context: OperationContext,
+  cause: Interruption,
+): Promise<StepOutcome> {
+  const isCorrected = cause === 'correction';
+  const undoes = needsUndo(context, isCorrected);
+  await renewLease(deps, context);
+  try {
+    if (context.request !== null) await writes['withdraw-request'](deps, context);
+    if (undoes) await writes['restore-config'](deps, context);
+    if (undoes) await removeSurplusJoins(deps, context, context.spec.replicas);
+  } catch (error) {
+    if (!(error instanceof KubeError) || classifyKubeError(error) !== 'permanent') throw error;
+    return toFailure(`Kubernetes rejected the attempt to stop it: ${error.message}`);
+  }
+  const effect = undoes ? 'Its change was undone.' : 'What the operator has begun is not undone.';
+  return {
+    kind: 'end',
+    status: cause === 'cancellation' ? 'cancelled' : 'superseded',
+    reason: isCorrected ? interruptionReasons[cause] : `${interruptionReasons[cause]} ${effect}`,
+    isCorrected,
+    isKept: queueRules[context.operation.type].onStop === 'keep',
+  };
+}
+
+function needsUndo(
+  { operation: { type, change }, driver, resource, backupObjects }: OperationContext,
+  isCorrected: boolean,
+): boolean {
+  const isWritable = resource !== null && driver.getMethod(type) === 'change';
+  if (!isWritable || queueRules[type].onStop !== 'undo') return false;
+  // A correction overwrites the resource, but may not need these objects.
+  if (backupObjects.length > 0) return true;
+  // An archive that has ended can't be continued.
+  return !isCorrected && change.backupSchedule !== null;
+}
+
 /**
  * CloudNativePG waits for a new replica to join, even if a later `scale` no longer wants it. Its
  * volumes have at most a partial copy of the primary.
  */
-async function removeSurplusJoins(deps: ApplyDeps, context: OperationContext): Promise<void> {
+async function removeSurplusJoins(
+  deps: ApplyDeps,
+  context: OperationContext,
+  replicas = Infinity,
+): Promise<void> {
   const { database, operation, driver, resource } = context;
   const { namespace, resourceName } = database;
   if (operation.type !== OperationType.Scale || driver.requests || resource === null) return;
   const { status }: KubeObject & { status?: { readyInstances?: number } } = resource;
-  if ((status?.readyInstances ?? 0) < (operation.change.replicas ?? Infinity)) return;
+  if ((status?.readyInstances ?? 0) < replicas) return;
   const select = (label: string) => ({
     namespace,
     labelSelector: `cnpg.io/cluster=${resourceName},${label}`,
@@ -164,17 +222,21 @@ function toFailure(reason: string): StepOutcome {
 }
 
 const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Promise<unknown>> = {
-  'make-request': makeRequest,
+  'make-request': async (deps, context) => {
+    await lowerClaims(deps, context, { dryRun: false });
+    await makeRequest(deps, context);
+  },
   // Fails with a conflict if the operator has changed the request, because it may have started.
   'withdraw-request': (deps, { driver, operation, request }) => {
     const { kind } = getRequestDriver(driver, operation.type);
     return deleteObject(deps, kind, required(request, 'the request'), { ifUnchanged: true });
   },
-  'change-resource': (deps, context) => {
+  'change-resource': async (deps, context) => {
     if (isCreation(context.operation.type)) return createResource(deps, context);
     if (isHandover(context.operation.type))
       return writeHandover(deps, context, toIdentity(context.database));
     if (context.backupObjects.length > 0) return applyBackupObjects(deps, context);
+    await lowerResource(deps, context);
     return changeResource(deps, context, context.operation);
   },
   'resume-resource': (deps, context) =>

@@ -23,6 +23,7 @@ import {
   persistentVolumeClaims,
 } from '@windlass/kube';
 import { checkAdopted, checkLostRecord, type OwnerDeps } from './adoption.ts';
+import { lowerClaims } from './lower-storage.ts';
 import { type Cluster, hasVolumes, type OperationContext } from './observe.ts';
 
 type CheckDeps = OwnerDeps & { readonly backupSecret: SecretReference | null };
@@ -42,6 +43,7 @@ export async function checkWrite(
     checkOperator(context, write) ??
     (await checkVersion(deps, context)) ??
     checkStorage(context) ??
+    (await lowerClaims(deps, context, { dryRun: true })) ??
     (await checkExpansion(deps, context)) ??
     (await checkRestore(deps, context)) ??
     (await checkVolumes(deps, context, write)) ??
@@ -84,6 +86,8 @@ async function checkVersion(
 /** The volumes may have been expanded outside of Windlass in the meantime. */
 function checkStorage({ operation, driver, resource }: OperationContext): string | null {
   if (operation.change.storage === undefined || resource === null) return null;
+  // Without requests, the resource has the desired size, so only the volume claims can tell.
+  if (driver.requests === null) return null;
   const { storage } = driver.read(resource).spec;
   return isLarger(storage, operation.change.storage)
     ? `The resource already has ${storage}, and volumes can't shrink.`

@@ -346,10 +346,9 @@ describe('an operation that', { timeout: 300_000 }, () => {
       isSettled: false,
     });
     const deletion = await databases.start('stuck', 'delete');
-    // Its deadline only starts counting now.
     expect(await databases.finished(waiting)).toMatchObject({
-      status: 'deadline',
-      startedAt: expect.any(Date),
+      status: 'superseded',
+      startedAt: null,
     });
     expect(await databases.finished(deletion)).toMatchObject({ status: 'done' });
   });

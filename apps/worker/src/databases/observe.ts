@@ -10,9 +10,8 @@ import {
   DriftAction,
   type Driver,
   findForeignDriver,
-  findSuccessor,
+  findInterruption,
   getRequestDriver,
-  growAdvice,
   isAppliedTo,
   isCreation,
   isHandover,
@@ -35,7 +34,7 @@ import {
   pods,
   secrets,
 } from '@windlass/kube';
-import { isManaged, type KubeObject } from '@windlass/kube-model';
+import { isManaged, type KubeObject, type PersistentVolumeClaim } from '@windlass/kube-model';
 
 /** A node that doesn't respond must not use up the lease of the database. */
 const logDeadlineMs = 5_000;
@@ -51,8 +50,6 @@ export type OperationContext = Omit<DatabaseLease, 'operation'> & {
   readonly resource: KubeObject | null;
   /** The operation's request to the operator, such as a PostgresOpsRequest. */
   readonly request: KubeObject | null;
-  /** Why its correction has to wait. */
-  readonly note?: string;
   /** What the operation needs besides the resource: see `BackupObjectDriver`. */
   readonly backupObjects: readonly {
     readonly kind: ObjectKind;
@@ -77,30 +74,43 @@ export async function observeOperation(
   const context = { ...known, request, backupObjects: await findBackupObjects(cluster, known) };
   const isHalted = resource !== null && driver.read(resource).spec.halted;
   const undoesHalting = (database.driftPolicy.halted ?? DriftAction.Fix) === DriftAction.Fix;
-  const successor = findSuccessor(operation, getRunningMs(operation), known.later, spec.memory);
-  const isTooLate = successor === OperationType.Grow && (await hasGrown(cluster, context));
+  const isGrow = operation.type === OperationType.Grow;
+  const isPlainGrow = isGrow && (await listOversizedClaims(cluster, context)).length === 0;
   const observation = {
     ...(await observeProgress(cluster, context)),
     resource: await readResourceState(cluster, context),
-    isRepair: operation.origin === 'drift' || operation.type === OperationType.Grow,
+    isRepair: operation.origin === 'drift' || isPlainGrow,
     isHaltedByOthers: isHalted && !spec.halted && undoesHalting,
     wasSubmitted: wasSubmitted(operation, resource),
     isCancelled: operation.isCancelled,
     isPastDeadline: isPastDeadline(operation),
     isOverdue: operation.endedAt !== null,
-    successor: isTooLate ? null : successor,
+    interruption: findInterruption(operation, known.later, spec, Date.now()),
   };
-  const note = isTooLate ? `A volume has started to grow, so ${growAdvice}.` : '';
-  return { context: { ...context, note }, observation };
+  return { context, observation };
 }
 
-/** A volume claim's request counts, because its storage may expand at any moment. */
-async function hasGrown({ kube, signal }: Cluster, { database, driver, spec }: OperationContext) {
-  const { namespace } = database;
-  const options = { namespace, labelSelector: getDataSelector(driver, database), signal };
-  return (await kube.listAll(persistentVolumeClaims, options)).items.some((claim) =>
-    isLarger(claim.spec?.resources?.requests?.storage ?? '0', spec.storage),
-  );
+/** The volume claims that request more than a `grow` wants, for example after a mistyped one. */
+export async function listOversizedClaims(
+  { kube, signal }: Cluster,
+  {
+    database,
+    driver,
+    operation: {
+      change: { storage },
+    },
+  }: OperationContext,
+): Promise<readonly PersistentVolumeClaim[]> {
+  if (storage === undefined) return [];
+  const { namespace, resourceName } = database;
+  const labelSelector =
+    driver.changes.labelSelectors?.(resourceName).volumeClaims ?? getDataSelector(driver, database);
+  const { items } = await kube.listAll(persistentVolumeClaims, {
+    namespace,
+    labelSelector,
+    signal,
+  });
+  return items.filter(({ spec }) => isLarger(spec?.resources?.requests?.storage ?? '0', storage));
 }
 
 export function getRunningMs({ startedAt }: DatabaseOperation): number {

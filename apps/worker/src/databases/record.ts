@@ -47,7 +47,8 @@ export function updateAfterStep(context: OperationContext, outcome: StepOutcome)
   if (outcome.kind === 'end' && isUnadopted)
     return { ...update, spec, status: 'gone', isUnadopted };
   const corrected = outcome.kind === 'end' && outcome.isCorrected && { isCorrected: true };
-  if (!isDone) return { ...update, ...corrected, spec, status: context.database.status };
+  const isKept = outcome.kind === 'end' && outcome.isKept === true;
+  if (!isDone && !isKept) return { ...update, ...corrected, spec, status: context.database.status };
   const mark = context.database.archiveMark;
   // If the operator chose the version, the resource shows it now.
   const version = spec.version ?? (resource && driver.read(resource).spec.version);
@@ -101,10 +102,7 @@ function toEmptyUpdate({ operator, status }: DatabaseRecord): DatabaseUpdate {
   return { operator, status, spec: null, reading: null, operation: null };
 }
 
-function toProgress(
-  { operation, note }: OperationContext,
-  outcome: StepOutcome,
-): OperationProgress {
+function toProgress({ operation }: OperationContext, outcome: StepOutcome): OperationProgress {
   if (outcome.kind === 'end') return { ...outcome, kind: 'settled' };
   const recheckMs = computeRecheckDelayMs(operation);
   if (outcome.kind === 'report-deadline') {
@@ -112,7 +110,7 @@ function toProgress(
       'The operation exceeded its deadline. The operator is still working, and may finish later.';
     return { kind: 'overdue', reason, recheckMs };
   }
-  const reason = outcome.kind === 'starting' ? outcome.reason : (note ?? '');
+  const reason = outcome.kind === 'starting' ? outcome.reason : '';
   return { kind: 'open', step: outcome.kind, reason, recheckMs, hasFailed: false };
 }
 

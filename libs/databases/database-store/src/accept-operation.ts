@@ -4,7 +4,13 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type DatabaseSpec, OperationType, planSpec, storageBytes } from '@windlass/database-model';
+import {
+  canCancel,
+  type DatabaseSpec,
+  OperationType,
+  planSpec,
+  storageBytes,
+} from '@windlass/database-model';
 import type { Scope } from '@windlass/postgres';
 import { inScope, lockUsers, type Queryable, sql } from '@windlass/postgres/sql';
 import {
@@ -15,7 +21,6 @@ import {
   type OperationContext,
   type OperationOutcome,
   OperationStatus,
-  OperationStep,
   type PlannedOperation,
   type QuotaExceeded,
 } from './contract.ts';
@@ -34,7 +39,14 @@ export type OperationQueue = {
 };
 
 export async function readQueue(tx: Queryable, database: DatabaseRecord): Promise<OperationQueue> {
-  const unsettled = await listUnsettled(tx, database.id);
+  return toQueue(database, await listUnsettled(tx, database.id));
+}
+
+/** @param unsettled oldest first */
+export function toQueue(
+  database: DatabaseRecord,
+  unsettled: readonly DatabaseOperation[],
+): OperationQueue {
   const open = unsettled.filter(willRun);
   const planned = { spec: planSpec(database.spec, open), status: statusAfter(database, open) };
   return { database, unsettled, open, projected: { ...database, ...planned } };
@@ -52,7 +64,9 @@ export async function enqueueOperation(
     return { kind: 'replayed', database, operation: last };
   }
   const limit = context.openOperationsMax;
-  if (unsettled.length >= limit) return { kind: 'queue-full', limit };
+  const isFirstDeletion =
+    planned.type === OperationType.Delete && !unsettled.some(({ type }) => type === planned.type);
+  if (unsettled.length >= limit && !isFirstDeletion) return { kind: 'queue-full', limit };
   const bytes = storageBytes({ ...projected.spec, ...planned.change });
   const exceeded = await holdStorage(tx, database, context.quota, projected.spec, bytes);
   if (exceeded !== null) return exceeded;
@@ -60,14 +74,9 @@ export async function enqueueOperation(
   return { kind: 'accepted', database, operation: await openOperation(tx, added) };
 }
 
-/**
- * A cancellation has no effect once the operator has started. A deletion doesn't wait for the
- * operator.
- */
-function willRun({ type, step, isCancelled }: DatabaseOperation): boolean {
-  if (!isCancelled) return true;
-  if (type === OperationType.Delete) return step !== OperationStep.Queued;
-  return step === OperationStep.Progressing || step === OperationStep.Ended;
+/** A cancellation has no effect if the operator has started first. */
+function willRun(operation: DatabaseOperation): boolean {
+  return !operation.isCancelled || !canCancel(operation, Date.now());
 }
 
 /**

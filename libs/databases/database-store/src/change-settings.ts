@@ -3,18 +3,6 @@ import { type Queryable } from '@windlass/postgres/sql';
 import type { DatabaseRecord, DatabaseSettings } from './contract.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
-/** The ID of a deletion that is accepted, and neither settled nor cancelled. */
-export async function findPendingDeletion(
-  tx: Queryable,
-  { id }: DatabaseRecord,
-): Promise<string | null> {
-  const deletion = await tx.databaseOperation.findFirst({
-    where: { databaseId: id, type: 'delete', settled: false, cancelled: false },
-    select: { id: true },
-  });
-  return deletion?.id ?? null;
-}
-
 /** Also writes the audit entry. */
 export async function writeSettings(
   tx: Queryable,

@@ -55,10 +55,7 @@ export const OperationStatus = {
   Deadline: 'deadline',
 } as const satisfies Record<string, Operation['status']>;
 
-/**
- * Progress of an operation. It can be cancelled before `progressing`, and a deletion only while it is
- * `queued`. A cancellation has no effect if the operator starts first.
- */
+/** Progress of an operation. It decides whether a cancellation takes effect: see `canCancel`. */
 export const OperationStep = {
   /** Waits for other operations on the database. */
   Queued: 'queued',
@@ -77,10 +74,6 @@ export type DatabaseOperation = Omit<Operation, 'canRetry'> & {
   readonly engine: Engine;
   readonly operator: Operator | null;
   readonly userId: string;
-  /** Only for deletions: also deletes volumes and credentials. */
-  readonly removesData: boolean;
-  readonly step: OperationStep;
-  readonly isCancelled: boolean;
   /** Failed checks, because the cluster was unreachable or something had changed. */
   readonly failures: number;
 };
@@ -201,7 +194,7 @@ export type CancelOutcome =
       readonly database: Pick<DatabaseRecord, 'name' | 'namespace' | 'resourceName'>;
     }
   | { readonly kind: 'not-found' }
-  /** It has finished, or the operator has started it. */
+  /** It has finished, or can't be stopped now. */
   | { readonly kind: 'too-late'; readonly operation: DatabaseOperation };
 
 export type DatabaseFilter = {
@@ -226,8 +219,8 @@ export type DatabaseLease = {
   readonly token: string;
   readonly database: DatabaseRecord;
   readonly operation: DatabaseOperation | null;
-  /** The operations behind it that aren't cancelled. */
-  readonly later: readonly PlannedOperation[];
+  /** The operations that wait behind it. */
+  readonly later: readonly DatabaseOperation[];
   /** There may be data: a creation has settled with a status other than `failed` or `cancelled`. */
   readonly wasCreated: boolean;
 };

@@ -1,6 +1,6 @@
 /** Databases and their operations in PostgreSQL. Read next: contract.ts, leadership.ts. */
-export { enqueueOperation, lockDatabase, readQueue } from './accept-operation.ts';
-export { findPendingDeletion, writeSettings } from './change-settings.ts';
+export { enqueueOperation, lockDatabase, readQueue, toQueue } from './accept-operation.ts';
+export { writeSettings } from './change-settings.ts';
 export * from './contract.ts';
 export { isOwn } from './create-database.ts';
 export { findCreationRetry, findPutRetry, findRetry, recordPutKey } from './idempotency-keys.ts';

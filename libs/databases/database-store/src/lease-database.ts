@@ -4,7 +4,7 @@
  * clock.
  */
 
-import { creationTypes, parseResourceKey } from '@windlass/database-model';
+import { parseResourceKey, planSkips } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import {
   type Model,
@@ -13,8 +13,9 @@ import {
   toInterval,
   toSanitizedJson,
 } from '@windlass/postgres/sql';
-import type { DatabaseLease, DatabaseOperation, LeaseOutcome } from './contract.ts';
+import type { DatabaseLease, DatabaseOperation, DatabaseRecord, LeaseOutcome } from './contract.ts';
 import { listUnsettled } from './open-operation.ts';
+import { settleOperations } from './record-and-release.ts';
 import {
   type DatabaseRow,
   databaseColumns,
@@ -59,9 +60,9 @@ export function leaseDatabase(
              check_at = NULL
        WHERE id = ${found.id}
       RETURNING ${databaseColumns}, d.leases, ${wasCreated} AS "wasCreated"`;
-    const next = await startNextOperation(client, row.id);
     const { leases, wasCreated: hasData, ...columns } = row;
     const database = toDatabaseRecord(columns);
+    const next = await startNextOperation(client, database);
     const lease = { token: String(leases), database, ...next, wasCreated: hasData };
     return { kind: 'leased', lease };
   });
@@ -94,11 +95,14 @@ function hasKey(key: string) {
 /** Returns the operation that the worker continues or starts, and those that wait behind it. */
 async function startNextOperation(
   client: Queryable,
-  databaseId: string,
+  database: DatabaseRecord,
 ): Promise<Pick<DatabaseLease, 'operation' | 'later'>> {
-  await settleSkippedOperations(client, databaseId);
-  const [oldest = null, ...rest] = await listUnsettled(client, databaseId);
-  const later = rest.filter(({ isCancelled }) => !isCancelled);
+  const queue = await listUnsettled(client, database.id);
+  const skipped = planSkips(queue, database.spec, Date.now());
+  await settleOperations(client, skipped);
+  const [oldest = null, ...later] = queue.filter(
+    (each) => !skipped.some(({ id }) => id === each.id),
+  );
   if (oldest?.status !== 'queued') return { operation: oldest, later };
   const row = await client.databaseOperation.update({
     where: { id: oldest.id },
@@ -106,49 +110,6 @@ async function startNextOperation(
     include: withDatabase,
   });
   return { operation: toOperationRecord(row), later };
-}
-
-/**
- * Settles the operations that need no further step. The caller must hold the database's lock.
- *
- * 1. `open` lists the unsettled operations in their order, and notes whether a deletion follows.
- * 2. `cleared` settles two kinds. A deletion doesn't wait for the creation of the database or for
- *    an overdue operation, so those are settled if a deletion follows. So is a queued operation
- *    that was cancelled or has waited for too long, unless it is the first: the worker ends that
- *    one.
- * 3. The INSERT writes activity for the rows of `cleared` that have just ended. An overdue
- *    operation had already ended for its user, and keeps its status and reason.
- */
-async function settleSkippedOperations(client: Queryable, databaseId: string): Promise<void> {
-  await client.$executeRaw`
-    WITH open AS MATERIALIZED (
-      SELECT o.*, o.type = ANY(${creationTypes}) AS creates,
-             row_number() OVER (ORDER BY o.id) AS place,
-             bool_or(o.type = 'delete' AND NOT o.cancelled)
-               OVER (ORDER BY o.id ROWS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING) AS deletion_follows
-        FROM database_operations o
-       WHERE o.database_id = ${databaseId} AND NOT o.settled
-    ), cleared AS (
-      UPDATE database_operations o
-         SET settled = true, step = 'ended', ended_at = coalesce(o.ended_at, now()),
-             status = CASE WHEN o.ended_at IS NOT NULL THEN o.status
-                           WHEN o.cancelled OR open.creates THEN 'cancelled' ELSE 'deadline' END,
-             reason = CASE WHEN o.ended_at IS NOT NULL THEN o.reason
-                           WHEN open.creates THEN 'The database is deleted instead.'
-                           WHEN o.cancelled THEN 'The operation was cancelled before it started.'
-                           ELSE 'It waited behind another operation for 24 hours.' END
-        FROM open
-       WHERE o.id = open.id
-         AND ((open.deletion_follows AND (open.ended_at IS NOT NULL OR open.creates))
-              OR (open.status = 'queued' AND open.place > 1
-               AND (open.cancelled OR open.created_at + ${waitMax} < now())))
-      RETURNING o.*, open.ended_at IS NULL AS has_just_ended
-    )
-    INSERT INTO activity (kind, user_id, namespace, identifier, request_id, type, data)
-    SELECT 'database', d.user_id, d.namespace, d.name, c.id, 'operation.changed',
-           jsonb_build_object('operation', c.type, 'status', c.status, 'reason', c.reason)
-      FROM cleared c JOIN databases d ON d.id = c.database_id
-     WHERE c.has_just_ended`;
 }
 
 /**

@@ -1,7 +1,12 @@
 /** Records the result of a worker's check, and releases its lease of the database. */
 
 import { unreachable } from '@windlass/base';
-import { type SpecChange, storageBytes } from '@windlass/database-model';
+import {
+  type Settlement,
+  type SpecChange,
+  stopDependents,
+  storageBytes,
+} from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import {
   empty,
@@ -18,6 +23,7 @@ import type {
   OperationProgress,
   OperationStep,
 } from './contract.ts';
+import { listUnsettled } from './open-operation.ts';
 
 /**
  * Records the result of a check, and releases the lease. `isDue`: a queued operation can start now,
@@ -38,6 +44,15 @@ export function recordAndRelease(
     await recordRestore(client, lease, update);
     if (operation !== null && update.operation !== null) {
       await recordProgress(client, operation.id, update.operation, update.change);
+      if (update.operation.kind === 'settled' && update.operation.status !== 'done') {
+        // Not `lease.later`, because more may have been accepted during the check.
+        const later = await listUnsettled(client, database.id);
+        const spec = update.spec ?? database.spec;
+        await settleOperations(
+          client,
+          stopDependents(operation, update.operation.status, later, spec),
+        );
+      }
       if (update.isCorrected) await startCorrection(client, operation.id);
     }
     const bytes = update.status === 'gone' ? 0 : storageBytes(update.spec ?? database.spec);
@@ -180,6 +195,15 @@ async function startCorrection(client: Queryable, supersededId: string) {
        AND o.id = (SELECT id FROM database_operations
                     WHERE database_id = s.database_id AND type = s.type AND status = 'queued'
                       AND NOT cancelled ORDER BY id LIMIT 1)`;
+}
+
+/** The caller must hold the database's lock. */
+export async function settleOperations(
+  client: Queryable,
+  settlements: readonly Settlement[],
+): Promise<void> {
+  for (const { id, status, reason } of settlements)
+    await recordProgress(client, id, { kind: 'settled', status, reason });
 }
 
 /**

@@ -2,13 +2,14 @@
 import { findConflict, OperationType } from '@windlass/database-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
+import { toScope } from '../../common/http/caller.ts';
 import { listQuery, readPage } from '../../common/http/page.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
 import { oneOf } from '../../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { cancelOperation, retryOperation, startOperation } from '../change.ts';
-import { readOperation } from '../complete.ts';
+import { addWaitReason, readOperation } from '../complete.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
 import { presentOperation, startOperationReference } from '../schemas/operation.ts';
@@ -55,14 +56,14 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     },
     handler: async (request) => {
       const database = await requireDatabase(deps, request.caller, request.params.id);
-      const { projected } = await deps.databases.readQueue(database);
+      const { projected, unsettled } = await deps.databases.readQueue(database);
       const { id } = database;
       return readPage(
         request,
         `operations of ${id}`,
         (scope, filters, page) => deps.databases.listOperations(scope, id, filters, page),
         (it) => ({
-          ...presentOperation(it),
+          ...presentOperation(addWaitReason(it, unsettled, database)),
           canRetry: it.endedAt !== null && it.status !== 'done' && !findConflict(it, projected),
         }),
       );
@@ -83,7 +84,10 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      return presentOperation(await readOperation(deps, command, request.params.id));
+      const operation = presentOperation(await readOperation(deps, command, request.params.id));
+      if (operation.type !== OperationType.RotateCredentials) return operation;
+      const restarts = await deps.listRestarts(toScope(request.caller), operation.id);
+      return { ...operation, restarts };
     },
   });
 
@@ -91,14 +95,15 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     config: { action: 'operation.cancel' },
     schema: {
       operationId: 'cancelOperation',
-      summary: 'Cancel an operation that has not started',
-      description: "Once the operator has started an operation, it can't be cancelled (409).",
+      summary: 'Cancel an operation',
+      description:
+        "Possible until the operator starts it, and again once it has run for two minutes. A backup can always be cancelled. A started create, update or delete can't (409).",
       params: operationParams,
       headers: createHeaders,
       body: emptyBody,
       response: {
         202: jsonResponse(
-          'The operation will be `cancelled`, unless the operator starts it first.',
+          'The operation will be `cancelled`, unless the operator starts or finishes it first.',
           'DatabaseOperation',
         ),
         ...problemResponses('not-found', 'conflict'),

@@ -1,5 +1,5 @@
 /** Operations: the body that starts one, and the response for a row. */
-import { getDriver, OperationType, toRequestName } from '@windlass/database-model';
+import { canCancel, getDriver, OperationType, toRequestName } from '@windlass/database-model';
 import {
   type DatabaseOperation,
   OperationOrigin,
@@ -15,6 +15,7 @@ import {
   reference,
   timestamp,
 } from '../../common/http/schemas/primitives.ts';
+import { restartSchema } from '../../common/http/schemas/restart.ts';
 import type { Database } from './database.ts';
 import { changeable, scheduleSchema } from './fields.ts';
 
@@ -61,8 +62,14 @@ export const operationSchema = Type.Object(
     reason: Type.String({
       description: 'The reason for its result, or what it is waiting for.',
     }),
-    cancellable: Type.Boolean({ description: 'True until the operator has started.' }),
+    cancellable: Type.Boolean({ description: 'Whether it can be cancelled now.' }),
     canRetry: Type.Optional(Type.Boolean({ description: 'Only in lists.' })),
+    restarts: Type.Optional(
+      Type.Array(restartSchema, {
+        description:
+          'The restarts that a `rotate-credentials` has queued, which can still fail. Only when you get the operation by its ID.',
+      }),
+    ),
     requestName: nullableText(
       'Name of the request to the operator, such as a PostgresOpsRequest; null: none.',
     ),
@@ -98,21 +105,13 @@ export function presentOperation(record: DatabaseOperation): Operation {
     step,
     reason: record.reason,
     requestName: requestNameIn(record),
-    cancellable: isCancellable(record),
+    cancellable: !record.isSettled && !record.isCancelled && canCancel(record, Date.now()),
     createdBy: record.createdBy,
     createdAt: record.createdAt.toISOString(),
     startedAt: record.startedAt?.toISOString() ?? null,
     deadline: record.deadline.toISOString(),
     endedAt: record.endedAt?.toISOString() ?? null,
   };
-}
-
-/** The same rule as in the store. A deletion can't be cancelled once it has started. */
-function isCancellable({ type, step, isCancelled }: DatabaseOperation): boolean {
-  if (isCancelled) return false;
-  const hasNoEffectYet =
-    type !== OperationType.Delete && (step === 'starting' || step === 'pending');
-  return step === 'queued' || hasNoEffectYet;
 }
 
 function requestNameIn(record: DatabaseOperation): string | null {

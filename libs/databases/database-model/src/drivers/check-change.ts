@@ -7,9 +7,6 @@ import { type DatabaseSpec, Operator } from '../spec/types.ts';
 import { checkArchiveTimeout } from './cloudnative-pg-archive.ts';
 import type { Driver } from './driver.ts';
 
-export const growAdvice =
-  "the expansion can't be undone any more. Provide the space, or restore a backup under another name";
-
 /** The problems of a change of the spec. @param grownFrom the size before a running `grow` */
 export function checkChange(
   driver: Driver,
@@ -22,11 +19,13 @@ export function checkChange(
     const message = driver.replicasProblem(change.replicas, spec.replicas);
     if (message !== null) problems.push({ field: 'replicas', message });
   }
-  // A request can be withdrawn. CloudNativePG's webhook rejects any size below the last one written.
-  const limit = (driver.requests && grownFrom) ?? spec.storage;
+  const limit = grownFrom ?? spec.storage;
   if (change.storage !== undefined && isLarger(limit, change.storage)) {
-    const reason = grownFrom && !driver.requests ? growAdvice : "volumes can't shrink";
-    problems.push({ field: 'storage', message: `must be at least ${limit}: ${reason}`, limit });
+    problems.push({
+      field: 'storage',
+      message: `must be at least ${limit}: volumes can't shrink`,
+      limit,
+    });
   }
   if (change.extensions !== undefined && driver.operator !== Operator.CloudNativePg) {
     problems.push({ field: 'extensions', message: 'must be left out: they need CloudNativePG' });

@@ -1,5 +1,5 @@
 /** What differs between engines and operators. Pure. Start with driver.ts, then read registry.ts. */
-export { checkChange, growAdvice } from './check-change.ts';
+export { checkChange } from './check-change.ts';
 export {
   archiveDelayMs,
   findRecoveryWindow,
@@ -28,6 +28,7 @@ export { checkInstances, expectsPods, isPrimary } from './instances.ts';
 export { kubeStashKinds } from './kubestash.ts';
 export {
   canKeepData,
+  describeMissingOperator,
   drivers,
   findDrivers,
   findForeignDriver,

@@ -1,11 +1,12 @@
 /** Decides which operations a PUT needs, and the next step of an operation. Pure. */
 
 export { readAdoption, toAdoptedMetadata, toUnadoptedMetadata } from './adoption.ts';
+export { describeStuck, describeWayOut, explainWait } from './explain-wait.ts';
 export { findConflict } from './find-conflict.ts';
 export {
   FinalStatus,
   failureStatuses,
-  findSuccessor,
+  type Interruption,
   nextStep,
   type Observation,
   type Step,
@@ -22,3 +23,11 @@ export {
   type PutPlan,
   planPut,
 } from './plan-put.ts';
+export {
+  canCancel,
+  findInterruption,
+  planSkips,
+  type Settlement,
+  stopDependents,
+} from './queue.ts';
+export { queueRules } from './queue-rules.ts';

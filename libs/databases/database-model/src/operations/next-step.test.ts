@@ -1,7 +1,7 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { RequestPhase } from '../spec/index.ts';
-import { findSuccessor, type Method, nextStep, type Observation, type Step } from './next-step.ts';
+import { type Method, nextStep, type Observation, type Step } from './next-step.ts';
 
 const usual: Omit<Observation, 'method'> = {
   resource: 'present',
@@ -12,7 +12,7 @@ const usual: Omit<Observation, 'method'> = {
   isCancelled: false,
   isPastDeadline: false,
   isOverdue: false,
-  successor: null,
+  interruption: null,
 };
 
 /** The kind of the next step, or the status if the operation finishes. */
@@ -216,7 +216,7 @@ function simulate(seed: number): { readonly isFinished: boolean; readonly steps:
       isPastDeadline,
       isOverdue,
     };
-    const step = nextStep({ ...state, successor: null });
+    const step = nextStep({ ...state, interruption: null });
     steps.push(step);
     if (step.kind === 'end') return { isFinished: true, steps };
     if (step.kind === 'report-deadline') isOverdue = true;
@@ -252,50 +252,15 @@ describe('any operation', () => {
 });
 
 describe('a stuck operation', () => {
-  it.each([
-    ['resize', 'reconfigure', '2Gi', 'resize'],
-    ['resize', 'reconfigure', '1Gi', null],
-    ['reconfigure', 'update', '2Gi', null],
-  ] as const)(
-    '%s with %s before its correction to %s gives way to: %s',
-    (type, between, memory, expected) => {
-      const later = [
-        { type: between, change: {} },
-        { type, change: { memory } },
-      ];
-      expect(findSuccessor({ type, change: {} }, 120_000, later, '2Gi')).toBe(expected);
-    },
-  );
-
-  it.each([
-    ['resize', 120, 'resize', 'resize'],
-    ['resize', 119, 'resize', null],
-    ['scale', 120, 'delete', 'delete'],
-    ['scale', 120, 'scale', 'scale'],
-    ['reconfigure', 120, 'reconfigure', 'reconfigure'],
-    ['update', 120, 'update', null],
-    ['restart', 120, 'restart', null],
-    ['update', 120, 'delete', null],
-  ] as const)(
-    '%s after %i s, followed by %s, gives way to: %s',
-    (type, seconds, next, expected) => {
-      const later = [{ type: next, change: {} }];
-      expect(findSuccessor({ type, change: {} }, seconds * 1_000, later)).toBe(expected);
-    },
-  );
-
   it.each<[Method, boolean, string]>([
-    [change(false, true), false, 'superseded'],
+    [change(false, true), false, 'stop'],
     [change(false, true), true, 'done'],
-    [inPhase('progressing'), false, 'withdraw-request'],
+    [inPhase('progressing'), false, 'stop'],
     [inPhase('successful'), true, 'done'],
-    [none, false, 'superseded'],
-  ])(
-    'ends once the operator no longer has its request, unless it succeeds: %#',
-    (method, isReached, step) => {
-      expect(getStepName(method, { successor: 'resize', wasSubmitted: true, isReached })).toBe(
-        step,
-      );
-    },
-  );
+    [none, false, 'stop'],
+  ])('is stopped, unless it has succeeded: %#', (method, isReached, step) => {
+    expect(getStepName(method, { interruption: 'correction', wasSubmitted: true, isReached })).toBe(
+      step,
+    );
+  });
 });

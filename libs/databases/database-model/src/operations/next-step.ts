@@ -10,21 +10,18 @@
  *     deletion:  delete-resource ──▶ wait ──▶ remove-data ──▶ end
  *
  * Until the operator has started, a cancellation or the deadline ends the operation. A pending request is
- * withdrawn first. After the start, the operator can't be stopped. A cancellation then has no effect, and the
- * deadline is only reported (`report-deadline`): the user sees `deadline`, but the steps continue. The next
- * operation waits for `end`. There are two exceptions. A deletion doesn't wait for a creation or an overdue
- * operation (`leaseDatabase` in database-store). And a stuck operation can be superseded (`findSuccessor`).
+ * withdrawn first. After the start, the deadline is only reported (`report-deadline`): the user sees
+ * `deadline`, but the steps continue. Only an interruption ends the operation early (`stop`): see queue.ts.
  */
 
 import { unreachable } from '@windlass/base';
 import { RequestPhase, type RequestReading } from '../spec/index.ts';
-import { isLarger, type Operation, OperationType, operationRules } from '../spec/operations.ts';
 
 /** The result of an operation, as its user sees it. */
 export const FinalStatus = {
   Done: 'done',
   Failed: 'failed',
-  /** Cancelled before the operator started. */
+  /** A user has cancelled it. */
   Cancelled: 'cancelled',
   /** A later operation, or a newer request to the operator, has replaced it. */
   Superseded: 'superseded',
@@ -72,44 +69,17 @@ export type Observation = {
   readonly isPastDeadline: boolean;
   /** The user already sees the status `deadline`. */
   readonly isOverdue: boolean;
-  /** The result of `findSuccessor`. */
-  readonly successor: OperationType | null;
+  /** The result of `findInterruption`. */
+  readonly interruption: Interruption | null;
 };
 
-/** Most operations finish sooner, so two of them in a row aren't taken for a correction. */
-const stuckAfterMs = 120_000;
-
-/**
- * The type of the operation that replaces a stuck one: a deletion that is next, or a correction
- * anywhere in the queue. A `grow` only gives way to a smaller one, and the caller checks its volumes.
- *
- * @param memory the size with which the current parameters are known to work
- */
-export function findSuccessor(
-  stuck: Operation,
-  runningMs: number,
-  later: readonly Operation[],
-  memory = '0',
-): OperationType | null {
-  const { canUndo, fields } = operationRules[stuck.type];
-  if (runningMs < stuckAfterMs) return null;
-  if (canUndo && later[0]?.type === OperationType.Delete) return OperationType.Delete;
-  const next = later.find(({ type }) => type === stuck.type && fields.length > 0);
-  // It would take backups for off, and leave the stuck schedule in place.
-  if (next?.change.backupSchedule === null) return null;
-  // Parameters must fit the version and the memory, so these keep their order.
-  const passes = (type: OperationType) =>
-    next && later.slice(0, later.indexOf(next)).some((each) => each.type === type);
-  if (stuck.type === 'reconfigure' && (passes('update') || passes('resize'))) return null;
-  if (isLarger(memory, next?.change.memory ?? memory) && passes('reconfigure')) return null;
-  const isSmaller = isLarger(stuck.change.storage ?? '0', next?.change.storage ?? '0');
-  return next && (canUndo || isSmaller) ? next.type : null;
-}
+/** Why an operation is stopped although the operator may have started it. */
+export type Interruption = 'cancellation' | 'correction' | 'deletion';
 
 /** The steps that write to the cluster. */
 export type Write =
   | 'make-request'
-  /** Deletes a request that the operator hasn't started, or that is superseded. */
+  /** Deletes a request that the operator hasn't started. */
   | 'withdraw-request'
   | 'change-resource'
   /** Resumes the database after it was halted outside of Windlass. */
@@ -122,6 +92,8 @@ export type Write =
 export type Step =
   /** With `failure`, the operation fails after the write, for this reason. */
   | { readonly kind: Write; readonly failure?: string }
+  /** Takes the operation back from the operator as far as possible, and ends it. */
+  | { readonly kind: 'stop'; readonly cause: Interruption }
   /** Nothing to do until something changes. While `isPending`, the operation can still be cancelled. */
   | { readonly kind: 'wait'; readonly isPending: boolean }
   /** Nothing is written yet, because the resource is being deleted. */
@@ -135,6 +107,8 @@ export type Step =
       readonly reason: string;
       /** Its correction runs next, and inherits the fields that it doesn't set itself. */
       readonly isCorrected?: boolean;
+      /** Its change goes into the spec, although it was stopped. */
+      readonly isKept?: boolean;
     };
 
 export function nextStep(observation: Observation): Step {
@@ -179,26 +153,23 @@ function nextRequestStep(observation: Observation, request: RequestReading | nul
 function nextStepWithoutRequest(observation: Observation): Step {
   if (observation.wasSubmitted) {
     // Either the step `withdraw-request` or another tool has deleted the request.
-    if (observation.isCancelled) return cancelled;
-    return supersede(observation) ?? finishBeforeStart(observation) ?? requestDeleted;
+    return stop(observation) ?? finishBeforeStart(observation) ?? requestDeleted;
   }
   if (observation.isReached && observation.isRepair) return done;
-  return finishBeforeStart(observation) ?? { kind: 'make-request' };
+  return finishBeforeStart(observation) ?? stop(observation) ?? { kind: 'make-request' };
 }
 
 /** The operator hasn't started, so a cancellation or the deadline still withdraws the request. */
 function nextStepWhilePending(observation: Observation): Step {
-  const isSuperseded = observation.successor !== null;
-  const finishesEarly = finishBeforeStart(observation) !== null;
-  if (isSuperseded || finishesEarly) return { kind: 'withdraw-request' };
+  const stopping = stop(observation);
+  if (stopping !== null) return stopping;
+  if (finishBeforeStart(observation) !== null) return { kind: 'withdraw-request' };
   return observation.isHaltedByOthers ? resume : { kind: 'wait', isPending: true };
 }
 
-/** The operator has started, so the request is only withdrawn if it is stuck and has a successor. */
 function nextStepWhileProgressing(observation: Observation): Step {
-  if (observation.successor !== null) return { kind: 'withdraw-request' };
-  if (observation.isHaltedByOthers) return resume;
-  return reportDeadline(observation) ?? wait;
+  const usual = observation.isHaltedByOthers ? resume : (reportDeadline(observation) ?? wait);
+  return stop(observation) ?? usual;
 }
 
 function nextChangeStep(
@@ -220,11 +191,11 @@ function nextChangeStep(
       failure: `${rejection} The change was undone.`,
     };
   }
-  if (isWritten) return supersede(observation) ?? reportDeadline(observation) ?? wait;
+  if (isWritten) return stop(observation) ?? reportDeadline(observation) ?? wait;
   if (observation.wasSubmitted) {
-    return creates ? missing : changeReverted;
+    return stop(observation) ?? (creates ? missing : changeReverted);
   }
-  const earlyFinish = finishBeforeStart(observation);
+  const earlyFinish = finishBeforeStart(observation) ?? stop(observation);
   if (earlyFinish !== null) return earlyFinish;
   return creates || observation.resource === 'present' ? { kind: 'change-resource' } : missing;
 }
@@ -248,10 +219,8 @@ function nextDeletionStep(observation: Observation, hasDataLeft: boolean): Step 
 const wait: Step = { kind: 'wait', isPending: false };
 const resume: Step = { kind: 'resume-resource' };
 const done: Step = { kind: 'end', status: FinalStatus.Done, reason: '' };
-const cancelled: Step = finish(
-  FinalStatus.Cancelled,
-  'The operation was cancelled before it started.',
-);
+export const cancelledBeforeStart = 'The operation was cancelled before it started.';
+const cancelled: Step = finish(FinalStatus.Cancelled, cancelledBeforeStart);
 const requestDeleted: Step = finish(
   FinalStatus.Failed,
   'The request to the operator was deleted outside of Windlass.',
@@ -273,11 +242,8 @@ function finishBeforeStart({ isCancelled, isPastDeadline }: Observation): Step |
     : null;
 }
 
-function supersede({ successor }: Observation): Step | null {
-  if (successor === null) return null;
-  const reason = `It did not finish in two minutes, so a later operation (${successor}) has replaced it.`;
-  const isCorrected = successor !== OperationType.Delete;
-  return { kind: 'end', status: FinalStatus.Superseded, reason, isCorrected };
+function stop({ interruption }: Observation): Step | null {
+  return interruption === null ? null : { kind: 'stop', cause: interruption };
 }
 
 /** For an operation that can't be stopped any more. Null: there is nothing new to report. */

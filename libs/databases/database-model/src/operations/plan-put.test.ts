@@ -125,7 +125,7 @@ describe('a PUT', () => {
 
   it.each([
     ['cloudnative-pg', 'queued', '10Gi', []],
-    ['cloudnative-pg', 'running', '10Gi', 'storage'],
+    ['cloudnative-pg', 'running', '20Gi', [['grow', { storage: '20Gi' }]]],
     ['kubedb', 'running', '10Gi', [['grow', { storage: '10Gi' }]]],
     ['kubedb', 'running', '9Gi', 'storage'],
   ] as const)('with %s, takes a %s grow back to %s, or not', (operator, status, storage, plan) => {

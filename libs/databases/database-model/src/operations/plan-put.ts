@@ -69,7 +69,7 @@ export function planPut(
   offers: readonly Offer[] | null,
 ): Result<PutPlan, readonly SpecProblem[]> {
   const spec = planSpec(target.spec, target.open);
-  const replaced = findReplaced(target.open, diffSpec(spec, request.spec, offers));
+  const replaced = findReplaced(target.open, diffSpec(spec, request.spec, offers), request.spec);
   if (replaced.length > 0) {
     const open = target.open.filter((each) => !replaced.includes(each));
     const wish = replaced.reduceRight((sum, { change }) => ({ ...change, ...sum }), request.spec);
@@ -97,22 +97,32 @@ export function planPut(
   }
   // An extension that the image lacks would make the creation fail again.
   const early = pick(change, (field) => field === 'extensions' && creation !== null);
+  // The parameters fit the current memory, and an open `resize` may never succeed.
+  const keepsParameters = !target.open.some(({ type }) => type === Reconfigure);
   const operations = planOperations(
-    spec,
+    keepsParameters ? target.spec : spec,
     pick(change, (field) => !(field in early)),
   );
   const first = creation === null ? [] : [{ type: creation, change: early }];
   return ok({ spec: null, operations: [...first, ...operations] });
 }
 
-/** The first queued change that is outdated, and those behind it, which may depend on it. */
-function findReplaced(open: readonly OpenOperation[], change: SpecChange) {
+/**
+ * The first queued change that is outdated, and those behind it, which may depend on it. If the
+ * request corrects the running operation, what it still wants is also planned again, after the correction.
+ */
+function findReplaced(open: readonly OpenOperation[], change: SpecChange, requested: SpecChange) {
+  const corrects = open.some((each) => each.status !== 'queued' && overlaps(each, change));
   const needsSchedule = open.some(({ type }) => type === OperationType.Backup);
   const queued = open
     .filter(({ type, status }) => status === 'queued' && operationRules[type].fields.length > 0)
     .filter(({ type }) => type !== ScheduleBackups || !needsSchedule);
-  const first = queued.findIndex((each) => Object.keys(each.change).some((key) => key in change));
+  const first = queued.findIndex((each) => overlaps(each, corrects ? requested : change));
   return first < 0 ? [] : queued.slice(first);
+}
+
+function overlaps({ change }: Operation, other: SpecChange): boolean {
+  return Object.keys(change).some((field) => field in other);
 }
 
 /** Unlike `create`, `recreate` fails if the volumes are lost. So no empty database replaces a lost one. */

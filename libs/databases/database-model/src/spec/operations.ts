@@ -39,8 +39,6 @@ type Rule = {
   readonly sets?: SpecChange;
   /** The state that the database must have when the operation starts. */
   readonly needs: 'unhalted' | 'halted' | 'missing' | 'any';
-  /** If it is stuck, it can be given up without harm to the data. See `findSuccessor`. */
-  readonly canUndo?: true;
   /** Windlass no longer runs the database afterwards. */
   readonly isRemoval: boolean;
   /** The database has no pods afterwards, and so no logs. */
@@ -61,9 +59,8 @@ const usual = {
   writesSchedule: false,
   choosesSchedule: false,
 } as const;
-const undoable = { ...usual, canUndo: true } as const;
 
-/** Code that treats several types of operations alike reads this table. */
+/** Code that treats several types of operations alike reads this table, or `queueRules`. */
 export const operationRules: Readonly<Record<OperationType, Rule>> = {
   create: {
     ...usual,
@@ -90,17 +87,17 @@ export const operationRules: Readonly<Record<OperationType, Rule>> = {
   },
   adopt: { ...usual, kind: 'handover', needs: 'any', choosesSchedule: true, pastTense: 'adopted' },
   unadopt: { ...usual, kind: 'handover', needs: 'any', isRemoval: true, pastTense: 'unadopted' },
-  scale: { ...undoable, fields: ['replicas'], pastTense: 'scaled' },
-  resize: { ...undoable, fields: ['cpu', 'memory'], pastTense: 'resized' },
+  scale: { ...usual, fields: ['replicas'], pastTense: 'scaled' },
+  resize: { ...usual, fields: ['cpu', 'memory'], pastTense: 'resized' },
   grow: { ...usual, fields: ['storage'], pastTense: 'expanded' },
   update: { ...usual, fields: ['version'], pastTense: 'updated' },
-  restart: { ...undoable, pastTense: 'restarted' },
-  reconfigure: { ...undoable, fields: ['config'], pastTense: 'reconfigured' },
-  'set-extensions': { ...undoable, fields: ['extensions'], pastTense: 'extensions changed' },
+  restart: { ...usual, pastTense: 'restarted' },
+  reconfigure: { ...usual, fields: ['config'], pastTense: 'reconfigured' },
+  'set-extensions': { ...usual, fields: ['extensions'], pastTense: 'extensions changed' },
   'rotate-credentials': { ...usual, pastTense: 'credentials rotated' },
   backup: { ...usual, pastTense: 'backed up' },
   'schedule-backups': {
-    ...undoable,
+    ...usual,
     fields: ['backupSchedule'],
     writesSchedule: true,
     choosesSchedule: true,

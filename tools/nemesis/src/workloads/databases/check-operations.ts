@@ -84,9 +84,15 @@ function checkOutcome(
   if (reason === '') return violation('no-reason', `${type} is ${status}, without a reason`);
   const corrects = (other: OperationRow) =>
     other.databaseId === row.databaseId &&
-    other.type === type &&
+    (other.type === type || other.type === 'delete') &&
     other.createdAtMs > row.createdAtMs;
+  const stopsIt = (other: OperationRow) =>
+    other.databaseId === row.databaseId &&
+    other.status !== 'done' &&
+    (other.endedAtMs === endedAtMs || other.status === 'deadline') &&
+    reason.includes(`depends on the ${other.type} `);
   const isExplained =
+    operations.some(stopsIt) ||
     (status === 'superseded' && operations.some(corrects)) ||
     // A creation is also cancelled if the database is deleted before it exists.
     (status === 'cancelled' && (isCancelled || isCreation(row))) ||
