@@ -12,8 +12,12 @@
  * 8. A diagnosis names only causes that Windlass has seen.
  * 9. After exit code 0 without a warning, every reference is usable, and the data is the same.
  * 10. Nothing that others have added is gone without a warning.
- * 11. A harmful change is refused, and changes nothing until the user accepts the risk.
+ * 11. A harmful change is refused, and changes nothing until the user accepts the risk. No other is.
  * 12. `status` and `why` show a broken reference for as long as it is broken.
+ * 13. If the cluster is unchanged, the dry run and the change agree: rejection, risks and warnings.
+ * 14. Writing the same thing differently never changes that verdict.
+ * 15. Every warning has a cause, so an ordinary, correct change gets none.
+ * 16. A suggested command is accepted, and doesn't lead back to the same advice.
  *
  * The short run has fixed seeds. SEARCH_MINUTES=30 searches with new ones, and shrinks a failure to
  * a few steps. SEARCH_SEED repeats a seed that it has printed. `-t references` runs only
@@ -24,6 +28,7 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { required } from '@windlass/base';
 import {
   eventually,
+  type KubeRequester,
   kubeRequester,
   queryOnce,
   testKubernetes,
@@ -34,8 +39,9 @@ import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startPod } from './testing/pod.ts';
 import { type Admission, startWebhook } from './testing/search/admission.ts';
+import { setCertificate } from './testing/search/certificates.ts';
 import { apply, type Model, type Step, type World, windlass } from './testing/search/checks.ts';
-import { anyFields, type Fields } from './testing/search/files.ts';
+import { anyFields, type Fields, storageClassName } from './testing/search/files.ts';
 import { outageSteps } from './testing/search/nodes.ts';
 import { readComparable, toPath } from './testing/search/objects.ts';
 import { otherSteps, setQuota, templateSteps } from './testing/search/others.ts';
@@ -45,9 +51,8 @@ import {
   databases,
   knownSequences,
   runReferenceSteps,
-  setCertificate,
 } from './testing/search/references.ts';
-import { applyFile, remove, userSteps, versionSteps } from './testing/search/users.ts';
+import { applyFile, obey, remove, userSteps, versionSteps } from './testing/search/users.ts';
 
 const searchMs = Number(process.env['SEARCH_MINUTES'] ?? 0) * 60_000;
 const firstSeed = Number(process.env['SEARCH_SEED'] ?? (searchMs > 0 ? randomInt(2 ** 30) : 1));
@@ -64,12 +69,28 @@ const mixes = [
 const worlds: World[] = [];
 const cleanups = new AsyncDisposableStack();
 
+/** The short run shares its cluster with other tests, whose claims would get that class too. */
+const hasDefaultClass = searchMs > 0;
+
+async function createStorageClass(kube: KubeRequester) {
+  const path = '/apis/storage.k8s.io/v1/storageclasses';
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': String(hasDefaultClass) };
+  const metadata = { name: storageClassName, annotations };
+  const { status, text } = await kube.send('POST', path, {
+    metadata,
+    provisioner: 'example.com/none',
+  });
+  if (status !== 201) throw new Error(text);
+  cleanups.defer(async () => void (await kube.send('DELETE', `${path}/${storageClassName}`)));
+}
+
 beforeAll(async () => {
   const use = <Server extends { drop: () => Promise<void> }>(server: Server) =>
     cleanups.adopt(server, () => server.drop());
   const [database, nats] = [use(await testPostgres()), use(await testNats())];
   const { kubeconfigPath, namespace: source } = use(await testKubernetes({ kubedb: true }));
   const kube = cleanups.adopt(kubeRequester(kubeconfigPath), ({ close }) => close());
+  await createStorageClass(kube);
   const admissions = new Map<string, Admission>();
   for (const _seed of [...seeds, ...referenceSeeds])
     admissions.set(use(await testKubernetes()).namespace, { active: new Set(), writes: [] });
@@ -93,9 +114,19 @@ beforeAll(async () => {
         WHERE identifier = '${name}.${namespace}'`,
     );
   for (const [namespace, admission] of admissions) {
-    const world = { kube, namespace, name: '', url, admission, source, skipMinutes };
+    const world = {
+      kube,
+      namespace,
+      name: '',
+      url,
+      admission,
+      source,
+      skipMinutes,
+      advice: [],
+      hasDefaultClass,
+    };
     await eventually(async () => (await windlass(world, 'secret set keys KEY', 'a')).code === 0);
-    const { code, stderr } = await setCertificate(world, 'certificate', '*.example.com');
+    const { code, stderr } = await setCertificate(world, 'certificate');
     if (code !== 0) throw new Error(stderr);
     worlds.push(world);
   }
@@ -103,10 +134,20 @@ beforeAll(async () => {
 
 afterAll(() => cleanups.disposeAsync());
 
-const withNewName = (world: World) => ({ ...world, name: `app${randomBytes(4).toString('hex')}` });
+const withNewName = (world: World) => ({
+  ...world,
+  name: `app${randomBytes(4).toString('hex')}`,
+  advice: [],
+});
 
-async function runSteps(lane: World, fields: Fields, steps: Iterable<Step>): Promise<void> {
+async function runSteps(
+  lane: World,
+  fields: Fields,
+  chosen: Iterable<Step>,
+  followsAdvice: boolean,
+): Promise<void> {
   const [world, twin] = [withNewName(lane), withNewName(lane)];
+  const steps = [...chosen].flatMap((step) => (followsAdvice ? [step, obey] : [step]));
   const first = { ...fields, image: 'shop:1.0' };
   const model: Model = {
     file: null,
@@ -115,6 +156,7 @@ async function runSteps(lane: World, fields: Fields, steps: Iterable<Step>): Pro
     revisions: new Map(),
     isDamaged: false,
     hasExported: false,
+    imageAtSecretSet: null,
     hasQuota: false,
     counter: 0,
   };
@@ -166,7 +208,8 @@ const options = { timeout: searchMs + 600_000 };
 it.concurrent.for(seeds)('finds nothing with the seed %i', options, async (seed) => {
   const lane = required(worlds[seeds.indexOf(seed)], 'a namespace');
   const steps = fc.commands(mixes[seed % mixes.length] ?? [], { maxCommands: 30, size: 'max' });
-  const count = await search(seed, fc.tuple(anyFields, steps), (value) => runSteps(lane, ...value));
+  const anyRun = fc.tuple(anyFields, steps, fc.boolean());
+  const count = await search(seed, anyRun, (value) => runSteps(lane, ...value));
   expect(count).toBeGreaterThan(0);
 });
 

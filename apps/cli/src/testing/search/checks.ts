@@ -3,6 +3,7 @@ import { eventually } from '@windlass/testkit';
 import type * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { runWindlass } from '../run.ts';
+import { findSuggestions, type Suggestion } from '../suggestions.ts';
 import type { Admission } from './admission.ts';
 import { type Fact, type File, toFacts, toSpec } from './files.ts';
 import { readFacts, type Target } from './objects.ts';
@@ -21,13 +22,25 @@ export type Model = {
   isDamaged: boolean;
   /** Whether a spec has taken over what others added, so that a later one may remove it. */
   hasExported: boolean;
+  /** The image that was running at the last `secret set`. */
+  imageAtSecretSet: string | null;
   hasQuota: boolean;
   counter: number;
+};
+/** A suggestion that changes something, and the command that has made it. */
+export type Advice = {
+  readonly suggestion: Suggestion;
+  readonly line: string;
+  readonly stdin: string;
 };
 export type World = Target & {
   readonly url: string;
   readonly admission: Admission;
   readonly source: string;
+  /** Whether `storageClassName` of files.ts is the cluster's default. */
+  readonly hasDefaultClass: boolean;
+  /** What the user was told to do, oldest first. See advice.ts. */
+  readonly advice: Advice[];
   /** Makes the deployment's health and outage older, so that no step has to wait that long. */
   readonly skipMinutes: (world: World, minutes: number) => Promise<unknown>;
 };
@@ -53,10 +66,27 @@ export function toStep(
   };
 }
 
-export function windlass({ url, namespace }: World, line: string, stdin?: string, user = 'ada') {
-  const env = { WINDLASS_URL: url, WINDLASS_USER: user, WINDLASS_NAMESPACE: namespace };
-  return runWindlass(line, env, stdin);
+/** Also runs the suggested commands that only read (check 16), and notes the first of the others. */
+export async function windlass(world: World, line: string, stdin = '', user = 'ada') {
+  const env = { WINDLASS_URL: world.url, WINDLASS_USER: user, WINDLASS_NAMESPACE: world.namespace };
+  const result = await runWindlass(line, env, stdin);
+  // JSON is for programs, and that of `status` includes the deployments of other searches.
+  const suggestions = line.endsWith('-o json')
+    ? []
+    : findSuggestions(result.stdout + result.stderr);
+  for (const { command } of suggestions.filter(({ isReadOnly }) => isReadOnly)) {
+    const { code, stderr } = await runWindlass(command, env);
+    // `why` exits with 1 if it shows a problem, but prints no error then.
+    const error = code === 0 ? '' : stderr;
+    expect(error, `check 16: \`${command}\`, as suggested by \`${line}\`, works`).toBe('');
+  }
+  const suggestion = suggestions.find(({ isReadOnly }) => !isReadOnly);
+  if (suggestion !== undefined) world.advice.push({ suggestion, line, stdin });
+  return result;
 }
+
+/** For commands whose advice is out of date by the end of the step. */
+export const withoutAdvice = (world: World): World => ({ ...world, advice: [] });
 
 export const applyLine = 'apply -f - --timeout 180s';
 
@@ -66,9 +96,9 @@ export const toDocument = ({ name }: World, file: File) =>
 export const apply = (world: World, file: File) =>
   windlass(world, applyLine, toDocument(world, file));
 
-export async function callApi({ url }: World, path: string, patch?: object) {
+export async function callApi({ url }: World, path: string, body?: object, method = 'PATCH') {
   const headers = { 'x-user-id': 'ada', 'content-type': 'application/json' };
-  const write = patch && { method: 'PATCH', body: JSON.stringify(patch) };
+  const write = body && { method, body: JSON.stringify(body) };
   return JSON.parse(
     await (await fetch(`${url}/api/v1/deployments/${path}`, { headers, ...write })).text(),
   );
@@ -98,7 +128,7 @@ export async function expectFacts(
 /** Check 3. */
 export async function expectNoWrites(world: World, file: File) {
   world.admission.writes = [];
-  const { stdout, stderr } = await apply(world, file);
+  const { stdout, stderr } = await apply(withoutAdvice(world), file);
   expect(
     [stdout + stderr, world.admission.writes],
     'check 3: a second apply writes nothing',

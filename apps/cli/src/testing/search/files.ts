@@ -10,6 +10,9 @@ type Texts = Record<string, string>;
 
 export const bodySize = 'nginx.ingress.kubernetes.io/proxy-body-size';
 
+/** The search creates this class. */
+export const storageClassName = 'search';
+
 /** Few values for each field, so that a later file often removes, changes or restores one. */
 export const anyFields = fc.record(
   {
@@ -71,7 +74,9 @@ export function toSpec({ hasVolumeClaim, ingress, ...file }: File, name: string)
     envFrom: [{ secretRef: { name: 'keys' } }],
     serviceAccountName: file.createServiceAccount && name,
     ingress: file.service && ingress && { ...ingress, host: `${name}.example.com` },
-    volumeClaims: hasVolumeClaim && [{ name, size: '1Gi', accessMode: 'ReadWriteMany' }],
+    volumeClaims: hasVolumeClaim && [
+      { name, size: '1Gi', storageClassName, accessMode: 'ReadWriteMany' },
+    ],
   };
 }
 

@@ -1,148 +1,164 @@
-/** Checks 9 to 11. They compare the cluster before and after a command, and know no spec. */
-import { X509Certificate } from 'node:crypto';
-import type * as kube from '@windlass/kube-model';
+/** Checks 9 to 11, and 15. They compare the cluster before and after a command. */
+import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
-import { type Result, type World, windlass } from './checks.ts';
-import { list, listAdditions, listAll } from './objects.ts';
+import type { Result } from './checks.ts';
+import { type Fault, type Snapshot, topics, unless } from './snapshot.ts';
 
-/** A warning only excuses the faults of its own topic. */
-export const topics = {
-  secret: /secret|database/i,
-  database: /database/i,
-  claim: /claim/i,
-  port: /\bports?\b|targetPort/i,
-  certificate: /certificate|tlsSecret|HTTPS/i,
+/** What has happened earlier, and doesn't show in the cluster. See `Model`. */
+export type Known = {
+  readonly isDamaged?: boolean;
+  readonly hasExported?: boolean;
+  readonly hasQuota?: boolean;
+  readonly hasLostClaim?: boolean;
 };
-type Fault = { readonly topic: keyof typeof topics; readonly text: string };
-type Secret = kube.KubeObject & { readonly data?: Readonly<Record<string, string>> };
-type Snapshot = Awaited<ReturnType<typeof readSnapshot>>;
 
-const unless = (isFine: unknown, topic: Fault['topic'], text: string): Fault[] =>
-  isFine ? [] : [{ topic, text }];
+/** With two facts of the last spec that was applied. */
+export type Side = Snapshot & {
+  /** The names in `volumeClaims`. */
+  readonly listedClaims: readonly string[];
+  /** Whether it has exported a port that others had added. The snapshot leaves those out. */
+  readonly listsOtherPort: boolean;
+};
+/** `command` is the first word of the line, such as `apply`. */
+export type Effect = { readonly command: string; readonly before: Side; readonly after: Side };
 
-export async function readSnapshot(world: World) {
-  const [[deployment], [service], [ingress], claims, secrets, additions] = await Promise.all([
-    list<kube.Deployment>(world, 'deployments'),
-    list<kube.Service>(world, 'services'),
-    list<kube.Ingress>(world, 'ingresses'),
-    list(world, 'persistentvolumeclaims'),
-    listAll<Secret>(world, 'secrets'),
-    listAdditions(world),
-  ]);
-  const { template, strategy } = deployment?.spec ?? {};
-  const { env = [], envFrom = [], ports = [] } = template?.spec?.containers[0] ?? {};
-  const data = new Map(secrets.map((each) => [each.metadata.name, each.data]));
-  const volumeClaimIds = new Map(claims.map(({ metadata }) => [metadata.name, metadata.uid]));
-  const [claim] = (template?.spec?.volumes ?? []).flatMap(
-    (each) => each.persistentVolumeClaim?.claimName ?? [],
-  );
-  const missing = [
-    ...envFrom
-      .flatMap(({ secretRef }) => secretRef ?? [])
-      .flatMap(({ name }) => unless(data.has(name), 'secret', `the Secret ${name} is missing`)),
-    ...env
-      .flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? [])
-      .flatMap(({ name, key, optional }) =>
-        unless(optional || data.get(name)?.[key], 'secret', `the key ${name}/${key} is missing`),
-      ),
-    ...unless(!claim || volumeClaimIds.has(claim), 'claim', `the claim ${claim} is missing`),
-  ];
-  const declared: unknown[] = ports.flatMap(({ name, containerPort }) => [name, containerPort]);
-  const unreachable = (service?.spec?.ports ?? []).flatMap(({ targetPort: port }) =>
-    // A container that declares no ports may listen on any.
-    unless(ports.length === 0 || declared.includes(port), 'port', `no pod has the port ${port}`),
-  );
-  const uncovered = (ingress?.spec?.tls ?? []).flatMap(({ secretName, hosts = [] }) => {
-    const pem = data.get(secretName)?.['tls.crt'];
-    const covers = pem && hosts.every((host) => new X509Certificate(atob(pem)).checkHost(host));
-    const text = `the certificate is ${pem ? "another host's" : 'missing'}`;
-    return unless(!secretName || covers, 'certificate', text);
-  });
-  return {
-    workload: { template, service: service?.spec, ingress: ingress?.spec, volumeClaimIds },
-    isRecreate: strategy?.type === 'Recreate',
-    isReady: Boolean(deployment?.status?.readyReplicas),
-    claim,
-    /** Its Secret has the random suffix of the resource, so it identifies the database. */
-    database: env.find(({ name }) => name === 'DATABASE')?.valueFrom?.secretKeyRef?.name,
-    /** What keeps a real pod from starting. */
-    missing,
-    faults: [...missing, ...unreachable, ...uncovered],
-    additions,
-  };
-}
-
-/** @param isAsked whether the user has written the names of the claim and the database */
-function listSwaps(before: Snapshot, after: Snapshot, isAsked: boolean): Fault[] {
-  const [old, now] = [before, after].map(({ claim, workload }) =>
-    workload.volumeClaimIds.get(claim),
-  );
-  return [
-    ...unless(before.claim !== after.claim || old === now, 'claim', 'the claim is a new one'),
-    ...(['claim', 'database'] as const).flatMap((topic) => {
-      const [from, to] = [before[topic], after[topic]];
-      const text = `the ${topic} went from ${from} to ${to}`;
-      return unless(isAsked || !from || !to || from === to, topic, text);
-    }),
-  ];
-}
-
+/** Those about the change itself. Other warnings, such as about past releases, have no prefix. */
 export const listWarnings = ({ stderr }: Result) =>
-  stderr.split('\n').filter((line) => /^warning: (?!.*readinessProbe)/.test(line));
+  stderr.split('\n').filter((line) => line.startsWith('warning: deployment '));
 
 export const isRefusal = ({ code, stderr }: Result) => code !== 0 && /accept-?risk/i.test(stderr);
 
-/** Check 10. An object that the spec no longer has takes its additions with it. */
+/** A plain rollback changes nothing if only a secret or the Service has changed. */
+export const isDeclinedRollback = ({ stderr }: Result) =>
+  stderr.includes('Nothing was rolled back');
+
+function listNewClaims({ before, after }: Effect) {
+  const { volumeClaimIds: old } = before.workload;
+  return [...after.workload.volumeClaimIds].flatMap(([name = '', id]) =>
+    old.get(name) === id ? [] : [name],
+  );
+}
+
+/** In a file, the user has written the names of the claim and the database. */
+function listSwaps({ command, before, after }: Effect): Fault[] {
+  return (['claim', 'database'] as const).flatMap((topic) => {
+    const [from, to] = [before[topic], after[topic]];
+    const isReplaced = topic === 'database' && from?.split('-')[0] === to?.split('-')[0];
+    const isAsked = command === 'apply' && to !== undefined && !isReplaced;
+    return unless(isAsked || !from || from === to, topic, `${from} has become ${to}`);
+  });
+}
+
+function hasEmptiedClaim(effect: Effect): boolean {
+  const { claim = '', listedClaims } = effect.before;
+  const isKept = listedClaims.includes(claim) && effect.after.claim === claim;
+  return isKept && listNewClaims(effect).includes(claim);
+}
+
+/** What needs a warning. */
+function listHarm(effect: Effect): Fault[] {
+  const { before, after } = effect;
+  return [
+    ...after.faults,
+    ...listSwaps(effect),
+    ...unless(!hasEmptiedClaim(effect), 'claim', 'the claim is a new one'),
+    ...listNewClaims(effect).flatMap((name) =>
+      unless(name === after.claim, 'claim', `nothing mounts ${name}`),
+    ),
+    ...after.ports.unknown.flatMap((port) => {
+      const isNew = !before.ports.targets.includes(port);
+      const isDropped = before.ports.declared.includes(port) && after.ports.declared.length > 0;
+      return unless(!isNew && !isDropped, 'port', `no pod has the port ${port}`);
+    }),
+    ...before.hosts.flatMap((host) =>
+      unless(after.hosts.includes(host), 'host', `${host} is gone`),
+    ),
+  ];
+}
+
+/** What justifies a warning, without needing one. */
+function listDoubts(effect: Effect, { hasLostClaim }: Known): Fault[] {
+  const { before, after } = effect;
+  const [old, now] = [before, after].map(({ ports }) => [ports.declared, ports.targets]);
+  const movesOnlyProbe = before.ports.unknown.length === 0 && isDeepStrictEqual(old, now);
+  const mountsAll = after.listedClaims.every((name) => name === after.claim);
+  const gainsClaim = effect.command === 'rollback' && before.claim !== after.claim;
+  return [
+    ...unless(after.ports.unknown.length === 0 || movesOnlyProbe, 'port', 'a target is unknown'),
+    ...unless(['/', before.path].includes(after.path), 'host', 'the path is narrower'),
+    ...unless(!after.isStopped, 'jobs', 'jobs run without the pods'),
+    ...unless(!after.listsOtherPort, 'port', 'the target of an exported port is unknown'),
+    ...unless(mountsAll, 'claim', 'nothing mounts a claim'),
+    ...unless(!gainsClaim, 'claim', 'the pods return to an earlier claim'),
+    ...unless(!hasLostClaim, 'claim', 'a claim was lost'),
+  ];
+}
+
+/** Checks 9, 10 and 15. */
+export function expectTrueWarnings(effect: Effect, known: Known, result: Result) {
+  const { command, before, after } = effect;
+  const warnings = listWarnings(result);
+  const text = warnings.join('\n');
+  // If others have edited the Service or the Ingress, their former ports and hosts say nothing.
+  const isUncertain = ({ topic }: Fault) => known.isDamaged && ['port', 'host'].includes(topic);
+  const harm = listHarm(effect).filter((fault) => !isUncertain(fault));
+  const silent = harm.filter(({ topic }) => !topics[topic].test(text));
+  expect(silent, `check 9: no harm without a warning\n${result.stderr}`).toEqual([]);
+  if (!known.hasExported) expectAdditions(before, after, text, command === 'rollback');
+  if (known.isDamaged) return;
+
+  const causes = [...harm, ...listDoubts(effect, known)].map(({ topic }) => topics[topic]);
+  if (known.hasExported || listLostAdditions(before, after).length > 0)
+    causes.push(/outside of Windlass/);
+  const needless = warnings.filter((warning) => !causes.some((cause) => cause.test(warning)));
+  expect(needless, 'check 15: no warning without a cause').toEqual([]);
+}
+
+/** Check 11. @param refused the risks that the user had to accept */
+export function expectTrueRisks(effect: Effect, known: Known, refused: readonly string[]) {
+  const { command, before, after } = effect;
+  const isRollback = command === 'rollback';
+  const cannotStart = after.stopsAllPods && after.missing.length > 0;
+  const replacesPods = !isDeepStrictEqual(before.workload.template, after.workload.template);
+  const hasHosts = before.hosts.length > 0 && after.hosts.length > 0;
+  const keepsHost = before.hosts.some((host) => after.hosts.includes(host));
+  const swapsHosts = hasHosts && !keepsHost && !isRollback;
+  const mayHaveLostClaim = Boolean(known.isDamaged) || Boolean(known.hasLostClaim);
+  const swapsData = before.claim !== after.claim || before.database !== after.database;
+  const risks = {
+    outage: { must: cannotStart && replacesPods && before.isReady, may: cannotStart },
+    'host-swap': { must: swapsHosts, may: swapsHosts },
+    'data-loss': {
+      must: hasEmptiedClaim(effect),
+      may: mayHaveLostClaim && listNewClaims(effect).length > 0,
+    },
+    // It depends on whether the deployment has been healthy with the current data.
+    'data-swap': { must: false, may: isRollback && swapsData },
+  };
+  for (const [risk, { must, may }] of Object.entries(risks)) {
+    if (refused.includes(risk)) expect(may, `check 11: ${risk} is refused for a cause`).toBe(true);
+    else expect(must, `check 11: ${risk} is not refused`).toBe(false);
+  }
+}
+
+/** An object that the spec no longer has takes its additions with it. */
+function listLostAdditions(before: Snapshot, after: Snapshot): string[] {
+  return [...after.additions].flatMap(
+    ([uid, now]) => before.additions.get(uid)?.filter((path) => !now.includes(path)) ?? [],
+  );
+}
+
+/** Check 10. */
 export function expectAdditions(
   before: Snapshot,
   after: Snapshot,
   warnings = '',
   isRollback = false,
 ) {
-  const gone = [...after.additions]
-    .flatMap(([uid, now]) => before.additions.get(uid)?.filter((path) => !now.includes(path)) ?? [])
+  const gone = listLostAdditions(before, after)
     // A warning must name the kind, with which the path starts.
     .filter((path) => !warnings.toLowerCase().includes(path.replace(/(?:(?<=ss)e)?s\..*/, '')))
     // A rollback restores the whole pod template, as it has run.
     .filter((path) => !(isRollback && path.startsWith('deployments.spec.template.')));
   expect(gone, 'check 10: nothing that others added is gone').toEqual([]);
-}
-
-/**
- * Runs a command that changes the deployment, and overrides a refusal. The caller judges failures.
- *
- * @param known see `Model`
- */
-export async function change(
-  known: { readonly isDamaged: boolean; readonly hasExported?: boolean },
-  world: World,
-  line: string,
-  stdin?: string,
-): Promise<Result> {
-  const before = await readSnapshot(world);
-  let result = await windlass(world, line, stdin);
-  const refusal = isRefusal(result) ? result.stderr : null;
-  if (refusal !== null) {
-    const { workload } = await readSnapshot(world);
-    // The garbage collector may still be deleting the objects of a deleted Deployment.
-    if (before.workload.template ?? workload.template)
-      expect(workload, 'check 11: a refusal changes nothing').toEqual(before.workload);
-    result = await windlass(world, `${line} --accept-risk`, stdin);
-    expect(isRefusal(result) && result.stderr, 'check 11: the override works').toBe(false);
-  }
-  if (result.code !== 0) return result;
-  const after = await readSnapshot(world);
-  const warnings = listWarnings(result).join('\n');
-  const harm = [...after.faults, ...listSwaps(before, after, line.startsWith('apply'))];
-  const silent = harm.filter(({ topic }) => !topics[topic].test(warnings));
-  expect(silent, `check 9: no harm without a warning\n${result.stderr}`).toEqual([]);
-  if (!known.hasExported) expectAdditions(before, after, warnings, line.startsWith('rollback'));
-  const [old, now] = [before, after].map(({ workload }) => JSON.stringify(workload.template));
-  if (refusal !== null) {
-    const hasCause = known.isDamaged || harm.length > 0;
-    expect(hasCause, `check 11: no refusal without a cause\n${refusal}`).toBe(true);
-    expect(warnings, 'check 11: an accepted risk is a warning').not.toBe('');
-  } else if (before.isReady && after.isRecreate && old !== now)
-    expect(after.missing, 'check 11: Recreate stops no pod for one that cannot start').toEqual([]);
-  return result;
 }

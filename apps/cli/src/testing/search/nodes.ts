@@ -8,7 +8,15 @@ import type { Deployment, Pod } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { type Model, readReported, soon, toStep, type World, windlass } from './checks.ts';
+import {
+  type Model,
+  readReported,
+  soon,
+  toStep,
+  type World,
+  windlass,
+  withoutAdvice,
+} from './checks.ts';
 import { list, toPath } from './objects.ts';
 
 type Outage = { readonly pods: readonly Pod[]; readonly deployment: Deployment };
@@ -43,14 +51,19 @@ async function expectProblem(world: World, severity: string, reason: string): Pr
     const isOwn = ({ name }: { name: string }) => name.startsWith(world.name);
     const explained = (await read(`why ${world.name}`)).items.find(isOwn);
     const listed = (await read('status')).problems.find(isOwn);
-    const { healthReason, healthMessage } = await readReported(world);
+    const { healthReason, healthMessage, warnings } = await readReported(world);
     const expected = { severity, summary: expect.stringContaining(healthMessage) };
     expect([explained, listed, healthReason], 'check 7: an outage is reported').toMatchObject([
       expected,
       expected,
       reason,
     ]);
-    return [explained.title, explained.summary, ...explained.causes].join('\n');
+    // As text, so that its suggestions are run.
+    await windlass(world, `why ${world.name}`);
+    const isWarning = (cause: string) =>
+      warnings.some(({ message }: { message: string }) => cause.includes(message.slice(0, -1)));
+    const causes = explained.causes.filter((cause: string) => !isWarning(cause));
+    return [explained.title, explained.summary, ...causes].join('\n');
   }, soon);
 }
 
@@ -68,7 +81,7 @@ function toOutageStep(title: string, during: (world: World, outage: Outage) => P
     }, soon);
     if (outage.pods.length === 0) return;
     try {
-      await during(world, outage);
+      await during(withoutAdvice(world), outage);
     } finally {
       for (const pod of outage.pods)
         await patchPods(world, [pod], '/status', {

@@ -4,32 +4,45 @@
  * These steps predict nothing: harm.ts judges each result by the cluster.
  */
 // oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { randomUUID } from 'node:crypto';
 import type { Deployment } from '@windlass/kube-model';
-import { eventually, temporaryFolder, testAuthority } from '@windlass/testkit';
+import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import { applyLine, type Result, soon, type World, windlass } from './checks.ts';
-import { change, expectAdditions, isRefusal, listWarnings, readSnapshot, topics } from './harm.ts';
+import { findSuggestions } from '../suggestions.ts';
+import { followAdvice } from './advice.ts';
+import { issue, setCertificate } from './certificates.ts';
+import { change } from './change.ts';
+import {
+  applyLine,
+  type Result,
+  readReported,
+  soon,
+  type World,
+  windlass,
+  withoutAdvice,
+} from './checks.ts';
+import { storageClassName } from './files.ts';
+import { expectAdditions, isDeclinedRollback, isRefusal, listWarnings } from './harm.ts';
 import { type Kind, list, listAll, toPath } from './objects.ts';
+import { edits, type File, goodFile, recreating, toMount, toSpec } from './reference-files.ts';
+import { hasCertificate, readSnapshot, topics } from './snapshot.ts';
+import { type Spec, spellings } from './spellings.ts';
 import { remove, withSource } from './users.ts';
+import { expectSameAsFile } from './verdicts.ts';
 
 export const databases = ['orders', 'restored'] as const;
 const claims = ['first', 'second'];
-const goodFile = {
-  strategy: 'RollingUpdate',
-  secret: 'keys',
-  key: 'KEY',
-  isOptional: false,
-  claim: 'first',
-  database: 'orders',
-  port: 8080,
-  target: 8080 as number | string,
-  hasCertificate: true,
+type State = {
+  file: File;
+  counter: number;
+  /** Whether `file` is known to describe what is running, apart from the image. */
+  isApplied: boolean;
+  /** Whether the last change has set a new image, so that a rollback must proceed. */
+  isJustDeployed: boolean;
+  /** The names of the claims that others have deleted at some time. */
+  readonly deletedClaims: string[];
 };
-type File = typeof goodFile;
-type State = { file: File; counter: number };
 type Step = { toString: () => string; run: (state: State, world: World) => Promise<unknown> };
 
 const toStep = (title: string, run: Step['run']): Step => ({ toString: () => `\n${title}`, run });
@@ -37,74 +50,59 @@ const nextImage = (state: State) => `shop:1.${++state.counter}`;
 const expectSuccess = ({ code, stderr }: Result) =>
   expect(`${code} ${stderr}`, 'check 4: no failure without a cause').toMatch(/^0 /);
 
-function toDocument({ file, counter }: State, name: string): string {
-  const secretKeyRef = { name: `${name}-${file.secret}`, key: file.key, optional: file.isOptional };
-  const persistentVolumeClaim = { claimName: `${name}-${file.claim}` };
-  const tlsSecret = file.hasCertificate ? `${name}-tls` : undefined;
-  return JSON.stringify({
-    deployment: name,
-    image: `shop:1.${counter}`,
-    labels: { volumes: 'simulated' }, // See admission.ts.
-    strategy: { type: file.strategy },
-    ports: [{ name: `web-${file.port}`, containerPort: file.port }],
-    readinessProbe: { tcpSocket: { port: file.port } },
-    envFrom: [{ secretRef: { name: `${name}-settings` } }],
-    env: [
-      { name: 'TOKEN', secretKeyRef },
-      { name: 'DATABASE', database: { name: file.database, key: 'url' } },
-    ],
-    volumeClaims: claims.map((each) => ({
-      name: `${name}-${each}`,
-      size: '1Gi',
-      accessMode: 'ReadWriteMany',
-    })),
-    volumes: [{ name: 'data', mountPath: '/data', persistentVolumeClaim }],
-    service: { ports: [{ name: 'http', port: 80, targetPort: file.target }] },
-    ingress: { host: `${name}.example.com`, tlsSecret },
-  });
-}
+const getSpec = ({ file, counter }: State, world: World) =>
+  toSpec(file, `shop:1.${counter}`, world);
+const toDocument = (spec: Spec, { name }: World) => JSON.stringify({ deployment: name, ...spec });
 
 /** The stand-in starts no server for MySQL. */
 export async function createDatabase(world: World, name: string) {
   expectSuccess(await windlass(world, `db create ${name} --engine mysql`));
 }
 
-const issue = async (host: string) => (await testAuthority('search')).issue(host, [host]);
-
-/** As an admin, because the teams of other tests may have the same hosts. */
-export async function setCertificate(world: World, name: string, host: string) {
-  const { certificate, key } = await issue(host);
-  const folder = temporaryFolder();
-  const path = join(folder.path, 'tls.crt');
-  writeFileSync(path, certificate);
-  const line = `secret set ${name} --from-file ${path} --from-file tls.key=-`;
-  return windlass(world, line, key, 'admin').finally(() => folder.remove());
-}
-
 async function restoreSecrets(_state: State, world: World) {
   const { name } = world;
   for (const secret of ['keys', 'settings'])
     expectSuccess(await windlass(world, `secret set ${name}-${secret} KEY --no-restart`, 'a'));
-  expectSuccess(await setCertificate(world, `${name}-tls`, `${name}.example.com`));
+  expectSuccess(await setCertificate(world, `${name}-tls`));
 }
 
-async function hasDamage(world: World) {
+async function readDamage({ deletedClaims }: State, world: World) {
   const { faults, workload } = await readSnapshot(world);
-  return faults.length > 0 || workload.volumeClaimIds.size < claims.length;
+  const hasLostClaim = deletedClaims.some((name) => !workload.volumeClaimIds.has(name));
+  return { hasLostClaim, hasAny: hasLostClaim || faults.length > 0 };
 }
 
-async function runChange(world: World, line: string, stdin?: string) {
-  const isDamaged = await hasDamage(world);
-  const result = await change({ isDamaged }, world, line, stdin);
+/** Whether the command was rejected for a certificate that is indeed missing or wrong. */
+async function lacksCertificate(world: World, { stderr }: Result): Promise<boolean> {
+  const [, name] = /windlass secret set (\S+) [^`]*tls\.crt/.exec(stderr) ?? [];
+  if (name === undefined) return false;
+  return !(await hasCertificate(world, name));
+}
+
+async function readImage(world: World) {
+  const [live] = await list<Deployment>(world, 'deployments');
+  return live?.spec?.template.spec?.containers[0]?.image;
+}
+
+async function runChange(state: State, world: World, line: string, stdin?: string) {
+  const damage = await readDamage(state, world);
+  const image = await readImage(world);
+  const result = await change(damage, world, line, stdin);
   const isExcused =
-    (isDamaged && /was rolled out, but/.test(result.stderr)) ||
-    /tlsSecret must name|no earlier/i.test(result.stderr);
+    (damage.hasAny && /was rolled out, but/.test(result.stderr)) ||
+    (line.startsWith('rollback') && /no earlier/i.test(result.stderr)) ||
+    (isDeclinedRollback(result) && !state.isJustDeployed) ||
+    (await lacksCertificate(world, result));
   if (!isExcused) expectSuccess(result);
+  state.isJustDeployed = image !== (await readImage(world));
   return result;
 }
 
-const applyFile = (state: State, world: World) =>
-  runChange(world, applyLine, toDocument(state, world.name));
+async function applyFile(state: State, world: World) {
+  const document = toDocument(getSpec(state, world), world);
+  const { code } = await runChange(state, world, applyLine, document);
+  state.isApplied = code === 0;
+}
 
 const apply = (edit: Partial<File>) =>
   toStep(`apply a new image with ${JSON.stringify(edit)}`, (state, world) => {
@@ -113,33 +111,93 @@ const apply = (edit: Partial<File>) =>
   });
 
 const applyAgain = toStep('apply again', applyFile);
-const rollback = toStep('rollback', (_state, world) => runChange(world, `rollback ${world.name}`));
-const restart = toStep('restart', (_state, world) => runChange(world, `restart ${world.name}`));
-const deploy = toStep('deploy a new image', (state, world) =>
-  runChange(world, `deploy ${world.name} --image ${nextImage(state)}`),
+const rollback = toStep('rollback', (state, world) => {
+  state.isApplied = false;
+  return runChange(state, world, `rollback ${world.name}`);
+});
+const restart = toStep('restart', (state, world) =>
+  runChange(state, world, `restart ${world.name}`),
 );
+const deploy = toStep('deploy a new image', async (state, world) => {
+  if (state.isApplied) await expectSameAsFile(world, getSpec(state, world));
+  await runChange(state, world, `deploy ${world.name} --image ${nextImage(state)}`);
+});
 const promote = toStep('promote', (state, world) =>
-  withSource(world, nextImage(state), (line) => runChange(world, line)),
+  withSource(world, nextImage(state), (line) => runChange(state, world, line)),
 );
-const scale = toStep('scale', async (_state, world) => {
+const scale = toStep('scale', async (state, world) => {
   const [live] = await list<Deployment>(world, 'deployments');
-  await runChange(world, `scale ${world.name} ${live?.spec?.replicas === 1 ? 2 : 1}`);
+  await runChange(state, world, `scale ${world.name} ${live?.spec?.replicas === 1 ? 3 : 1}`);
+});
+
+const obey = toStep('follow the advice', async (state, world) => {
+  const command = await followAdvice(await readDamage(state, world), world);
+  if (command !== null) Object.assign(state, { isApplied: false, isJustDeployed: false });
+});
+
+const failWithVolume = toStep('add a volume, fail, and roll back', async (state, world) => {
+  if (!state.isApplied || (await readDamage(state, world)).hasAny) return;
+  const read = async () => {
+    const [live] = await list<Deployment>(world, 'deployments');
+    const { replicas, strategy, template } = live?.spec ?? {};
+    return { replicas, strategy, pod: template?.spec };
+  };
+  const before = await read();
+  const { labels, volumes = [], volumeClaims = [], ...rest } = getSpec(state, world);
+  const name = `${world.name}-cache`;
+  const spec = {
+    ...rest,
+    ...recreating,
+    image: 'shop:broken',
+    replicas: 1,
+    labels: { ...labels, 'pod-image-pull-failure.stage.kwok.x-k8s.io': 'true' },
+    volumeClaims: [...volumeClaims, { name, size: '1Gi', storageClassName }],
+    volumes: [...volumes, { ...toMount(name), name: 'cache', mountPath: '/cache' }],
+  };
+  const line = `${applyLine} --rollback-on-failure`;
+  const { stderr } = await windlass(world, line, toDocument(spec, world));
+  expect(stderr, 'check 4: no failure without a cause').toContain('was rolled back to');
+  expect(await read(), 'check 1: the earlier pods return').toEqual(before);
+  state.isApplied = false;
 });
 
 const setSecret = toStep('secret set', async (state, world) => {
-  const [before, isDamaged] = [await readSnapshot(world), await hasDamage(world)];
-  const result = await windlass(world, `secret set ${world.name}-keys KEY`, nextImage(state));
-  if (!(isDamaged && (isRefusal(result) || /was rolled out, but/.test(result.stderr))))
+  state.isJustDeployed = false;
+  const [before, damage] = [await readSnapshot(world), await readDamage(state, world)];
+  const result = await windlass(world, `secret set ${world.name}-keys KEY`, randomUUID());
+  if (!(damage.hasAny && (isRefusal(result) || /was rolled out, but/.test(result.stderr))))
     expectSuccess(result);
   expectAdditions(before, await readSnapshot(world));
 });
+
+const moveTarget = toStep('change only the Service', (state, world) => {
+  state.file = { ...state.file, target: state.file.target === 81 ? 82 : 81 };
+  return applyFile(state, world);
+});
+
+/** @param step changes only a secret or the Service */
+const rollbackAfter = (step: Step) =>
+  toStep(`${step.toString().trim()}, and roll back`, async (state, world) => {
+    const isHealthy = state.isApplied && !(await readDamage(state, world)).hasAny;
+    const usesSecret = state.file.secret === 'keys' && state.file.key === 'KEY';
+    if (!isHealthy || !usesSecret) return;
+    // So that there is an earlier image to which it could wrongly return.
+    await apply({}).run(state, world);
+    await step.run(state, world);
+    const before = await readSnapshot(world);
+    const { stderr } = await runChange(state, world, `rollback ${world.name}`);
+    const { workload } = await readSnapshot(world);
+    expect(workload, 'check 11: the pods are not at fault, and stay').toEqual(before.workload);
+    expect(findSuggestions(stderr), 'check 16: there is a way forward').not.toEqual([]);
+    await obey.run(state, world);
+  });
 
 const setWrongCertificate = toStep(
   "secret set another host's certificate",
   async (_state, world) => {
     const before = await readSnapshot(world);
     const { code } = await setCertificate(world, `${world.name}-tls`, 'wrong.example.org');
-    if (before.workload.ingress?.tls?.[0]?.secretName === undefined) return;
+    if (before.workload.ingress?.tls?.[0]?.secretName !== `${world.name}-tls`) return;
     const { faults } = await readSnapshot(world);
     expect([code === 0, faults], 'check 11: the certificate stays').toEqual([false, before.faults]);
   },
@@ -175,15 +233,24 @@ const add = toStep('add a port, a key and annotations', async (_state, world) =>
 });
 
 const loseVolumeClaim = (name: string) =>
-  toStep(`lose the ${name} claim`, async (_state, world) => {
+  toStep(`lose the ${name} claim`, async (state, world) => {
+    const claimName = `${world.name}-${name}`;
+    const { claim, workload } = await readSnapshot(world);
+    if (!workload.volumeClaimIds.has(claimName)) return;
+    state.deletedClaims.push(claimName);
     await kubectl(world, 'persistentvolumeclaims', `-${name}`);
-    const path = toPath(world, 'persistentvolumeclaims', `${world.name}-${name}`);
+    const path = toPath(world, 'persistentvolumeclaims', claimName);
     await eventually(async () => (await world.kube.send('GET', path)).status === 404, soon);
+    // A rollback depends on the health, which must not change between it and its dry run.
+    if (claim === claimName)
+      await eventually(async () => (await readReported(world)).health !== 'Healthy', soon);
   });
 
 const replaceDatabase = (name: string) =>
-  toStep(`delete the database ${name}, and create it again`, async (_state, world) => {
-    expectSuccess(await windlass(world, `db delete ${name} --delete-data --yes`));
+  toStep(`delete the database ${name}, and create it again`, async (state, world) => {
+    // In the file, the name now means another database.
+    state.isApplied &&= state.file.database !== name;
+    expectSuccess(await windlass(withoutAdvice(world), `db delete ${name} --delete-data --yes`));
     await eventually(async () => {
       const secrets = await listAll(world, 'secrets');
       return !secrets.some(({ metadata }) => metadata.name?.startsWith(name));
@@ -191,35 +258,21 @@ const replaceDatabase = (name: string) =>
     await createDatabase(world, name);
   });
 
-const edits: readonly Partial<File>[] = [
-  { strategy: 'Recreate' },
-  { port: 3000, target: 3000 },
-  { port: 3000, target: 'web-3000' },
-  { port: 3000 },
-  { target: 80 },
-  { database: 'restored' },
-  { claim: 'second' },
-  { claim: 'misspelt' },
-  { secret: 'misspelt' },
-  { key: 'MISSPELT' },
-  { key: 'MISSPELT', isOptional: true },
-  { hasCertificate: false },
-];
+const anyEdit = fc
+  .tuple(fc.constantFrom(...edits), fc.subarray(spellings))
+  .map(([edit, chosen]) => apply({ ...edit, spellings: chosen }));
 
 export const anyReferenceStep = fc.oneof(
-  { weight: 3, arbitrary: fc.constantFrom(...edits).map(apply) },
+  { weight: 6, arbitrary: anyEdit },
+  { weight: 2, arbitrary: fc.constant(obey) },
   { weight: 2, arbitrary: fc.constant(rollback) },
   { weight: 3, arbitrary: fc.constantFrom(deploy, applyAgain, restart, scale, promote, setSecret) },
   {
     weight: 2,
-    arbitrary: fc.constantFrom(
-      add,
-      repair,
-      apply(goodFile),
-      apply({ ...goodFile, strategy: 'Recreate' }),
-    ),
+    arbitrary: fc.constantFrom(add, repair, apply(goodFile), apply({ ...goodFile, ...recreating })),
   },
   fc.constantFrom(...['keys', 'settings'].map(deleteSecret), deleteKey),
+  fc.constantFrom(failWithVolume, rollbackAfter(setSecret), rollbackAfter(moveTarget)),
   fc.constantFrom(deleteSecret('tls'), swapCertificate, setWrongCertificate),
   fc.constantFrom(...claims.map(loseVolumeClaim), ...databases.map(replaceDatabase)),
 );
@@ -228,12 +281,12 @@ export const anyReferenceStep = fc.oneof(
 export const knownSequences = [
   [
     add,
-    apply({ port: 3000, target: 3000 }),
+    apply({ ports: [9090], probe: 3000, target: 3000, databaseKey: 'host' }),
     rollback,
     apply({ database: 'restored' }),
     rollback,
     loseVolumeClaim('first'),
-    apply({}),
+    apply({ spellings }),
     replaceDatabase('orders'),
     restart,
   ],
@@ -241,9 +294,11 @@ export const knownSequences = [
     setWrongCertificate,
     deleteSecret('tls'),
     applyAgain,
+    apply({ certificate: 'renewed' }),
+    obey,
     repair,
-    apply({ target: 80 }),
-    apply({ strategy: 'Recreate', claim: 'misspelt' }),
+    apply({ ports: [], target: 80, hosts: ['blog'], hasSpareClaim: true }),
+    apply({ ...recreating, claim: 'classless' }),
     apply(goodFile),
     deleteKey,
     scale,
@@ -257,7 +312,7 @@ async function expectFaultsShown(world: World) {
   const { faults } = await readSnapshot(world);
   if (faults.length === 0) return;
   await eventually(async () => {
-    const { stdout } = await windlass(world, `why ${world.name}`);
+    const { stdout } = await windlass(withoutAdvice(world), `why ${world.name}`);
     const hidden = faults.filter(({ topic }) => !topics[topic].test(stdout));
     expect(hidden, `check 12: why shows each fault\n${stdout}`).toEqual([]);
     const listed = { code: 1, stdout: expect.stringContaining(world.name) };
@@ -266,20 +321,32 @@ async function expectFaultsShown(world: World) {
 }
 
 export async function runReferenceSteps(world: World, steps: readonly Step[]) {
-  const state = { file: goodFile, counter: 0 };
+  const state: State = {
+    file: goodFile,
+    counter: 0,
+    isApplied: false,
+    isJustDeployed: false,
+    deletedClaims: [],
+  };
   try {
     for (const step of [repair, applyAgain, ...steps, repair, apply(goodFile)]) {
+      if (step !== obey) world.advice.length = 0;
       await step.run(state, world);
       await expectFaultsShown(world);
     }
     // The last revision may have accepted a risk, so this takes a new one.
     nextImage(state);
     await eventually(async () => {
-      const result = await windlass(world, applyLine, toDocument(state, world.name));
+      const result = await windlass(world, applyLine, toDocument(getSpec(state, world), world));
       expectSuccess(result);
       expect(listWarnings(result), 'check 12: a warning ends with its cause').toEqual([]);
       const { stdout } = await readStatus(world);
       expect(stdout, 'check 12: a warning ends with its cause').not.toContain(world.name);
+    }, soon);
+    expectSuccess(await windlass(world, `delete ${world.name} --delete-data --yes`));
+    await eventually(async () => {
+      const left = await list(world, 'persistentvolumeclaims');
+      expect(left, 'check 1: --delete-data also deletes the claims of earlier specs').toEqual([]);
     }, soon);
   } finally {
     // It may not exist after a failure, which must not be hidden.

@@ -4,6 +4,8 @@ import type { Deployment } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
+import { followAdvice } from './advice.ts';
+import { change } from './change.ts';
 import {
   applyLine,
   callApi,
@@ -19,8 +21,9 @@ import {
   windlass,
 } from './checks.ts';
 import { anyFields, type Fact, type Fields, type File, toSpec } from './files.ts';
-import { change, expectAdditions, isRefusal, readSnapshot } from './harm.ts';
+import { expectAdditions, isDeclinedRollback, isRefusal } from './harm.ts';
 import { list, readComparable } from './objects.ts';
+import { readSnapshot } from './snapshot.ts';
 
 /** Updates the model from what the user was told, and checks these facts. False after a failure. */
 async function settle(
@@ -168,6 +171,10 @@ const rollback = toStep(
   async (model, world, current) => {
     const { ingress, autoscale, disruptionBudget, hasVolumeClaim } = current;
     const result = await change(model, world, `rollback ${world.name}`);
+    if (isDeclinedRollback(result) && model.imageAtSecretSet === current.image) {
+      await expectFacts(world, current);
+      return;
+    }
     const service = toRolledBack(current.service, model.previous?.service);
     const file = {
       ...(model.previous ?? current),
@@ -196,6 +203,7 @@ const restore = (index: number) =>
   );
 
 const setSecret = toStep('secret set', async (model, world, file) => {
+  model.imageAtSecretSet = file.image;
   const result = await windlass(world, 'secret set keys KEY', world.name + nextImage(model));
   await settle(model, world, result, file, []);
 });
@@ -227,6 +235,17 @@ const recreate = toStep(
   },
   ({ hasQuota }) => !hasQuota,
 );
+
+/** A suggestion could lead anywhere, so the user then returns to the file. */
+export const obey = toStep('follow the advice', async (model, world, file) => {
+  // No suggestion can free a quota.
+  const command = model.hasQuota ? null : await followAdvice(model, world);
+  if (command !== null) {
+    Object.assign(model, { previous: null, hasWorked: false });
+    await applyFile(model, world, file);
+  }
+  world.advice.length = 0;
+});
 
 export const userSteps = [
   anyFields.map((fields) =>
