@@ -7,7 +7,7 @@ import { finishOldestOperation, finishOldestRevision } from './testing/worker-st
 
 let api: TestApi;
 beforeAll(async () => {
-  api = await startTestApi({ kubernetes: true });
+  api = await startTestApi({ kubernetes: true, kubedb: true });
 });
 afterAll(() => api.stop());
 

@@ -26,11 +26,10 @@ afterAll(async () => {
 });
 
 it('creates databases as soon as the operator is installed', async () => {
-  const created = ['orders', 'pair'].map((name) => windlass.run('db', 'create', name, ...small));
-  await expect
-    .poll(() => windlass.run('why', 'database/orders'), { timeout: 60_000 })
-    .toMatchObject({ stdout: expect.stringContaining('No operator for') });
+  const create = (name: string) => windlass.run('db', 'create', name, ...small);
+  expect((await create('orders')).stderr).toContain('No operator for');
   removeOperator = await installOperator();
+  const created = ['orders', 'pair'].map(create);
   expect(await Promise.all(created)).toMatchObject([{ exitCode: 0 }, { exitCode: 0 }]);
   expect(await onEachServer('orders', 'SELECT 1')).toEqual(['1']);
 });

@@ -19,7 +19,7 @@ let api: TestApi;
 const { runningInCluster } = createDeploymentCalls(() => api);
 
 beforeAll(async () => {
-  api = await startTestApi({ kubernetes: true, nats: null });
+  api = await startTestApi({ kubernetes: true, kubedb: true, nats: null });
   await api.setTeams([{ namespace: api.namespace, team: 'shop', users: ['alice'] }]);
   await runningInCluster('web');
   await runningInCluster('host');

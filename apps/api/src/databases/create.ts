@@ -8,6 +8,7 @@ import {
   defaultSpec,
   findChangeProblems,
   findNewestVersion,
+  OperationType,
   reservedNames,
   resolveVersion,
   type SpecChange,
@@ -21,6 +22,7 @@ import { chooseNamespace } from '../common/use-cases/names.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { requireAllowedExtensions } from './check-operation.ts';
 import type { DatabaseDeps } from './dependencies.ts';
+import { findMissingForBackups, findMissingOperator } from './prerequisites.ts';
 import { chooseArchiveVersion, findRestore, type Restore } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 
@@ -34,7 +36,7 @@ export async function prepareCreation(
   const requested = chooseNamespace(sent.name, sent.namespace);
   const source = await findRestore(deps, caller, sent, requested);
   const operator = source?.operator ?? null;
-  const offer = await findOffer(deps.kube, { engine: sent.engine, operator });
+  const offer = await requireOperator(deps, { engine: sent.engine, operator });
   const current = source?.database?.spec.version ?? null;
   const body =
     sent.version === undefined
@@ -52,7 +54,7 @@ export async function prepareCreation(
   const rejection = deps.namespaceAdmission(buildNamespaceContext(caller, namespace));
   if (rejection !== null) throw rejection;
   await requireNoUnknownObject(deps, shortName(body.name), namespace);
-  return {
+  const database = {
     name: body.name,
     namespace,
     resourceName: toResourceName(body.name, randomSuffix()),
@@ -61,6 +63,23 @@ export async function prepareCreation(
     spec,
     deletionProtection: body.deletionProtection ?? false,
   };
+  const creation = { type: OperationType.Create, change: {} };
+  const missing = await findMissingForBackups(deps.kube, database, creation);
+  if (missing !== null) throw new WindlassError('conflict', missing);
+  return database;
+}
+
+/** Null if the cluster is unreachable. @throws `conflict` if it has no operator for the engine */
+async function requireOperator(
+  { kube }: DatabaseDeps,
+  wanted: Pick<NewDatabase, 'engine' | 'operator'>,
+): Promise<EngineOffer | null> {
+  const [offer, missing] = await Promise.all([
+    findOffer(kube, wanted),
+    findMissingOperator(kube, wanted),
+  ]);
+  if (missing !== null) throw new WindlassError('conflict', missing);
+  return offer;
 }
 
 export function requireUnreservedName(name: string): void {

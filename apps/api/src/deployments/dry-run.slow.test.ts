@@ -11,7 +11,7 @@ const deploymentsPath = '/api/v1/deployments';
 let api: TestApi;
 
 beforeAll(async () => {
-  api = await startTestApi({ kubernetes: true, env: { NAMESPACE_ALLOW_LIST: '*' } });
+  api = await startTestApi({ kubernetes: true, kubedb: true, env: { NAMESPACE_ALLOW_LIST: '*' } });
 });
 afterAll(() => api.stop());
 

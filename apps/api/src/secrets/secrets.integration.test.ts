@@ -14,7 +14,11 @@ const teams = [{ namespace: 'blog', team: 'blog', users: ['carol'] }];
 
 let api: TestApi;
 beforeAll(async () => {
-  api = await startTestApi({ kubernetes: true, env: { DEFAULT_NAMESPACE: 'default' } });
+  api = await startTestApi({
+    kubernetes: true,
+    kubedb: true,
+    env: { DEFAULT_NAMESPACE: 'default' },
+  });
 });
 afterAll(() => api.stop());
 

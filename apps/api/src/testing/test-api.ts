@@ -72,6 +72,8 @@ export type TestApiOptions = {
   readonly env?: Readonly<Record<string, string>>;
   readonly limits?: Partial<typeof apiLimits>;
   readonly kubernetes?: boolean;
+  /** Installs an operator in that cluster. Without one, the API rejects new databases. */
+  readonly kubedb?: boolean;
   /** Uses this database instead of a new one, to start a second API on the same data. */
   readonly databaseUrl?: string;
   /** Uses this NATS server instead of the shared one; null: connecting never succeeds. */
@@ -86,7 +88,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
   const ownNats = options.nats === undefined ? await testNats() : null;
   if (ownNats !== null) lifetime.onStop('streams', ownNats.drop);
   const nats = options.nats === undefined ? ownNats : options.nats;
-  const cluster = options.kubernetes === true ? await testKubernetes() : null;
+  const cluster = options.kubernetes === true ? await testKubernetes(options) : null;
   if (cluster !== null) lifetime.onStop('cluster', cluster.drop);
 
   const settings = parseTestSettings({

@@ -6,6 +6,7 @@ import { fail, ok, type Result } from '@windlass/base';
 import {
   type DatabaseSpec,
   type Driver,
+  describeMissingOperator,
   findDrivers,
   findNewestVersion,
   getDriver,
@@ -16,8 +17,6 @@ import { isDenied } from '@windlass/kube';
 import type { Cluster, OperationContext } from './observe.ts';
 
 type Choice = Result<{ readonly driver: Driver; readonly spec: DatabaseSpec }, string>;
-
-const operatorNames = { kubedb: 'KubeDB', 'cloudnative-pg': 'CloudNativePG' };
 
 /** Returns the driver of the operator, and the spec with the chosen version. */
 export function chooseOperator(cluster: Cluster, database: DatabaseRecord): Promise<Choice> {
@@ -35,8 +34,7 @@ async function choose(
   if (operator !== null && spec.version !== null) {
     return ok({ driver: getDriver(engine, operator), spec });
   }
-  const drivers = findDrivers(engine, operator);
-  for (const driver of drivers) {
+  for (const driver of findDrivers(engine, operator)) {
     if (!(await kube.serves(driver.resource, { signal }))) continue;
     if (spec.version !== null) return ok({ driver, spec });
     const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });
@@ -44,8 +42,7 @@ async function choose(
     if (version !== null || driver.choosesVersion)
       return ok({ driver, spec: { ...spec, version } });
   }
-  const names = drivers.map((each) => operatorNames[each.operator]).join(' or ');
-  return fail(`No operator for ${engine} is installed in the cluster. Install ${names}.`);
+  return fail(describeMissingOperator(engine, operator));
 }
 
 /** Turns `16` into `16.4` before the first write, in case the API couldn't read the catalogue. */

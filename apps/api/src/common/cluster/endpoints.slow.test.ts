@@ -21,7 +21,7 @@ const rolloutDeadlineMs = 45_000;
 let api: TestApi;
 
 beforeAll(async () => {
-  api = await startTestApi({ kubernetes: true, env: { NAMESPACE_ALLOW_LIST: '*' } });
+  api = await startTestApi({ kubernetes: true, kubedb: true, env: { NAMESPACE_ALLOW_LIST: '*' } });
 });
 afterAll(() => api.stop());
 

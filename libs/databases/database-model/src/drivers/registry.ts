@@ -71,6 +71,14 @@ export function findDrivers(engine: Engine, operator: Operator | null): readonly
   );
 }
 
+const operatorNames = { kubedb: 'KubeDB', 'cloudnative-pg': 'CloudNativePG' };
+
+/** The reason for the user if the cluster has none of `findDrivers`. */
+export function describeMissingOperator(engine: Engine, operator: Operator | null): string {
+  const names = findDrivers(engine, operator).map((each) => operatorNames[each.operator]);
+  return `No operator for ${engine} is installed in the cluster. Install ${names.join(' or ')}.`;
+}
+
 export function getDriver(engine: Engine, operator: Operator): Driver {
   return required(findDrivers(engine, operator)[0], `a driver for ${engine} on ${operator}`);
 }
