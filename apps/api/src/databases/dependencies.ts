@@ -1,6 +1,6 @@
 /** The dependencies of the database endpoints. app.ts provides them. */
 import type { DatabaseRecord, DatabaseStore, OperationContext } from '@windlass/database-store';
-import type { RequestStore } from '@windlass/deployment-store';
+import type { RequestStore, SecretUserStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
 import type { AdoptionAdmission, NamespaceAdmission } from '../common/auth/namespaces.ts';
@@ -11,6 +11,7 @@ export type DatabaseDeps = {
   readonly databases: DatabaseStore;
   readonly listReleaseCommands: RequestStore['listDatabaseReleaseCommands'];
   readonly listUsers: RequestStore['listDatabaseUsers'];
+  readonly listRestarts: SecretUserStore['listRestarts'];
   readonly journal: Pick<Journal, 'audit'>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */

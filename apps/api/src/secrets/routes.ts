@@ -5,14 +5,9 @@ import { clusterRateLimit } from '../common/cluster/connection.ts';
 import type { ApiServer } from '../common/http/api-server.ts';
 import { listQuery, pageSchema, readPage } from '../common/http/page.ts';
 import { namespaceSchema } from '../common/http/schemas/parameters.ts';
-import {
-  nullableInteger,
-  nullableText,
-  oneOf,
-  subdomain,
-  timestamp,
-} from '../common/http/schemas/primitives.ts';
+import { nullableText, oneOf, subdomain, timestamp } from '../common/http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
+import { restartSchema } from '../common/http/schemas/restart.ts';
 import { checkKeys, type Values } from './plan-secret.ts';
 import {
   deleteSecret,
@@ -42,13 +37,6 @@ const secretSchema = Type.Object(
   },
   { $id: 'Secret', description: 'A secret, without its values.' },
 );
-
-const restartSchema = Type.Object({
-  identifier: Type.String(),
-  request: Type.String({ description: 'The ID of its request.' }),
-  outcome: oneOf('After `queue-full`, repeat the call.', ['restarted', 'up-to-date', 'queue-full']),
-  revision: nullableInteger('The revision whose pods get the new values.'),
-});
 
 const changedSchema = Type.Object(
   {

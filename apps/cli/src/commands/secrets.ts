@@ -1,16 +1,14 @@
 /** The commands for secrets. No message contains a value, or text that might be one. */
 import { basename } from 'node:path';
-import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, formatNames, parseEnvFile, shortName } from '@windlass/base';
-import { listOperations } from '@windlass/deployment-model/operations';
+import { bodyOf } from '@windlass/api-client';
+import { formatNames, parseEnvFile, shortName } from '@windlass/base';
 import { secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { secrets } from '../text/columns.ts';
 import { toListView } from './get.ts';
 import { formatFile, readBytes, readText } from './input.ts';
-import { withId } from './names.ts';
-import { finish } from './rollout.ts';
+import { awaitRestarts } from './restarts.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
 export type ChangeOptions = WaitOptions & { readonly restart: boolean };
@@ -21,7 +19,6 @@ export type SetOptions = ChangeOptions & {
 };
 
 type Path = { readonly namespace: string; readonly name: string };
-type Restart = Schemas['ChangedSecret']['deployments'][number];
 type Entry = { readonly key: string; readonly value: string | Uint8Array; readonly place: string };
 
 const url = '/api/v1/secrets/{namespace}/{name}';
@@ -104,70 +101,8 @@ async function change(
     const used = `It is used by ${names}. No pods need a restart.`;
     out.note(usedBy.length === 0 ? 'No deployment uses it.' : used);
   }
-  const failures: Failure[] = [];
-  // All restarts are under way, so one failure must not hide the others.
-  for (const restart of deployments) {
-    const wait = restart.outcome === 'up-to-date' ? awaitEarlierRestart : awaitRestart;
-    await wait(session, restart, options).catch((error: unknown) => {
-      if (!(error instanceof Failure)) throw error;
-      failures.push(error);
-    });
-  }
-  const [first] = failures;
-  if (first !== undefined) {
-    const notes = failures.flatMap((each) => [each.message, ...each.notes]);
-    throw new Failure(first.code, 'The secret is saved, but not all deployments have restarted.', {
-      notes,
-    });
-  }
+  await awaitRestarts(session, deployments, 'The secret is saved', options);
   if (out.isData) out.print({ data: secret, names: [], lines });
-}
-
-async function awaitRestart(
-  session: Session,
-  { identifier, request: id, revision }: Restart,
-  options: WaitOptions,
-) {
-  if (revision === null) {
-    const text = `Too many changes to ${formatIdentifier(identifier)} are waiting. Run this command again later.`;
-    throw new Failure('queue-full', text);
-  }
-  const newest = await bodyOf(session.api.GET('/api/v1/deployments/requests/{id}', withId(id)));
-  const request = { ...newest, revision, operation: 'RESTART' } as const;
-  const view = await finish(session, { request, changed: true }, options);
-  const lines = options.wait
-    ? view.lines
-    : [`deployment ${formatIdentifier(identifier)} is restarting: revision ${revision}`];
-  if (!session.out.isData) session.out.print({ ...view, lines });
-}
-
-/**
- * Repeating a failed command must fail too. But the failure of another change must not stop a
- * pipeline that sets its secrets before it deploys the fix.
- */
-async function awaitEarlierRestart(session: Session, restart: Restart, options: WaitOptions) {
-  if (!options.wait) return;
-  const { api, out } = session;
-  const request = await bodyOf(
-    api.GET('/api/v1/deployments/requests/{id}', withId(restart.request)),
-  );
-  const { items } = await bodyOf(
-    api.GET('/api/v1/deployments/{id}/history', withId(restart.identifier)),
-  );
-  // The newest revision that may have replaced the pods.
-  const last = items.find(
-    ({ operation }) =>
-      operation === 'RESTART' || !listOperations('keepsVersion').includes(operation),
-  );
-  if (last?.operation !== 'RESTART' || request.status === 'FAILURE') return;
-  try {
-    const view = await finish(session, { request, changed: false }, options);
-    if (!out.isData) out.print(view);
-  } catch (error) {
-    // `conflict`: it is paused or has drifted, which only matters if the restart was never verified.
-    const ignored = last.healthy ? ['superseded', 'conflict'] : ['superseded'];
-    if (!(error instanceof Failure && ignored.includes(error.code))) throw error;
-  }
 }
 
 /** A later entry replaces an earlier one. */

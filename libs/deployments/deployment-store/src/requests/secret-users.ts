@@ -13,8 +13,8 @@ import {
   RevisionStatus,
   secretNames,
 } from '@windlass/deployment-model';
-import type { Actor, Postgres } from '@windlass/postgres';
-import { type Queryable, retryRaces } from '@windlass/postgres/sql';
+import type { Actor, Postgres, Scope } from '@windlass/postgres';
+import { inScope, type Queryable, retryRaces } from '@windlass/postgres/sql';
 import { system } from '../observed/reopen-revision.ts';
 import { findKey } from './change-request.ts';
 import { type LockedRequest, lockRequest } from './locked-request.ts';
@@ -117,6 +117,21 @@ export function restartSecretUsers(
     const { identifier, id: request } = locked.record;
     return { identifier, request, ...(await restart(tx, locked, input)) };
   });
+}
+
+/** The restarts that were made with this `unless.id`, for as long as idempotency keys are kept. */
+export function listRestarts(
+  { prisma }: Postgres,
+  scope: Scope,
+  id: string,
+): Promise<SecretUserRestart[]> {
+  return prisma.$queryRaw<SecretUserRestart[]>`
+    SELECT q.identifier, q.id AS request, 'restarted' AS outcome, k.revision::int
+      FROM idempotency_keys k
+      JOIN deployment_requests q ON q.id = k.request_id
+     WHERE k.user_id = ${system.userId} AND starts_with(k.key, ${`${id}/`})
+       AND ${inScope('q', scope)}
+     ORDER BY q.identifier`;
 }
 
 async function restart(
