@@ -42,3 +42,18 @@ it('deletes nothing if the cluster would reject one deletion', async () => {
   const deletions = api.calls.filter(({ method }) => method === 'DELETE');
   expect(deletions.map(({ url }) => url?.endsWith('?dryRun=server'))).toEqual([true, true]);
 });
+
+it('keeps a database if the deletion of a deployment fails, even with --no-wait', async () => {
+  const deletion = { ...request, operation: 'DELETE' };
+  const database = { id: 'd', name: 'orders', status: 'present', canKeepData: true, usedBy: [] };
+  const api = await standIn((url) => {
+    if (url.includes('/databases')) return [200, { ...database, items: [] }];
+    if (url.includes('dryRun')) return dryRun();
+    return [200, { ...deletion, items: [request], waited: { outcome: 'failed' } }];
+  });
+  const file = 'items: [{database: orders}, {deployment: web}]';
+  const { stderr } = await runWindlass('delete -f - --yes --no-wait', api.env, file);
+  expect(stderr).toContain('Not deleted: database orders.');
+  const deletions = api.calls.filter(({ method }) => method === 'DELETE');
+  expect(deletions.map(({ url }) => url).join()).not.toContain('databases');
+});

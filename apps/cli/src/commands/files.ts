@@ -5,7 +5,12 @@ import { isUuid, shortName, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, getRootMessage, throwIfAny, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { type Document, orderDocuments, parseDocuments } from '../text/documents.ts';
+import {
+  type Document,
+  formatDocument,
+  orderDocuments,
+  parseDocuments,
+} from '../text/documents.ts';
 import { suggestFields } from '../text/mistakes.ts';
 import { readContents } from './file-contents.ts';
 import { type FileRoot, resolveInRoot } from './file-root.ts';
@@ -69,7 +74,7 @@ async function checkLink(file: string, root: FileRoot): Promise<void> {
   }
 }
 
-/** Replaces the names with identifiers, and puts databases first. */
+/** Replaces the names with identifiers, and puts the documents in the order of `apply`. */
 export async function resolveDocuments(
   session: Session,
   documents: readonly Document[],
@@ -100,13 +105,25 @@ async function resolveDocument(session: Session, { kind, name, body }: Document)
   throw new Failure('usage', detail);
 }
 
-/** Runs the action for one document after the other. The first error ends it, and names its place. */
-export async function* mapDocuments<Result>(
+/** Changes one document after the other. The first error ends it, and names those that are left. */
+export async function* changeDocuments<Result>(
   session: Session,
   documents: readonly Document[],
+  verb: 'applied' | 'deleted',
   action: (document: Document) => Promise<Result>,
 ): AsyncIterable<Result> {
-  for (const each of documents) yield await withPlace(session, action)(each);
+  for (const [index, each] of documents.entries()) {
+    try {
+      yield await withPlace(session, action)(each);
+    } catch (error) {
+      const rest = documents.slice(index + 1);
+      if (!(error instanceof Failure) || rest.length === 0) throw error;
+      const { code, message, errors, notes, podCauses } = error;
+      const note = `Not ${verb}: ${rest.map(formatDocument).join(', ')}.`;
+      const details = { notes: [...notes, note], podCauses: podCauses && [...podCauses, note] };
+      throw new Failure(code, message, { errors, ...details });
+    }
+  }
 }
 
 /** For actions that change nothing: continues after a rejection, and throws all at the end. */

@@ -7,6 +7,7 @@ import { formatIdentifier, isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
 import { Failure, getRootMessage, throwIfAny } from '../failure.ts';
 import { suggestDocuments } from './mistakes.ts';
+import { orderByReleases } from './release-order.ts';
 import { type DocumentItems, type GetValue, readDocuments } from './yaml-values.ts';
 
 export type Document = {
@@ -106,7 +107,10 @@ export function findPlaceholders(body: Document['body']): { message: string }[] 
   );
 }
 
-/** Databases first. Rejects documents with the same name or address, which no dry run notices. */
+/**
+ * Databases first, and releases before what depends on them. Rejects documents with the same name
+ * or address, which no dry run notices.
+ */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
@@ -121,9 +125,9 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
       locations.set(subject, location);
     }
   }
-  return ['database', 'deployment'].flatMap((each) =>
-    documents.filter(({ kind }) => kind === each),
-  );
+  const databases = documents.filter(({ kind }) => kind === 'database');
+  const deployments = documents.filter(({ kind }) => kind === 'deployment');
+  return [...databases, ...orderByReleases(deployments)];
 }
 
 export function databaseDocument(database: Schemas['Database']): object {
