@@ -178,3 +178,72 @@ items:
     expect(await windlass(`apply -f - -n ${namespace}`, file)).toContain(name);
   });
 });
+
+describe.concurrent('the dependants of a change', () => {
+  let namespace: string;
+  const run = (line: string, stdin?: string) => failing(`${line} -n ${namespace}`, stdin);
+  const apply = (items: readonly object[], flags = '') =>
+    run(`apply -f -${flags}`, JSON.stringify({ items }));
+  const connect = (name: string) => [{ name: 'PASSWORD', database: { name, key: 'password' } }];
+  /** Runs the first command that the output suggests. */
+  const follow = (output: string, verb: string, stdin?: string) =>
+    failing(new RegExp(`\`windlass (${verb} [^\`]+)\``).exec(output)?.[1] ?? '', stdin);
+
+  beforeAll(async () => {
+    namespace = `${pod.namespace}-dependants`;
+    await kubectl(`create namespace ${namespace}`);
+    await kubectl(`label namespace ${namespace} windlass.dev/team=dependants`);
+    await eventually(async () => (await windlass('whoami')).includes(namespace));
+  });
+  afterAll(() => kubectl(`delete namespace ${namespace} --wait=false`));
+
+  it('stay untouched if the release for their database fails', async () => {
+    const release = { command: ['sh', '-c', 'exit 3'] };
+    const items = [
+      { deployment: 'mailer', image: 'a:1', env: connect(`mails.${namespace}`) },
+      { deployment: 'inbox', image: 'a:1', env: connect('mails'), release },
+      { database: 'mails', engine: 'postgres' },
+    ];
+    expect(await apply(items, ' --dry-run')).toMatch(/^0 .*deployment inbox.*deployment mailer/s);
+    expect(await apply(items, ' --no-wait')).toMatch(/^1 .*Not applied: deployment mailer/s);
+    expect(await run('export mailer')).toMatch(/^3 /);
+  });
+
+  it('are awaited after a rotation, and named by a halt', async () => {
+    await run('secret set till KEY', 'value');
+    const pods = { image: 'a:1', env: connect('sales'), strategy: { type: 'Recreate' } };
+    await apply([
+      { database: 'sales', engine: 'postgres' },
+      { deployment: 'till', ...pods, envFrom: [{ secretRef: { name: 'till' } }] },
+      { deployment: 'totals', ...pods },
+    ]);
+    await kubectl(`delete secret till -n ${namespace}`);
+    const refused = await run('db rotate-credentials sales');
+    expect(refused).toMatch(/^1 .*totals in \S+ restarted.*not all deployments.*Secret till/s);
+    expect(refused).not.toMatch(/rotate-credentials done|add --accept-risk/);
+    await run('secret set till KEY --no-restart', 'value');
+    expect(await follow(refused, 'restart')).toMatch(/^0 deployment till .* is healthy/);
+    expect(await run('db halt sales --no-wait')).toMatch(/^0 .*warning: .*: till, totals/s);
+  });
+
+  it('keep their image if a rollback follows a change of the Service or a secret', async () => {
+    const jobs = [{ name: 'report', schedule: '0 3 1 1 *', args: ['report'] }];
+    const envFrom = [{ secretRef: { name: 'wiki' } }];
+    const applyWiki = (image: string, port: number) =>
+      apply([{ deployment: 'wiki', image, envFrom, jobs, service: { ports: [{ port }] } }]);
+    await run('secret set wiki KEY', 'good');
+    await applyWiki('a:1', 80);
+    await applyWiki('a:2', 80);
+    await applyWiki('a:2', 81);
+    const afterService = await run('rollback wiki');
+    expect(afterService).toMatch(/^3 .*Nothing was rolled back.*the Service/s);
+    expect(await follow(afterService, 'rollback')).toMatch(/^0 /);
+    await run('scale wiki 2');
+    expect(await run('rollback wiki --dry-run')).toMatch(/^0 .*a:2 -> a:1/s);
+    await run('secret set wiki KEY', 'bad');
+    const afterSecret = await run('rollback wiki --dry-run');
+    expect(afterSecret).toMatch(/^3 .*Nothing was rolled back.*the secret wiki/s);
+    expect(await follow(afterSecret, 'secret', 'good')).toMatch(/^0 .*restarted/s);
+    expect(await run('scale wiki 0')).toMatch(/^0 .*cron jobs keep running.*report/s);
+  });
+});

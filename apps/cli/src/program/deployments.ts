@@ -85,7 +85,7 @@ function addApply(program: Command, run: Run): void {
       'A document can also have a list of `items`, which merge in YAML anchors from `shared`.',
       'Values need no quotes: `version: 17.10` is read as a string. Files can be UTF-8 or UTF-16.',
       '',
-      'All documents are checked before the first change. Databases are applied first, and must be ready before deployments start, even with --no-wait. Likewise, a release must succeed before the next document is applied. Its timeout is added to the default of --timeout. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
+      'All documents are checked before the first change. Databases are applied first, and must be ready before deployments start, even with --no-wait. Likewise, a release must succeed before the next document is applied. Its timeout is added to the default of --timeout. A deployment without a release is applied after those that have one and share its database. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
     ].join('\n'),
     'apply -f shop.yaml --dry-run',
     'apply -f shop.yaml -n shop-staging --set TAG=2.4 --rollback-on-failure',
@@ -141,7 +141,7 @@ export function addOperations(program: Command, run: Run): void {
   defineChange(
     program,
     'rollback <name>',
-    'Roll back to the last healthy version, or to a specific revision\nA rollback restores pods, but not data. It first names the releases that it goes back past, and the databases that they may have changed. If there are any, it asks for confirmation, except in scripts.',
+    'Roll back to the last healthy version, or to a specific revision\nA rollback restores pods, but not data. It first names the releases that it goes back past, and the databases that they may have changed. If there are any, it asks for confirmation, except in scripts. If the pods were healthy, and only a secret, the Service or the Ingress has changed since, a rollback without a revision changes nothing, and names the command that helps.',
     'rollback checkout',
     'rollback checkout 40',
   )

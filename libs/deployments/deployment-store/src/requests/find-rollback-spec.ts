@@ -13,9 +13,11 @@ import {
   type RunningSpec,
   toOwnSpec,
 } from '@windlass/deployment-model';
+import type { RollbackFacts } from '@windlass/deployment-model/diagnosis';
 import type { Postgres } from '@windlass/postgres';
 import { fromJson, type Queryable } from '@windlass/postgres/sql';
 import { hasCrashed, selectVersionSpec } from '../observed/working-specs.ts';
+import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
 import type { RequestRecord } from './requests.ts';
 
 type RollbackSpec = Restored & { readonly spec: DeploymentSpec };
@@ -35,6 +37,30 @@ export async function findRollbackSpec(
   if (revision !== null) return findNamedSpec(tx, request, revision, versions);
   const newest = await readNewestRevision(tx, request);
   return newest === null ? null : chooseLastWorkingSpec(newest, versions);
+}
+
+/** A change of a secret or the Service that is further back is not what the user wants to undo. */
+const checkedRevisionsMax = 20;
+
+/** What `checkRollback` needs. Null if every revision has failed. */
+export async function readRollbackFacts(
+  tx: Queryable,
+  request: RequestRecord,
+): Promise<RollbackFacts | null> {
+  const { identifier, namespace, id } = request;
+  const newest = await readNewestRevision(tx, request);
+  if (newest === null) return null;
+  const rows = await tx.$queryRaw<ListedRevisionRow[]>`
+    SELECT ${listedRevisionColumns} FROM revisions r
+     WHERE r.identifier = ${identifier} AND r.request_id = ${id}
+     ORDER BY r.revision DESC
+     LIMIT ${checkedRevisionsMax}`;
+  const observed = await tx.deployment.findUnique({
+    where: { identifier },
+    select: { downSince: true },
+  });
+  const downSince = observed?.downSince ?? null;
+  return { ...newest, identifier, namespace, revisions: rows.map(toListedRevision), downSince };
 }
 
 /** The specs with which the request's pods were ready, newest first. */
