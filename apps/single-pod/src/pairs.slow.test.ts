@@ -250,9 +250,10 @@ describe.concurrent.each([kubeDb, cloudNativePg])(
 
     it.each(pairs)('%s hangs, and the user wants to %s', async (type, wish) => {
       const { db, stuck } = await hang(driver, type);
-      expect(findWayOut(await call(db, 'GET', `why/${db.name}`), db, stuck)).not.toBe(
-        'none needed',
-      );
+      const why = await call(db, 'GET', `why/${db.name}`);
+      expect(JSON.stringify(why)).toContain('may be stuck');
+      // An update may just be slow, and its only way out is a deletion.
+      expect(findWayOut(why, db, stuck) === 'none needed').toBe(type === 'update');
       const { send, result } = wishes[wish];
       const response = await send(db, stuck);
       const wayOut = findWayOut(response, db, stuck);
@@ -285,6 +286,14 @@ describe.concurrent.each([kubeDb, cloudNativePg])(
         }
       },
     );
+
+    it('leads past the deletion protection of a creation that hangs', async () => {
+      const { db } = await hang(driver, 'create');
+      await put(db, { deletionProtection: true });
+      expect((await remove(db)).detail).toContain(`windlass db unprotect ${db.name}`);
+      await call(db, 'PATCH', `databases/${db.name}`, { deletionProtection: false });
+      await waitFor(db, await remove(db), /done/);
+    });
 
     it('lowers a size that was never delivered, as far as Kubernetes allows', async () => {
       const { db } = await hang(driver, 'grow');

@@ -7,7 +7,7 @@ import type { CommandOutcome } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createBucket, createStore } from './bucket.ts';
 import { installPlugin } from './cloudnative-pg.ts';
-import { kubectl } from './cluster.ts';
+import { apply as applyObjects, kubectl } from './cluster.ts';
 import { findPrimary, listCompletedBackups, listObjects, query } from './database-objects.ts';
 import { settings } from './settings.ts';
 import { connectMember, installForTeams } from './teams.test-support.ts';
@@ -143,6 +143,28 @@ describe('a backup that hangs', { concurrent: true }, () => {
       await follow(waiting, 'cancel');
     });
     await expectGone(database);
+  });
+});
+
+describe('an expansion that is never delivered', { concurrent: true }, () => {
+  const storageClass = 'windlass-never-expands';
+  afterAll(() => kubectl('delete', 'storageclass', storageClass, '--ignore-not-found'));
+
+  it("is corrected, although the operator's webhook rejects a smaller size", async ({ skip }) => {
+    const classes = await kubectl('get', 'storageclasses', '--output=json');
+    skip(classes.includes('"allowVolumeExpansion": true'), 'this cluster can expand volumes');
+    const [usual] = JSON.parse(classes).items;
+    await applyObjects({ ...usual, metadata: { name: storageClass }, allowVolumeExpansion: true });
+    const database = await create('grown', { storageClass });
+    for (const storage of ['20Gi', '2Gi']) {
+      expect(await apply(database, { storage }, '--no-wait')).toMatchObject(succeeded);
+      await expect
+        .poll(() => listObjects(database, 'pvc'), slowly)
+        .toMatchObject([{ spec: { resources: { requests: { storage } } } }]);
+    }
+    const [cluster] = await listObjects(database, 'clusters.postgresql.cnpg.io');
+    expect(cluster).toMatchObject({ spec: { storage: { size: '2Gi' } } });
+    expect(cluster).not.toHaveProperty(['metadata', 'annotations', 'cnpg.io/validation']);
   });
 });
 

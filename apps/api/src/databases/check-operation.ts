@@ -42,7 +42,9 @@ export function requireNoConflict(
 ): void {
   const conflict = findConflict(operation, database);
   if (conflict === null) return;
-  const stuck = describeStuck(open, database.name, Date.now());
+  // No open operation is the reason why a deletion is rejected, except for an earlier removal.
+  const isIndependent = operation.type === 'delete' && database.status === 'present';
+  const stuck = isIndependent ? null : describeStuck(open, database.name, Date.now());
   throw new WindlassError('conflict', stuck === null ? conflict : `${conflict} ${stuck}`);
 }
 

@@ -192,6 +192,16 @@ it.each([
   expect(update.writes).toEqual(writes);
 });
 
+it('restarts the users of a password whose rotation is cancelled halfway', async () => {
+  const database = databaseWith({});
+  const stuck = { step: 'progressing', startedAt: new Date(0), isCancelled: true } as const;
+  const rotation = buildOperation(database, 'rotate-credentials', stuck);
+  expect(await check(database, rotation, { postgreses: [ready] })).toMatchObject({
+    writes: ['restart users'],
+    operation: { status: 'cancelled' },
+  });
+});
+
 it('makes no request for the current size, which KubeDB would reject', async () => {
   const database = databaseWith({});
   const change = { storage: '10Gi' };

@@ -187,7 +187,9 @@ async function restartAfterRotation(
   outcome: StepOutcome,
 ): Promise<StepOutcome> {
   const isDone = outcome.kind === 'end' && outcome.status === 'done';
-  if (!isDone || operation.type !== OperationType.RotateCredentials) return outcome;
+  // The operator may have replaced the password before the operation was stopped.
+  const wasStopped = outcome.kind === 'end' && outcome.isKept === true;
+  if (!(isDone || wasStopped) || operation.type !== OperationType.RotateCredentials) return outcome;
   const { secret, urlSecret } = driver.connection(database);
   const restarts = await secretUsers.restart({
     namespace: database.namespace,

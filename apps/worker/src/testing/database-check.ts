@@ -152,7 +152,12 @@ export async function check(
         return { isDue: false };
       },
     },
-    secretUsers: { restart: async () => [] },
+    secretUsers: {
+      restart: async () => {
+        writes.push('restart users');
+        return [];
+      },
+    },
     kube,
     log,
     signal: new AbortController().signal,

@@ -17,7 +17,7 @@ import {
 } from '@windlass/diagnosis';
 import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
-import { describeWayOut } from '../operations/explain-wait.ts';
+import { adviseWhileRunning } from '../operations/explain-wait.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
 import {
   backUp,
@@ -154,7 +154,7 @@ function checkStuckOperation({ database, operations, nowMs }: Context): Finding 
     summary: `It ${delay}${reason}`,
     causes: [suspect.text, ...(open.length > 1 ? [`${queued} queued behind it`] : [])],
     suspect,
-    ...(hasStarted && { advice: describeWayOut(oldest, database.name, nowMs) }),
+    ...(hasStarted && { advice: adviseWhileRunning(oldest, database, nowMs) }),
     next: [...suggestEvents(database), runbook('operation-stuck')],
   };
 }

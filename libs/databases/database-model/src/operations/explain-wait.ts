@@ -28,6 +28,20 @@ export function describeWayOut(operation: QueueEntry, name: string, nowMs: numbe
     : `Stopping it could damage the data. If it hangs, fix the cause that the database's events show. As a last resort, restore a backup under another name, then run ${remove}.`;
 }
 
+/** For a user who only watches. Updates and restores can take long, so it suggests no deletion before their deadline. */
+export function adviseWhileRunning(
+  operation: QueueEntry,
+  { name, spec }: Pick<Database, 'name' | 'spec'>,
+  nowMs: number,
+): string {
+  const { type, endedAt } = operation;
+  const restores = type === OperationType.Create && spec.restoredFrom !== null;
+  const mayTakeLong = (restores || type === OperationType.Update) && endedAt === null;
+  return mayTakeLong && !canCancel(operation, nowMs)
+    ? "With a lot of data, this takes long. If it hangs, fix the cause that the database's events show."
+    : describeWayOut(operation, name, nowMs);
+}
+
 /** The first operation of the queue with its way out, if it is stuck. Otherwise null. */
 export function describeStuck(
   [first]: readonly QueueEntry[],
@@ -59,9 +73,11 @@ export function explainWait(
   if (first.status === 'queued' || isEnding) return '';
   if (findCorrection(first, later, spec) !== null)
     return `Unless the running ${first.type} finishes within two minutes of its start, the later one replaces it.`;
-  if (operation !== first) return waitFor(first);
+  const advice = adviseWhileRunning(first, { name, spec }, nowMs);
+  if (operation !== first)
+    return isStuck(first, nowMs)
+      ? waitFor(first)
+      : `It waits for the ${first.type} operation. ${advice}`;
   const needsAdvice = later.length > 0 || isStuck(first, nowMs);
-  return needsAdvice
-    ? `The ${first.type} is still running. ${describeWayOut(first, name, nowMs)}`
-    : '';
+  return needsAdvice ? `The ${first.type} is still running. ${advice}` : '';
 }

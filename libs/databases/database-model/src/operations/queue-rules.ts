@@ -15,7 +15,7 @@ type QueueRule = {
   readonly stoppable: 'always' | 'when-stuck' | 'never';
   /**
    * What then happens to a change that it has written to the resource. undo: the old values return.
-   * leave: nothing. keep: it also goes into the spec. A request to the operator is always withdrawn.
+   * leave: nothing. keep: it counts as made. A request to the operator is always withdrawn.
    */
   readonly onStop: 'undo' | 'leave' | 'keep';
   /** If it is stuck, a later operation of its type replaces it. */
@@ -128,9 +128,10 @@ export const queueRules: Readonly<Record<OperationType, QueueRule>> = {
     holdsDeletion: false,
     dependsOn: [creation, resumption, newVersion, newParameters],
   },
+  // The old password may be gone, so the deployments that use it still restart.
   'rotate-credentials': {
     stoppable: 'when-stuck',
-    onStop: 'leave',
+    onStop: 'keep',
     isCorrectable: false,
     holdsDeletion: false,
     dependsOn: [creation, resumption],

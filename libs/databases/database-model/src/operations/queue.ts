@@ -148,7 +148,7 @@ function overtake(queue: readonly QueueEntry[]): readonly Settlement[] {
   if (earlier.some(({ type }) => queueRules[type].holdsDeletion)) return [];
   return earlier.map(({ id, type, isCancelled }) => ({
     id,
-    // After a cancelled creation, the store knows that there is no data to keep.
+    // A cancelled creation doesn't count as created, so the deletion frees the name.
     status: isCancelled || isCreation(type) ? FinalStatus.Cancelled : FinalStatus.Superseded,
     reason: 'The database is deleted instead.',
   }));
