@@ -39,7 +39,7 @@ export async function setUpCluster(
   });
   const team = {
     labels: { 'windlass.dev/team': shop },
-    annotations: { 'windlass.dev/users': 'ada' },
+    annotations: { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': `${shop}.example.com` },
   };
   const labels = { 'app.kubernetes.io/managed-by': 'windlass', 'app.kubernetes.io/name': 'stray' };
   const storage = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
