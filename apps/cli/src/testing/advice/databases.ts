@@ -12,6 +12,7 @@ import {
   sql,
   start,
   succeed,
+  waitOptions,
   why,
 } from './stack.ts';
 
