@@ -57,7 +57,7 @@ export async function checkCreation(
   const namespace = chooseNamespace(identifier, inBody) ?? deps.defaultNamespace;
   const replicas = fields.replicas ?? fields.autoscale?.min ?? replicasDefault;
   const withDefaults = { ...fields, replicas };
-  const { filled: spec, error } = await fillVariables(deps, caller, withDefaults, namespace);
+  const { filled: spec, error } = await fillVariables(deps, caller, withDefaults, { namespace });
   const name = shortName(identifier);
   const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(spec), name]);
   const databaseOwners = classifyOwners(caller.userId, owners);

@@ -153,7 +153,7 @@ async function reviseIfDifferent(
   const conflict = checkReplicas(spec);
   if (conflict !== null) return { kind: 'rejected', error: conflict };
 
-  const variables = await fillVariables(deps, caller, spec, record.namespace, tx);
+  const variables = await fillVariables(deps, caller, spec, current, tx);
   const state = await readPutState(tx, locked);
   const hasDrifted = drift?.revision === record.revision && drift.hasDrifted;
   const planned = planPut(variables.filled, { ...state, hasDrifted });

@@ -124,7 +124,7 @@ describe('a variable that names a database', () => {
     });
   });
 
-  it("prefers the database of the deployment's namespace", async () => {
+  it("prefers the database of the deployment's namespace, but keeps the one in use", async () => {
     const places = ['red', 'green', 'blue'];
     await api.setTeams(places.map((namespace) => ({ namespace, team: 'a', users: ['mallory'] })));
     const put = (path: string, body: object) => api.call('mallory', 'PUT', path, { body });
@@ -147,6 +147,11 @@ describe('a variable that names a database', () => {
       expect(findPlace(await patch(made.body.id, { env: host('stock.red') }))).toBe('red');
       expect(findPlace(await patch(made.body.id, { env: host('stock') }))).toBe(expected);
     }
+
+    const nearer = await put('/api/v1/databases/stock.blue', { engine: 'postgres' });
+    await finishOldestOperation(api, nearer.body.database.resourceName);
+    const reapplied = await put(`${deployments}/in-blue`, { image, env: host('stock') });
+    expect(findPlace(reapplied)).toBe(api.namespace);
   });
 
   it('is rejected for databases of others, and for Secrets in another namespace', async () => {
