@@ -21,7 +21,10 @@ const changes = { value: null, failure };
 const noFailures = { nats: null, kubernetes: null };
 
 const critical = (kind: Diagnosis['kind'], name: string, more: Partial<Diagnosis> = {}) => ({
-  ...toDiagnosis({ kind, name }, { severity: 'critical', state: 'unknown', since: null, title: '' }),
+  ...toDiagnosis(
+    { kind, name },
+    { severity: 'critical', state: 'unknown', since: null, title: '' },
+  ),
   ...more,
 });
 

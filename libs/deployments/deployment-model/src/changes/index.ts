@@ -20,7 +20,7 @@ export type {
 } from './objects.ts';
 export { createdFor, getPodRevision, isShared } from './ownership.ts';
 export { Obstacle, obstacleCodes, type Plan, planDeletion } from './plan-change.ts';
-export { findLive, toMergedDeployment } from './plan-dependents.ts';
+export { findLive } from './plan-dependents.ts';
 export { findUnexpectedRevision } from './plan-deployment.ts';
 export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';

@@ -330,18 +330,8 @@ function explainChange(context: Context): Finding | null {
   const revision = revisions.findLast(({ status }) => status === 'OPEN') ?? revisions[0];
   // An old failure is no longer a problem, but it still explains why nothing is running.
   const explainsAbsence = request.status === 'FAILURE' && deployment === null;
-  if (revision?.release && isReleasing(context, nowMs)) {
-    const since = new Date(revision.release.startedAt);
-    return {
-      severity: 'none',
-      state: 'releasing',
-      since,
-      title: `Releasing for ${formatSince(since, nowMs)}`,
-      summary: `New pods start when the release of ${formatRevision(revision, nowMs)} has succeeded`,
-      causes: revision.error === null ? [] : [describePending(revision)],
-      next: revision.release.uid === null ? [] : [showReleaseCommandLog(revision.release)],
-    };
-  }
+  if (revision?.release && isReleasing(context, nowMs))
+    return explainRelease(revision, revision.release, nowMs);
   if (revision === undefined || (problem === null && !explainsAbsence)) return null;
   const since = problem?.since ?? request.updatedAt;
   const age = formatSince(since, nowMs);
@@ -387,6 +377,23 @@ function explainChange(context: Context): Finding | null {
       ...replay,
       ...(isQuotaError(reason) ? [runbook('quota')] : []),
     ],
+  };
+}
+
+function explainRelease(
+  revision: Revision,
+  release: NonNullable<Revision['release']>,
+  nowMs: number,
+): Finding {
+  const since = new Date(release.startedAt);
+  return {
+    severity: 'none',
+    state: 'releasing',
+    since,
+    title: `Releasing for ${formatSince(since, nowMs)}`,
+    summary: `New pods start when the release of ${formatRevision(revision, nowMs)} has succeeded`,
+    causes: revision.error === null ? [] : [describePending(revision)],
+    next: release.uid === null ? [] : [showReleaseCommandLog(release)],
   };
 }
 

@@ -4,7 +4,6 @@
  * would keep a restriction whose reason is gone.
  */
 import { listOtherContainers } from '../pod/index.ts';
-import { countReplicasMax } from './autoscale.ts';
 import { portNames } from './checks/ports.ts';
 import { drainProblems, listMissingCpuRequests } from './checks/scaling.ts';
 import { listMountedClaimNames } from './checks/volume-claims.ts';
@@ -39,7 +38,8 @@ export function fitScaling(
 
 /** Whether only one pod runs at a time, with a claim that isn't known to allow more. */
 function isLimitedByVolume(spec: DeploymentSpec): boolean {
-  const runsOnePod = spec.strategy?.type === 'Recreate' && countReplicasMax(spec) <= 1;
+  const replicasMax = spec.autoscale?.max ?? spec.replicas;
+  const runsOnePod = spec.strategy?.type === 'Recreate' && replicasMax <= 1;
   const isShareable = (name: string) =>
     spec.volumeClaims?.find((each) => each.name === name)?.accessMode === 'ReadWriteMany';
   return runsOnePod && !listMountedClaimNames(spec).every(isShareable);
