@@ -15,6 +15,7 @@ import {
   addRevision,
   type CurrentRequest,
   checkRequestState,
+  findChangedSecret,
   findRetry,
   findRollbackSpec,
   lockRequest,
@@ -150,8 +151,11 @@ async function planChange(
       const excess = await checkStorage(deps, tx, toProposal(caller, current, scaled.spec));
       return excess === null ? ok(scaled) : fail(excess);
     }
-    case Operation.Restart:
-      return admitIfAbsent(operationChange('RESTART', spec, { nowMs: deps.nowMs() }));
+    case Operation.Restart: {
+      const secret = await findChangedSecret(tx, current);
+      const cause = secret === null ? {} : { cause: `secret ${secret}` };
+      return admitIfAbsent(operationChange('RESTART', spec, { nowMs: deps.nowMs(), ...cause }));
+    }
     case Operation.Pause:
     case Operation.Resume:
       return admitIfAbsent(operationChange(change.operation, spec));

@@ -239,8 +239,11 @@ describe.concurrent('the dependants of a change', () => {
     expect(afterService).toMatch(/^3 .*Nothing was rolled back.*the Service/s);
     expect(await follow(afterService, 'rollback')).toMatch(/^0 /);
     await run('scale wiki 2');
+    await run('secret set wiki KEY --no-restart', 'good');
+    await run('restart wiki');
     expect(await run('rollback wiki --dry-run')).toMatch(/^0 .*a:2 -> a:1/s);
-    await run('secret set wiki KEY', 'bad');
+    await run('secret set wiki KEY --no-restart', 'bad');
+    await run('restart wiki');
     const afterSecret = await run('rollback wiki --dry-run');
     expect(afterSecret).toMatch(/^3 .*Nothing was rolled back.*the secret wiki/s);
     expect(await follow(afterSecret, 'secret', 'good')).toMatch(/^0 .*restarted/s);

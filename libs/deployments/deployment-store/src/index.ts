@@ -16,7 +16,7 @@ export { findRollbackSpec, readRollbackFacts } from './requests/find-rollback-sp
 export { lockSpecs } from './requests/lock-specs.ts';
 export { type LockedRequest, lockRequest } from './requests/locked-request.ts';
 export type * from './requests/requests.ts';
-export type { SecretUserRestart } from './requests/secret-users.ts';
+export { findChangedSecret, type SecretUserRestart } from './requests/secret-users.ts';
 export type * from './revisions/revisions.ts';
 export type * from './status/status.ts';
 export * from './stores.ts';

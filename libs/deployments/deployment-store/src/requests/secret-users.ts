@@ -169,6 +169,30 @@ function findRestart(tx: Queryable, { identifier, id }: LockedRequest['record'],
   return tx.revision.findFirst({ where, orderBy: { revision: 'desc' } });
 }
 
+/**
+ * A secret whose new value a restart would give to the pods, for example after `--no-restart`. The
+ * audit trail shows that it has changed since the last revision that may have replaced the pods.
+ */
+export async function findChangedSecret(
+  tx: Queryable,
+  current: LockedRequest['current'],
+): Promise<string | null> {
+  const { identifier, namespace, id } = current;
+  const targets = listReadByPods(current).map((name) => `${namespace}/${name}`);
+  if (targets.length === 0) return null;
+  const [changed] = await tx.$queryRaw<{ name: string }[]>`
+    SELECT split_part(target, '/', 2) AS name FROM audit_log
+     WHERE target = ANY(${targets}::text[]) AND action = 'secret.update' AND outcome = 'accepted'
+       AND detail <> 'Changed keys: none'
+       AND at > (SELECT created_at FROM revisions
+                  WHERE identifier = ${identifier} AND request_id = ${id} AND status <> 'FAILURE'
+                    AND operation NOT IN ('SCALE', 'PAUSE', 'RESUME')
+                  ORDER BY revision DESC LIMIT 1)
+     ORDER BY id DESC
+     LIMIT 1`;
+  return changed?.name ?? null;
+}
+
 /** Locks each deployment whose spec or pods name one of the Secrets. Omits null results. */
 async function visitUsers<Result>(
   postgres: Postgres,
