@@ -143,6 +143,19 @@ function creation(): void {
     await field(page, 'Name').fill('Made_1');
     await sees(dialog, /lowercase.*Correct the marked fields/s);
   });
+
+  it('accepts only the risk that it has shown', async () => {
+    const page = await open(`deployments/made.${getTeam()}`, 'erin');
+    await choose(page, 'Edit YAML');
+    const yaml = page.getByRole('textbox', { name: 'YAML' });
+    await yaml.fill((await yaml.inputValue()).replace('made.vault', 'other.vault'));
+    await page.getByLabel('Accept the risk').check();
+    const [request] = await Promise.all([
+      page.waitForRequest(/acceptRisk=/),
+      submit(page, /no longer serves made\.vault/, 'Apply'),
+    ]);
+    expect(new URL(request.url()).searchParams.get('acceptRisk')).toBe('host-swap');
+  });
 }
 
 function edits(): void {
