@@ -37,7 +37,7 @@ export function readOwnSpec(
     ...(live.spec?.['paused'] === true && { paused: true }),
     ...readReleaseCommand(live),
     ...(restartedAt !== undefined && { restartedAt }),
-    ...(service && { service: readService(service) }),
+    ...(service && { service: readService(service, ingress) }),
     ...(service &&
       typeof rule?.['host'] === 'string' && {
         ingress: { ...readRule(rule, rules), ...readIngressOptions(ingress) },
@@ -98,10 +98,11 @@ function readReleaseCommand({ metadata }: Deployment): object {
 }
 
 /** Omits fields that have the Kubernetes default. */
-function readService({ type, ports }: Fields): object {
+function readService({ type, ports }: Fields, ingress: Ingress | undefined): object {
+  const ordered = withServedPortFirst(toItems(ports), ingress);
   return {
     ...(type !== 'ClusterIP' && { type }),
-    ports: toItems(ports).map(({ name, port, targetPort, protocol, appProtocol }) => ({
+    ports: ordered.map(({ name, port, targetPort, protocol, appProtocol }) => ({
       ...(name !== undefined && { name }),
       port,
       ...(targetPort !== port && { targetPort }),
@@ -109,6 +110,13 @@ function readService({ type, ports }: Fields): object {
       ...(appProtocol !== undefined && { appProtocol }),
     })),
   };
+}
+
+/** In a spec, the Ingress leads to the first port. But `kubectl patch` adds a port at the front. */
+function withServedPortFirst(ports: readonly Fields[], ingress: Ingress | undefined): Fields[] {
+  const backend = ingress?.spec?.rules?.[0]?.http?.paths[0]?.backend.service;
+  const isServed = ({ port }: Fields) => port === backend?.port?.number;
+  return [...ports.filter(isServed), ...ports.filter((port) => !isServed(port))];
 }
 
 function readAutoscaler({ minReplicas: min, maxReplicas: max, metrics }: Fields): object {
