@@ -1,4 +1,5 @@
 /** The model of the search, and its checks. The numbers are those in ../../search.slow.test.ts. */
+import { ExitCode } from '@windlass/errors';
 import { eventually } from '@windlass/testkit';
 import type * as fc from 'fast-check';
 import { expect } from 'vitest';
@@ -75,7 +76,11 @@ export async function windlass(world: World, line: string, stdin = '', user = 'a
     ? []
     : findSuggestions(result.stdout + result.stderr);
   for (const { command } of suggestions.filter(({ isReadOnly }) => isReadOnly)) {
-    const { code, stderr } = await runWindlass(command, env);
+    const { code, stderr } = await eventually(async () => {
+      const attempt = await runWindlass(command, env);
+      if (attempt.code === ExitCode.TryAgain) throw new Error(`${command}: ${attempt.stderr}`);
+      return attempt;
+    }, soon);
     // `why` exits with 1 if it shows a problem, but prints no error then.
     const error = code === 0 ? '' : stderr;
     expect(error, `check 16: \`${command}\`, as suggested by \`${line}\`, works`).toBe('');

@@ -32,6 +32,8 @@ export const isRefusal = ({ code, stderr }: Result) => code !== 0 && /accept-?ri
 export const isDeclinedRollback = ({ stderr }: Result) =>
   stderr.includes('Nothing was rolled back');
 
+const isInPods = (path: string) => path.startsWith('deployments.spec.template.');
+
 function listNewClaims({ before, after }: Effect) {
   const { volumeClaimIds: old } = before.workload;
   return [...after.workload.volumeClaimIds].flatMap(([name = '', id]) =>
@@ -94,6 +96,12 @@ function listDoubts(effect: Effect, { hasLostClaim }: Known): Fault[] {
   ];
 }
 
+/** A rollback also restores the earlier values of what others have added to the pods. */
+function mayUndoEdits({ command, before, after }: Effect): boolean {
+  const hasPodAdditions = [...before.additions.values()].flat().some(isInPods);
+  return (command === 'rollback' && hasPodAdditions) || listLostAdditions(before, after).length > 0;
+}
+
 /** Checks 9, 10 and 15. */
 export function expectTrueWarnings(effect: Effect, known: Known, result: Result) {
   const { command, before, after } = effect;
@@ -108,8 +116,7 @@ export function expectTrueWarnings(effect: Effect, known: Known, result: Result)
   if (known.isDamaged) return;
 
   const causes = [...harm, ...listDoubts(effect, known)].map(({ topic }) => topics[topic]);
-  if (known.hasExported || listLostAdditions(before, after).length > 0)
-    causes.push(/outside of Windlass/);
+  if (known.hasExported || mayUndoEdits(effect)) causes.push(/outside of Windlass/);
   const needless = warnings.filter((warning) => !causes.some((cause) => cause.test(warning)));
   expect(needless, 'check 15: no warning without a cause').toEqual([]);
 }
@@ -159,6 +166,6 @@ export function expectAdditions(
     // A warning must name the kind, with which the path starts.
     .filter((path) => !warnings.toLowerCase().includes(path.replace(/(?:(?<=ss)e)?s\..*/, '')))
     // A rollback restores the whole pod template, as it has run.
-    .filter((path) => !(isRollback && path.startsWith('deployments.spec.template.')));
+    .filter((path) => !(isRollback && isInPods(path)));
   expect(gone, 'check 10: nothing that others added is gone').toEqual([]);
 }

@@ -57,15 +57,19 @@ export async function toRequest(world: World, line: string, stdin = ''): Promise
   return { method: 'PATCH', path: `requests/${requestId}`, body: { image: 'shop:next' } };
 }
 
-export async function dryRun(
+export function dryRun(
   world: World,
   { method, path, body }: Request,
   accepted: readonly string[] = [],
 ): Promise<Verdict> {
   const query = accepted.length > 0 ? `&acceptRisk=${accepted.join(',')}` : '';
-  const response = await callApi(world, `${path}?dryRun=server${query}`, body, method);
-  if (response.valid) return toApproval(response.warnings);
-  return toRejection(response.problems ?? response);
+  return eventually(async () => {
+    const response = await callApi(world, `${path}?dryRun=server${query}`, body, method);
+    // A busy cluster is no verdict.
+    if (response.code === 'unavailable') throw new Error(response.detail);
+    if (response.valid) return toApproval(response.warnings);
+    return toRejection(response.problems ?? response);
+  }, soon);
 }
 
 /** Undefined before the first change. */
