@@ -4,10 +4,10 @@
  */
 import { required } from '@windlass/base';
 import type { CommandOutcome } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createBucket, createStore } from './bucket.ts';
 import { installPlugin } from './cloudnative-pg.ts';
-import { apply as applyObjects, kubectl } from './cluster.ts';
+import { kubectl } from './cluster.ts';
 import { findPrimary, listCompletedBackups, listObjects, query } from './database-objects.ts';
 import { settings } from './settings.ts';
 import { connectMember, installForTeams } from './teams.test-support.ts';
@@ -18,7 +18,6 @@ const key = { id: 'shop', folder: namespace };
 const small = { cpu: '100m', memory: '256Mi', storage: '1Gi', backupSchedule: null };
 const tooLarge = { memory: '2000Gi' };
 const corrected = { memory: '300Mi' };
-const slowly = { timeout: 300_000, interval: 5_000 };
 const inOrder = { concurrent: false };
 const succeeded = { exitCode: 0 };
 
@@ -40,7 +39,7 @@ describe('a creation that hangs', { concurrent: true }, () => {
   async function hang(name: string): Promise<string> {
     const database = `${name}.${namespace}`;
     expect(await apply(database, { ...small, ...tooLarge }, '--no-wait')).toMatchObject(succeeded);
-    await expect.poll(() => listPods(database), slowly).toEqual(['Pending 2000Gi']);
+    await until(async () => expect(await listPods(database)).toEqual(['Pending 2000Gi']));
     return database;
   }
 
@@ -57,7 +56,7 @@ describe('a creation that hangs', { concurrent: true }, () => {
     expect(rejected).not.toMatchObject(succeeded);
     await follow(rejected, 'delete', '--yes');
     expect(await apply(database, small)).toMatchObject(succeeded);
-    await expect.poll(() => listPods(database), slowly).toEqual(['Running 256Mi']);
+    await until(async () => expect(await listPods(database)).toEqual(['Running 256Mi']));
     expect(await query(database, 'SELECT 1')).toBe('1');
   });
 
@@ -73,7 +72,7 @@ describe('a creation that hangs', { concurrent: true }, () => {
 describe('a resize that hangs', { concurrent: true }, () => {
   async function hang(database: string): Promise<void> {
     expect(await apply(database, tooLarge, '--no-wait')).toMatchObject(succeeded);
-    await expect.poll(() => listPods(database), slowly).toEqual(['Pending 2000Gi']);
+    await until(async () => expect(await listPods(database)).toEqual(['Pending 2000Gi']));
   }
 
   it('is corrected', async () => {
@@ -113,7 +112,9 @@ describe('a backup that hangs', { concurrent: true }, () => {
     await kubectl('-n', namespace, ...exec, `kill -STOP ${pid}`);
     try {
       const id = await windlass.succeed('db', 'backup', database, '--no-wait', '--output=name');
-      await expect.poll(listUnfinished, slowly).toEqual([expect.stringMatching(/started|running/)]);
+      await until(async () =>
+        expect(await listUnfinished()).toEqual([expect.stringMatching(/started|running/)]),
+      );
       await act(id.trim());
       expect(await listUnfinished()).toEqual([]);
     } finally {
@@ -124,7 +125,7 @@ describe('a backup that hangs', { concurrent: true }, () => {
   it('is cancelled, and the next backup succeeds', inOrder, async () => {
     // Twelve hours away, so that only its immediate backup runs.
     await create('saved', { backupSchedule: `0 ${(new Date().getUTCHours() + 12) % 24} * * *` });
-    await expect.poll(() => listCompletedBackups(database), slowly).toHaveLength(1);
+    await until(async () => expect(await listCompletedBackups(database)).toHaveLength(1));
     await whileHanging((id) => windlass.succeed('db', 'cancel', id));
     await windlass.succeed('db', 'backup', database);
     expect(await listCompletedBackups(database)).toHaveLength(2);
@@ -147,23 +148,31 @@ describe('a backup that hangs', { concurrent: true }, () => {
 });
 
 describe('an expansion that is never delivered', { concurrent: true }, () => {
-  const storageClass = 'windlass-never-expands';
-  afterAll(() => kubectl('delete', 'storageclass', storageClass, '--ignore-not-found'));
-
-  it("is corrected, although the operator's webhook rejects a smaller size", async ({ skip }) => {
+  it("is corrected, although the operator's webhook rejects a smaller size", async ({
+    skip,
+    onTestFinished,
+  }) => {
     const classes = await kubectl('get', 'storageclasses', '--output=json');
     skip(classes.includes('"allowVolumeExpansion": true'), 'this cluster can expand volumes');
-    const [usual] = JSON.parse(classes).items;
-    await applyObjects({ ...usual, metadata: { name: storageClass }, allowVolumeExpansion: true });
+    const storageClass: string = JSON.parse(classes).items[0].metadata.name;
+    // The class then accepts larger requests, but nothing expands its volumes.
+    const allowExpansion = async (allowVolumeExpansion: boolean) => {
+      const patch = JSON.stringify({ allowVolumeExpansion });
+      await kubectl('patch', 'storageclass', storageClass, '--patch', patch);
+    };
+    await allowExpansion(true);
+    onTestFinished(() => allowExpansion(false));
     const database = await create('grown', { storageClass });
-    for (const storage of ['20Gi', '2Gi']) {
+    for (const storage of ['60Gi', '30Gi']) {
       expect(await apply(database, { storage }, '--no-wait')).toMatchObject(succeeded);
-      await expect
-        .poll(() => listObjects(database, 'pvc'), slowly)
-        .toMatchObject([{ spec: { resources: { requests: { storage } } } }]);
+      await until(async () =>
+        expect(await listObjects(database, 'pvc')).toMatchObject([
+          { spec: { resources: { requests: { storage } } } },
+        ]),
+      );
     }
     const [cluster] = await listObjects(database, 'clusters.postgresql.cnpg.io');
-    expect(cluster).toMatchObject({ spec: { storage: { size: '2Gi' } } });
+    expect(cluster).toMatchObject({ spec: { storage: { size: '30Gi' } } });
     expect(cluster).not.toHaveProperty(['metadata', 'annotations', 'cnpg.io/validation']);
   });
 });
@@ -175,6 +184,11 @@ type Item = {
   };
   readonly status?: { readonly phase?: string };
 };
+
+/** `expect.poll` loses track of its test when a concurrent one ends. */
+function until(check: () => Promise<void>): Promise<void> {
+  return vi.waitFor(check, { timeout: 300_000, interval: 5_000 });
+}
 
 function apply(database: string, fields: object, ...args: readonly string[]) {
   return windlass.apply({ database, engine: 'postgres', ...fields }, ...args);
@@ -206,9 +220,7 @@ async function follow(
 
 async function waitUntilStuck(database: string): Promise<CommandOutcome> {
   const why = () => windlass.run('why', `database/${database}`);
-  await expect
-    .poll(why, { ...slowly, interval: 15_000 })
-    .toMatchObject({ stdout: expect.stringContaining('may be stuck') });
+  await until(async () => expect((await why()).stdout).toContain('may be stuck'));
   return why();
 }
 
@@ -225,12 +237,12 @@ async function listPods(database: string): Promise<readonly string[]> {
 }
 
 async function expectRunning(database: string, memory: string): Promise<void> {
-  await expect.poll(() => listPods(database), slowly).toEqual([`Running ${memory}`]);
-  await expect.poll(() => query(database, 'TABLE kept'), slowly).toBe('row');
+  await until(async () => expect(await listPods(database)).toEqual([`Running ${memory}`]));
+  await until(async () => expect(await query(database, 'TABLE kept')).toBe('row'));
 }
 
 async function expectGone(database: string): Promise<void> {
-  await expect
-    .poll(() => listObjects(database, 'clusters.postgresql.cnpg.io,jobs,pods,pvc'), slowly)
-    .toEqual([]);
+  await until(async () =>
+    expect(await listObjects(database, 'clusters.postgresql.cnpg.io,jobs,pods,pvc')).toEqual([]),
+  );
 }
