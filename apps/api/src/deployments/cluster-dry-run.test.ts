@@ -1,4 +1,5 @@
-import { type KubeClient, KubeError, secrets } from '@windlass/kube';
+import { toDeployment } from '@windlass/deployment-model';
+import { deployments, type KubeClient, KubeError, secrets } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import { createSlots } from '../common/http/slots.ts';
@@ -43,6 +44,28 @@ it('retries if the object changes meanwhile, for example during a rollout', asyn
   const shown = await dryRun(kube as unknown as KubeClient, input);
   expect(shown.problems).toEqual([]);
   expect(attempts).toBe(3);
+});
+
+it('responds even if the Deployment changes during every attempt', async () => {
+  const { spec, identity } = input;
+  const written = toDeployment(spec, { ...identity, userLabel: 'alice' });
+  const live = { ...written, metadata: { ...written.metadata, uid: 'u-1', resourceVersion: '7' } };
+  const kube = {
+    get: (resource: unknown) =>
+      resource === deployments ? Promise.resolve(live) : Promise.reject(rejection(404, 'NotFound')),
+    mergePatch: (_resource: unknown, _key: unknown, { metadata }: KubeObject) =>
+      metadata.resourceVersion ? Promise.reject(rejection(409, 'Conflict')) : Promise.resolve(live),
+  };
+  const patch = { image: 'nginx:1.28' };
+  const update = {
+    ...input,
+    identity: { ...identity, revision: 2 },
+    spec: { ...spec, ...patch },
+    patch,
+    applied: { revision: 1, spec },
+  };
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
+  expect((await dryRun(kube as unknown as KubeClient, update)).problems).toEqual([]);
 });
 
 it.each([

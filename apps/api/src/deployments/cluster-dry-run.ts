@@ -82,7 +82,7 @@ export function limitedDryRun(
 export async function dryRun(kube: KubeClient, input: DryRunChange): Promise<ClusterDryRun> {
   for (let attempts = 1; ; attempts += 1) {
     try {
-      return await attemptDryRun(kube, input);
+      return await attemptDryRun(kube, input, attempts === attemptsMax);
     } catch (error) {
       if (!isOutdated(error) || attempts === attemptsMax) throw clusterFailure(error);
     }
@@ -93,7 +93,11 @@ function isOutdated(error: unknown): boolean {
   return error instanceof KubeError && classifyKubeError(error) === 'conflict';
 }
 
-async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<ClusterDryRun> {
+async function attemptDryRun(
+  kube: KubeClient,
+  input: DryRunChange,
+  isLast: boolean,
+): Promise<ClusterDryRun> {
   const identity = { ...input.identity, userLabel: toUserLabel(input.identity.userId) };
   const change = { ...input, identity };
   const { spec } = change;
@@ -126,6 +130,7 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const results = await Promise.all(
     plan.calls
       .filter(({ verb }) => verb !== 'own')
+      .map((call) => (isLast ? withoutPrecondition(call) : call))
       .map((call) => dryRunCall(kube, call, state, identity)),
   );
   const denials = appliesSpec ? await checkUrlSecrets(kube, change) : [];
@@ -138,6 +143,16 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
     ...(warnings.length > 0 && { warnings: [...warnings] }),
     problems: [...refusals, ...denials, ...release, ...results.flatMap(({ problems }) => problems)],
     diff: results.flatMap(({ diff }) => diff),
+  };
+}
+
+/** The diff may then include a concurrent change. That is better than no response during a rollout. */
+function withoutPrecondition(call: PlannedCall): PlannedCall {
+  if (call.verb !== 'patch') return call;
+  const { metadata }: { readonly metadata?: object } = call.patch;
+  return {
+    ...call,
+    patch: { ...call.patch, metadata: { ...metadata, resourceVersion: undefined } },
   };
 }
 
