@@ -144,6 +144,7 @@ describe('scopes', () => {
       // Only called for a request that was found in the scope.
       'getAwaited',
       'readWarnings',
+      'readLastingWarnings',
       // Only called for an identifier that was found in the scope.
       'getAdopted',
       // Only for workers.
