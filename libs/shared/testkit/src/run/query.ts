@@ -2,7 +2,8 @@
 import type { QueryResultRow } from 'pg';
 
 const connectDeadlineMs = 30_000;
-const statementDeadlineMs = 30_000;
+/** On an overloaded machine, DROP DATABASE has taken more than 30 s. */
+const statementDeadlineMs = 120_000;
 
 export async function queryOnce<Row extends QueryResultRow>(
   url: string,
