@@ -236,6 +236,11 @@ const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
   ],
   ['a schedule that has failed twice', diagnose([scheduling, scheduling], unscheduled), schedule],
   ['a backup that has just failed', diagnose([operation({ type: 'backup' })], overdue), backUp],
+  [
+    'a deletion that a failure has stopped',
+    diagnose([operation({ type: 'delete', startedAt: null })]),
+    /retry/i,
+  ],
   ['a second backup at once', diagnose([{ ...running, type: 'backup' }], overdue), backUp],
   [
     'a backup while uploads fail',

@@ -182,7 +182,7 @@ function listFailedOperations(context: Context): readonly Finding[] {
       const label = accepts ? 'Accept the incomplete data' : `Retry ${type}`;
       const retry = { action: 'retry', label, id } as const;
       const isRetryable = hasTarget && canRetry;
-      const isPremature = isRetryable && !accepts && needsRepairFirst(operation, context);
+      const advice = isRetryable && !accepts ? adviseBeforeRetry(operation, context) : null;
       const suspect = toSuspect(operation, nowMs);
       return {
         severity: 'warning',
@@ -192,14 +192,25 @@ function listFailedOperations(context: Context): readonly Finding[] {
         summary: capitalize(reason),
         causes: [suspect.text, ...(accepts ? ['A retry accepts the incomplete data'] : [])],
         suspect,
-        ...(isPremature && { advice: `Fix the cause first. Then retry the operation ${id}.` }),
+        ...(advice !== null && { advice }),
         next: [
           ...suggestEvents(database),
-          ...(isRetryable && !isPremature ? [retry] : []),
+          ...(isRetryable && advice === null ? [retry] : []),
           runbook('operation-failed'),
         ],
       };
     });
+}
+
+/** Null if a retry is the next step. */
+function adviseBeforeRetry(operation: Operation, context: Context): string | null {
+  const { id, type, status, startedAt } = operation;
+  // A retry would do what the stop has prevented, such as deleting data that has no backup.
+  const wasStopped = status === 'failed' && startedAt === null;
+  if (wasStopped)
+    return `Request the ${type} again only after the operation that it depends on has succeeded.`;
+  if (!needsRepairFirst(operation, context)) return null;
+  return `Fix the cause first. Then retry the operation ${id}.`;
 }
 
 function hasFailed(operation: Operation, database: Database): boolean {
