@@ -212,9 +212,12 @@ describe.concurrent('the dependants of a change', () => {
   it('are awaited after a rotation, and named by a halt', async () => {
     await run('secret set till KEY', 'value');
     const pods = { image: 'a:1', env: connect('sales'), strategy: { type: 'Recreate' } };
+    const till = { deployment: 'till', ...pods, envFrom: [{ secretRef: { name: 'till' } }] };
+    const vault = { ...till, deployment: 'vault' };
     await apply([
       { database: 'sales', engine: 'postgres' },
-      { deployment: 'till', ...pods, envFrom: [{ secretRef: { name: 'till' } }] },
+      till,
+      vault,
       { deployment: 'totals', ...pods },
     ]);
     await kubectl(`delete secret till -n ${namespace}`);
@@ -223,6 +226,8 @@ describe.concurrent('the dependants of a change', () => {
     expect(refused).not.toMatch(/rotate-credentials done|add --accept-risk/);
     await run('secret set till KEY --no-restart', 'value');
     expect(await follow(refused, 'restart')).toMatch(/^0 deployment till .* is healthy/);
+    expect(await apply([vault])).toMatch(/^0 /);
+    expect(await kubectl(`get deployment vault -n ${namespace} -o yaml`)).toContain('restarted-at');
     expect(await run('db halt sales --no-wait')).toMatch(/^0 .*warning: .*: till, totals/s);
   });
 

@@ -31,6 +31,8 @@ export type PutState = {
   readonly last: DeploymentSpec;
   /** Whether the newest revision has failed. */
   readonly hasFailed: boolean;
+  /** The `restartedAt` of a restart for a changed secret that has failed since the last success. */
+  readonly failedRestart?: string | undefined;
   /** Whether the cluster is known to differ from that spec. See drift.ts. */
   readonly hasDrifted?: boolean;
   /** The spec that was applied last; null if there is none. */
@@ -56,7 +58,13 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   const [, patch] = split(withRemovals(fields, earlier), new Set(['replicas', ...operated]));
   // Omit an unchanged replica count, which would overwrite that of somebody else's autoscaler.
   const isNamed = last.autoscale ? 'replicas' in body : replicas !== last.replicas;
-  return { spec, patch: isNamed ? { ...patch, replicas } : patch };
+  // The same body retries what has failed. Otherwise, pods with an old password would count as healthy.
+  const { failedRestart } = state;
+  const restart = isSame && failedRestart !== undefined ? { restartedAt: failedRestart } : {};
+  return {
+    spec: { ...spec, ...restart },
+    patch: { ...patch, ...restart, ...(isNamed && { replicas }) },
+  };
 }
 
 /** Fields that an open revision sets don't count: the cluster will get them anyway. */

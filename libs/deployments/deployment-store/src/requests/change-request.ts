@@ -12,6 +12,7 @@ import {
   RequestStatus,
   RequestType,
   RevisionStatus,
+  readRestartCause,
   type SpecChange,
 } from '@windlass/deployment-model';
 import { fromJson, lockUsers, type Model, type Queryable } from '@windlass/postgres/sql';
@@ -90,13 +91,31 @@ export async function readPutState(tx: Queryable, { current }: LockedRequest): P
     SELECT revision, status, spec, patch FROM revisions
      WHERE identifier = ${identifier} AND request_id = ${id} AND status = 'OPEN'`;
   const applied = revisions.find(({ status }) => status === RevisionStatus.Success);
+  const hasFailed = current.status === RequestStatus.Failure;
   return {
     last: current.spec,
-    hasFailed: current.status === RequestStatus.Failure,
+    hasFailed,
+    failedRestart: hasFailed ? await findFailedRestart(tx, current, applied?.revision) : undefined,
     applied: applied?.spec ?? null,
     open: revisions.filter(({ status }) => status === RevisionStatus.Open),
     seen: applied === undefined ? null : await readObservedState(tx, current, applied.revision, 0),
   };
+}
+
+/** See `failedRestart` of `PutState`. */
+async function findFailedRestart(
+  tx: Queryable,
+  { identifier, id }: LockedRequest['current'],
+  appliedRevision = 0n,
+): Promise<string | undefined> {
+  const [restart] = await tx.$queryRaw<SpecChange[]>`
+    SELECT spec, patch FROM revisions
+     WHERE identifier = ${identifier} AND request_id = ${id} AND revision > ${appliedRevision}
+       AND operation = 'RESTART' AND status = 'FAILURE'
+     ORDER BY revision DESC
+     LIMIT 1`;
+  if (restart === undefined || readRestartCause(restart.patch) === null) return undefined;
+  return restart.spec.restartedAt;
 }
 
 /** Null if the request's state allows another revision. */
