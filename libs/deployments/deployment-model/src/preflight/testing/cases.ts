@@ -27,7 +27,11 @@ const places: [name: string, object: string, Fields][] = [
   [
     'a projection',
     'ConfigMap/a',
-    { volumes: [{ name: 'v', projected: { sources: [{ configMap: { name: 'a' } }] } }] },
+    {
+      volumes: [
+        { name: 'v', mountPath: '/v', projected: { sources: [{ configMap: { name: 'a' } }] } },
+      ],
+    },
   ],
   ['the pod', 'ServiceAccount/a', { serviceAccountName: 'a' }],
   ['a volume', pvc, mount('a')],
@@ -73,7 +77,9 @@ const outages = rollouts.map(
 
 const optional = { envFrom: [{ secretRef: { name: 'a', optional: true } }] };
 const pulled = { ...recreate, imagePullSecrets: ['a'] };
+const unmounted = { ...recreate, volumes: [{ name: 'v', secret: { secretName: 'a' } }] };
 const secrets: Case[] = [
+  ['the Secret of an unmounted volume is missing', 'ok', {}, unmounted, noSecret],
   ['an optional Secret is missing', 'ok', {}, optional, noSecret],
   ['a pull secret is missing', 'warning Secret/a', {}, pulled, noSecret],
   ['a pull secret is unknown', 'ok', {}, pulled],

@@ -1,6 +1,6 @@
 /** The objects of its namespace that a deployment needs, wherever its spec names them. */
 import { compareText, shortName } from '@windlass/base';
-import type { Deployment } from '@windlass/kube-model';
+import type { Deployment, Volume } from '@windlass/kube-model';
 import { toFields } from '../../pod/fields.ts';
 import { type Found, find } from '../../policy/paths.ts';
 import { type Pod, parsePod } from '../../policy/pod.ts';
@@ -8,7 +8,7 @@ import { listSecrets } from '../../policy/references.ts';
 import { type DeploymentSpec, findFilesName } from '../../spec/index.ts';
 import type { ObjectName, Referenced, Surroundings } from '../types.ts';
 import type { Database } from './databases.ts';
-import { findCreation, type Version } from './version.ts';
+import { findCreation, listContainers, type Version } from './version.ts';
 
 type Reference = ObjectName & {
   /** What fails without it: starting a pod, pulling a private image, or HTTPS. */
@@ -55,7 +55,8 @@ function listProvidedSecrets({ spec, identity }: Version, databases: readonly Da
 /** Leaves out optional references, the default account, and the ConfigMap of `files`. */
 export function listReferences(spec: DeploymentSpec, deployment: Deployment): Reference[] {
   const template = deployment.spec?.template ?? {};
-  const pod = parsePod(template, '');
+  const volumes = listNeededVolumes(deployment);
+  const pod = parsePod({ ...template, spec: { containers: [], ...template.spec, volumes } }, '');
   const claims = findTexts(pod.spec, 'volumes.*.persistentVolumeClaim.claimName');
   const accounts = findTexts(pod.spec, 'serviceAccountName').filter((name) => name !== 'default');
   const pullSecrets = findTexts(pod.spec, 'imagePullSecrets.*.name');
@@ -68,6 +69,16 @@ export function listReferences(spec: DeploymentSpec, deployment: Deployment): Re
     ...toReferences('Secret', pullSecrets, 'pull'),
     ...toReferences('Secret', certificates, 'certificate'),
   ];
+}
+
+/** The kubelet ignores a volume that no container mounts. The scheduler still waits for its claim. */
+function listNeededVolumes(deployment: Deployment): Volume[] {
+  const mounts = listContainers(deployment).flatMap(({ volumeMounts = [] }) => volumeMounts);
+  const volumes = deployment.spec?.template.spec?.volumes ?? [];
+  return volumes.filter(
+    ({ name, persistentVolumeClaim }) =>
+      persistentVolumeClaim !== undefined || mounts.some((mount) => mount.name === name),
+  );
 }
 
 function listRequiredSecrets(pod: Pod): Reference[] {
