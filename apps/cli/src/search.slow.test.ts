@@ -25,6 +25,7 @@
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
+import { inspect } from 'node:util';
 import { required } from '@windlass/base';
 import {
   eventually,
@@ -190,9 +191,16 @@ async function search<Value>(
   examples: [Value][] = [],
 ) {
   let count = 0;
+  let hasFailed = false;
   const property = fc.asyncProperty(any, (value) => {
     count += 1;
-    return run(value);
+    return run(value).catch((error: unknown) => {
+      // Vitest only reports it after the shrinking, and after all other searches have ended.
+      if (searchMs > 0 && !hasFailed)
+        process.stdout.write(`Seed ${seed} fails: ${fc.stringify(value)}\n${inspect(error)}\n`);
+      hasFailed = true;
+      throw error;
+    });
   });
   const limits =
     searchMs > 0
