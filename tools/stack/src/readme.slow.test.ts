@@ -81,7 +81,8 @@ describe.skipIf(hasSettings)('the README', () => {
     expect(output).not.toMatch(/^warning: deployment /m);
     expect(output).toMatch(/lockmgr-us-east +lockmgr +3\/3/);
     expect(output).toMatch(/lockmgr-us-west +lockmgr +3\/3/);
-    expect(output).toMatch(/60 shards are not being read.*\n.*needs 4 running workers/);
+    // Fewer than 60 if closed shards are among them, because each counts for all its children.
+    expect(output).toMatch(/\d+ shards are not being read.*\n.*needs 4 running workers/);
     expect(output).toContain('Acquired the lock across all regions');
   });
 });

@@ -100,6 +100,12 @@ export function untilAgreed(fleet: Fleet, shards: number, workers: number): Prom
   );
 }
 
+/**
+ * A full worker doesn't give up a lease for a closed shard. If one is among the unread shards, its
+ * children get no leases, so the number of leases stays below that of the shards.
+ */
+const leasesFinalAfterMs = 30_000;
+
 /** Also waits until the workers share the leases evenly. */
 export async function untilSettled(
   fleet: Fleet,
@@ -113,13 +119,17 @@ export async function untilSettled(
   // With LEASE_POLICY=coverage, none stay unread. Only the workers know their policy.
   const excess = Math.max(0, shards - max * workers);
   let unread = 0;
+  let last = { total: 0, sinceMs: startedMs };
   const imbalance = async () => {
     const { byOwner } = leaseCounts(await fleet.leases());
     if (excess > 0) ({ unread } = parseOverflow(await readFleetMetrics(fleet.settings)));
     const counts = [...byOwner.values()];
     const isEven = !byOwner.has('-') && byOwner.size === workers && isBalanced(counts, shards);
     // An unread lease may still name a worker that has crashed, so only the total counts here.
-    const isFull = unread === excess && counts.reduce((sum, count) => sum + count, 0) === shards;
+    const total = counts.reduce((sum, count) => sum + count, 0);
+    if (total !== last.total) last = { total, sinceMs: performance.now() };
+    const isFinal = total === shards || performance.now() - last.sinceMs > leasesFinalAfterMs;
+    const isFull = isFinal && total - unread === max * workers;
     if (unread === 0 ? isEven : isFull) return null;
     return `leases ${JSON.stringify(Object.fromEntries(byOwner))} of ${shards}`;
   };
@@ -128,7 +138,7 @@ export async function untilSettled(
   const outdatedRows = async () => {
     const { workers: rows } = await fleet.metadata();
     const held = rows.filter(({ state }) => state === 'live').map(({ leasesHeld }) => leasesHeld);
-    if (isBalanced(held, shards - unread)) return null;
+    if (isBalanced(held, last.total - unread)) return null;
     return `the rows show ${held.join(', ')} leases of ${shards}`;
   };
   await pollUntilOk(settleMs, outdatedRows, startedMs);
