@@ -1,4 +1,4 @@
-import type { KubeObject } from '@windlass/kube-model';
+import type { KubeObject, Service } from '@windlass/kube-model';
 import type { PlannedCall } from '../changes/objects.ts';
 import { applyMergePatch } from '../spec/index.ts';
 
@@ -11,5 +11,12 @@ export function applyCall(
   if (call.verb === 'delete') return null;
   const written = call.verb === 'create' ? call.object : applyMergePatch(live, call.patch);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a call keeps the shape
-  return written as KubeObject;
+  const object = written as KubeObject;
+  return call.kind === 'Service' ? withDefaultTargets(object) : object;
+}
+
+/** Kubernetes fills in a missing target. */
+function withDefaultTargets(service: Service): Service {
+  const ports = (service.spec?.ports ?? []).map((each) => ({ targetPort: each.port, ...each }));
+  return { ...service, spec: { ...service.spec, ports } };
 }

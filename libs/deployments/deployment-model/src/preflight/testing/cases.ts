@@ -251,6 +251,11 @@ const foreignRule = { host: 'b.test', http: { paths: [{ path: '/' }] } };
 const outsideEdits: [name: string, kind: string, edit: object | null][] = [
   ['a deletion', 'Service', null],
   ['an edit', 'Service', { spec: { selector: { a: 'b' } } }],
+  [
+    'another target',
+    'Service',
+    { spec: { ports: [{ port: 80, protocol: 'TCP', targetPort: 1 }] } },
+  ],
   ['an addition', 'Service', { spec: { ports: twoPorts } }],
   ['a hotfix', 'Deployment', { spec: hotfix }],
   ['a replaced host', 'Ingress', { spec: { rules: [foreignRule] } }],
