@@ -2,6 +2,7 @@ import type { Diagnosis } from '@windlass/diagnosis';
 import { formatActions, formatCases, formatState, listWording } from '@windlass/diagnosis/testing';
 import { expect, it } from 'vitest';
 import { findConflict } from '../operations/find-conflict.ts';
+import { stopDependents } from '../operations/queue.ts';
 import { defaultSpec } from '../spec/index.ts';
 import { describeLastRestore, diagnoseDatabase } from './diagnose.ts';
 import type { Database, DatabaseFacts, Operation } from './types.ts';
@@ -222,6 +223,9 @@ const halted = { spec: { ...overdue.spec, halted: true }, health: 'halted' } as 
 const lost = { operator: 'cloudnative-pg', health: 'missing', healthReason: 'NotFound' } as const;
 const backUp = /\bbackup,|windlass db verify/;
 const schedule = /schedule-backups,|0 3|retry,/;
+const deletion = operation({ type: 'delete', removesData: true, startedAt: null });
+const [stop] = stopDependents(operation({ type: 'backup' }), 'failed', [deletion], defaultSpec);
+
 const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
   [
     'a schedule without KubeStash',
@@ -236,11 +240,7 @@ const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
   ],
   ['a schedule that has failed twice', diagnose([scheduling, scheduling], unscheduled), schedule],
   ['a backup that has just failed', diagnose([operation({ type: 'backup' })], overdue), backUp],
-  [
-    'a deletion that a failure has stopped',
-    diagnose([operation({ type: 'delete', startedAt: null })]),
-    /retry/i,
-  ],
+  ['a deletion that a failure has stopped', diagnose([{ ...deletion, ...stop }]), /retry/i],
   ['a second backup at once', diagnose([{ ...running, type: 'backup' }], overdue), backUp],
   [
     'a backup while uploads fail',

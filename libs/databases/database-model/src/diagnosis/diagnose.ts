@@ -18,6 +18,7 @@ import {
 import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { adviseWhileRunning } from '../operations/explain-wait.ts';
+import { wasStopped } from '../operations/queue.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
 import {
   backUp,
@@ -204,10 +205,9 @@ function listFailedOperations(context: Context): readonly Finding[] {
 
 /** Null if a retry is the next step. */
 function adviseBeforeRetry(operation: Operation, context: Context): string | null {
-  const { id, type, status, startedAt } = operation;
+  const { id, type } = operation;
   // A retry would do what the stop has prevented, such as deleting data that has no backup.
-  const wasStopped = status === 'failed' && startedAt === null;
-  if (wasStopped)
+  if (wasStopped(operation))
     return `Request the ${type} again only after the operation that it depends on has succeeded.`;
   if (!needsRepairFirst(operation, context)) return null;
   return `Fix the cause first. Then retry the operation ${id}.`;

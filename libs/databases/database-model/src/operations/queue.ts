@@ -106,10 +106,19 @@ export function stopDependents(
     settlements.push({
       id: each.id,
       status: status === FinalStatus.Superseded ? status : FinalStatus.Failed,
-      reason: `It was not started, because it depends on the ${cause.type} operation before it, which did not succeed.`,
+      reason: describeStop(cause.type),
     });
   }
   return settlements;
+}
+
+function describeStop(cause: OperationType): string {
+  return `It was not started, because it depends on the ${cause} operation before it, which did not succeed.`;
+}
+
+/** Whether `stopDependents` has ended it. One that fails a precondition has never started either. */
+export function wasStopped({ reason }: Pick<Operation, 'reason'>): boolean {
+  return Object.values(OperationType).some((cause) => reason === describeStop(cause));
 }
 
 /** What follows a new attempt depends on that one instead. */
