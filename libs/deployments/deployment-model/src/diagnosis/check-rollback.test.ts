@@ -28,6 +28,7 @@ it('names what helps after a change that a rollback would not undo', async () =>
     'a secret, then a scale': [deploy, secret, scale],
     'a secret that crashes new pods': [crashed, { ...secret, healthy: false }],
     'a secret whose restart was refused': [deploy, { ...secret, status: 'FAILURE' }],
+    'a secret that was corrected': [deploy, { ...secret, healthy: false }, secret],
     'a rotation': [deploy, { ...secret, restartCause: 'password of database orders' }],
     'a scale, then the Service': [deploy, scale, service],
     'the Ingress': [deploy, { spec: { ...v2, ingress: { host: 'shop.example.com' } } }],

@@ -70,7 +70,7 @@ function listSamePods(revisions: readonly Revision[]): readonly Revision[] {
 /** A restart that has failed counts too, because its secret has changed nevertheless. */
 function findSecretChange(facts: RollbackFacts, firstHealthy: Revision): OtherChange[] {
   const { revisions, downSince, namespace } = facts;
-  const restart = revisions.find(({ revision, restartCause, createdAt }) => {
+  const [restart, previous] = revisions.filter(({ revision, restartCause, createdAt }) => {
     const wasAlreadyDown = downSince !== null && downSince < createdAt;
     return restartCause !== null && revision > firstHealthy.revision && !wasAlreadyDown;
   });
@@ -78,6 +78,10 @@ function findSecretChange(facts: RollbackFacts, firstHealthy: Revision): OtherCh
   const subject = `the ${restart.restartCause}`;
   const [, secret] = /^the secret (.+)$/.exec(subject) ?? [];
   if (secret === undefined) return [{ subject, advice: "The old password can't be restored." }];
+  const isRepaired =
+    restart.healthy && previous?.restartCause === restart.restartCause && !previous.wasHealthy;
+  if (isRepaired)
+    return [{ subject, advice: 'Since the secret was set again, the pods are healthy.' }];
   // The history doesn't say which key has changed. An empty key stands for the whole secret.
   const [firstKey = '', ...otherKeys] = new Set(listRequiredKeys(restart.spec, secret));
   const key = firstKey !== '' && otherKeys.length === 0 ? firstKey : 'KEY';
