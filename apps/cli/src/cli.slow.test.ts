@@ -195,6 +195,10 @@ describe.concurrent('windlass', () => {
     expect(await failing(`${retry} --timeout 1s`)).toMatch(/^4 .*The change continues/s);
     const id = (await windlass('db grow bad --storage 20Gi --no-wait -o name')).trim();
     expect(await windlass(`db cancel ${id}`)).toBe('database bad: grow cancelled\n');
+    const deletion = await windlass('db delete bad --delete-data -y --no-wait -o name');
+    expect(await failing(`db retry ${deletion.trim()}`)).toMatch(
+      /^2 .*--yes to delete .* its data/,
+    );
   });
 
   it('adopts a Deployment, and unadopts it', async () => {

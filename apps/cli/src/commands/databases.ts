@@ -223,7 +223,15 @@ export async function protect(
   out.print({ data, names: [`database/${data.name}`], lines: [line] });
 }
 
-export async function retry(session: Session, id: string, options: WaitOptions): Promise<void> {
+export type RetryOptions = Omit<DeleteOptions, 'deleteData'>;
+
+export async function retry(session: Session, id: string, options: RetryOptions): Promise<void> {
+  const failed = await bodyOf(session.api.GET('/api/v1/operations/{id}', withId(id)));
+  // An ID doesn't show what it stands for.
+  if (failed.change['data'] === 'delete') {
+    const action = `delete database ${formatIdentifier(failed.database)} and its data permanently`;
+    await confirm(session, action, options.yes);
+  }
   const call = session.api.POST('/api/v1/operations/{id}/retry', { ...withId(id), body: {} });
   await report(session, await bodyOf(call), options);
 }

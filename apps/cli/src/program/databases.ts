@@ -1,7 +1,7 @@
 /** `windlass db`. The options have the names of the API's fields. */
 import type { Schemas } from '@windlass/api-client';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { AdoptOptions } from '../commands/databases.ts';
+import type { AdoptOptions, RetryOptions } from '../commands/databases.ts';
 import type { DeleteOptions } from '../commands/deployments.ts';
 import type { RestoreFields } from '../commands/restore.ts';
 import type { ShellOptions } from '../commands/shell.ts';
@@ -157,20 +157,22 @@ export function addDatabases(program: Command, run: Run): void {
     .action((name: string, options: DeleteOptions) =>
       run(load, (cmd, session) => cmd.remove(session, name, options)),
     );
-  for (const [verb, help] of [
-    ['retry', 'Retry a failed operation'],
-    ['cancel', 'Cancel an operation that is waiting or stuck'],
-  ] as const) {
-    const example = `db ${verb} 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e`;
+  const defineForOperation = (verb: string, help: string) =>
     defineChange(
       db,
       `${verb} <id>`,
       `${help}\nUse \`get operations NAME\` to find the ID.`,
-      example,
-    ).action((id: string, options: WaitOptions) =>
-      run(load, (cmd, session) => cmd[verb](session, id, options)),
+      `db ${verb} 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e`,
     );
-  }
+  defineForOperation('retry', 'Retry a failed operation')
+    .option('-y, --yes', 'skip the confirmation prompt if the operation deletes data')
+    .action((id: string, options: RetryOptions) =>
+      run(load, (cmd, session) => cmd.retry(session, id, options)),
+    );
+  defineForOperation('cancel', 'Cancel an operation that is waiting or stuck').action(
+    (id: string, options: WaitOptions) =>
+      run(load, (cmd, session) => cmd.cancel(session, id, options)),
+  );
 }
 
 function addAdoptCommands(db: Command, run: Run): void {
