@@ -5,7 +5,7 @@
  */
 // oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
 import { randomUUID } from 'node:crypto';
-import type { Deployment } from '@windlass/kube-model';
+import type { Deployment, Service } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
@@ -33,6 +33,7 @@ import { expectSameAsFile } from './verdicts.ts';
 
 export const databases = ['orders', 'restored'] as const;
 const claims = ['first', 'second'];
+const foreignPort = { name: 'other', port: 9_000 };
 type State = {
   file: File;
   counter: number;
@@ -119,7 +120,10 @@ const restart = toStep('restart', (state, world) =>
   runChange(state, world, `restart ${world.name}`),
 );
 const deploy = toStep('deploy a new image', async (state, world) => {
-  if (state.isApplied) await expectSameAsFile(world, getSpec(state, world));
+  // The file sets the Service's ports, and so removes that one. `deploy` has another effect.
+  const [service] = await list<Service>(world, 'services');
+  const hasForeignPort = service?.spec?.ports?.some(({ port }) => port === foreignPort.port);
+  if (state.isApplied && !hasForeignPort) await expectSameAsFile(world, getSpec(state, world));
   await runChange(state, world, `deploy ${world.name} --image ${nextImage(state)}`);
 });
 const promote = toStep('promote', (state, world) =>
@@ -225,7 +229,7 @@ const repair = toStep('restore the secrets', restoreSecrets);
 
 const add = toStep('add a port, a key and annotations', async (_state, world) => {
   const metadata = { annotations: { 'other.example.com/owner': 'bob' } };
-  const spec = { ports: [{ name: 'other', port: 9_000 }] };
+  const spec = { ports: [foreignPort] };
   await kubectl(world, 'services', '', { metadata, spec });
   await kubectl(world, 'secrets', '-keys', { metadata, stringData: { OTHER: 'a' } });
   await kubectl(world, 'persistentvolumeclaims', '-first', { metadata });
