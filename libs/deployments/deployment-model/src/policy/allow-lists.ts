@@ -11,6 +11,7 @@ const harmlessMetadata = [
   'prometheus.io/*',
   'app.kubernetes.io/*',
   'helm.sh/chart',
+  'reloader.stakater.com/last-reloaded-from',
   ...descriptiveNames,
 ];
 
@@ -38,7 +39,8 @@ export function checkMetadata(
 
 /** A prefix without a dot, as in checksum/config, isn't a domain. */
 export function canGrantPrivileges(name: string): boolean {
-  return name === identityLabel || (/\..*\//.test(name) && !matchesAny(harmlessMetadata, name));
+  const hasDomain = name.slice(0, name.lastIndexOf('/') + 1).includes('.');
+  return name === identityLabel || (hasDomain && !matchesAny(harmlessMetadata, name));
 }
 
 export function checkServiceType(
