@@ -10,11 +10,13 @@ import { createLockClient } from '@windlass/lock-client';
 import { eventually, plainEnv, startLockmgr } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createEndToEnd, type EndToEndPod } from './testing/end-to-end.ts';
+import { testRoles } from './testing/roles.ts';
 import { mainFile, runWindlass } from './testing/run.ts';
 
 const hasScript = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
 const adminToken = 'the-admin-token-of-this-lock-manager';
-const { folder, env, regions, start, stop, windlass, failing, kubectl } = createEndToEnd();
+const endToEnd = createEndToEnd();
+const { folder, env, regions, start, stop, windlass, failing, kubectl } = endToEnd;
 let lockmgr: Awaited<ReturnType<typeof startLockmgr>>;
 let pod: EndToEndPod;
 
@@ -183,6 +185,10 @@ describe.concurrent('windlass', () => {
     expect(await windlass(`secret list -n ${team}`)).toMatch(/keys .* admin +Opaque +A\n$/);
     expect(await failing(`secret delete keys -y -n ${team}`)).toMatch(/^3 .* used by safe/);
     await kubectl(`delete --wait=false -f ${file}`);
+  });
+
+  describe('in a team', () => {
+    testRoles(endToEnd, () => pod);
   });
 
   it('retries and cancels operations', async () => {

@@ -15,16 +15,21 @@ export type ContextOptions = CommonOptions & {
 /** Runs the task in `options.context`, prints its result or error, and returns the exit code. */
 type RunOne = (io: Io, options: CommonOptions) => Promise<number>;
 
+/** Throws if the user may not run the task in `options.context`. */
+type CheckOne = (options: CommonOptions) => Promise<void>;
+
 /** A list of contexts stops at the first failure. --all-contexts, which only reads, continues. */
 export async function runInContexts(
   io: Io,
   options: ContextOptions,
   runOne: RunOne,
+  checkOne: CheckOne,
 ): Promise<number> {
   const out = createOutput(protectTerminal(io), options.output);
   let contexts: readonly string[];
   try {
     contexts = selectContexts(io.env, options);
+    for (const context of contexts) await throwIfDenied(context, checkOne({ ...options, context }));
   } catch (error) {
     const failure = toFailure(error, null);
     out.fail(failure);
@@ -53,6 +58,18 @@ export async function runInContexts(
   if (options.allContexts) out.note(`Contexts with problems: ${formatNames([...failed.keys()])}.`);
   // A problem (1) must not look like an outage that is worth a retry (4).
   return Math.min(...failed.values());
+}
+
+/** Other failures wait for their context's turn: an outage there may be over by then. */
+async function throwIfDenied(context: string, check: Promise<void>): Promise<void> {
+  try {
+    await check;
+  } catch (error) {
+    const failure = toFailure(error, null);
+    // The namespaces of other teams are reported as not found.
+    const isDenied = failure.code === 'forbidden' || failure.code === 'not-found';
+    if (isDenied) throw failure.at(`context ${context}`);
+  }
 }
 
 /** A misspelt last context must fail before the first one is changed. */

@@ -95,6 +95,7 @@ it('passes no connection options to psql', async () => {
     port: 1,
     external: null,
     database: 'service=prod',
+    namespaces: [],
   });
   expect((await runWindlass(`db shell ${id}`, env)).stderr).toContain('unexpected characters');
 });

@@ -7,8 +7,9 @@ import { runWindlass } from './testing/run.ts';
 
 /** @param bodies by the last part of the path; null denies the request. Other lists are empty. */
 async function run(line: string, bodies: Readonly<Record<string, object | null>>) {
+  const all: typeof bodies = { me: { role: 'user', teams: [], namespaces: [] }, ...bodies };
   const server = createServer(({ url = '' }, response) => {
-    const { [url.replace(/^.*\/|\?.*/g, '')]: body = { items: [], nextCursor: null } } = bodies;
+    const { [url.replace(/^.*\/|\?.*/g, '')]: body = { items: [], nextCursor: null } } = all;
     response.writeHead(body ? 200 : 403).end(JSON.stringify(body ?? { code: 'forbidden' }));
   });
   onTestFinished(() => server.close().closeAllConnections());

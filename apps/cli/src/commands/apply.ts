@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -33,6 +33,11 @@ export type ApplyOptions = SoakOptions & {
 
 const READY_INTERVAL_MS = 1_000;
 
+/** Changes nothing. @throws Failure if the user's role doesn't allow `apply` for all documents */
+export async function checkApply(session: Session, read: readonly Document[]): Promise<void> {
+  await resolveDocuments(session, read, routeRoles.putDeployment);
+}
+
 export async function apply(
   session: Session,
   read: readonly Document[],
@@ -40,7 +45,7 @@ export async function apply(
 ): Promise<void> {
   const { out } = session;
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
-  const documents = await resolveDocuments(session, read);
+  const documents = await resolveDocuments(session, read, routeRoles.putDeployment);
   const dryRun = createDryRun(session);
   if (options.dryRun) return out.printEach(tryEach(documents, withPlace(session, dryRun)));
   await checkFirst(session, documents, options, dryRun);

@@ -1,7 +1,7 @@
 /** `db`: starts an operation, and waits for it to finish. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, shortName } from '@windlass/base';
+import { databaseOperationRoles, formatIdentifier, routeRoles, shortName } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -9,6 +9,7 @@ import { formatValue } from '../text/lines.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { assertValid, type DeleteOptions } from './deployments.ts';
 import {
+  assertRoleForDatabase,
   defined,
   fetchDatabase,
   inNamespace,
@@ -75,7 +76,9 @@ export async function create(
 ): Promise<void> {
   // Without a namespace, the same name in another one is no obstacle.
   const name =
-    session.namespace === null ? fields.name : await resolveName(session, 'database', fields.name);
+    session.namespace === null
+      ? fields.name
+      : await resolveName(session, 'database', fields.name, routeRoles.createDatabase);
   const body = { ...fields, name };
   await report(session, await bodyOf(session.api.POST('/api/v1/databases', { body })), options);
 }
@@ -89,7 +92,12 @@ export type AdoptOptions = WaitOptions &
 export async function adopt(session: Session, text: string, options: AdoptOptions): Promise<void> {
   const { namespace, name: resource } = parseObjectName(session, text);
   const { as = resource, engine, owner } = options;
-  const id = await resolveName(inNamespace(session, namespace), 'database', as);
+  const id = await resolveName(
+    inNamespace(session, namespace),
+    'database',
+    as,
+    routeRoles.adoptDatabase,
+  );
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
   const body = { namespace, resource, ...defined({ engine, owner }) };
   const data = await bodyOf(session.api.POST('/api/v1/databases/{id}/adopt', { params, body }));
@@ -104,7 +112,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
 }
 
 export async function unadopt(session: Session, text: string, options: WaitOptions): Promise<void> {
-  const id = await resolveName(session, 'database', text);
+  const id = await resolveName(session, 'database', text, routeRoles.unadoptDatabase);
   await warnOfDependents(session, id);
   const call = session.api.POST('/api/v1/databases/{id}/unadopt', { ...withId(id), body: {} });
   await report(session, await bodyOf(call), options);
@@ -117,7 +125,7 @@ export async function operate(
   body: Schemas['StartOperation'],
   options: WaitOptions,
 ): Promise<void> {
-  const id = await resolveName(session, 'database', name);
+  const id = await resolveName(session, 'database', name, databaseOperationRoles[body.type]);
   await warnIfArchiveEnds(session, id, body);
   if (body.type === 'halt') await warnOfDependents(session, id);
   const init = { ...withId(id), body };
@@ -130,7 +138,7 @@ export async function remove(
   text: string,
   options: DeleteOptions,
 ): Promise<void> {
-  const id = await resolveName(session, 'database', text);
+  const id = await resolveName(session, 'database', text, routeRoles.deleteDatabase);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
   const database = await warnOfDependents(session, id);
   if (options.deleteData) await warnOfUnarchivedWrites(session, database);
@@ -216,7 +224,7 @@ export async function protect(
   deletionProtection: boolean,
 ): Promise<void> {
   const { api, out } = session;
-  const name = await resolveName(session, 'database', text);
+  const name = await resolveName(session, 'database', text, routeRoles.changeDatabase);
   const init = { ...withId(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
   const line = `database ${formatIdentifier(data.name)} ${deletionProtection ? 'protected' : 'unprotected'}`;
@@ -229,6 +237,7 @@ export async function retry(session: Session, id: string, options: RetryOptions)
   const failed = await bodyOf(session.api.GET('/api/v1/operations/{id}', withId(id)));
   // An ID doesn't show what it stands for.
   if (failed.change['data'] === 'delete') {
+    await assertRoleForDatabase(session, failed.database, databaseOperationRoles.delete);
     const action = `delete database ${formatIdentifier(failed.database)} and its data permanently`;
     await confirm(session, action, options.yes);
   }

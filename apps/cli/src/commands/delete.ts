@@ -1,6 +1,6 @@
 /** `delete -f`: deletes what the files describe, in the opposite order of `apply`. */
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { type Document, formatDocument } from '../text/documents.ts';
@@ -26,7 +26,8 @@ export async function deleteAll(
   session: Session,
   options: DeleteOptions & FileOptions,
 ): Promise<void> {
-  const documents = await resolveDocuments(session, await readFiles(session, options, 'delete'));
+  const read = await readFiles(session, options, 'delete');
+  const documents = await resolveDocuments(session, read, routeRoles.deleteDeployment);
   const steps: Step[] = [];
   const plan = withPlace(session, (each) => planDeletion(session, each, options));
   for (const each of documents.toReversed()) steps.push(await plan(each));

@@ -1,6 +1,6 @@
 /** The commands that change a deployment, with a stub API. */
 import { expect, it } from 'vitest';
-import { healthy, request, standIn } from '../testing/stand-in.ts';
+import { dryRun, healthy, request, standIn } from '../testing/stand-in.ts';
 
 it('only patches the image if the deployment is created concurrently', async () => {
   const api = await standIn([
@@ -44,4 +44,29 @@ it('replays and drops dead letters', async () => {
     'deployment web replayed: revision 2 is healthy\n',
   );
   expect((await api.run('drop b c -o name')).stdout).toBe('b\nc\n');
+});
+
+it.each([
+  ['replay', 'owner'],
+  ['drop', 'deployer'],
+])('does not %s any dead letter if a later one needs the role %s', async (verb, needed) => {
+  const namespaces = [
+    { name: 'dev', role: 'owner' },
+    { name: 'prod', role: 'responder' },
+  ];
+  const letters = namespaces.map(
+    ({ name }) => [200, { namespace: name, replayRole: 'owner' }] as const,
+  );
+  const api = await standIn(letters, undefined, undefined, { namespaces });
+  const stderr = `error: You are a responder in prod. This needs the role ${needed}.\n`;
+  expect(await api.run(`${verb} a b`)).toMatchObject({ code: 3, stderr });
+  expect(api.calls.map(({ method }) => method)).toEqual(['GET', 'GET']);
+});
+
+it('tells a responder who can accept the risk of a refused rollback', async () => {
+  const me = { namespaces: [{ name: 'prod', role: 'responder' }] };
+  const responses = [dryRun({ code: 'unsafe-change' }), [200, { namespace: 'prod' }] as const];
+  const api = await standIn(responses, undefined, undefined, me);
+  const stderr = expect.stringContaining('--accept-risk needs the role deployer');
+  expect(await api.run('rollback web -n prod')).toMatchObject({ code: 3, stderr });
 });

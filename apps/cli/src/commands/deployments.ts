@@ -1,6 +1,7 @@
 /** The commands that change one deployment, and those for dead letters. */
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/base';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -16,6 +17,7 @@ import {
   resolveName,
   withId,
 } from './names.ts';
+import { assertRole, assertRoleForDeadLetters } from './roles.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
 import { noteVolumeClaims } from './volume-claims.ts';
@@ -48,13 +50,18 @@ export async function report(
   session.out.print(await finish(session, toChange(response), options));
 }
 
+/** Changes nothing. @throws Failure if the user's role doesn't allow `deploy` */
+export async function checkDeploy(session: Session, text: string): Promise<void> {
+  await resolveName(session, 'deployment', text, routeRoles.putDeployment);
+}
+
 export async function deploy(
   session: Session,
   text: string,
   options: DeployOptions,
 ): Promise<void> {
   const match = await findMatch(session, 'deployment', parseName('deployment', text));
-  const name = await resolveName(session, 'deployment', text, 'change', match);
+  const name = await resolveName(session, 'deployment', text, routeRoles.putDeployment, match);
   const known = match?.isDeleted ? undefined : match?.request;
   const change = await setImage(session, name, options, known).catch((error: unknown) => {
     // The deployment was created or changed concurrently.
@@ -122,7 +129,9 @@ export async function operate(
   name: string,
   options: WaitOptions,
 ): Promise<void> {
-  const path = { id: await resolveName(session, 'deployment', name) };
+  const path = {
+    id: await resolveName(session, 'deployment', name, routeRoles[`${operation}Deployment`]),
+  };
   const init = { params: { path, query: session.risk }, body: {} };
   const call = session.api.POST(`/api/v1/deployments/{id}/${operation}`, init);
   await report(session, await bodyOf(call), options);
@@ -134,7 +143,7 @@ export async function scale(
   replicas: number,
   options: WaitOptions,
 ): Promise<void> {
-  const path = { id: await resolveName(session, 'deployment', name) };
+  const path = { id: await resolveName(session, 'deployment', name, routeRoles.scaleDeployment) };
   const init = { params: { path, query: session.risk }, body: { replicas } };
   const call = session.api.POST('/api/v1/deployments/{id}/scale', init);
   await report(session, await bodyOf(call), options);
@@ -157,7 +166,9 @@ async function resolveDeletion(session: Session, text: string, { deleteData }: D
   const name = parseName('deployment', text);
   const match = await findMatch(session, 'deployment', name);
   const mayHaveData = deleteData && match?.isDeleted && match.team;
-  if (!mayHaveData) return resolveName(session, 'deployment', text, 'change', match);
+  if (!mayHaveData)
+    return resolveName(session, 'deployment', text, routeRoles.deleteDeployment, match);
+  assertRole(await session.api.me(), match.namespace, routeRoles.deleteDeployment);
   if (session.namespace !== null || name.includes('.')) return match.name;
   const detail = `The deployment "${name}" is already deleted. To delete its data, add -n ${match.namespace}.`;
   throw new Failure('usage', detail);
@@ -182,7 +193,12 @@ export async function adopt(session: Session, text: string, options: AdoptOption
       `The name "${name}" contains a dot. Use --as to choose another one.`,
     );
   }
-  const id = await resolveName(inNamespace(session, namespace), 'deployment', as);
+  const id = await resolveName(
+    inNamespace(session, namespace),
+    'deployment',
+    as,
+    routeRoles.adoptDeployment,
+  );
   const body = { namespace, name, ...defined({ container, from }) };
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
@@ -237,11 +253,12 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
   };
 }
 
-export function replay(
+export async function replay(
   session: Session,
   ids: readonly string[],
   options: WaitOptions,
 ): Promise<void> {
+  await assertRoleForDeadLetters(session, ids, ({ replayRole }) => replayRole);
   return session.out.printEach(
     (async function* () {
       // Start all replays first, so that one failed rollout doesn't block the rest.
@@ -258,7 +275,9 @@ export function replay(
   );
 }
 
-export function drop({ api, out }: Session, ids: readonly string[]): Promise<void> {
+export async function drop(session: Session, ids: readonly string[]): Promise<void> {
+  const { api, out } = session;
+  await assertRoleForDeadLetters(session, ids, () => routeRoles.dropDeadLetter);
   return out.printEach(
     (async function* () {
       for (const id of ids) {

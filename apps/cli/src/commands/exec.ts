@@ -1,5 +1,7 @@
 /** `exec`: runs a command in a pod that is already running. */
+
 import { StringDecoder } from 'node:string_decoder';
+import { routeRoles } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import type { WebSocket } from 'ws';
 import { type ChannelMessage, ExecChannel, encodeMessage } from '../channels.ts';
@@ -25,7 +27,7 @@ export async function exec(
   words: string[],
   options: ExecOptions,
 ): Promise<number> {
-  const id = await resolveName(session, 'deployment', name);
+  const id = await resolveName(session, 'deployment', name, routeRoles.execInDeployment);
   const mode = chooseMode(session.io, words, options);
   const pod = await openSocket(session, toPath(id, mode, options), toHeaders(words));
   const exitCode = await attach(session.io, pod, mode);

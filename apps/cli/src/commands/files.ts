@@ -1,7 +1,7 @@
 /** Reads the files of `apply` and `delete -f`, and finds what their documents refer to. */
-import { lstat, readdir } from 'node:fs/promises';
+import { lstat, readdir, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { isUuid, shortName, splitIdentifier } from '@windlass/base';
+import { isUuid, shortName, splitIdentifier, type TeamRole } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, getRootMessage, throwIfAny, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -14,6 +14,7 @@ import {
 import { suggestFields } from '../text/mistakes.ts';
 import { readContents } from './file-contents.ts';
 import { type FileRoot, resolveInRoot } from './file-root.ts';
+import { findWorkTree } from './git.ts';
 import { formatFile, readText } from './input.ts';
 import { assertNamespace, inNamespace, parseName, resolveName } from './names.ts';
 
@@ -22,6 +23,9 @@ export type FileOptions = {
   readonly filesRoot?: string;
   readonly set?: ReadonlyMap<string, string>;
 };
+
+/** Standard input, and the shell's `<(command)`. */
+const PIPE = /^(?:-|\/dev\/stdin|\/(?:dev|proc\/\w+)\/fd\/\d+)$/;
 
 /** @param command a deletion doesn't need the contents of `files` */
 export async function readFiles(
@@ -38,12 +42,14 @@ export async function readFiles(
   const root = { ...options, env: session.io.env };
   const files = (await Promise.all(options.file.map(listFiles))).flat();
   const readFile = async (file: string) => {
-    await checkLink(file, root);
+    const isPipe = PIPE.test(file);
+    if (!isPipe) await checkLinks(file, root);
     const found = parseDocuments(formatFile(file), await readText(session, file), getValue);
     if (found.length === 0 && files.length > 1)
       session.out.note(`warning: ${formatFile(file)} contains no documents.`);
     if (command === 'delete') return found;
-    return Array.fromAsync(tryEach(found, (each) => readContents(each, dirname(file), root)));
+    const directory = isPipe ? '.' : dirname(file);
+    return Array.fromAsync(tryEach(found, (each) => readContents(each, directory, root)));
   };
   const read = (await Array.fromAsync(tryEach(files, readFile))).flat();
   const errors = [...unused].map((key) => ({
@@ -64,23 +70,33 @@ async function listFiles(path: string): Promise<readonly string[]> {
     .map((name) => join(path, name));
 }
 
-/** A link could lead to a file of another team. Those in /dev and /proc are the shell's pipes. */
-async function checkLink(file: string, root: FileRoot): Promise<void> {
-  const isLink = (await lstat(file).catch(() => null))?.isSymbolicLink();
+/** The user has named the path, but a link in it could lead to a private file, or another team's. */
+async function checkLinks(file: string, root: FileRoot): Promise<void> {
   try {
-    if (isLink && !/^\/(?:dev|proc)\//.test(file)) resolveInRoot(file, dirname(file), root);
+    for (let path = file; path !== dirname(path); path = dirname(path)) {
+      const isLink = (await lstat(path).catch(() => null))?.isSymbolicLink();
+      if (!isLink) continue;
+      // Outside of repositories, linked folders are usually the user's own, such as /tmp on macOS.
+      const isInRepository = findWorkTree(await realpath(dirname(path))) !== null;
+      if (path === file || isInRepository) resolveInRoot(file, dirname(path), root);
+    }
   } catch (error) {
     throw new Failure('usage', `Cannot read ${file}: ${getRootMessage(error)}.`);
   }
 }
 
-/** Replaces the names with identifiers, and puts the documents in the order of `apply`. */
+/**
+ * Replaces the names with identifiers, and puts the documents in the order of `apply`.
+ *
+ * @throws Failure if the user lacks the role `needed` for any of them
+ */
 export async function resolveDocuments(
   session: Session,
   documents: readonly Document[],
+  needed: TeamRole,
 ): Promise<Document[]> {
   const resolve = async (each: Document) => {
-    const name = await resolveDocument(session, each);
+    const name = await resolveDocument(session, each, needed);
     const namespace = splitIdentifier(each.name).namespace ?? session.namespace;
     // A plain identifier doesn't tell the API which namespace is meant.
     const isPlain = namespace !== null && !name.includes('.');
@@ -89,20 +105,39 @@ export async function resolveDocuments(
   return orderDocuments(await Array.fromAsync(tryEach(documents, withPlace(session, resolve))));
 }
 
-async function resolveDocument(session: Session, { kind, name, body }: Document) {
+async function resolveDocument(session: Session, document: Document, needed: TeamRole) {
+  const { kind, name } = document;
   // An ID would be found in any namespace, even with -n.
   if (kind === 'database' && isUuid(parseName(kind, name)))
     throw new Failure('usage', 'A file must have the name of a database, not its ID.');
-  const { namespace } = body;
-  if (typeof namespace === 'string') {
-    assertNamespace(session, namespace);
-    return resolveName(inNamespace(session, namespace), kind, name);
+  const namespace = findNamespace(document);
+  if (namespace !== null) {
+    assertChosenNamespace(session, namespace);
+    return resolveName(inNamespace(session, namespace), kind, name, needed);
   }
-  const identifier = await resolveName(session, kind, name);
-  if (session.namespace !== null || identifier === name || name.includes('.')) return identifier;
+  const identifier = await resolveName(session, kind, name, needed);
+  if (session.namespace !== null || identifier === name) return identifier;
   // The same file serves all namespaces, so a forgotten -n must not choose one.
   const detail = `The ${kind} exists in ${splitIdentifier(identifier).namespace}, but no namespace was given. Add -n.`;
   throw new Failure('usage', detail);
+}
+
+/** The namespace in the document's name or field. @throws Failure if the two differ */
+function findNamespace({ name, body }: Document): string | null {
+  const inName = splitIdentifier(name).namespace;
+  const inField = body['namespace'];
+  if (typeof inField !== 'string') return inName;
+  if (inName === null || inName === inField) return inField;
+  const detail = `The name's namespace "${inName}" doesn't match "namespace: ${inField}". Remove one of them.`;
+  throw new Failure('usage', detail);
+}
+
+/** Someone else may have written the file. So unlike an argument, it can't even override a default. */
+function assertChosenNamespace(session: Session, namespace: string): void {
+  assertNamespace(session, namespace);
+  if (session.namespace === null || session.namespace === namespace) return;
+  const mismatch = `The namespace "${namespace}" doesn't match ${session.namespace}, which WINDLASS_NAMESPACE or your context sets.`;
+  throw new Failure('usage', `${mismatch} Remove it from the file, or choose it with -n.`);
 }
 
 /** Changes one document after the other. The first error ends it, and names those that are left. */

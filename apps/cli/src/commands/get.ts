@@ -73,7 +73,7 @@ export async function get(given: Session, kind: KindName, typed: Query): Promise
     ? { ...given, namespace: null, hasNamespaceOption: false }
     : given;
   const owner = typed.name === '' ? undefined : owners[kind];
-  const name = owner ? await resolveName(session, owner, typed.name, 'read') : typed.name;
+  const name = owner ? await resolveName(session, owner, typed.name, 'reader') : typed.name;
   const query = { ...typed, name, namespace: session.namespace ?? undefined };
   const read = async () => {
     const view = await readers[kind](session, query);

@@ -1,8 +1,10 @@
 /** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatNames, isUuid, qualifyName, splitIdentifier } from '@windlass/base';
+import { formatNames, isUuid, qualifyName, splitIdentifier, type TeamRole } from '@windlass/base';
 import { Failure, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { assertRole, findRole, hasRoleEverywhere } from './roles.ts';
 
 /** `name` is the identifier. */
 export type Owner = { readonly kind: 'deployment' | 'database'; readonly name: string };
@@ -117,7 +119,7 @@ export async function findMatch(
   return live[0] ?? all[0] ?? null;
 }
 
-/** As in kubectl, a name or a file can override the default namespace, but not -n. */
+/** A name on the command line can override the default namespace, but not -n. */
 export function assertNamespace(session: Session, namespace: string): void {
   if (!session.hasNamespaceOption || namespace === session.namespace) return;
   const detail = `The namespace "${namespace}" doesn't match -n ${session.namespace}. Remove one of them.`;
@@ -136,33 +138,63 @@ export function parseObjectName(session: Session, text: string): ObjectName {
   return { namespace, name };
 }
 
-/** The identifier of the existing resource, or the one with which to create it. */
+/**
+ * The identifier of the existing resource, or the one with which to create it.
+ *
+ * @param needed the highest role that any request of the command needs
+ * @throws Failure if the user doesn't have that role in the resource's namespace
+ */
 export async function resolveName(
   session: Session,
   kind: Owner['kind'],
   text: string,
-  access: 'read' | 'change' = 'change',
+  needed: TeamRole,
   found?: Match | null,
 ): Promise<string> {
   const name = parseName(kind, text);
-  if (kind === 'database' && isUuid(name)) return name;
+  const isChange = needed !== 'reader';
+  if (kind === 'database' && isUuid(name)) {
+    if (isChange) await assertRoleForDatabase(session, name, needed);
+    return name;
+  }
   const match = found === undefined ? await findMatch(session, kind, name) : found;
-  if (match === null) await assertAccess(session, name, access);
   // A deleted deployment still has its history.
-  if (match === null || (match.isDeleted && access === 'change'))
+  if (match === null || (match.isDeleted && isChange)) {
+    await assertAccess(session, name, needed);
     return toNewIdentifier(session, name);
-  const me = access === 'change' ? await orNull(session.api.me()) : null;
-  if (me === null || match.userId === me.userId || me.teams.includes(match.team ?? ''))
-    return match.name;
-  if (me.role === 'viewer')
+  }
+  if (isChange) await assertMayChange(session, { kind, name }, match, needed);
+  return match.name;
+}
+
+export async function assertRoleForDatabase(
+  session: Session,
+  id: string,
+  needed: TeamRole,
+): Promise<void> {
+  const me = await session.api.me();
+  if (hasRoleEverywhere(me, needed)) return;
+  const database = await fetchDatabase(session, id);
+  if (database !== null) assertRole(me, database.namespace, needed);
+}
+
+/** @param typed has the name as the user has written it */
+async function assertMayChange(session: Session, typed: Owner, match: Match, needed: TeamRole) {
+  const { kind, name } = typed;
+  const me = await orNull(session.api.me());
+  if (me === null) return;
+  assertRole(me, match.namespace, needed);
+  const isCreator = match.userId === me.userId;
+  const hasAccess = match.team ? findRole(me, match.namespace) !== undefined : isCreator;
+  if (me.role === 'viewer' && !hasAccess)
     throw new Failure('forbidden', `You have read-only access to ${match.namespace}.`);
+  const isOwn = isCreator || me.teams.includes(match.team ?? '');
   const hasNamespace = session.namespace !== null || name.includes('.');
   const isInDefault = match.name === name && match.namespace === me.defaultNamespace;
-  if (me.role === 'admin' && !hasNamespace && !isInDefault) {
+  if (me.role === 'admin' && !isOwn && !hasNamespace && !isInDefault) {
     const detail = `The ${kind} "${name}" belongs to others. To change it, add -n ${match.namespace}.`;
     throw new Failure('usage', detail);
   }
-  return match.name;
 }
 
 /**
@@ -170,12 +202,19 @@ export async function resolveName(
  *
  * @param name may contain a namespace, which replaces that of the session
  */
-export async function assertAccess(session: Session, name = '', access = 'read'): Promise<void> {
+export async function assertAccess(
+  session: Session,
+  name = '',
+  needed: TeamRole = 'reader',
+): Promise<void> {
   const namespace = splitIdentifier(name).namespace ?? session.namespace;
-  if (namespace === null) return;
+  const isRead = needed === 'reader';
+  if (namespace === null && isRead) return;
   const me = await orNull(session.api.me());
   // Admins can adopt in any namespace.
-  if (me === null || me.role === 'admin' || (me.role === 'viewer' && access === 'read')) return;
+  if (me === null || me.role === 'admin' || (me.role === 'viewer' && isRead)) return;
+  assertRole(me, namespace ?? me.defaultNamespace, needed);
+  if (namespace === null) return;
   const names = me.namespaces.map((each) => each.name);
   if (names.some((each) => new RegExp(`^${each.replaceAll('*', '.*')}$`).test(namespace))) return;
   const detail = `${namespace} is not one of your namespaces (${formatNames(names) || 'none'}).`;
@@ -191,7 +230,7 @@ export async function resolveOwner(session: Session, text: string): Promise<Owne
   const { kind: given, name } = splitName(text);
   if (given !== null) {
     const kind = given === 'database' ? given : 'deployment';
-    return { kind, name: await resolveName(session, kind, text, 'read') };
+    return { kind, name: await resolveName(session, kind, text, 'reader') };
   }
   for (const kind of ['deployment', 'database'] as const) {
     const match = await findMatch(session, kind, name);

@@ -1,12 +1,13 @@
 /** `promote`: deploys the image that runs in one namespace or context to another. */
 
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier, shortName } from '@windlass/base';
+import { formatIdentifier, routeRoles, shortName } from '@windlass/base';
 import { parseNamespace } from '../config.ts';
 import { Failure, orNull, toFailure } from '../failure.ts';
 import { type Session, withSession } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { deploy } from './deployments.ts';
+import { checkDeploy, deploy } from './deployments.ts';
+import { findRevision } from './find-revision.ts';
 import { defined, fetchRequest, inNamespace, notFound, resolveName, withId } from './names.ts';
 import type { SoakOptions } from './soak.ts';
 
@@ -44,7 +45,7 @@ export function findSource(
 /** During or after a failed rollout, the newest image is not the one that serves requests. */
 async function readSource(session: Session, text: string): Promise<Source> {
   const { api, endpoint } = session;
-  const name = await resolveName(session, 'deployment', text, 'read');
+  const name = await resolveName(session, 'deployment', text, 'reader');
   const request = await fetchRequest(session, name);
   if (request === null) throw notFound('deployment', text, session.namespace);
   const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', withId(name))));
@@ -57,8 +58,11 @@ async function readSource(session: Session, text: string): Promise<Source> {
     return { url: endpoint.url, name, image: live.image };
   if (isCurrent && live.health === 'Progressing' && live.readyReplicas > 0) {
     // An autoscaler may only be adding pods to a revision that has worked.
-    const { items } = await bodyOf(api.GET('/api/v1/deployments/{id}/history', withId(name)));
-    const last = items.find(({ healthy, operation }) => healthy || operation !== 'SCALE');
+    const last = await findRevision(
+      api,
+      name,
+      ({ healthy, operation }) => healthy || operation !== 'SCALE',
+    );
     if (last?.healthy && [live.image, live.image.split('@')[0]].includes(last.spec.image))
       return { url: endpoint.url, name, image: live.image };
   }
@@ -67,6 +71,15 @@ async function readSource(session: Session, text: string): Promise<Source> {
     : `revision ${request.revision} is not applied`;
   const notes = [`next: ${commandLine(endpoint, 'why', { kind: 'deployment', name })}`];
   throw new Failure('conflict', `Cannot promote ${formatIdentifier(name)}: ${state}.`, { notes });
+}
+
+/** Changes nothing. @throws Failure if the user's role in the target doesn't allow `promote` */
+export function checkPromote(
+  session: Session,
+  text: string,
+  { to }: PromoteOptions,
+): Promise<void> {
+  return checkDeploy(select(session, to), to === undefined ? text : shortName(text));
 }
 
 export async function promote(
@@ -78,7 +91,12 @@ export async function promote(
   const target = select(session, options.to);
   // With --to, a namespace in the name, as -o name prints it, is that of the source.
   const targetText = options.to === undefined ? text : shortName(source.name);
-  const name = await resolveName(target, 'deployment', targetText);
+  const name = await resolveName(
+    target,
+    'deployment',
+    targetText,
+    routeRoles.updateDeploymentRequest,
+  );
   if (name === source.name && target.endpoint.url === source.url) {
     const detail = `The source and the target are both ${formatIdentifier(name)}. Use --from and --to.`;
     throw new Failure('usage', detail);

@@ -3,6 +3,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import {
   formatIdentifier,
   qualifyName,
+  routeRoles,
   shortName,
   splitIdentifier,
   toNameArguments,
@@ -36,13 +37,14 @@ export async function restore(
     const detail = 'Name the original and the new database, or use --store and --archive.';
     throw new Failure('usage', detail);
   }
-  const database = from && (await resolveName(session, 'database', from, 'read'));
+  const database = from && (await resolveName(session, 'database', from, 'reader'));
   // A database that was deleted with its data isn't found by name here, but its backups are.
   const source = database ? await fetchDatabase(session, database) : null;
   const { namespace } = splitIdentifier(source?.name ?? database ?? '');
   const target =
     namespace === null || session.hasNamespaceOption ? session : inNamespace(session, namespace);
-  const request = defined({ database, backup, time, store, archive });
+  // By ID, because a plain name could be that of another database in the copy's namespace.
+  const request = defined({ database: source?.id ?? database, backup, time, store, archive });
   // Only PostgreSQL has stores.
   const { engine } = database
     ? (source ??
@@ -58,7 +60,8 @@ export async function verify(
 ): Promise<void> {
   const { api, io, out, endpoint } = session;
   const options = { wait: true, timeout };
-  const id = await resolveName(session, 'database', text);
+  // A deployer could create the copy, but would leave it behind.
+  const id = await resolveName(session, 'database', text, routeRoles.deleteDatabase);
   const source = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
   const short = `${shortName(source.name).slice(0, PREFIX_LENGTH_MAX)}-verify`;
   const name = qualifyName(short, source.namespace);

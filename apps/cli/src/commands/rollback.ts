@@ -1,10 +1,12 @@
 /** `rollback`. It first names the releases that it goes back past. */
+
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/base';
 import type { Session } from '../session.ts';
 import { assertValid, dryRunView, report } from './deployments.ts';
 import { defined, resolveName } from './names.ts';
 import { printDataWarning } from './release.ts';
+import { warnIfRiskNeedsRole } from './roles.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
 export type RollbackOptions = WaitOptions & { readonly yes?: true; readonly dryRun?: true };
@@ -19,7 +21,7 @@ export async function rollback(
   options: RollbackOptions,
 ): Promise<void> {
   const { api, io, out } = session;
-  const id = await resolveName(session, 'deployment', name);
+  const id = await resolveName(session, 'deployment', name, routeRoles.rollbackDeployment);
   const body = defined({ revision });
   const dryRun = (signal: AbortSignal | null) => {
     const params = { path: { id }, query: { ...session.risk, dryRun: 'server' as const } };
@@ -33,7 +35,9 @@ export async function rollback(
   if (target?.warning) out.note(`warning: ${target.warning}`);
   printDataWarning(session, planned ?? {});
   if (planned && 'valid' in planned) {
-    assertValid({ problems: planned.problems.filter(({ code }) => code === 'unsafe-change') });
+    const refusals = planned.problems.filter(({ code }) => code === 'unsafe-change');
+    if (refusals.length > 0) await warnIfRiskNeedsRole(session, id);
+    assertValid({ problems: refusals });
     session.warn(id, planned.warnings);
   }
   if (options.dryRun) {

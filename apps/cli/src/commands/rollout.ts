@@ -10,6 +10,7 @@ import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
 import { inNamespace, type Owner, withId } from './names.ts';
 import { withReleaseCommandLog } from './release.ts';
+import { warnIfRiskNeedsRole } from './roles.ts';
 import { readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
@@ -204,6 +205,7 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
+  if (reason?.includes('--accept-risk')) await warnIfRiskNeedsRole(session, name);
   const text = `Revision ${revision} of ${formatIdentifier(name)} failed: ${reason}`;
   return new Failure('change-failed', text, {
     notes: [...logLines, ...notes],

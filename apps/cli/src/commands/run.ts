@@ -1,5 +1,7 @@
 /** `run`: starts a one-off command, follows its log, and returns its exit code. */
+
 import { bodyOf } from '@windlass/api-client';
+import { routeRoles } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import { disarmCommands } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -21,7 +23,8 @@ export async function run(
   options: RunOptions,
 ): Promise<number | void> {
   const { api, io, out, endpoint, advice } = session;
-  const id = await resolveName(session, 'deployment', text);
+  const needed = options.stop === undefined ? routeRoles.startRun : routeRoles.stopRun;
+  const id = await resolveName(session, 'deployment', text, needed);
   const stop = async (name: string) => {
     const init = { params: { path: { id, name } }, body: {} };
     const { active } = await bodyOf(api.POST('/api/v1/deployments/{id}/runs/{name}/stop', init));

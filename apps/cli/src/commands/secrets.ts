@@ -1,7 +1,8 @@
 /** The commands for secrets. No message contains a value, or text that might be one. */
+
 import { basename } from 'node:path';
 import { bodyOf } from '@windlass/api-client';
-import { formatNames, parseEnvFile, shortName } from '@windlass/base';
+import { formatNames, parseEnvFile, routeRoles, shortName } from '@windlass/base';
 import { secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -9,6 +10,7 @@ import { secrets } from '../text/columns.ts';
 import { toListView } from './get.ts';
 import { formatFile, readBytes, readText } from './input.ts';
 import { awaitRestarts } from './restarts.ts';
+import { assertRole } from './roles.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
 export type ChangeOptions = WaitOptions & { readonly restart: boolean };
@@ -30,6 +32,7 @@ export async function set(
   options: SetOptions,
 ): Promise<void> {
   const path = { namespace: requireNamespace(session), name };
+  assertRole(await session.api.me(), path.namespace, routeRoles.patchSecret);
   const entries: Entry[] = [];
   for (const file of options.fromEnvFile ?? []) {
     const parsed = parseEnvFile(await readText(session, file));
@@ -71,6 +74,7 @@ export async function remove(
 ): Promise<void> {
   const path = { namespace: requireNamespace(session), name };
   const secret = `secret ${name} in ${path.namespace}`;
+  assertRole(await session.api.me(), path.namespace, routeRoles.deleteSecret);
   await confirm(session, `delete ${secret}`, yes);
   await session.api.DELETE(url, { params: { path } });
   session.out.print({ data: path, names: [`secret/${name}`], lines: [`${secret} deleted`] });

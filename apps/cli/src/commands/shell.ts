@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier } from '@windlass/base';
+import { formatIdentifier, routeRoles } from '@windlass/base';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine, quote } from '../text/next-steps.ts';
@@ -119,7 +119,7 @@ export async function forwardDatabase(
 /** @throws Failure if the database is halted, or its names aren't safe to pass to a client */
 async function findDatabase(session: Session, nameOrId: string): Promise<Database> {
   const { api, endpoint } = session;
-  const id = await resolveName(session, 'database', nameOrId);
+  const id = await resolveName(session, 'database', nameOrId, routeRoles.getDatabaseCredentials);
   const { name, engine, namespace, healthStatus } = await bodyOf(
     api.GET('/api/v1/databases/{id}', withId(id)),
   );

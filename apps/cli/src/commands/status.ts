@@ -112,12 +112,13 @@ export async function whoami({
   endpoint,
 }: Pick<Session, 'api' | 'out' | 'endpoint'>): Promise<void> {
   const me = await api.me();
+  const namespaces = me.namespaces.map(({ name, role }) => `${name} (${role ?? 'shared'})`);
   const lines = aligned([
     ['API', endpoint.url],
     ['user', `${me.userId} (${me.role})`],
     ['teams', me.teams.join(', ') || null],
     ...(endpoint.namespace ? [['namespace', endpoint.namespace]] : []),
-    ['namespaces', me.namespaces.map(({ name }) => name).join(', ') || null],
+    ['namespaces', namespaces.join(', ') || null],
   ]);
   out.print({ data: me, names: [me.userId], lines });
 }

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { assert, formatIdentifier } from '@windlass/base';
+import { assert, formatIdentifier, routeRoles } from '@windlass/base';
 import { type ChannelMessage, PORT_PREFIX_BYTES, TunnelChannel } from '../channels.ts';
 import { Failure, getRootMessage, isProblem, toFailure } from '../failure.ts';
 import { INTERRUPTED } from '../interrupt.ts';
@@ -37,7 +37,7 @@ export async function forwardPort(
   ports: Ports,
   pod?: string,
 ): Promise<number> {
-  const id = await resolveName(session, 'deployment', name);
+  const id = await resolveName(session, 'deployment', name, routeRoles.openDeploymentTunnel);
   const query = new URLSearchParams({ port: String(ports.port) });
   if (pod) query.set('pod', pod);
   const path = `deployments/${encodeURIComponent(id)}/tunnel?${query.toString()}`;

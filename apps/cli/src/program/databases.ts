@@ -229,7 +229,7 @@ function addCreateCommands(db: Command, run: Run): void {
   define(
     db,
     'verify <name>',
-    'Check that a database can be restored\nRestores its latest data into NAME-verify, checks that it is complete, and deletes it.',
+    'Check that a database can be restored\nRestores its latest data into NAME-verify, checks that it is complete, and deletes it. In a team, this needs the role owner.',
     'db verify orders',
   )
     .addOption(timeoutOption())

@@ -3,10 +3,15 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { formats } from '../io.ts';
 import type { Session } from '../session.ts';
 
-/** Loads a module of commands, connects to the API, and runs one of them. */
+/**
+ * Loads a module of commands, connects to the API, and runs one of them.
+ *
+ * @param checkRole changes nothing. With several contexts, it runs in all before the first task
+ */
 export type Run = <Module>(
   load: () => Promise<Module>,
   task: (module: Module, session: Session) => Promise<number | void>,
+  checkRole?: (module: Module, session: Session) => Promise<unknown>,
 ) => Promise<void>;
 
 /** Longer than Kubernetes takes by default to declare a rollout stuck: 10 minutes. */
@@ -101,7 +106,7 @@ export function defineChange(
 export function riskOption(): Option {
   return new Option(
     '--accept-risk',
-    'continue even if this would cause an outage, swap or empty data, or replace all hosts',
+    'continue even if this would cause an outage, swap or empty data, or replace all hosts (needs the role deployer)',
   );
 }
 

@@ -8,6 +8,7 @@ import type { RollbackOptions } from '../commands/rollback.ts';
 import type { RunOptions } from '../commands/run.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
+import type { Session } from '../session.ts';
 import type { Document } from '../text/documents.ts';
 import {
   define,
@@ -31,7 +32,8 @@ const takeover = () => import('../commands/takeover.ts');
 
 const DRY_RUN = 'show what would change, without applying it';
 
-const FILES_ROOT = 'the folder that `from` and links must stay in (default: the Git work tree)';
+const FILES_ROOT =
+  'the folder that `from` and links may read, even if Git ignores a file (default: the Git work tree, without ignored files)';
 const FILES = 'files or directories; use - for stdin';
 
 function setOption(): Option {
@@ -55,7 +57,11 @@ export function addDeployCommands(program: Command, run: Run): void {
     .requiredOption('--image <image>', 'the image to run')
     .option('--create', "create the deployment if it doesn't exist, without prompting")
     .action((name: string, options: DeployOptions) =>
-      run(load, (cmd, session) => cmd.deploy(session, name, options)),
+      run(
+        load,
+        (cmd, session) => cmd.deploy(session, name, options),
+        (cmd, session) => cmd.checkDeploy(session, name),
+      ),
     );
   addApply(program, run);
   addPromote(program, run);
@@ -103,11 +109,16 @@ function addApply(program: Command, run: Run): void {
     .option('--dry-run', DRY_RUN)
     .action((options: ApplyOptions & FileOptions) => {
       // All contexts get the same documents, even if a file changes in the meantime.
-      let documents: readonly Document[] | undefined;
-      return run(applying, async (cmd, session) => {
-        documents ??= await (await files()).readFiles(session, options, 'apply');
-        await cmd.apply(session, documents, options);
-      });
+      let documents: Promise<readonly Document[]> | undefined;
+      const read = (session: Session) => {
+        documents ??= files().then(({ readFiles }) => readFiles(session, options, 'apply'));
+        return documents;
+      };
+      return run(
+        applying,
+        async (cmd, session) => cmd.apply(session, await read(session), options),
+        async (cmd, session) => cmd.checkApply(session, await read(session)),
+      );
     });
 }
 
@@ -125,10 +136,14 @@ function addPromote(program: Command, run: Run): void {
     .action((name: string, options: PromoteOptions) => {
       // All contexts get the same image, even if the source changes in the meantime.
       let source: Source | undefined;
-      return run(promote, async (cmd, session) => {
-        source ??= await cmd.findSource(session, name, options);
-        await cmd.promote(session, name, source, options);
-      });
+      return run(
+        promote,
+        async (cmd, session) => {
+          source ??= await cmd.findSource(session, name, options);
+          await cmd.promote(session, name, source, options);
+        },
+        (cmd, session) => cmd.checkPromote(session, name, options),
+      );
     });
 }
 

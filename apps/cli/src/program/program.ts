@@ -32,6 +32,7 @@ Examples:
 
 Names:
   Each namespace has its own names. Choose one with -n, WINDLASS_NAMESPACE or the context.
+  A file can't name another namespace than the one that you have chosen.
   Without a namespace, a name must be unique among those that you can see.
   If a deployment and a database have the same name, why and export show both.
   Use database/NAME with logs and get. Use the db commands to change databases.
@@ -98,14 +99,17 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
   let exitCode = 0;
   let options: ContextOptions = {};
   const terms = new Map<string, string>();
-  const run: Run = async (load, task) => {
+  const run: Run = async (load, task, checkRole) => {
     const [{ runTask, withSession }, module] = await Promise.all([import('../session.ts'), load()]);
     const runOne = (ownIo: Io, own: CommonOptions) =>
       runTask(ownIo, own, () => withSession(ownIo, own, (session) => task(module, session)), terms);
+    const checkOne = async (own: CommonOptions) => {
+      if (checkRole) await withSession(io, own, (session) => checkRole(module, session));
+    };
     const { allContexts, takesSeveralContexts, context } = options;
     const hasSeveral = allContexts || (takesSeveralContexts && context?.includes(','));
     exitCode = await (hasSeveral
-      ? (await import('../contexts.ts')).runInContexts(io, options, runOne)
+      ? (await import('../contexts.ts')).runInContexts(io, options, runOne, checkOne)
       : runOne(io, options));
   };
   const program = createProgram(io, run, async (task) => {

@@ -54,8 +54,8 @@ export function addReadCommands(program: Command, run: Run): void {
     .action((name: string, options: LogsOptions) =>
       run(logs, (cmd, session) => cmd.logs(session, name, options)),
     );
-  define(program, 'whoami', 'Show the API, your user and your teams', 'whoami').action(() =>
-    run(status, (cmd, session) => cmd.whoami(session)),
+  define(program, 'whoami', 'Show the API, your user, your teams and your roles', 'whoami').action(
+    () => run(status, (cmd, session) => cmd.whoami(session)),
   );
 }
 

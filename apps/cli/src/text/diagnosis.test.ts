@@ -25,3 +25,10 @@ it('prints the title, followed by the details', () => {
     '  next: windlass logs web -n shop',
   ]);
 });
+
+it('names the role that the user lacks for a next step', () => {
+  const step = { action: 'rollback', label: '', revision: 3, requiredRole: 'responder' } as const;
+  expect(diagnosisLines({ ...diagnosis, next: [step] }, endpoint)).toContain(
+    '  next: windlass rollback web 3 -n shop  # needs the role responder',
+  );
+});

@@ -51,7 +51,9 @@ export function nextSteps(subject: Subject, endpoint: Endpoint): string[] {
   return subject.next.flatMap((step) => {
     if (step.action === 'runbook') return `${endpoint.url.replace(/\/+$/, '')}${step.path ?? ''}`;
     const words = toCommandWords(subject, step);
-    return words === null ? [] : commandLine(endpoint, ...words);
+    if (words === null) return [];
+    const comment = step.requiredRole ? `  # needs the role ${step.requiredRole}` : '';
+    return commandLine(endpoint, ...words) + comment;
   });
 }
 
