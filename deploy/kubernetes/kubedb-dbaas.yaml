@@ -66,6 +66,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, create, patch]
+  # To check that a database fits, before its operator gets the change.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]
     verbs: [get, create, patch, delete]
@@ -139,6 +143,13 @@ rules:
     verbs: [list]
   - apiGroups: [""]
     resources: [persistentvolumes]
+    verbs: [list]
+  # `windlass status` reports the teams that lack these.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
     verbs: [list]
   # Their labels and annotations define the teams.
   - apiGroups: [""]

@@ -14,8 +14,9 @@ describe('permissions', () => {
   const plain = parseManifests(
     readFileSync(join(repositoryDir, 'deploy/kubernetes/kubedb-dbaas.yaml'), 'utf8'),
   );
-  /** Secrets, pods and claims are in the core group, which has no name. Two of its kinds have no namespace. */
-  const harmless = /^\* ((get|list|watch) \S+ \S+|list (namespaces|persistentvolumes) )$/;
+  /** Secrets, pods and claims are in the core group, which has no name. Three of its kinds may be listed. */
+  const harmless =
+    /^\* ((get|list|watch) \S+ \S+|list (namespaces|persistentvolumes|resourcequotas) )$/;
   const secrets = ['rbac.secrets=true'];
 
   it('to change something or read Secrets are limited to the namespace `default`', async () => {

@@ -3,6 +3,7 @@
  * It must be accepted, and must not lead back to the same advice. The last two tests fail if the
  * product has a diagnosis or a suggestion that no case has followed.
  */
+import { readFileSync } from 'node:fs';
 import { diagnosisStates } from '@windlass/diagnosis';
 import { createLockClient } from '@windlass/lock-client';
 import { eventually } from '@windlass/testkit';
@@ -61,6 +62,31 @@ describe.concurrent('other advice', () => {
     expect(await follow('viewer', await run('viewer', 'why gone'))).toEqual([]);
     await followWhy('gone', /db delete gone/, { user: 'admin' });
   });
+
+  it.for(['runbook', 'waiver'])(
+    'ends the warning about boundaries with the %s',
+    async (way, test) => {
+      const name = `${shop}-${way}`;
+      test.onTestFinished(
+        async () => void (await kubectl(`delete namespace ${name} --wait=false`)),
+      );
+      await kubectl(
+        `create namespace ${name}`,
+        `annotate namespace ${name} windlass.dev/users=${way}`,
+        `label namespace ${name} windlass.dev/team=${name}`,
+      );
+      const problem = /lacks Pod Security, a ResourceQuota and a NetworkPolicy/;
+      await followWhy(name, problem, asViewer);
+      expect(await run(way, 'status')).not.toMatch(problem);
+      const page = new URL('../../../docs/runbooks/namespace-boundaries.md', import.meta.url);
+      const commands =
+        way === 'waiver'
+          ? (await why('admin', name, problem)).match(/(?<=`kubectl )[^`]+/g)
+          : readFileSync(page, 'utf8').match(/(?<=^kubectl )(?:label .*|apply [^`]*^END$)/gm);
+      await kubectl(...(commands ?? []).map((each) => each.replaceAll('shop-prod', name)));
+      await why('admin', name, /No resource named/);
+    },
+  );
 
   it('reports a contended lock and a lost node, but not an election', async () => {
     const { addresses, nodes } = servers[3];

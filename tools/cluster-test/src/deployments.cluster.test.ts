@@ -22,6 +22,12 @@ beforeAll(async () => {
   await installTables();
   // Only teams can use volume claims.
   await createNamespace('shop');
+  await kubectl(
+    'annotate',
+    'namespace',
+    'shop',
+    'windlass.dev/waived-boundaries=pod-security,quota,network-policy',
+  );
   await kubectl('label', 'namespace', 'shop', 'windlass.dev/team=shop');
   await installSinglePod('--set', 'rbac.namespaces={default,shop}');
   windlass = await connectWindlass();

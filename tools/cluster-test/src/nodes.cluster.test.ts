@@ -71,7 +71,12 @@ afterAll(async () => {
   // The pods of a node that is off can't be deleted.
   if (isOff) await power('on');
   await removeOperator?.();
-  await kubectl('annotate', 'namespace/default', 'windlass.dev/users-');
+  await kubectl(
+    'annotate',
+    'namespace/default',
+    'windlass.dev/users-',
+    'windlass.dev/waived-boundaries-',
+  );
   await kubectl('label', 'namespace/default', 'windlass.dev/team-');
   await kubectl(...users, 'delete', 'pvc/notes', '--ignore-not-found', '--wait=false');
 });
@@ -220,7 +225,12 @@ async function installServers(): Promise<void> {
 
 async function installWindlass(): Promise<void> {
   // Only teams may have volume claims.
-  await kubectl('annotate', 'namespace/default', 'windlass.dev/users=admin');
+  await kubectl(
+    'annotate',
+    'namespace/default',
+    'windlass.dev/users=admin',
+    'windlass.dev/waived-boundaries=pod-security,quota,network-policy',
+  );
   await kubectl('label', 'namespace/default', 'windlass.dev/team=nodes');
   const safe = nodes.find((node) => node !== victim);
   client = await createClientPod('load', undefined, safe);

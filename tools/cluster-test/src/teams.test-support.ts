@@ -47,7 +47,13 @@ export async function connectMember(namespace: string): Promise<Windlass> {
 
 export async function createTeamNamespace(name: string): Promise<void> {
   await createNamespace(name);
-  await kubectl('annotate', 'namespace', name, `windlass.dev/users=${getMember(name)}`);
+  await kubectl(
+    'annotate',
+    'namespace',
+    name,
+    `windlass.dev/users=${getMember(name)}`,
+    'windlass.dev/waived-boundaries=pod-security,quota,network-policy',
+  );
   await kubectl('label', 'namespace', name, `windlass.dev/team=${getTeam(name)}`);
 }
 

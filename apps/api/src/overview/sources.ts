@@ -43,6 +43,8 @@ export type OverviewSources = {
   };
   /** Also resolves if the API has no access to a cluster. */
   readonly pingKubernetes: () => Promise<void>;
+  /** The problems of all teams' namespaces. */
+  readonly readBoundaries: () => Promise<readonly Diagnosis[]>;
   readonly nowMs: () => number;
   readonly log: Log;
 };
@@ -86,6 +88,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
   }, sources).bind(null, everything);
   const inspectNats = createTimedReader(sources.inspectNats, sources);
   const pingKubernetes = createTimedReader(sources.pingKubernetes, sources);
+  const readBoundaries = createTimedReader(sources.readBoundaries, sources);
   const connectedSystems: OverviewReader['connectedSystems'] = () => [
     'deployments',
     'databases',
@@ -106,15 +109,20 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
       name,
       connected.includes(name) ? await readers[name](getScope(name), waitMs) : null,
     ];
-    const [parts, changes, nats, kubernetes] = await Promise.all([
+    const [parts, changes, nats, kubernetes, boundaries] = await Promise.all([
       Promise.all(names.map(readPart)),
       readChanges(scope, waitMs),
       inspectNats(everything, waitMs),
       pingKubernetes(everything, waitMs),
+      scope.userId === null ? readBoundaries(everything, waitMs) : null,
     ]);
     const pings = { nats: nats.failure, kubernetes: kubernetes.failure };
     const replication = nats.failure === null ? nats.value : null;
-    const warnings = replication === null ? [] : diagnoseReplication(replication);
+    const isSelected = ({ name }: Diagnosis) => scope.namespaces?.includes(name) ?? true;
+    const warnings = [
+      ...(replication === null ? [] : diagnoseReplication(replication)),
+      ...(boundaries?.value ?? []).filter(isSelected),
+    ];
     const readings = { parts: new Map(parts), changes, pings, warnings };
     return assembleOverview({ ...readings, bundledServers: sources.bundledServers }, nowMs());
   };

@@ -18,7 +18,7 @@ export type TeamDirectory = {
     identity: Pick<Identity, 'userId' | 'groups'>,
   ) => CallerTeams | Promise<CallerTeams>;
   /** May be stale. Not for access decisions. */
-  readonly getLastKnownTeams: (identity: Identity) => CallerTeams;
+  readonly getLastKnownTeams: (identity: Pick<Identity, 'userId' | 'groups'>) => CallerTeams;
   /** For readiness: fails if requests would fail. */
   readonly ping: () => Promise<void>;
   /** Reads the teams now. */

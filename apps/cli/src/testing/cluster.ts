@@ -24,6 +24,11 @@ export async function setUpCluster(
   ];
   const rules = [
     { apiGroups: ['', 'apps'], resources: ['namespaces', 'deployments'], verbs },
+    {
+      apiGroups: ['', 'networking.k8s.io'],
+      resources: ['resourcequotas', 'networkpolicies'],
+      verbs,
+    },
     { apiGroups: operators, resources: ['*'], verbs },
   ];
   const subjects = [{ kind: 'ServiceAccount', name: 'default', namespace: shop }];

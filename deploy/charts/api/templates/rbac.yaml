@@ -105,6 +105,17 @@ rules:
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [list]
+# For their Pod Security labels, and the Secrets and accounts that they reserve.
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [list]
+# `windlass status` reports the teams that lack these.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
+- apiGroups: [networking.k8s.io]
+  resources: [networkpolicies]
+  verbs: [list]
 {{- if .Values.rbac.databases }}
 # Databases, and the versions that the operators offer.
 - apiGroups: [kubedb.com]

@@ -40,6 +40,10 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [get, list, create, patch]
   {{- if .Values.rbac.databases }}
+  # To check that a database fits, before its operator gets the change.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]
     verbs: [get, create, patch, delete]

@@ -1,4 +1,5 @@
 /** Diagnoses, and the overview of all systems. Pure. Read next: diagnosis.ts, overview.ts. */
+export { diagnoseBoundaries } from './boundaries.ts';
 export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
 export * from './diagnosis.ts';
 export * from './overview.ts';

@@ -34,7 +34,7 @@ type Readings = {
   readonly parts: ReadonlyMap<PartName, Reading<PartReport> | null>;
   readonly changes: Reading<{ readonly items: readonly Change[]; readonly readAtMs: number }>;
   readonly pings: { readonly nats: ReadFailure | null; readonly kubernetes: ReadFailure | null };
-  /** Warnings about servers that are up, such as NATS with too few replicas. */
+  /** Warnings that no part reports, such as NATS with too few replicas. */
   readonly warnings?: readonly Diagnosis[];
   /** Single servers that were installed with Windlass. That is a choice, and not a problem. */
   readonly bundledServers?: readonly string[];
@@ -155,14 +155,16 @@ function getSinceMs({ since }: Diagnosis): number {
 
 function getRank(diagnosis: Diagnosis): number {
   const { severity, kind, name, state, stillWorks } = diagnosis;
+  // There can be many of these, and they must not hide a resource that is failing.
+  const canWait = state === namespaceDeletedState || state === 'no-boundaries';
   const tiers = [
     // Without these two servers, the other problems may be out of date.
     kind === 'windlass' && (name === 'PostgreSQL' || name === 'Kubernetes'),
     severity === 'critical' && isOutage(diagnosis),
     // A problem of Windlass itself may be the cause of the rest.
-    kind === 'windlass',
-    stillWorks === null && state !== namespaceDeletedState,
-    state !== namespaceDeletedState,
+    kind === 'windlass' && !canWait,
+    stillWorks === null && !canWait,
+    !canWait,
     true,
   ];
   return ['critical', 'warning', 'none'].indexOf(severity) * tiers.length + tiers.indexOf(true);

@@ -77,6 +77,7 @@ export const diagnosisStates = {
     'unavailable',
     'restored',
     'no-record',
+    'no-boundaries',
   ],
 } as const;
 

@@ -74,3 +74,13 @@ export type SecurityContext = Json<k8s.V1SecurityContext>;
 export type Toleration = Json<k8s.V1Toleration>;
 export type VolumeMount = Json<k8s.V1VolumeMount>;
 export type Volume = Json<k8s.V1Volume>;
+
+export type ResourceQuota = KubeObject & {
+  readonly spec?: {
+    /** Quantities by name, such as `requests.storage`. */
+    readonly hard?: Readonly<Record<string, string>>;
+    readonly scopes?: readonly string[];
+    readonly scopeSelector?: object;
+  };
+  readonly status?: { readonly used?: Readonly<Record<string, string>> };
+};

@@ -13,6 +13,7 @@ import type {
   PersistentVolumeClaim,
   Pod,
   ReplicaSet,
+  ResourceQuota,
   Secret,
   Service,
   StatefulSet,
@@ -82,6 +83,18 @@ export const horizontalPodAutoscalers = defineResource<HorizontalPodAutoscaler>(
   'v2',
   'horizontalpodautoscalers',
   'HorizontalPodAutoscaler',
+);
+export const resourceQuotas = defineResource<ResourceQuota>(
+  '',
+  'v1',
+  'resourcequotas',
+  'ResourceQuota',
+);
+export const networkPolicies = defineResource(
+  'networking.k8s.io',
+  'v1',
+  'networkpolicies',
+  'NetworkPolicy',
 );
 export const namespaces: Resource = {
   group: '',
