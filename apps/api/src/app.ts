@@ -55,6 +55,7 @@ import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
 import { apiLimits } from './limits.ts';
 import { startLocks } from './locks/start.ts';
+import { createBoundaryReader } from './overview/boundaries.ts';
 import {
   createOverviewReader,
   type OverviewReader,
@@ -186,6 +187,11 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
       locks,
       streams,
       bundledServers: settings.bundledServers,
+      readBoundaries: createBoundaryReader(
+        deps.kube,
+        () => teams.getLastKnownTeams({ userId: '', groups: [] }),
+        monotonicMs,
+      ),
     }),
     journal,
     nowMs,
@@ -239,8 +245,8 @@ function buildRouteDeps(
   const { defaultNamespace, ingressClass, certificateIssuer } = settings;
   const { openRevisionsMax } = deps.limits ?? apiLimits;
   const readDatabaseOwners = readObjectOwners.bind(null, databases);
-  const onCommitted = (identifier: string) =>
-    running.onCommitted('revisions', identifier, identifier);
+  const onCommitted: DeploymentDeps['onCommitted'] = ({ identifier, namespace }) =>
+    running.onCommitted('revisions', { key: identifier, namespace }, identifier);
   const reservedHosts = listReservedHosts(settings);
   const shared = { ...running, onCommitted, journal, recovery, kube, defaultNamespace };
   return {
@@ -262,7 +268,6 @@ function buildRouteDeps(
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,
       },
-      volumeClaimBytesMax: settings.quotaClaimStorageMax,
       reservedHosts,
       openRevisionsMax,
       nowMs,
@@ -271,7 +276,11 @@ function buildRouteDeps(
     databases: {
       ...shared,
       onCommitted: ({ name, namespace, resourceName }) =>
-        running.onCommitted('databases', toResourceKey({ name: resourceName, namespace }), name),
+        running.onCommitted(
+          'databases',
+          { key: toResourceKey({ name: resourceName, namespace }), namespace },
+          name,
+        ),
       databases,
       listReleaseCommands: requests.listDatabaseReleaseCommands,
       allowedExtensions: settings.databaseExtensions,
@@ -293,7 +302,10 @@ function buildRouteDeps(
 
 function buildOverviewReader(
   { requests, status, databases, journal, recovery, installation, kube, log }: ApiDeps,
-  running: Pick<OverviewSources, 'locks' | 'streams' | 'inspectNats' | 'bundledServers'>,
+  running: Pick<
+    OverviewSources,
+    'locks' | 'streams' | 'inspectNats' | 'bundledServers' | 'readBoundaries'
+  >,
 ): OverviewReader {
   return createOverviewReader({
     ...running,

@@ -218,29 +218,24 @@ const safetySettings = {
     default: 1_000,
     min: 0,
     max: 1_000_000,
-    description: 'Deployments per user; 0: no limit.',
+    description:
+      "Deployments in each team's namespace, and of each user outside of teams; 0: no limit.",
   }),
   quotaReplicasMax: setting.integer({
     env: 'QUOTA_REPLICAS_MAX',
     default: 10_000,
     min: 0,
     max: 100_000_000,
-    description: 'Replicas per user, in all deployments together; 0: no limit.',
-  }),
-  quotaClaimStorageMax: setting.integer({
-    env: 'QUOTA_CLAIM_STORAGE_MAX',
-    default: 10_995_116_277_760,
-    min: 0,
-    max: 1_125_899_906_842_624,
     description:
-      "Total size of the deployments' volume claims and ephemeral volumes in one namespace, in bytes; 0: no limit.",
+      'Replicas of each user outside of teams; 0: no limit. For a team, use a ResourceQuota.',
   }),
   quotaDatabasesMax: setting.integer({
     env: 'QUOTA_DATABASES_MAX',
     default: 100,
     min: 0,
     max: 1_000_000,
-    description: 'Databases per user, including deleted ones whose data is kept; 0: no limit.',
+    description:
+      "Databases in each team's namespace, and of each user outside of teams, including deleted ones whose data is kept; 0: no limit.",
   }),
   databaseExtensions: setting.list({
     env: 'DATABASE_EXTENSIONS',
@@ -255,7 +250,8 @@ const safetySettings = {
     default: 10_995_116_277_760,
     min: 0,
     max: 1_125_899_906_842_624,
-    description: "Total size of the volumes of one user's databases, in bytes; 0: no limit.",
+    description:
+      "Total size of the volumes of one user's databases outside of teams, in bytes; 0: no limit. For a team, use a ResourceQuota.",
   }),
   operationDeadlineMs: setting.durationMs({
     env: 'OPERATION_DEADLINE_MS',

@@ -9,7 +9,7 @@ import {
   type PutDatabaseOutcome,
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { payloadMismatch } from '../common/use-cases/errors.ts';
+import { payloadMismatch, toQuotaError } from '../common/use-cases/errors.ts';
 
 type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
 
@@ -21,15 +21,10 @@ export function toError(outcome: Rejection, name: string): WindlassError {
       const detail = `${outcome.limit} operations on this database are already waiting.`;
       return new WindlassError('queue-full', detail);
     }
-    case 'quota-exceeded': {
-      const [field, message] =
-        outcome.quota === 'databasesMax'
-          ? ['name', `would exceed your limit of ${outcome.limit} databases`]
-          : ['storage', `would exceed your limit of ${outcome.limit} bytes in total`];
-      return new WindlassError('quota-exceeded', 'This would exceed your quota.', {
-        fields: [{ field, message, limit: outcome.limit }],
-      });
-    }
+    case 'quota-exceeded':
+      return outcome.quota === 'databasesMax'
+        ? toQuotaError(outcome, 'name', 'databases')
+        : toQuotaError(outcome, 'storage', 'bytes in total');
     case 'name-taken':
       return new WindlassError('identifier-taken', describeNameTaken(name, outcome.own), {
         fields: [{ field: 'name', message: 'is taken' }],

@@ -315,7 +315,8 @@ describe('the long form of a name', () => {
   });
 
   it("can't exist beside the plain name in one namespace", async () => {
-    const sent = [send('grace', 'twin.shop'), send('joan', 'twin', { namespace: 'shop' })];
+    // In a shared namespace, each user has a quota, so only the name decides.
+    const sent = [send('grace', 'twin.default'), send('joan', 'twin', { namespace: 'default' })];
     const codes = (await Promise.all(sent)).map(({ body }) => String(body.code));
     expect(codes.toSorted()).toEqual(['identifier-taken', 'undefined']);
   });

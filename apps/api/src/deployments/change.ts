@@ -25,18 +25,24 @@ import {
 import { WindlassError } from '@windlass/errors';
 import type { Scope, Transaction } from '@windlass/postgres';
 import { requireKube } from '../common/cluster/connection.ts';
-import type { Caller } from '../common/http/caller.ts';
+import { type Caller, toReadScope } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { applyPatch, checkReplicas, invalidChange, type SpecValidator } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { noRollbackTarget, notFound, notReleased, type Outcome } from './errors.ts';
+import {
+  noRollbackTarget,
+  notFound,
+  notReleased,
+  type Outcome,
+  oversizedRevision,
+} from './errors.ts';
 import { planReadoption, type Readoption } from './plan-readoption.ts';
-import { admitChange, toProposal } from './policy.ts';
+import { admitChange } from './policy.ts';
 import { checkUnadoption } from './read-adoption.ts';
 import type { PatchBody } from './schemas/request.ts';
-import { checkStorage } from './storage-quota.ts';
+import { checkUnappliedSpec } from './unapplied-spec.ts';
 import { describeVolumeClaims, toDataDeletion } from './volume-claims.ts';
 
 /** `body` is what the client sent. Its hash identifies a retry. */
@@ -87,9 +93,12 @@ export async function changeDeployment(
     if (blocked !== null) return blocked;
     const planned = await planChange(deps, tx, command.caller, locked.current, change);
     if (!planned.ok) return { kind: 'rejected', error: planned.error };
+    const denial = await checkUnappliedSpec(tx, command.caller, locked.current, planned.value);
+    if (denial !== null) throw denial;
     return addRevision(tx, locked, input, settleReplicas(locked.current, planned.value));
   });
-  const dataWarning = operation === 'ROLLBACK' && (await warnAboutData(deps, input.scope, outcome));
+  const dataWarning =
+    operation === 'ROLLBACK' && (await warnAboutData(deps, toReadScope(command.caller), outcome));
   const result = await completeChange(deps, command, slot, outcome);
   if (operation === 'DELETE' && 'valid' in result && 'request' in outcome)
     return { ...result, ...(await describeVolumeClaims(deps, outcome.request)) };
@@ -147,9 +156,7 @@ async function planChange(
       const scaled = operationChange('SCALE', spec, change.body);
       const problems = dependencyProblems(scaled.spec);
       if (problems.length > 0) return fail(invalidChange(problems));
-      if (!isDeployed) return admit(scaled);
-      const excess = await checkStorage(deps, tx, toProposal(caller, current, scaled.spec));
-      return excess === null ? ok(scaled) : fail(excess);
+      return admitIfAbsent(scaled);
     }
     case Operation.Restart: {
       const secret = await findChangedSecret(tx, current);
@@ -185,6 +192,7 @@ async function planRollback(
 ): Promise<Result<SpecChange, WindlassError>> {
   const target = await findRollbackSpec(tx, current, revision);
   if (target === 'unreleased') return fail(notReleased(revision));
+  if (target === 'oversized') return fail(oversizedRevision(revision));
   const facts = revision === null ? await readRollbackFacts(tx, current) : null;
   const objection = facts === null ? null : checkRollback(facts, target);
   if (objection !== null) return fail(new WindlassError('conflict', objection));

@@ -1,6 +1,6 @@
 /** Creates a deployment: checks it, then saves its request with the first revision. */
 import { newUuid, shortName } from '@windlass/base';
-import { countStorageBytes, listObjectNames } from '@windlass/deployment-model';
+import { listObjectNames } from '@windlass/deployment-model';
 import type { AcceptOutcome } from '@windlass/deployment-store';
 import type { WriteContext } from '@windlass/postgres';
 import { buildNamespaceContext } from '../common/auth/namespaces.ts';
@@ -13,7 +13,8 @@ import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { type Creation, dryRunCreation } from './dry-run.ts';
 import { identifierTaken } from './errors.ts';
-import { checkSharing, classifyOwners } from './policy.ts';
+import { checkIngress } from './ingress-rules.ts';
+import { checkSize, classifyOwners } from './policy.ts';
 import type { CreateBody } from './schemas/request.ts';
 
 const replicasDefault = 1;
@@ -58,6 +59,8 @@ export async function checkCreation(
   const replicas = fields.replicas ?? fields.autoscale?.min ?? replicasDefault;
   const withDefaults = { ...fields, replicas };
   const { filled: spec, error } = await fillVariables(deps, caller, withDefaults, { namespace });
+  const excess = checkSize(spec);
+  if (excess !== null) return { identifier, namespace, spec, rejection: excess };
   const name = shortName(identifier);
   const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(spec), name]);
   const databaseOwners = classifyOwners(caller.userId, owners);
@@ -70,22 +73,23 @@ export async function checkCreation(
     (owners.has(name) ? identifierTaken(null) : null);
   const creation = { identifier, namespace, spec, rejection };
   // Without a check, it can share a statement with other creations.
-  if (spec.ingress === undefined && countStorageBytes([creation]) === 0) return creation;
+  if (spec.ingress === undefined) return creation;
   return {
     ...creation,
-    check: (tx) => checkSharing(deps, tx, { ...creation, caller, before: null }),
+    check: (tx) => checkIngress(deps, tx, { ...creation, caller, before: null }),
   };
 }
 
 export function acceptCreation(
   deps: DeploymentDeps,
-  { scope, actor, key, payloadHash, traceparent }: WriteContext,
+  { scope, teamNamespaces, actor, key, payloadHash, traceparent }: WriteContext,
   { identifier, namespace, spec, adopted, ownerId, check }: Creation,
 ): Promise<AcceptOutcome> {
   return deps.requests.acceptRequest({
     id: newUuid(),
     idempotencyKey: key ?? newUuid(),
     scope,
+    teamNamespaces,
     actor,
     payloadHash,
     identifier,

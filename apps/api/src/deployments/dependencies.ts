@@ -31,7 +31,7 @@ export type DeploymentDeps = {
   readonly ingressSettings: IngressSettings;
   readonly logStreams: LogStreams;
   /** Call after a commit. Wakes a worker, and all clients that wait for changes. */
-  readonly onCommitted: (identifier: string) => void;
+  readonly onCommitted: (changed: Readonly<Record<'identifier' | 'namespace', string>>) => void;
   readonly admission: (
     spec: DeploymentSpec,
     names: DeploymentNames,
@@ -67,8 +67,6 @@ export type DeploymentDeps = {
   ) => Promise<RestoreOptions>;
   readonly defaultNamespace: string;
   readonly quota: Quota;
-  /** For all volume claims of a namespace. 0: no limit. */
-  readonly volumeClaimBytesMax: number;
   readonly reservedHosts: readonly string[];
   readonly openRevisionsMax: number;
   readonly nowMs: () => number;

@@ -11,9 +11,9 @@ import {
   readRestored,
   type SpecChange,
 } from '@windlass/deployment-model';
-import type { Quota, RequestRecord } from '@windlass/deployment-store';
+import { listExceededQuotas, type RequestRecord } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
-import type { Transaction } from '@windlass/postgres';
+import { type Transaction, toQuotaHolder } from '@windlass/postgres';
 import { requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
@@ -60,7 +60,7 @@ export async function dryRunChange(
     deps.requests.getDeployment({ userId: null }, identifier),
     deps.requests.getAdopted(identifier),
   ]);
-  const result = await limitedDryRun(requireKube(deps.kube), deps.dryRuns, {
+  const result = await limitedDryRun(requireKube(deps.kube), deps.dryRuns, caller, {
     identity: {
       identifier,
       namespace,
@@ -132,10 +132,10 @@ export async function dryRunCreation(
   const managing = await requests.findManaging(scope, namespace, { identifier, adopted });
   if (managing !== null && managing.identifier !== identifier)
     return toRejectedDryRun(objectTaken(managing));
-  const [holders, usedAddress, used, installation] = await Promise.all([
+  const [holders, usedAddress, overQuota, installation] = await Promise.all([
     requests.listRequests({ userId: null }, { identifier }, { limit: 1, after: null }),
     requests.checkAddresses(scope, requestId, spec),
-    requests.countUsage(userId),
+    ownerId === undefined ? listQuotaProblems(deps, caller, namespace, spec) : [],
     deps.installation(),
   ]);
   const [holder] = holders.items;
@@ -143,7 +143,7 @@ export async function dryRunCreation(
     holder === undefined ||
     (holder.type === RequestType.Delete && holder.status === RequestStatus.Success);
   const taken = { code: 'identifier-taken', field: 'identifier', message: 'is taken' };
-  const result = await limitedDryRun(kube, deps.dryRuns, {
+  const result = await limitedDryRun(kube, deps.dryRuns, caller, {
     identity: { identifier, namespace, userId, requestId, installation, adopted, revision: 1 },
     spec,
     patch: null,
@@ -156,7 +156,7 @@ export async function dryRunCreation(
   const problems = [
     ...(isFree ? [] : [taken]),
     ...(usedAddress === null ? [] : toDryRunProblems(addressTaken(usedAddress))),
-    ...(ownerId === undefined ? listQuotaProblems(deps.quota, used, spec) : []),
+    ...overQuota,
     ...result.problems,
   ];
   const changes = adopted === null ? [...diffSpecs(null, spec)] : [];
@@ -177,23 +177,15 @@ const noChange: DryRun = {
   diff: [],
 };
 
-function listQuotaProblems(
-  { deploymentsMax, replicasMax }: Quota,
-  used: { readonly deployments: number; readonly replicas: number },
+async function listQuotaProblems(
+  { quota, requests }: DeploymentDeps,
+  { userId, teams }: Caller,
+  namespace: string,
   spec: DeploymentSpec,
-): readonly DryRunProblem[] {
-  const replicas = countReplicasMax(spec);
-  const errors = [
-    isOver(deploymentsMax, used.deployments + 1) &&
-      quotaExceeded('deploymentsMax', deploymentsMax, spec),
-    replicas > 0 &&
-      isOver(replicasMax, used.replicas + replicas) &&
-      quotaExceeded('replicasMax', replicasMax, spec),
-  ];
-  return errors.filter((error) => error !== false).flatMap(toDryRunProblems);
-}
-
-/** 0 means no limit. */
-function isOver(max: number, requested: number): boolean {
-  return max > 0 && requested > max;
+): Promise<readonly DryRunProblem[]> {
+  const holder = toQuotaHolder({ teamNamespaces: teams.all }, { namespace, userId });
+  const used = await requests.countUsage(holder.id);
+  const more = { deployments: 1, replicas: countReplicasMax(spec) };
+  const exceeded = listExceededQuotas(holder, quota, used, more);
+  return exceeded.flatMap((each) => toDryRunProblems(quotaExceeded(each, spec)));
 }

@@ -1,19 +1,19 @@
 /** The errors that the use cases of deployments throw. */
 
 import { formatIdentifier, toNameArguments } from '@windlass/base';
-import type { DeploymentSpec } from '@windlass/deployment-model';
+import { type DeploymentSpec, mayBePruned, revisionsKept } from '@windlass/deployment-model';
 import type {
   AcceptOutcome,
   AddressTaken,
   ChangeOutcome,
   CurrentRequest,
+  ExceededQuota,
   ObjectHolder,
-  Quota,
   RequestRecord,
   RequestTarget,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { payloadMismatch } from '../common/use-cases/errors.ts';
+import { payloadMismatch, toQuotaError } from '../common/use-cases/errors.ts';
 
 /** What the transaction of a use case returns. */
 export type Outcome =
@@ -51,7 +51,7 @@ export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>
         `${outcome.limit} changes to this deployment are already waiting.`,
       );
     case 'quota-exceeded':
-      return quotaExceeded(outcome.quota, outcome.limit, outcome.spec);
+      return quotaExceeded(outcome, outcome.spec);
     case 'rejected':
       return outcome.error;
     default:
@@ -72,9 +72,13 @@ export function noDeadLetter(): WindlassError {
 }
 
 export function noRollbackTarget(
-  { adopted, spec }: CurrentRequest,
+  { adopted, spec, revision: newest }: CurrentRequest,
   revision: number | null,
 ): WindlassError {
+  if (revision !== null && mayBePruned(revision, newest)) {
+    const detail = `Revision ${revision} is no longer kept: the history has the newest ${revisionsKept} revisions. Choose one of them, or deploy that version again.`;
+    return new WindlassError('not-found', detail);
+  }
   if (revision !== null) return new WindlassError('not-found', 'There is no such revision.');
   const note = adopted === null ? '' : ' Versions from before an adoption are not kept.';
   const advice = spec.replicas === 0 ? ' With 0 replicas, specify the revision to restore.' : '';
@@ -89,20 +93,18 @@ export function notReleased(revision: number | null): WindlassError {
   return new WindlassError('conflict', detail);
 }
 
+export function oversizedRevision(revision: number | null): WindlassError {
+  const detail = `Revision ${revision} exceeds the limits of a spec, and was never applied. Choose a revision that was applied.`;
+  return new WindlassError('conflict', detail);
+}
+
 export function quotaExceeded(
-  quota: keyof Quota,
-  limit: number,
+  exceeded: ExceededQuota,
   { autoscale }: DeploymentSpec,
 ): WindlassError {
-  const replicas = autoscale ? 'autoscale.max' : 'replicas';
-  const field = quota === 'deploymentsMax' ? 'identifier' : replicas;
-  const message =
-    quota === 'deploymentsMax'
-      ? `would exceed your limit of ${limit} deployments`
-      : `would exceed your limit of ${limit} replicas in total`;
-  return new WindlassError('quota-exceeded', 'This would exceed your quota.', {
-    fields: [{ field, message, limit }],
-  });
+  if (exceeded.quota === 'deploymentsMax')
+    return toQuotaError(exceeded, 'identifier', 'deployments');
+  return toQuotaError(exceeded, autoscale ? 'autoscale.max' : 'replicas', 'replicas in total');
 }
 
 /** The message doesn't say that Windlass manages it: the holder's request may have failed. */

@@ -17,7 +17,7 @@ import {
 import type { DeploymentDeps } from './dependencies.ts';
 
 /** A new spec. `before` is null for a new deployment. */
-export type Proposal = {
+type Proposal = {
   readonly caller: Caller;
   readonly identifier: string;
   readonly namespace: string;
@@ -25,6 +25,7 @@ export type Proposal = {
   readonly before: DeploymentSpec | null;
 };
 
+/** Null if it is allowed. Add the revision in the same transaction. */
 export async function checkIngress(
   deps: DeploymentDeps,
   tx: Transaction,
@@ -60,7 +61,6 @@ async function isTaken(tx: Transaction, { caller, namespace }: Proposal, host: s
   if (rivals.some(({ hosts }) => hosts.includes(host))) return true;
   const users = await lockSpecs(
     tx,
-    'hosts',
     rivals.map((each) => each.namespace),
     [host],
   );

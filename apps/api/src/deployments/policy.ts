@@ -9,6 +9,7 @@ import {
   checkPolicy,
   checkSelectorLabels,
   checkSpec,
+  checkSpecLimits,
   containerName,
   type DeploymentSpec,
   listObjectNames,
@@ -25,8 +26,18 @@ import type { Caller } from '../common/http/caller.ts';
 import { toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
 import { invalidChange } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { checkIngress, type Proposal } from './ingress-rules.ts';
-import { checkStorage } from './storage-quota.ts';
+import { checkIngress } from './ingress-rules.ts';
+
+/**
+ * Null if the spec is within the limits. Call this first, because they bound the cost of the other checks.
+ *
+ * @param before see `checkSpecLimits`
+ */
+export function checkSize(spec: object, before: object = {}): WindlassError | null {
+  const fields = checkSpecLimits({ ...spec }, { ...before });
+  if (fields.length === 0) return null;
+  return new WindlassError('validation-failed', 'The spec exceeds a limit.', { fields });
+}
 
 /** Null if accepted, `policy-violation` if only the policy is broken, else `validation-failed`. */
 export function createAdmission(policy: SafetyPolicy): DeploymentDeps['admission'] {
@@ -60,6 +71,9 @@ export async function admitChange(
   current: CurrentRequest,
   { spec, patch }: SpecChange,
 ): Promise<WindlassError | null> {
+  const isRollback = patch !== null && 'restores' in patch;
+  const excess = isRollback ? null : checkSize(spec, current.spec);
+  if (excess !== null) return excess;
   const problems = current.adopted === null ? [] : checkSelectorLabels(current.adopted, spec);
   if (problems.length > 0) return invalidChange(problems);
   const names = new Set([spec, current.running].flatMap(listObjectNames));
@@ -68,26 +82,10 @@ export async function admitChange(
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),
     // A rollback sets all fields of the pod again.
-    ...findPresent(current, { spec, patch: patch !== null && 'restores' in patch ? null : patch }),
+    ...findPresent(current, { spec, patch: isRollback ? null : patch }),
   });
-  return error ?? checkSharing(deps, tx, toProposal(caller, current, spec));
-}
-
-export function toProposal(
-  caller: Caller,
-  current: CurrentRequest,
-  spec: DeploymentSpec,
-): Proposal {
-  return { ...current, caller, spec, before: current.isDeployed ? current.spec : null };
-}
-
-/** The rules that depend on other deployments. Add the revision in the same transaction. */
-export async function checkSharing(
-  deps: DeploymentDeps,
-  tx: Transaction,
-  proposal: Proposal,
-): Promise<WindlassError | null> {
-  return (await checkStorage(deps, tx, proposal)) ?? checkIngress(deps, tx, proposal);
+  const before = current.isDeployed ? current.spec : null;
+  return error ?? checkIngress(deps, tx, { ...current, caller, spec, before });
 }
 
 /**

@@ -1,4 +1,4 @@
-/** The quotas of deployments and replicas, and how an autoscaler counts towards them. */
+/** The quotas of users and teams, and how an autoscaler counts towards them. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createDeploymentCalls, web } from '../testing/deployment-calls.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
@@ -8,7 +8,12 @@ const create = '/api/v1/deployments/requests/create';
 const deployments = '/api/v1/deployments';
 let api: TestApi;
 beforeAll(async () => {
-  api = await startTestApi({ nats: null, env: { QUOTA_REPLICAS_MAX: '100' } });
+  const env = {
+    QUOTA_REPLICAS_MAX: '100',
+    QUOTA_DEPLOYMENTS_MAX: '3',
+    NAMESPACE_ALLOW_LIST: 'default,later',
+  };
+  api = await startTestApi({ nats: null, env });
 });
 afterAll(() => api.stop());
 
@@ -44,6 +49,55 @@ describe('quotas', () => {
     } finally {
       await own.stop();
     }
+  });
+});
+
+describe("in a team's namespace", () => {
+  const users = ['ada', 'eve'];
+  const teams = ['red', 'blue', 'full'].map((team) => ({ namespace: team, team, users }));
+  const deploy = (user: string, identifier: string, replicas = 1) =>
+    api.call(user, 'PUT', `${deployments}/${identifier}`, { body: { image: 'a:1', replicas } });
+  beforeAll(() => api.setTeams(teams));
+
+  it("a member can't use up a colleague's replicas", async () => {
+    await deploy('ada', 'web.red');
+    expect((await deploy('eve', 'web.red', 100)).status).toBe(202);
+    for (const identifier of ['other.red', 'web.blue', 'web.default'])
+      expect((await deploy('ada', identifier)).status).toBe(202);
+  });
+
+  it("a member can't use up a colleague's storage", async () => {
+    const size = async (user: string, name: string, storage: string) => {
+      const body = { engine: 'postgres', storage };
+      return (await api.call(user, 'PUT', `/api/v1/databases/${name}`, { body })).status;
+    };
+    await size('ada', 'orders.red', '1Gi');
+    expect(await size('eve', 'orders.red', '10Ti')).toBe(202);
+    expect(await size('ada', 'orders.blue', '1Gi')).toBe(202);
+    expect(await size('ada', 'orders.default', '1Gi')).toBe(202);
+    expect(await size('ada', 'huge.default', '10Ti')).toBe(403);
+  });
+
+  it('all members share one count of deployments, and a deletion frees it', async () => {
+    const responses = await Promise.all(
+      [...users, ...users, 'root'].map((user, index) => deploy(user, `d${index}.full`)),
+    );
+    const accepted = responses.filter(({ status }) => status === 202);
+    expect(accepted).toHaveLength(3);
+    expect((await deploy('eve', 'last.full')).body.detail).toContain('the quota of full');
+    const { id, identifier } = accepted[0]?.body ?? {};
+    await finishOldestRevision(api, identifier);
+    await api.call('eve', 'DELETE', `${deployments}/requests/${id}`);
+    await finishOldestRevision(api, identifier);
+    expect((await deploy('eve', 'last.full')).status).toBe(202);
+  });
+
+  it('a deployment that is older than the team stops counting for its creator when it changes', async () => {
+    await deploy('grace', 'web.later');
+    await api.setTeams([...teams, { namespace: 'later', team: 'later', users }]);
+    await deploy('eve', 'web.later', 100);
+    expect(await api.requests.countUsage('grace')).toEqual({ deployments: 0, replicas: 0 });
+    expect(await api.requests.countUsage('@later')).toEqual({ deployments: 1, replicas: 100 });
   });
 });
 

@@ -33,7 +33,7 @@ import { findAdoptionWarning } from './adoption-warning.ts';
 import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';
-import { classifyOwners } from './policy.ts';
+import { checkSize, classifyOwners } from './policy.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
 
 export type AdoptInput = {
@@ -79,6 +79,9 @@ export async function readAdoption(
   if (live === null) throw new WindlassError('not-found', `The cluster has no ${title}.`);
   const installation = await deps.installation();
   const pod = readPod(live.spec?.template ?? {}, '');
+  // A takeover recovers what Windlass has already managed.
+  const excess = takeover ? null : checkSize(pod);
+  if (excess !== null) return fail(excess);
   const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(pod), ownName]);
   const checked = checkAdoption(live, {
     container,
@@ -121,7 +124,7 @@ export async function readAdoption(
   return ok({ spec, adopted, isMarked: isManaged(live.metadata), former, warning, omissions });
 }
 
-/** After an unadoption, the pods no longer count towards a quota. Null if the caller can do this. */
+/** After an unadoption, the deployment no longer counts towards a quota. Null if the caller can do this. */
 export function checkUnadoption(
   deps: DeploymentDeps,
   caller: Caller,
@@ -131,7 +134,7 @@ export function checkUnadoption(
   if (outside !== null || adopted !== null || !isCounted || caller.role === 'admin') return outside;
   return new WindlassError(
     'forbidden',
-    'Only admins can unadopt a deployment that Windlass has created, because its pods would no longer count towards the quota. Ask an admin.',
+    'Only admins can unadopt a deployment that Windlass has created, because it would no longer count towards the quota. Ask an admin.',
   );
 }
 

@@ -80,6 +80,7 @@ it('misses no deployment with a problem', async () => {
       ...owner,
       identifier,
       request_id,
+      quota_holder: owner.user_id,
       first_revision: 1,
       last_revision: 2,
       replicas: 2,

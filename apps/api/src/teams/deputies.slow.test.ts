@@ -1,5 +1,5 @@
-/** Eve tries to make the ingress controller, a provisioner or Windlass itself act for her. */
-import { deployments, fieldManager, persistentVolumeClaims } from '@windlass/kube';
+/** Eve tries to make the ingress controller or Windlass itself act for her. */
+import { deployments, fieldManager } from '@windlass/kube';
 import { testAuthority } from '@windlass/testkit';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { startTestApi } from '../testing/test-api.ts';
@@ -94,36 +94,6 @@ it('she cannot take the certificate from a host, and a renewal restarts nothing'
   expect(await setSecret('served', { 'tls.key': null })).toContain('is used by served');
   expect(await setSecret('served', await issue('a', ...hosts))).toMatch(
     /^200(?=.*"usedBy":\["served)(?=.*"deployments":\[\])/,
-  );
-});
-
-it('counts her volume claims, also concurrent, abandoned and ephemeral ones', async () => {
-  const claim = (name: string, size: string) =>
-    deploy(name, { volumeClaims: [{ name, size, accessMode: 'ReadWriteMany' }] });
-  const toSpec = (storage: string) => ({
-    accessModes: ['ReadWriteOnce'],
-    resources: { requests: { storage } },
-  });
-  const scratch = (size: string) =>
-    deploy('scratch', {
-      volumes: [{ name: 'a', ephemeral: { volumeClaimTemplate: { spec: toSpec(size) } } }],
-    });
-  expect(await claim('huge', '900Ti')).toContain('the limit of 10240Gi');
-  const metadata = {
-    namespace,
-    name: 'abandoned',
-    labels: { 'windlass.dev/volume-claim': 'true' },
-  };
-  await api
-    .kube()
-    .create(persistentVolumeClaims, { metadata, spec: toSpec('5Ti') }, { fieldManager });
-  const results = await Promise.all(['a', 'b', 'c'].map((name) => claim(name, '4Ti')));
-  expect(results.filter((each) => each.startsWith('202'))).toHaveLength(1);
-  expect(await claim('abandoned', '5Ti')).toMatch(/^202/);
-  expect(await scratch('1e015')).toMatch(/^4/);
-  expect(await scratch('1Ti')).toMatch(/^202/);
-  expect(await send('eve', 'POST', 'deployments/scratch/scale', { replicas: 2 })).toContain(
-    'quota-exceeded',
   );
 });
 

@@ -23,7 +23,7 @@ let api: TestApi;
 beforeAll(async () => {
   api = await startTestApi({
     env: {
-      QUOTA_DATABASES_MAX: '1',
+      QUOTA_DATABASES_MAX: '2',
       QUOTA_DATABASE_STORAGE_MAX: '0',
     },
   });
@@ -72,12 +72,12 @@ describe('two colleagues', () => {
     }
     await eventually(() => expect(stream.events).toHaveLength(4));
     stream.close();
-    expect(await api.requests.countUsage('bob')).toEqual({ deployments: 1, replicas: 1 });
+    expect(await api.requests.countUsage('bob')).toEqual({ deployments: 0, replicas: 0 });
     const again = await deploy('bob', 'cart', 'shop-prod');
     expect(again.body).toMatchObject({ code: 'identifier-taken', request: cart.id });
   });
 
-  it('share the kept data of a database, which counts for its creator', async () => {
+  it('share the kept data of a database, which counts for their namespace', async () => {
     const create = (user: string, name: string) =>
       api.call(user, 'POST', databases, {
         body: { name, namespace: 'blog', engine: 'postgres' },

@@ -7,6 +7,7 @@ import { toNameArguments } from '@windlass/base';
 import {
   type BackupRequirement,
   checkDatabaseVersion,
+  checkResourceQuotas,
   DatabaseHealth,
   isCreation,
   isLarger,
@@ -21,10 +22,11 @@ import {
   isDenied,
   KubeError,
   persistentVolumeClaims,
+  resourceQuotas,
 } from '@windlass/kube';
 import { checkAdopted, checkLostRecord, type OwnerDeps } from './adoption.ts';
 import { lowerClaims } from './lower-storage.ts';
-import { type Cluster, hasVolumes, type OperationContext } from './observe.ts';
+import { type Cluster, getDataSelector, hasVolumes, type OperationContext } from './observe.ts';
 
 type CheckDeps = OwnerDeps & { readonly backupSecret: SecretReference | null };
 
@@ -44,6 +46,7 @@ export async function checkWrite(
     (await checkVersion(deps, context)) ??
     checkStorage(context) ??
     (await lowerClaims(deps, context, { dryRun: true })) ??
+    (await checkQuotas(deps, context)) ??
     (await checkExpansion(deps, context)) ??
     (await checkRestore(deps, context)) ??
     (await checkVolumes(deps, context, write)) ??
@@ -92,6 +95,41 @@ function checkStorage({ operation, driver, resource }: OperationContext): string
   return isLarger(storage, operation.change.storage)
     ? `The resource already has ${storage}, and volumes can't shrink.`
     : null;
+}
+
+const growingTypes: ReadonlySet<OperationType> = new Set([
+  OperationType.Create,
+  OperationType.Recreate,
+  OperationType.Scale,
+  OperationType.Resize,
+  OperationType.Grow,
+  OperationType.Resume,
+]);
+
+/** Compares with the live objects, so a second attempt doesn't count what the first one has added. */
+async function checkQuotas(
+  { kube, signal }: Cluster,
+  { database, operation, driver, spec, resource }: OperationContext,
+): Promise<string | null> {
+  // A repair goes ahead, because some of its pods are better than none.
+  if (operation.origin !== 'user' || !growingTypes.has(operation.type)) return null;
+  const scope = { namespace: database.namespace, signal };
+  try {
+    const { items: quotas } = await kube.listAll(resourceQuotas, scope);
+    if (quotas.length === 0) return null;
+    const labelSelector = getDataSelector(driver, database);
+    const claims = await kube.listAll(persistentVolumeClaims, { ...scope, labelSelector });
+    const claimSizes = claims.items.map(
+      (each) => each.spec?.resources?.requests?.['storage'] ?? '',
+    );
+    const before = resource === null ? null : driver.read(resource).spec;
+    const after = { ...(before ?? spec), ...operation.change };
+    return checkResourceQuotas(quotas, { before, after, claimSizes });
+  } catch (error) {
+    // Kubernetes still enforces the quota.
+    if (isDenied(error)) return null;
+    throw error;
+  }
 }
 
 /**

@@ -309,7 +309,7 @@ export async function findData(
   return found;
 }
 
-function getDataSelector({ changes }: Driver, database: DatabaseRecord): string {
+export function getDataSelector({ changes }: Driver, database: DatabaseRecord): string {
   const { resourceName } = database;
   return (
     findForeignDriver(database)?.toSelector(resourceName) ??

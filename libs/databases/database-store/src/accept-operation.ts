@@ -12,10 +12,9 @@ import {
   storageBytes,
 } from '@windlass/database-model';
 import type { Scope } from '@windlass/postgres';
-import { inScope, lockUsers, type Queryable, sql } from '@windlass/postgres/sql';
+import { inScope, type Queryable, sql } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
-  type DatabaseQuota,
   type DatabaseRecord,
   DatabaseStatus,
   type OperationContext,
@@ -68,7 +67,7 @@ export async function enqueueOperation(
     planned.type === OperationType.Delete && !unsettled.some(({ type }) => type === planned.type);
   if (unsettled.length >= limit && !isFirstDeletion) return { kind: 'queue-full', limit };
   const bytes = storageBytes({ ...projected.spec, ...planned.change });
-  const exceeded = await holdStorage(tx, database, context.quota, projected.spec, bytes);
+  const exceeded = await holdStorage(tx, database, context, projected.spec, bytes);
   if (exceeded !== null) return exceeded;
   const added = { ...context, database, planned, origin: 'user', after: last?.id } as const;
   return { kind: 'accepted', database, operation: await openOperation(tx, added) };
@@ -80,22 +79,21 @@ function willRun(operation: DatabaseOperation): boolean {
 }
 
 /**
- * Counts the storage that new operations need towards the owner's quota, unless that exceeds it.
+ * Counts the storage that new operations need towards the quota, unless that exceeds it.
  *
  * @param before the spec after the operations accepted so far
  */
 export async function holdStorage(
   client: Queryable,
-  { id, userId }: DatabaseRecord,
-  quota: DatabaseQuota,
+  { id, namespace, userId }: DatabaseRecord,
+  context: OperationContext,
   before: DatabaseSpec,
   bytes: number,
 ): Promise<QuotaExceeded | null> {
   const moreBytes = bytes - storageBytes(before);
   if (moreBytes > 0) {
-    await lockUsers(client, [userId]);
     const more = { databases: 0, storageBytes: moreBytes };
-    const exceeded = await findExceededQuota(client, userId, quota, more);
+    const exceeded = await findExceededQuota(client, context, { namespace, userId }, more);
     if (exceeded !== null) return exceeded;
   }
   // Added storage counts immediately. Freed storage still counts until the operation is done.

@@ -100,10 +100,10 @@ export type PlannedOperation = {
   readonly removesData?: boolean;
 };
 
-export type DatabaseQuota = {
-  /** Maximum databases per user, including deleted ones whose data is kept. 0 = no limit. */
+type DatabaseQuota = {
+  /** Per user, or per team's namespace. Includes deleted ones whose data is kept. 0 = no limit. */
   readonly databasesMax: number;
-  /** Maximum size of all their volumes together, in bytes. 0 = no limit. */
+  /** Maximum size of a user's volumes outside of teams, in bytes. 0 = no limit. */
   readonly storageBytesMax: number;
 };
 
@@ -179,6 +179,8 @@ export type QuotaExceeded = {
   readonly kind: 'quota-exceeded';
   readonly quota: keyof DatabaseQuota;
   readonly limit: number;
+  /** Set if it is the quota of a team's namespace. */
+  readonly namespace?: string;
 };
 
 /** Settings that are left out keep their value. */

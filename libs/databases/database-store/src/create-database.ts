@@ -3,14 +3,7 @@
 import { newUuid } from '@windlass/base';
 import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/database-model';
 import { isInScope, type Postgres } from '@windlass/postgres';
-import {
-  lockUsers,
-  oneOf,
-  type Queryable,
-  retryRaces,
-  sql,
-  toStrictJson,
-} from '@windlass/postgres/sql';
+import { oneOf, type Queryable, retryRaces, sql, toStrictJson } from '@windlass/postgres/sql';
 import {
   type AcceptContext,
   type CreateDatabaseInput,
@@ -36,7 +29,7 @@ export async function create(
   client: Queryable,
   input: CreateDatabaseInput,
 ): Promise<CreateDatabaseOutcome> {
-  const { actor, quota, name, namespace, resourceName, adoption } = input;
+  const { actor, name, namespace, resourceName, adoption } = input;
   // Waits for any transaction that is taking the name, such as an earlier attempt of this request.
   // A namespace can't have both `orders` and `orders.shop`.
   const lockByName = sql`d.status <> 'gone' AND ${matchName(name, namespace)} FOR UPDATE`;
@@ -54,9 +47,8 @@ export async function create(
     return { kind: 'name-taken', own: isOwn(holder, input) ? holder : null };
   }
   const creator = adoption?.ownerId ?? actor.userId;
-  await lockUsers(client, [creator]);
   const more = { databases: 1, storageBytes: storageBytes(input.spec) };
-  const exceeded = await findExceededQuota(client, creator, quota, more);
+  const exceeded = await findExceededQuota(client, input, { namespace, userId: creator }, more);
   if (exceeded !== null) return exceeded;
   const database = toDatabaseRecord(await insert(client, input, creator, more.storageBytes));
   const planned = { type: adoption ? OperationType.Adopt : OperationType.Create, change: {} };

@@ -63,7 +63,7 @@ export async function updateByPut(
     const kept = planSpec(database.spec, earlier);
     const specs = operations.map((_, at) => planSpec(kept, operations.slice(0, at + 1)));
     const bytes = Math.max(0, ...specs.map(storageBytes));
-    const exceeded = await holdStorage(tx, database, context.quota, projected.spec, bytes);
+    const exceeded = await holdStorage(tx, database, context, projected.spec, bytes);
     if (exceeded !== null) return exceeded;
     if (spec !== null) await reuseDatabase(tx, database, spec, bytes);
   } else if (settings.deletionProtection === undefined) {

@@ -12,9 +12,10 @@ export {
   readPutState,
   recordPutKey,
 } from './requests/change-request.ts';
-export { findRollbackSpec, readRollbackFacts } from './requests/find-rollback-spec.ts';
+export { findRollbackSpec, readRollbackFacts, wasApplied } from './requests/find-rollback-spec.ts';
 export { lockSpecs } from './requests/lock-specs.ts';
 export { type LockedRequest, lockRequest } from './requests/locked-request.ts';
+export { listExceededQuotas } from './requests/quotas.ts';
 export type * from './requests/requests.ts';
 export { findChangedSecret, type SecretUserRestart } from './requests/secret-users.ts';
 export type * from './revisions/revisions.ts';

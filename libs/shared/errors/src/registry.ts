@@ -87,7 +87,7 @@ export const errorRegistry = {
     exitCode: 'Rejected',
     transient: false,
     description:
-      'The request would exceed a quota of the user. `errors` has the quota and its limit.',
+      'The request would exceed a quota of the user, or of a team. `errors` has the quota and its limit.',
   },
   'not-found': {
     status: 404,
@@ -229,7 +229,7 @@ export const errorRegistry = {
     exitCode: 'TryAgain',
     transient: true,
     description:
-      'The user or the IP address has exceeded the rate limit. Retry after the time in `Retry-After`.',
+      'The user or the IP address has exceeded the rate limit, or the team has used its share of the server. Retry after the time in `Retry-After`.',
   },
   'headers-too-large': {
     status: 431,

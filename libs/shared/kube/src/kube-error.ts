@@ -139,6 +139,8 @@ export function isDenied(error: unknown): error is KubeError & { readonly status
 }
 
 function withAdvice(message: string): string {
+  if (message.includes(' is forbidden: exceeded quota: '))
+    return `${message}. Free up room in the namespace, or ask an admin to raise its ResourceQuota.`;
   if (!denial.test(message)) return message;
   const [, subresource] = /resource "pods\/(exec|portforward)"/.exec(message) ?? [];
   const value = subresource?.replace('forward', 'Forward') ?? 'databases';

@@ -38,6 +38,8 @@ export type PageInput = { readonly limit: number; readonly after: PageKey | null
 /** Who makes a change, and how a retry of it is recognized. */
 export type WriteContext = {
   readonly scope: Scope;
+  /** The namespaces of all teams, for `toQuotaHolder`. Default: none. */
+  readonly teamNamespaces?: readonly string[] | undefined;
   readonly actor: Actor;
   /** The caller's idempotency key. Null if the caller sent none. */
   readonly key: string | null;

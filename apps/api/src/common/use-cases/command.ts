@@ -29,6 +29,10 @@ export type Wait = {
   readonly timeoutSeconds: number;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
+  /** The namespace that the request names, if any. The caller may not be a member. */
+  readonly namespace: string | null;
+  /** The request doesn't count as in flight until `idle` resolves. Then it waits for its turn. */
+  readonly idleDuring: (idle: Promise<void>) => Promise<void>;
 };
 
 /**
@@ -71,6 +75,7 @@ export function toWriteContext(
 ): WriteContext {
   return {
     scope: toScope(caller),
+    teamNamespaces: caller.teams.all,
     actor: toActor(caller),
     key: idempotencyKey,
     payloadHash: hash('sha256', `${action}\n${canonicalJson(body)}`, 'hex'),

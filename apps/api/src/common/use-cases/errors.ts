@@ -27,3 +27,16 @@ export function violationProblem({
 }: FieldProblem & { readonly rule: string }): FieldProblem {
   return { field, message: `${message} (rule: ${rule})` };
 }
+
+/** @param exceeded has `namespace` if it is a team's quota. @param unit such as `databases` */
+export function toQuotaError(
+  { limit, namespace }: { readonly limit: number; readonly namespace?: string },
+  field: string,
+  unit: string,
+): WindlassError {
+  const whose = namespace === undefined ? 'your' : "the namespace's";
+  const quota = namespace === undefined ? 'your quota' : `the quota of ${namespace}`;
+  return new WindlassError('quota-exceeded', `This would exceed ${quota}.`, {
+    fields: [{ field, message: `would exceed ${whose} limit of ${limit} ${unit}`, limit }],
+  });
+}

@@ -42,6 +42,7 @@ export {
   type SpecChange,
   storageBytes,
 } from './operations.ts';
+export { checkResourceQuotas } from './resource-quota.ts';
 export { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
 export {
   quantityForms,

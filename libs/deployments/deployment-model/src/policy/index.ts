@@ -13,4 +13,13 @@ export {
   listVolumeClaimNames,
   secretNames,
 } from './references.ts';
-export { countStorageBytes } from './storage.ts';
+export {
+  describeReservedUse,
+  explainReservation,
+  isOperatorAccount,
+  isReservedSecret,
+  listCredentials,
+  parseReservations,
+  type Reservations,
+  type ReservedUse,
+} from './reserved-objects.ts';

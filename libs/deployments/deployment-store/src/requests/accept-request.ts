@@ -27,8 +27,8 @@ import {
 } from '@windlass/postgres/sql';
 import { reserveAddresses } from './addresses.ts';
 import { selectManaging } from './adopted.ts';
-import { explainRejection, firstOperation } from './explain-rejection.ts';
-import { quotaWithin } from './quotas.ts';
+import { explainRejection, firstOperation, getHolder } from './explain-rejection.ts';
+import { quotaWithin, selectLimits } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome, RequestRecord } from './requests.ts';
 
 /** The stored row, or null if there was a conflict. */
@@ -89,7 +89,7 @@ async function insertBatch(
 ): Promise<readonly AcceptedRow[]> {
   const usersWithQuota = items
     .filter(({ input }) => input.quota.deploymentsMax > 0 || input.quota.replicasMax > 0)
-    .map(({ input }) => input.actor.userId);
+    .flatMap(({ input }) => [input.actor.userId, getHolder(input).id]);
   if (usersWithQuota.length === 0) return hotPath.$queryRaw<AcceptedRow[]>(insertRequests(items));
   return hotPath.$transaction(async (client) => {
     // In an earlier statement, so that the insert's snapshot has the users' current usage.
@@ -108,8 +108,7 @@ function acceptAlone({ prisma }: Postgres, { input, json }: Item): Promise<Accep
     const error = await input.check?.(client);
     if (error) throw error;
     const taken = await reserveAddresses(client, input.scope, input.id, input.spec);
-    // This also creates the user's row, which `explainRejection` needs even if the address is taken.
-    await lockUsers(client, [input.actor.userId]);
+    await lockUsers(client, [input.actor.userId, getHolder(input).id]);
     if (taken !== null) return null;
     const [row] = await client.$queryRaw<AcceptedRow[]>(insertRequests([{ input, json }]));
     return row === undefined ? null : { revision: Number(row.revision), createdAt: row.createdAt };
@@ -134,6 +133,8 @@ function withoutDuplicates(items: readonly Item[]): readonly Item[] {
 }
 
 function toInputRow(input: AcceptInput) {
+  const holder = getHolder(input);
+  const limits = selectLimits(input.quota, holder);
   return {
     id: input.id,
     key: input.idempotencyKey,
@@ -151,8 +152,9 @@ function toInputRow(input: AcceptInput) {
     adopted: input.adopted,
     replicas: countReplicasMax(input.spec),
     traceparent: input.traceparent,
-    deployments_max: input.quota.deploymentsMax,
-    replicas_max: input.quota.replicasMax,
+    quota_holder: holder.id,
+    deployments_max: limits.deploymentsMax,
+    replicas_max: limits.replicasMax,
   };
 }
 
@@ -194,13 +196,13 @@ type AcceptedRow = Pick<Model.DeploymentRequest, 'id' | 'revision' | 'createdAt'
  * 1. `free` keeps the items whose idempotency key, identifier and Deployment are unused in the
  *    statement's snapshot. Its scalar subqueries always use an index, whatever table size the
  *    planner assumes.
- * 2. `within` keeps those that fit their user's quota. The caller has locked these users.
+ * 2. `within` keeps those that fit their holder's quota. The caller has locked these holders.
  * 3. `held` inserts each identifier, or takes over a released one and continues its revision
  *    numbers. This step decides a race for an identifier: it waits for the other transaction, and
  *    returns no row if the identifier is then in use.
  * 4. `accepted` has the items that got their identifier.
  *
- * The other six steps only read `accepted`, and run in any order. They write the user's usage, the
+ * The other six steps only read `accepted`, and run in any order. They write the usage, the
  * key, the request, its first revision, the audit entry and the activity.
  *
  * `held`, `users_used` and `keys` write rows that other batches may also need. Each sorts its rows,
@@ -214,7 +216,7 @@ WITH input AS MATERIALIZED (
     id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
     namespace text, payload_hash text, spec jsonb, replicas integer, pipeline text,
     operation text, adopted jsonb, object_name text, traceparent text, deployments_max integer,
-    replicas_max integer)
+    replicas_max integer, quota_holder text)
   ${limitItems(rows.length)}
 ), free AS MATERIALIZED (
   SELECT i.* FROM input i
@@ -228,20 +230,22 @@ WITH input AS MATERIALIZED (
 ), ${quotaWithin}, held AS (
   INSERT INTO identifiers AS x
          (identifier, namespace, user_id, request_id, first_revision, last_revision, replicas,
-          adopted)
-  SELECT identifier, namespace, user_id, id, 1, 1, replicas, adopted FROM within ORDER BY identifier
+          adopted, quota_holder)
+  SELECT identifier, namespace, user_id, id, 1, 1, replicas, adopted, quota_holder
+    FROM within ORDER BY identifier
   ON CONFLICT (identifier) DO UPDATE
      SET namespace = excluded.namespace, user_id = excluded.user_id,
          request_id = excluded.request_id, first_revision = x.last_revision + 1,
          last_revision = x.last_revision + 1, replicas = excluded.replicas, released_at = NULL,
-         counted = true, adopted = excluded.adopted
+         counted = true, adopted = excluded.adopted, quota_holder = excluded.quota_holder
    WHERE x.released_at IS NOT NULL
   RETURNING identifier, last_revision
 ), accepted AS MATERIALIZED (
   SELECT w.*, h.last_revision AS revision FROM held h JOIN within w USING (identifier)
 ), users_used AS (
   INSERT INTO users AS u (id, deployments, replicas)
-  SELECT user_id, count(*), sum(replicas) FROM accepted GROUP BY user_id ORDER BY user_id
+  SELECT quota_holder, count(*), sum(replicas) FROM accepted
+   GROUP BY quota_holder ORDER BY quota_holder
   ON CONFLICT (id) DO UPDATE
      SET deployments = u.deployments + excluded.deployments,
          replicas = u.replicas + excluded.replicas

@@ -15,12 +15,13 @@ import {
   readRestartCause,
   type SpecChange,
 } from '@windlass/deployment-model';
+import { type QuotaHolder, toQuotaHolder } from '@windlass/postgres';
 import { fromJson, lockUsers, type Model, type Queryable } from '@windlass/postgres/sql';
 import { checkAddresses, reserveAddresses } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
-import { findExceededQuota } from './quotas.ts';
+import { findExceededQuota, moveUsage, selectLimits } from './quotas.ts';
 import { readObservedState } from './read-seen.ts';
 import type { AppliedRevision, ChangeInput, ChangeOutcome, RequestRecord } from './requests.ts';
 
@@ -171,20 +172,23 @@ export async function addRevision(
   input: ChangeInput,
   change: SpecChange,
 ): Promise<ChangeOutcome> {
-  const { record, current } = locked;
+  const { record, current, counted, holderId } = locked;
   const { operation, key, payloadHash } = input;
+  const holder = toQuotaHolder(input, record);
   const type = operationType(operation, record.type);
   if (type !== RequestType.Delete) {
     const check = input.isDryRun ? checkAddresses : reserveAddresses;
     const rejection =
       (await check(tx, input.scope, record.id, change.spec)) ??
-      (await checkQuota(tx, locked, input, change.spec));
+      (await checkQuota(tx, locked, holder, input, change.spec));
     if (rejection !== null) return rejection;
   }
   if (input.isDryRun) {
     const applied = await findApplied(tx, record);
     return { kind: 'planned', request: current, input, change, applied };
   }
+  if (holderId !== null && holderId !== holder.id)
+    await moveUsage(tx, record.identifier, counted, { from: holderId, to: holder.id });
   if (input.adopted !== undefined) await replaceAdopted(tx, record.identifier, input.adopted);
   const opened = await openRevision(tx, {
     request: record,
@@ -201,21 +205,23 @@ export async function addRevision(
   return { kind: 'accepted', request: required(opened, 'the identifier of a live request') };
 }
 
-/** A change that doesn't increase usage is always allowed, even if the user is over quota. */
+/** A change that doesn't increase usage is always allowed, even if the holder is over quota. */
 async function checkQuota(
   tx: Queryable,
-  { record, counted }: LockedRequest,
-  { quota }: ChangeInput,
+  { counted }: LockedRequest,
+  holder: QuotaHolder,
+  input: ChangeInput,
   spec: DeploymentSpec,
 ): Promise<ChangeOutcome | null> {
+  const quota = selectLimits(input.quota, holder);
   const replicas = countReplicasMax(spec) - counted.replicas;
   const more = { deployments: 1 - counted.deployments, replicas };
   const isLimited =
     (quota.replicasMax > 0 && more.replicas > 0) ||
     (quota.deploymentsMax > 0 && more.deployments > 0);
   if (!isLimited) return null;
-  await lockUsers(tx, [record.userId]);
-  const exceeded = await findExceededQuota(tx, record.userId, quota, more);
+  await lockUsers(tx, [holder.id]);
+  const exceeded = await findExceededQuota(tx, holder, quota, more);
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec };
 }
 

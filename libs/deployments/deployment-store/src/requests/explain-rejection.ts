@@ -1,6 +1,6 @@
 /** Finds the reason why a new request wasn't accepted. */
 import { countReplicasMax, isDeleted, Operation } from '@windlass/deployment-model';
-import { isInScope } from '@windlass/postgres';
+import { isInScope, type QuotaHolder, toQuotaHolder } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable } from '@windlass/postgres/sql';
 import { checkAddresses } from './addresses.ts';
 import { findManaging, selectManagingByName } from './adopted.ts';
@@ -41,11 +41,16 @@ export async function explainRejection(
   }
   const taken = await checkAddresses(target, input.scope, input.id, input.spec);
   if (taken !== null) return taken;
-  const exceeded = await findExceededQuota(target, input.actor.userId, input.quota, {
+  const exceeded = await findExceededQuota(target, getHolder(input), input.quota, {
     deployments: 1,
     replicas: countReplicasMax(input.spec),
   });
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec: input.spec };
+}
+
+export function getHolder(input: AcceptInput): QuotaHolder {
+  const userId = input.ownerId ?? input.actor.userId;
+  return toQuotaHolder(input, { namespace: input.namespace, userId });
 }
 
 /** The idempotency key was used before: for this request, or for one with another payload. */

@@ -25,6 +25,8 @@ export type LockedRequest = {
   readonly current: CurrentRequest;
   /** What currently counts for the quota. */
   readonly counted: { readonly deployments: number; readonly replicas: number };
+  /** For whom it counts. Null once the identifier is released. */
+  readonly holderId: string | null;
 };
 
 /**
@@ -60,7 +62,8 @@ export async function lockRequest(
              ORDER BY r.revision DESC
              LIMIT 1) AS "fallbackSpec",
            jsonb_strip_nulls(d.running) AS running, (d.health = 'Missing') IS TRUE AS "isMissing",
-           d.replicas AS "liveReplicas", x.replicas, x.counted, x.adopted
+           d.replicas AS "liveReplicas", x.replicas, x.counted, x.adopted,
+           x.quota_holder AS "quotaHolder"
       FROM (VALUES (true)) AS one(present)
       LEFT JOIN deployments d
         ON d.identifier = ${identifier} AND d.request_id = ${id}::uuid::text AND NOT d.tombstone
@@ -83,11 +86,12 @@ export async function lockRequest(
       isCounted,
     },
     counted: { deployments: Number(isCounted), replicas: held.replicas ?? 0 },
+    holderId: held.quotaHolder,
   };
 }
 
 type HeldRow = { readonly open: number; readonly isMissing: boolean } & OuterJoined<
-  Pick<Model.Identifier, 'replicas' | 'counted'> &
+  Pick<Model.Identifier, 'replicas' | 'counted' | 'quotaHolder'> &
     Pick<CurrentRequest, 'adopted' | 'running' | 'liveReplicas' | 'fallbackSpec'> & {
       readonly base: DeploymentSpec;
     }

@@ -44,8 +44,8 @@ export type NewRevision = {
  *    the identifier that the deletion has released. It returns no row if another request has taken
  *    the released identifier, or its other form (`web` and `web.shop`).
  * 3. `changed` makes the new revision the request's newest one, which is no dead letter.
- * 4. `users_used` adds the difference from `before` to the user's usage. If there is no difference,
- *    it doesn't lock the user's row, so most changes of one user don't wait for each other.
+ * 4. `users_used` adds the difference from `before` to the holder's usage. If there is no difference,
+ *    it doesn't lock that row, so most changes of one user or team don't wait for each other.
  * 5. `opened` inserts the revision.
  * 6. `keys` inserts the idempotency key, if there is one.
  * 7. `audited` writes the audit entry.
@@ -71,7 +71,7 @@ export async function openRevision(
   const replicas = countReplicasMax(spec);
   const opened = await client.$executeRaw`
     WITH before AS MATERIALIZED (
-      SELECT replicas, released_at IS NOT NULL AS released,
+      SELECT quota_holder, replicas, released_at IS NOT NULL AS released,
              released_at IS NOT NULL OR NOT counted AS uncounted
         FROM identifiers WHERE identifier = ${identifier}
     ), held AS (
@@ -93,7 +93,7 @@ export async function openRevision(
          SET deployments = u.deployments + CASE WHEN b.uncounted THEN 1 ELSE 0 END,
              replicas = u.replicas + ${replicas} - CASE WHEN b.released THEN 0 ELSE b.replicas END
         FROM changed c, before b
-       WHERE u.id = c.user_id AND (b.uncounted OR b.replicas <> ${replicas})
+       WHERE u.id = b.quota_holder AND (b.uncounted OR b.replicas <> ${replicas})
     ), opened AS (
       INSERT INTO revisions
              (identifier, revision, request_id, operation, spec, patch, traceparent, created_by, accepted_risk)

@@ -20,7 +20,7 @@ export type RequestRecord = {
   readonly id: string;
   /** The caller's X-Request-ID, or the one that the server generated. Unique per user. */
   readonly idempotencyKey: string;
-  /** Who created it. The request counts towards this user's quotas. */
+  /** Who created it. Outside of teams, it counts towards this user's quotas. */
   readonly userId: string;
   readonly identifier: string;
   readonly namespace: string;
@@ -44,6 +44,8 @@ export type RequestRecord = {
 };
 
 export type ListedRevision = Revision & {
+  /** Only in the history. If true, `previousSpec` isn't the spec that this revision has changed. */
+  readonly isPreviousPruned?: boolean;
   readonly identifier: string;
   readonly requestId: string;
   readonly warnings: readonly Warning[];
@@ -131,13 +133,20 @@ type OutsideChange = {
 };
 
 export type Quota = {
-  /** Maximum number of a user's deployments. 0 = no limit. */
+  /** Maximum number of deployments of a user, or of a team's namespace. 0 = no limit. */
   readonly deploymentsMax: number;
-  /** Maximum sum of the requested replicas of all of a user's deployments. 0 = no limit. */
+  /** Maximum sum of the requested replicas of a user's deployments outside of teams. 0 = no limit. */
   readonly replicasMax: number;
 };
 
-export type AcceptInput = {
+export type ExceededQuota = {
+  readonly quota: keyof Quota;
+  readonly limit: number;
+  /** Set if it is the quota of a team's namespace. */
+  readonly namespace?: string;
+};
+
+export type AcceptInput = Pick<WriteContext, 'teamNamespaces'> & {
   readonly id: string;
   readonly idempotencyKey: string;
   /** Limits what a rejection or a retry reveals about existing requests. */
@@ -176,12 +185,7 @@ type CommonOutcome =
   /** The same ID with another payload, or for a request that has left the scope. */
   | { readonly kind: 'payload-mismatch' }
   | AddressTaken
-  | {
-      readonly kind: 'quota-exceeded';
-      readonly quota: keyof Quota;
-      readonly limit: number;
-      readonly spec: DeploymentSpec;
-    };
+  | (ExceededQuota & { readonly kind: 'quota-exceeded'; readonly spec: DeploymentSpec });
 
 /** A request holds the name of its Deployment, even if its creation or adoption has failed. */
 export type ObjectHolder = {

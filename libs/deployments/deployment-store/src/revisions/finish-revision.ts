@@ -146,7 +146,8 @@ WITH input AS MATERIALIZED (
     FROM completed f
    WHERE f.type = 'DELETE' AND f.status = 'SUCCESS'
      AND x.identifier = f.identifier AND x.request_id = f.id
-  RETURNING x.identifier, x.namespace, x.user_id, x.request_id, x.last_revision, x.replicas
+  RETURNING x.identifier, x.namespace, x.user_id, x.request_id, x.last_revision, x.replicas,
+            x.quota_holder
 ), taken_over AS (
   UPDATE identifiers x SET adopted = NULL
     FROM finished e
@@ -155,9 +156,9 @@ WITH input AS MATERIALIZED (
 ), users_used AS (
   UPDATE users u
      SET deployments = u.deployments - g.deployments, replicas = u.replicas - g.replicas
-    FROM (SELECT user_id, count(*) AS deployments, sum(replicas) AS replicas
-            FROM released GROUP BY user_id ORDER BY user_id) g
-   WHERE u.id = g.user_id
+    FROM (SELECT quota_holder, count(*) AS deployments, sum(replicas) AS replicas
+            FROM released GROUP BY quota_holder ORDER BY quota_holder) g
+   WHERE u.id = g.quota_holder
 ), gone AS (
   INSERT INTO deployments AS d
          (identifier, namespace, user_id, request_id, uid, resource_version, generation,

@@ -71,7 +71,7 @@ function planRebase(rows: readonly Row[]): Rebase {
 /**
  * `rebased` writes the specs, independently of the other steps. `before` reads what the identifier
  * counted until now, from the statement's snapshot, and `held` writes the new values. The main
- * UPDATE adds the difference to the user's usage. It uses no column of `held`, but the join makes
+ * UPDATE adds the difference to the holder's usage. It uses no column of `held`, but the join makes
  * PostgreSQL lock the identifier before the user, as `openRevision` does.
  */
 async function saveRebase(
@@ -85,7 +85,7 @@ async function saveRebase(
         FROM jsonb_to_recordset(${JSON.stringify(rebased)}::jsonb) AS i(revision bigint, spec jsonb)
        WHERE r.identifier = ${identifier} AND r.revision = i.revision
     ), before AS MATERIALIZED (
-      SELECT user_id, replicas, counted FROM identifiers
+      SELECT quota_holder, replicas, counted FROM identifiers
        WHERE identifier = ${identifier} AND request_id = ${request} AND released_at IS NULL
     ), held AS (
       UPDATE identifiers SET replicas = ${replicas}, counted = ${isCounted}
@@ -96,7 +96,7 @@ async function saveRebase(
        SET deployments = u.deployments + ${isCounted}::boolean::int - b.counted::int,
            replicas = u.replicas + ${replicas}::int - b.replicas
       FROM before b, held
-     WHERE u.id = b.user_id`;
+     WHERE u.id = b.quota_holder`;
 }
 
 type Row = Pick<Model.Revision, 'revision' | 'status'> &

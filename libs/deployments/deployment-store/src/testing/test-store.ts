@@ -45,7 +45,7 @@ export function allStores(postgres: Postgres) {
       const { current } = locked;
       const base =
         rollbackTo === undefined ? current : await findRollbackSpec(tx, current, rollbackTo);
-      if (base === null || base === 'unreleased') return { kind: 'no-rollback-target' } as const;
+      if (base === null || typeof base === 'string') return { kind: 'no-rollback-target' } as const;
       return addRevision(tx, locked, input, plan(base.spec));
     });
   const replayDeadLetter = (scope: Scope, id: string, actor: Actor) =>
@@ -89,7 +89,7 @@ export async function openTestStore(): Promise<TestStore> {
 const usageDifferences = `
 SELECT u.id, u.deployments, u.replicas, count(x.identifier) AS held, sum(x.replicas) AS held_replicas
   FROM users u
-  LEFT JOIN identifiers x ON x.user_id = u.id AND x.released_at IS NULL AND x.counted
+  LEFT JOIN identifiers x ON x.quota_holder = u.id AND x.released_at IS NULL AND x.counted
  GROUP BY u.id
 HAVING (u.deployments, u.replicas) <> (count(x.identifier), coalesce(sum(x.replicas), 0))`;
 

@@ -1,7 +1,7 @@
 -- The tables of Windlass. docs/schema.md says what they are for, and which query each index serves.
 -- Until the first release, change this file instead of adding a migration.
 
--- Counts what a user has, so that checking a quota costs the same however much that is.
+-- Counts what a user or a team's namespace has, so that checking a quota costs the same however much that is.
 CREATE TABLE users (
   id          text           PRIMARY KEY,
   created_at  timestamptz(3) NOT NULL DEFAULT now(),
@@ -19,6 +19,7 @@ CREATE TABLE identifiers (
   replicas       integer        NOT NULL CHECK (replicas >= 0),
   released_at    timestamptz(3),
   counted        boolean        NOT NULL DEFAULT true,
+  quota_holder   text           NOT NULL,
   adopted        jsonb,
   CONSTRAINT identifiers_revisions_check
     CHECK (first_revision >= 1 AND last_revision >= first_revision)
@@ -173,7 +174,7 @@ CREATE TABLE dead_letters (
   FOREIGN KEY (identifier, revision) REFERENCES revisions (identifier, revision),
   CONSTRAINT dead_letters_end_check CHECK (replayed_revision IS NULL OR dropped_at IS NULL)
 );
--- For the status of a failed request. Dead letters are kept forever.
+-- For the status of a failed request.
 CREATE INDEX dead_letters_identifier_revision_idx ON dead_letters (identifier, revision);
 CREATE INDEX dead_letters_waiting_idx ON dead_letters (id)
   WHERE replayed_revision IS NULL AND dropped_at IS NULL;
@@ -360,8 +361,7 @@ CREATE TABLE periodic_checks (
 CREATE TABLE team_namespaces (
   namespace text   PRIMARY KEY,
   team      text,
-  groups    text[] NOT NULL,
-  users     text[] NOT NULL,
+  members   jsonb  NOT NULL,
   hosts     text[] NOT NULL
 );
 

@@ -1,0 +1,79 @@
+/**
+ * Predicts whether a database fits its namespace's ResourceQuotas. Kubernetes only rejects the pods
+ * and volumes that the operator creates later. The operator then retries forever, and may already
+ * have stopped a pod. Names: https://kubernetes.io/docs/concepts/policy/resource-quotas/
+ */
+import { parseQuantityNanos, type ResourceQuota } from '@windlass/kube-model';
+import type { DatabaseSpec } from './types.ts';
+
+type Size = Pick<DatabaseSpec, 'replicas' | 'cpu' | 'memory' | 'storage' | 'halted'>;
+
+type Growth = {
+  /** Null if the database has no resource. */
+  readonly before: Size | null;
+  readonly after: Size;
+  /** The sizes of its volume claims. They can outlive the resource, or have grown ahead of it. */
+  readonly claimSizes: readonly string[];
+};
+
+/** The reason for the user, or null. Sidecars and quotas with scopes aren't considered. */
+export function checkResourceQuotas(
+  quotas: readonly ResourceQuota[],
+  growth: Growth,
+): string | null {
+  const increases = Object.entries(computeIncreases(growth)).filter(([, more]) => more > 0n);
+  for (const { metadata, spec, status } of quotas) {
+    const hasScope = spec?.scopes !== undefined || spec?.scopeSelector !== undefined;
+    if (hasScope) continue;
+    for (const [name, more] of increases) {
+      const limit = spec?.hard?.[name];
+      const used = status?.used?.[name] ?? '0';
+      if (limit === undefined || toNanos(used) + more <= toNanos(limit)) continue;
+      return `This would exceed the ResourceQuota ${metadata.name}: it needs ${formatAmount(name, more)} more of ${name}, and ${used} of ${limit} is in use. Request less, free up room in the namespace, or ask an admin to raise the quota.`;
+    }
+  }
+  return null;
+}
+
+/** By the names in a ResourceQuota, in billionths of their units. */
+function computeIncreases({ before, after, claimSizes }: Growth): Record<string, bigint> {
+  const had = sumRequests(before);
+  const needed = sumRequests(after);
+  const claimed = claimSizes.reduce((sum, size) => sum + toNanos(size), 0n);
+  const claims = Math.max(claimSizes.length, before?.replicas ?? 0);
+  const pods = needed.pods - had.pods;
+  const cpu = needed.cpu - had.cpu;
+  const memory = needed.memory - had.memory;
+  return {
+    'requests.storage': needed.storage - (claimed > had.storage ? claimed : had.storage),
+    persistentvolumeclaims: BigInt(after.replicas - claims) * toNanos('1'),
+    pods,
+    'count/pods': pods,
+    cpu,
+    'requests.cpu': cpu,
+    memory,
+    'requests.memory': memory,
+  };
+}
+
+function sumRequests(size: Size | null) {
+  if (size === null) return { pods: 0n, cpu: 0n, memory: 0n, storage: 0n };
+  const pods = BigInt(size.halted ? 0 : size.replicas);
+  return {
+    pods: pods * toNanos('1'),
+    cpu: pods * toNanos(size.cpu),
+    memory: pods * toNanos(size.memory),
+    storage: BigInt(size.replicas) * toNanos(size.storage),
+  };
+}
+
+/** An adopted resource may have no request, which is an empty text. */
+function toNanos(quantity: string): bigint {
+  return parseQuantityNanos(quantity) ?? 0n;
+}
+
+function formatAmount(name: string, nanos: bigint): string {
+  const unit = /(?:memory|storage)$/.test(name) ? 'Gi' : '';
+  const amount = Number(nanos) / Number(toNanos(`1${unit}`));
+  return `${Number(amount.toFixed(3))}${unit}`;
+}
