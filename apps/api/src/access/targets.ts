@@ -39,7 +39,7 @@ export async function findDeploymentPod(
     podName === undefined ? choosePod(pods, container) : requireNamedPod(pods, container, podName);
   // The policy checks the live pod, because kubectl or a webhook may have given it privileges that
   // the deployment's spec lacks.
-  admitPod(deps, { caller, namespace, main: container }, pod);
+  await admitPod(deps, { caller, namespace, main: container }, pod);
   return {
     identifier,
     namespace,

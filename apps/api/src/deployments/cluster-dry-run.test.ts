@@ -3,6 +3,7 @@ import { deployments, type KubeClient, KubeError, secrets } from '@windlass/kube
 import type { KubeObject } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import { createSlots } from '../common/http/slots.ts';
+import { testCaller } from '../testing/teams.ts';
 import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
 
 const rejection = (status: number, reason: string) =>
@@ -89,8 +90,7 @@ it('limits the number of pending dry runs per user', async () => {
     create: (_resource: unknown, object: KubeObject) => webhook.promise.then(() => object),
   } as unknown as KubeClient;
   const slots = createSlots({ max: 2, perUserMax: 1 });
-  const start = (userId: string) =>
-    limitedDryRun(kube, slots, { ...input, identity: { ...input.identity, userId } });
+  const start = (userId: string) => limitedDryRun(kube, slots, testCaller(userId), input);
   const first = start('alice');
   expect(() => start('alice')).toThrow('Too many dry runs');
   const other = start('bob');
@@ -111,6 +111,7 @@ it.each([
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
     const kube = {
       get: () => Promise.reject(rejection(404, 'NotFound')),
+      listMetadata: () => Promise.resolve([]),
       create: (resource: unknown, object: KubeObject) =>
         resource === secrets ? Promise.reject(denial) : Promise.resolve(object),
     } as unknown as KubeClient;

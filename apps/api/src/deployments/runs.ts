@@ -2,11 +2,17 @@
 
 import { hash } from 'node:crypto';
 import { canonicalJson, shortName } from '@windlass/base';
-import { makeRoomForJob, readJobs } from '@windlass/deployment-cluster';
+import {
+  createClusterReader,
+  makeRoomForJob,
+  readJobs,
+  readReservedUses,
+} from '@windlass/deployment-cluster';
 import {
   checkPod,
   containerName,
   type DeploymentSpec,
+  describeReservedUse,
   formatPath,
   isDeleted,
   type JobCommand,
@@ -39,6 +45,7 @@ import { readLiveDeployment } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { toError } from './errors.ts';
 import { requireRequest } from './find.ts';
+import { checkSize } from './policy.ts';
 
 type RunContext = { deps: DeploymentDeps; caller: Caller; request: RequestRecord };
 type Run = ReturnType<typeof presentRun>;
@@ -101,6 +108,8 @@ export async function startRun(
   body: RunBody,
 ): Promise<StartedRun> {
   const { deps, caller, request } = context;
+  const excess = checkSize(body);
+  if (excess !== null) throw excess;
   const suffix = hash('sha256', canonicalJson([request.id, caller.userId, key])).slice(0, 12);
   const name = `${shortName(request.identifier).slice(0, 46)}-run-${suffix}`;
   const since = new Date(Math.max(+request.createdAt, deps.nowMs() - startingMsMax));
@@ -138,18 +147,25 @@ export function describeProgram(command?: readonly string[]): string {
 }
 
 /** @throws `policy-violation` unless the caller could change the pod `present` into `pod` */
-export function admitPod(
-  { policy }: DeploymentDeps,
+export async function admitPod(
+  { policy, kube, findDatabase }: DeploymentDeps,
   { caller, namespace, main }: { caller: Caller; namespace: string; main: string },
   pod: Parameters<typeof checkPod>[0],
   present = pod,
-): void {
+): Promise<void> {
   const isTeam = buildNamespaceContext(caller, namespace).team?.isOpen === true;
   // A command names no further Secrets or volume claims, so their owners don't matter.
   const access = { namespace, isTeam, databaseOwners: new Map(), present: [present] };
   const found = checkPod(pod, { ...access, main, isSpec: true }, policy);
   const problems = found.map((each) => violationProblem({ ...each, field: formatPath(each.path) }));
   if (problems.length > 0) throw toPolicyError(problems);
+
+  const scope = { namespace, deadlineMs: clusterDeadlineMs };
+  const cluster = createClusterReader(requireKube(kube), scope);
+  const reserved = await fromCluster(
+    readReservedUses(cluster, present, (secret) => findDatabase(secret, namespace)),
+  );
+  if (reserved.length > 0) throw toPolicyError(reserved.map(describeReservedUse));
 }
 
 /** @param recent the audit entries of recent starts, so that a run counts before its Job exists */
@@ -189,7 +205,7 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   // Judged as the same change of the Deployment's pod, so a run grants no more than a PATCH.
   const resources = chosen.resources && { resources: chosen.resources };
   const fields = { ...readPod(template, main), command: chosen.command, ...resources };
-  admitPod(deps, { caller, namespace, main }, toPod(fields, main), template);
+  await admitPod(deps, { caller, namespace, main }, toPod(fields, main), template);
   const job = {
     ...chosen,
     requestId,

@@ -4,6 +4,8 @@
  */
 
 import { formatNames, required, shortName } from '@windlass/base';
+import { readReservations } from '@windlass/deployment-cluster';
+import { isReservedSecret } from '@windlass/deployment-model';
 import type { SecretUserRestart, SecretUserStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import {
@@ -113,7 +115,7 @@ export async function patchSecret(
     traceparent: currentTraceparent(),
   });
   for (const { identifier, outcome } of deployments) {
-    if (outcome === 'restarted') deps.onCommitted(identifier);
+    if (outcome === 'restarted') deps.onCommitted({ identifier, namespace: key.namespace });
   }
   return { ...shown, changedKeys, deployments: [...deployments] };
 }
@@ -129,6 +131,7 @@ async function writeSecret(
   patch: Patch,
 ): Promise<{ readonly secret: Secret; readonly changedKeys: string[] }> {
   const kube = connect(deps, caller, key.namespace);
+  await rejectIfReserved(kube, caller, key);
   /** A further attempt is only audited if it changes other keys. */
   let auditedDetail: string | null = null;
   for (let attempt = 1; ; attempt += 1) {
@@ -227,6 +230,7 @@ async function checkCertificate(
 /** @throws `not-found`; `conflict` while a deployment needs it */
 export async function deleteSecret(deps: SecretDeps, caller: Caller, key: Key): Promise<void> {
   const kube = connect(deps, caller, key.namespace);
+  await rejectIfReserved(kube, caller, key);
   const live = await readOwnSecret(deps, kube, key);
   if (live === null) throw notFound(key);
   await rejectIfUsed(deps, key, null);
@@ -241,6 +245,15 @@ function connect({ kube }: SecretDeps, { role, teams }: Caller, namespace: strin
   if ((role === 'user' ? teams.own : teams.all).includes(namespace)) return requireKube(kube);
   const detail = `Secrets are only available in the namespaces of your teams, and ${namespace} is not one of them.`;
   throw new WindlassError('not-found', detail);
+}
+
+/** Also if the Secret doesn't exist yet: a member must not choose what an admin's tools will read. */
+async function rejectIfReserved(kube: KubeClient, caller: Caller, { namespace, name }: Key) {
+  if (caller.role === 'admin') return;
+  const reservations = await fromCluster(readReservations(kube, { namespace, deadlineMs }));
+  if (!isReservedSecret(reservations, name)) return;
+  const detail = `The Secret ${name} is reserved, so only an admin can change or delete it.`;
+  throw new WindlassError('forbidden', detail);
 }
 
 /** Null if the name is free. @throws WindlassError `conflict` if it belongs to something else */

@@ -1,10 +1,17 @@
 /** The reads of the preflight check. Each is made once, and gives undefined without the permission. */
 import { compareText } from '@windlass/base';
-import type { ObjectName, Referenced, StorageClasses } from '@windlass/deployment-model';
+import {
+  type ObjectName,
+  parseReservations,
+  type Referenced,
+  type Reservations,
+  type StorageClasses,
+} from '@windlass/deployment-model';
 import {
   deployments,
   isDenied,
   type KubeClient,
+  namespaces,
   persistentVolumes,
   storageClasses,
 } from '@windlass/kube';
@@ -17,6 +24,8 @@ type Objects = Map<string, Referenced | null | undefined>;
 
 export type ClusterReader = {
   readonly readObjects: (names: readonly ObjectName[]) => Promise<Objects>;
+  /** Unlike the others, this throws without the permission, so that nothing reserved gets through. */
+  readonly readReservations: () => Promise<Reservations>;
   readonly listDeployments: () => Promise<readonly Deployment[] | undefined>;
   readonly readStorageClasses: () => Promise<StorageClasses | undefined>;
   /** The class of each PersistentVolume. Empty if it has none. */
@@ -31,7 +40,9 @@ export function createClusterReader(
   const readReference = createReferenceReader(kube, scope, cache);
   const objects: Objects = new Map();
   const clusterScope = { ...scope, namespace: null };
+  let reservations: Promise<Reservations> | undefined;
   return {
+    readReservations: () => (reservations ??= readReservations(kube, scope)),
     readObjects: async (names) => {
       for (const each of names) {
         const key = `${each.kind}/${each.name}`;
@@ -48,6 +59,16 @@ export function createClusterReader(
       return items.map(({ spec }) => spec?.storageClassName ?? '');
     }),
   };
+}
+
+/** Windlass may list namespaces, but not get them. @throws KubeError */
+export async function readReservations(
+  kube: Pick<KubeClient, 'listMetadata'>,
+  scope: NamespaceScope,
+): Promise<Reservations> {
+  const fieldSelector = `metadata.name=${scope.namespace}`;
+  const [found] = await kube.listMetadata(namespaces, { ...scope, namespace: null, fieldSelector });
+  return parseReservations(found?.metadata ?? {});
 }
 
 function readOnce<Value>(read: () => Promise<Value>): () => Promise<Value | undefined> {

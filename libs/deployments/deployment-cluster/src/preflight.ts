@@ -1,8 +1,10 @@
 /** Reads what the preflight check of deployment-model needs, and runs it. */
 import {
+  addReservedUses,
   checkBackupSecret,
   type DatabaseState,
   type DeploymentSpec,
+  keepsPods,
   listUnknownTargets,
   type ObjectName,
   operationProperties,
@@ -11,13 +13,15 @@ import {
   preflight,
   readRestored,
   type Surroundings,
+  toPodAfter,
   toUsageAfter,
   type Usage,
   type Warning,
 } from '@windlass/deployment-model';
-import type { KubeClient } from '@windlass/kube';
+import { isDenied, type KubeClient } from '@windlass/kube';
 import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
 import type { ReferenceCache } from './read-references.ts';
+import { readReservedUses } from './read-reserved.ts';
 import type { NamespaceScope } from './resources.ts';
 
 export type PreflightSources = {
@@ -57,9 +61,24 @@ export function createPreflight(
     const { isRemoval, appliesSpec } = operationProperties[proposal.change.operation];
     if (isRemoval) return noFindings;
     const refusals = checkBackupSecret(proposal, sources.backupSecret);
-    if (refusals.length > 0 || !appliesSpec) return { ...noFindings, refusals };
-    return preflight(proposal, await readSurroundings(sources, cluster, proposal));
+    if (refusals.length > 0) return { ...noFindings, refusals };
+    const verdict = appliesSpec
+      ? preflight(proposal, await readSurroundings(sources, cluster, proposal))
+      : noFindings;
+    return addReservedUses(verdict, proposal, await findReserved(sources, cluster, proposal));
   };
+}
+
+async function findReserved(sources: PreflightSources, cluster: ClusterReader, proposal: Proposal) {
+  const { namespace } = proposal.change.identity;
+  const findDatabase = (secret: string) => sources.findDatabase(secret, namespace);
+  try {
+    return await readReservedUses(cluster, toPodAfter(proposal), findDatabase);
+  } catch (error) {
+    // For such a change, the result would only be a warning.
+    if (isDenied(error) && keepsPods(proposal)) return [];
+    throw error;
+  }
 }
 
 /** Each step shows what the next one must read. */

@@ -1,5 +1,5 @@
 /** Reads the objects that a spec refers to, such as Secrets, for the preflight check. */
-import type { ObjectName, Referenced } from '@windlass/deployment-model';
+import { isOperatorAccount, type ObjectName, type Referenced } from '@windlass/deployment-model';
 import { findObject, isDenied, type KubeClient } from '@windlass/kube';
 import type { ConfigMap, KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import { parseKeyPair } from './certificates.ts';
@@ -64,6 +64,8 @@ export function toReferenced(object: ConfigMap & PersistentVolumeClaim): Referen
   return {
     keys: Object.keys({ ...data, ...binaryData }),
     isDeleting: metadata.deletionTimestamp !== undefined,
+    belongsToOperator: isOperatorAccount(metadata),
+    tokenAccount: metadata.annotations?.['kubernetes.io/service-account.name'],
     claimSpec: spec,
     certificate: parseKeyPair(decode(data['tls.crt']), decode(data['tls.key'])),
   };

@@ -93,7 +93,7 @@ export function listSecrets({ spec, containers, volumes }: Pod): readonly Secret
       return [{ ...found, name, keys: listReadableKeys(parent), isOptional }];
     });
   return [
-    ...[...containers, ...volumes].flatMap(search),
+    ...[...containers, ...volumes].filter(mentionsSecret).flatMap(search),
     ...find(spec, 'imagePullSecrets.*.name').map((found) => ({
       ...found,
       name: String(found.value),
@@ -101,6 +101,11 @@ export function listSecrets({ spec, containers, volumes }: Pod): readonly Secret
       isOptional: true,
     })),
   ];
+}
+
+/** Much cheaper than a search with paths. */
+function mentionsSecret({ value }: Found): boolean {
+  return /secret/i.test(JSON.stringify(value));
 }
 
 function listReadableKeys(reference: Found): readonly string[] {
@@ -131,8 +136,8 @@ export function checkReferences(
   { isTeam, databaseOwners }: ReferenceContext,
   shared: readonly string[],
 ): readonly Finding[] {
-  // A team shares all Secrets and service accounts in its namespace; the worker protects the backup
-  // Secret. Wildcards in SHARED_SECRETS don't match the Secrets of other users' databases.
+  // A team shares the Secrets and service accounts in its namespace, except for those of
+  // reserved-objects.ts. Wildcards in SHARED_SECRETS don't match the Secrets of other users' databases.
   const isShared = (name: string) =>
     isTeam ||
     (databaseOwners.get(name) === 'other' ? shared.includes(name) : matchesAny(shared, name));
@@ -150,6 +155,13 @@ export function checkReferences(
       const message = `must be default, or an account that SHARED_SECRETS lists, not ${String(found.value)}`;
       return { ...found, kind, rule, message };
     });
+  // By name, because the operator would give its permissions to an account that a user created first.
+  const operatorAccount = find(pod.spec, 'serviceAccountName')
+    .filter(({ value }) => account.length === 0 && databaseOwners.has(String(value)))
+    .map((found): Finding => {
+      const message = `must not be ${String(found.value)}, which is reserved for a database's operator`;
+      return { ...found, kind, rule: 'Service Accounts', message };
+    });
   // Rejected even for the database's owner: write access to its files allows running code in its
   // pod.
   const volumeClaims = listVolumeClaims(pod)
@@ -158,5 +170,5 @@ export function checkReferences(
       const message = `must not be ${String(found.value)}, which belongs to a database`;
       return { ...found, kind, rule: 'Database Volumes', message };
     });
-  return [...secrets, ...account, ...volumeClaims];
+  return [...secrets, ...account, ...operatorAccount, ...volumeClaims];
 }

@@ -20,6 +20,10 @@ export type ObjectName = {
 export type Referenced = {
   readonly keys: readonly string[];
   readonly isDeleting?: boolean;
+  /** Only meaningful for a service account. */
+  readonly belongsToOperator?: boolean;
+  /** For a Secret: the service account whose token it holds. */
+  readonly tokenAccount?: string | undefined;
   readonly claimSpec?: PersistentVolumeClaim['spec'];
   /** Only set if the Secret also has the certificate's key. */
   readonly certificate?: { validToDate: Date; checkHost(host: string): unknown } | undefined;

@@ -1,0 +1,111 @@
+/**
+ * The Secrets and service accounts that no deployment may use, although they are in its namespace.
+ * Unlike the rest of the policy, this depends on the cluster, and a deployment doesn't keep what it
+ * has. See ADR 0089. Read next: read-reserved.ts of deployment-cluster.
+ */
+import { isManaged, labelNames, type ObjectMeta, type PodTemplate } from '@windlass/kube-model';
+import { find } from './paths.ts';
+import { parsePod } from './pod.ts';
+import { listSecrets } from './references.ts';
+import { matchesAny } from './wildcard.ts';
+
+/** What a namespace reserves. `*` in a name stands for any characters. */
+export type Reservations = {
+  readonly secrets: readonly string[];
+  readonly accounts: readonly string[];
+};
+
+type Credential = {
+  readonly kind: 'Secret' | 'ServiceAccount';
+  readonly name: string;
+};
+
+/** `reason` continues the object's name, as in `is reserved by an admin`. */
+export type ReservedUse = Credential & { readonly reason: string };
+
+/** The key of the backups' bucket, as docs/databases/backups.md names it. */
+const bucketSecret = 'windlass-backups';
+
+/** Any separator works, so that a mistake in a JSON list doesn't end a reservation. */
+export function parseReservations({ annotations = {} }: ObjectMeta): Reservations {
+  const parse = (key: string) => annotations[key]?.toLowerCase().match(/[a-z0-9*.-]+/g) ?? [];
+  return {
+    secrets: [bucketSecret, ...parse('windlass.dev/reserved-secrets')],
+    accounts: parse('windlass.dev/reserved-service-accounts'),
+  };
+}
+
+export function isReservedSecret({ secrets }: Reservations, name: string): boolean {
+  return matchesAny(secrets, name);
+}
+
+/**
+ * The pod's account, and its Secrets, including optional ones. Pull secrets are left out, because
+ * only the kubelet reads them. `isVariable`: it is only used for single variables.
+ */
+export function listCredentials(
+  template: PodTemplate,
+): readonly (Credential & { readonly isVariable: boolean })[] {
+  const pod = parsePod(template, '');
+  const references = listSecrets(pod).filter(({ path }) => path[1] !== 'imagePullSecrets');
+  const secrets = [...Map.groupBy(references, ({ name }) => name)].map(([name, uses]) => {
+    const isVariable = uses.every(({ path }) => path.at(-2) === 'secretKeyRef');
+    return { kind: 'Secret', name, isVariable } as const;
+  });
+  // Kubernetes falls back to the deprecated field.
+  const [account] = find({ path: [], value: template.spec }, 'serviceAccountName|serviceAccount');
+  if (account === undefined || account.value === 'default') return secrets;
+  return [...secrets, { kind: 'ServiceAccount', name: String(account.value), isVariable: false }];
+}
+
+/** The API groups of the operators that we document. They own the accounts that they create. */
+const operatorGroups = /(?:^|\.)(?:cnpg\.io|kubedb\.com|kubestash\.com|cert-manager\.io)\//;
+
+/** How these operators and their charts name themselves in labels. */
+const operatorNames = [
+  'cloudnative-pg',
+  'plugin-barman-cloud',
+  'kubedb*',
+  'kubestash*',
+  'cert-manager*',
+  'cainjector',
+];
+
+/** Whether an operator runs as this account, or has created it for its own pods. */
+export function isOperatorAccount(account: ObjectMeta): boolean {
+  const { name, labels = {}, ownerReferences = [] } = account;
+  if (ownerReferences.some(({ apiVersion }) => operatorGroups.test(apiVersion))) return true;
+  // CloudNativePG's plain manifest gives its account no labels.
+  if (name === 'cnpg-manager') return true;
+  if (isManaged(account)) return false;
+  const keys = [labelNames.managedBy, labelNames.name, 'app.kubernetes.io/instance'];
+  return keys.some((key) => matchesAny(operatorNames, labels[key] ?? ''));
+}
+
+/**
+ * Why an object is reserved, or null. Whatever could be reserved, but can't be read, counts as reserved.
+ *
+ * @param found null if it doesn't exist; undefined if Windlass may not read it
+ */
+export function explainReservation(
+  { kind, name }: Credential,
+  found: { readonly belongsToOperator?: boolean } | null | undefined,
+  { secrets, accounts }: Reservations,
+): string | null {
+  if (matchesAny(kind === 'Secret' ? secrets : accounts, name)) return 'is reserved for admins';
+  if (kind === 'Secret') {
+    if (found !== undefined || accounts.length === 0) return null;
+    return "may be a reserved account's token, which Windlass can't check without rbac.secrets";
+  }
+  if (found === undefined) return 'may be reserved, and Windlass has no permission to check that';
+  return found?.belongsToOperator ? 'is reserved for an operator' : null;
+}
+
+/** As in a validation error, the message continues the name of the field. */
+export function describeReservedUse({ kind, name, reason }: ReservedUse): {
+  readonly field: string;
+  readonly message: string;
+} {
+  const message = `${reason}. Remove it from the deployment, or ask an admin`;
+  return { field: `${kind}/${name}`, message };
+}

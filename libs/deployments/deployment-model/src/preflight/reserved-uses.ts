@@ -1,0 +1,42 @@
+/** The verdict on a deployment whose pods would use a reserved Secret or service account. */
+import type { PodTemplate } from '@windlass/kube-model';
+import { toMergedDeployment } from '../changes/plan-dependents.ts';
+import { describeReservedUse, listCredentials, type ReservedUse } from '../policy/index.ts';
+import type { Preflight, Proposal } from './types.ts';
+
+/** The pod after the change. Releases and cron jobs run a copy of it. */
+export function toPodAfter({ state, calls }: Proposal): PodTemplate {
+  return toMergedDeployment(state.deployment, calls).spec?.template ?? {};
+}
+
+/** Whether the change only scales, pauses or resumes the pods that the cluster already has. */
+export function keepsPods(proposal: Proposal): boolean {
+  const { applied, operation, patch } = proposal.change;
+  const live = proposal.state.deployment?.spec?.template;
+  if (applied === null || live === undefined) return false;
+  const setsOnlyReplicas = Object.keys(patch ?? {}).join() === 'replicas';
+  if (!setsOnlyReplicas && !['SCALE', 'PAUSE', 'RESUME'].includes(operation)) return false;
+  const had = listCredentials(live);
+  return listCredentials(toPodAfter(proposal)).every(({ kind, name }) =>
+    had.some((each) => each.kind === kind && each.name === name),
+  );
+}
+
+/** Any other change could run new code with these credentials, so it must remove them. */
+export function addReservedUses(
+  verdict: Preflight,
+  proposal: Proposal,
+  uses: readonly ReservedUse[],
+): Preflight {
+  if (uses.length === 0) return verdict;
+  const warnings = uses.map(({ kind, name, reason }) => ({
+    field: `${kind}/${name}`,
+    message: `The ${kind} ${name} ${reason}. Until you remove it from the deployment, you can't change its pods, run commands or open shells.`,
+  }));
+  const lasting = [...warnings, ...verdict.lasting];
+  if (keepsPods(proposal))
+    return { ...verdict, warnings: [...warnings, ...verdict.warnings], lasting };
+  const code = 'policy-violation';
+  const refusals = uses.map((use) => ({ code, ...describeReservedUse(use) }) as const);
+  return { refusals, warnings: [], lasting };
+}
