@@ -84,7 +84,9 @@ it('rejects all documents at once, applies none, and accepts the lines that it s
     exampleFile.replace('shop.example.com', 'shop.file.test'),
   ];
   expect(fixed[0]).toContain('readinessProbe');
-  expect(await run('apply -f - --dry-run', fixed.join('\n---\n'))).toMatch(/^0 .*web-app/s);
+  expect(await run('apply -f - --dry-run --files-root .', fixed.join('\n---\n'))).toMatch(
+    /^0 .*web-app/s,
+  );
 });
 
 it('refuses an outage in the dry run and in the worker, and overrides that for one revision', async () => {

@@ -1,5 +1,5 @@
 /** Runs two single pods as processes, on real servers, with a stand-in for KubeDB. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getDriver, kubeStashKinds } from '@windlass/database-model';
 import { connectKube, type KubeClient, namespaces } from '@windlass/kube';
@@ -219,7 +219,10 @@ describe('two single pods', { timeout: 600_000 }, () => {
       .replaceAll('-n shop', `-n ${name}`)
       .replaceAll(/^windlass (apply .*exit-1|why ).*$/gm, '$& || echo "exit code $?"');
     const env = { WINDLASS_URL: `${await pods[0]?.url()}`, WINDLASS_USER: 'joan' };
-    const output = await runExample(script, { cwd: join(import.meta.dirname, '../../..'), env });
+    // A copy, because Git rejects a checkout that belongs to another user.
+    const example = join(import.meta.dirname, '../../../examples/shop');
+    cpSync(example, join(folder.path, 'examples/shop'), { recursive: true });
+    const output = await runExample(script, { cwd: folder.path, env });
     expect(output).toMatch(/release exited with code 1.*exit code 1.*Revision 2 may have changed/s);
   });
 

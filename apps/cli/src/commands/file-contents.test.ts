@@ -1,14 +1,19 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { temporaryFolder } from '@windlass/testkit';
-import { afterAll, expect, it } from 'vitest';
+import { plainEnv, temporaryFolder } from '@windlass/testkit';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readContents } from './file-contents.ts';
 
 const folder = temporaryFolder();
+beforeAll(() => {
+  execFileSync('git', ['init', 'repo'], { cwd: folder.path, env: plainEnv(), stdio: 'pipe' });
+});
 afterAll(() => folder.remove());
 
 it.each([
   [{ from: 'missing' }, '', 'cannot be read: ENOENT'],
+  [{ from: '.' }, '', 'cannot be read'],
   [{ content: '' }, '', 'must not be set together with content'],
   [{}, 'ä'.repeat(32_769), 'must have at most 64 KiB'],
   [{}, Buffer.from([0xe4]), 'must be a UTF-8 text file'],
@@ -35,8 +40,7 @@ it.each([
   'from %s, a link to %s with the root %j gives: %s',
   async (directory, target, root, expected) => {
     const at = (path: string) => join(folder.path, path);
-    for (const each of [directory, dirname(target), 'repo/.git'])
-      mkdirSync(at(each), { recursive: true });
+    for (const each of [directory, dirname(target)]) mkdirSync(at(each), { recursive: true });
     writeFileSync(at(target), 'the content');
     const from = crypto.randomUUID();
     symlinkSync(at(target), join(at(directory), from));
@@ -46,7 +50,7 @@ it.each([
       body: { files: [{ from }] },
       location: '',
     } as const;
-    const env = { HOME: at('home'), XDG_CONFIG_HOME: at('repo/config') };
+    const env = { ...plainEnv(), HOME: at('home'), XDG_CONFIG_HOME: at('repo/config') };
     const read = readContents(document, at(directory), {
       env,
       ...(root !== null && { filesRoot: at(root) }),

@@ -1,4 +1,7 @@
 /** What `apply` and `delete` check in their files before they change anything, with a stub API. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { plainEnv, runExample } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { runWindlass } from '../testing/run.ts';
 import { dryRun, found, request, standIn } from '../testing/stand-in.ts';
@@ -56,4 +59,60 @@ it('keeps a database if the deletion of a deployment fails, even with --no-wait'
   expect(stderr).toContain('Not deleted: database orders.');
   const deletions = api.calls.filter(({ method }) => method === 'DELETE');
   expect(deletions.map(({ url }) => url).join()).not.toContain('databases');
+});
+
+it.each([
+  '{deployment: web, namespace: blue}',
+  '{deployment: web.blue}',
+  '{deployment: deploy/web.blue, namespace: red}',
+  '{database: orders, namespace: blue}',
+  '{database: orders.blue}',
+])('keeps %s out of blue, however red was chosen', async (document) => {
+  const { url, env, folder, calls } = await standIn([[404, {}]]);
+  mkdirSync(join(folder.path, 'windlass'));
+  const contexts = [{ name: 'team', url, namespace: 'red' }];
+  writeFileSync(join(folder.path, 'windlass/config.yaml'), JSON.stringify({ contexts }));
+  const file = `items: [{deployment: harmless}, ${document}]`;
+  for (const command of ['apply -f -', 'apply -f - --dry-run', 'delete -f - --yes']) {
+    const results = [
+      await runWindlass(`${command} -n red`, env, file),
+      await runWindlass(command, { ...env, WINDLASS_NAMESPACE: 'red' }, file),
+      await runWindlass(command, { XDG_CONFIG_HOME: folder.path }, file),
+    ];
+    const rejected = { code: 2, stderr: expect.stringContaining(`"blue" doesn't match`) };
+    expect(results).toMatchObject([rejected, rejected, rejected]);
+  }
+  expect(calls).toHaveLength(0);
+});
+
+it("doesn't delete in another namespace than the document's field shows", async () => {
+  const { env, calls } = await standIn([[404, {}]]);
+  const file = '{deployment: web.blue, namespace: red}';
+  expect(await runWindlass('delete -f - --yes', env, file)).toMatchObject({ code: 2 });
+  expect(calls).toHaveLength(0);
+});
+
+it.each([
+  ['upload.yaml', 'Git ignores'],
+  ['link.yaml', 'Git ignores'],
+  ['to-private', 'Git ignores'],
+  ['to-outside/', 'is outside'],
+  ['to-outside/web.yaml', 'is outside'],
+  // The user has named these.
+  ['private/web.yaml', null],
+  ['private', null],
+])('checks where %s leads before it sends anything', async (path, problem) => {
+  const api = await standIn((url) => (url.includes('dryRun') ? dryRun() : found()));
+  const script = `git init repo && cd repo && echo /private > .gitignore
+    mkdir private ../outside && echo 'deployment: web' | tee private/web.yaml ../outside/web.yaml
+    echo '{deployment: web, files: [{path: /a, from: private/web.yaml}]}' > upload.yaml
+    ln -s private/web.yaml link.yaml && ln -s private to-private && ln -s ../outside to-outside`;
+  await runExample(script, { cwd: api.folder.path, env: {} });
+  const env = { ...api.env, PATH: plainEnv()['PATH'] };
+  const line = `apply --dry-run -f ${api.folder.path}/repo/${path}`;
+  const result = await runWindlass(line, env);
+  expect(result.stderr).toMatch(problem ?? /^$/);
+  expect(api.calls).toHaveLength(problem === null ? 2 : 0);
+  const trusted = await runWindlass(`${line} --files-root ${api.folder.path}`, env);
+  expect(trusted).toMatchObject({ code: 0 });
 });
