@@ -124,7 +124,7 @@ describe('a variable that names a database', () => {
     });
   });
 
-  it("prefers the database of the deployment's namespace, but keeps the one in use", async () => {
+  it("finds a plain name only in the deployment's namespace", async () => {
     const places = ['red', 'green', 'blue'];
     await api.setTeams(places.map((namespace) => ({ namespace, team: 'a', users: ['mallory'] })));
     const put = (path: string, body: object) => api.call('mallory', 'PUT', path, { body });
@@ -135,27 +135,25 @@ describe('a variable that names a database', () => {
     const host = (name: string) => [{ name: 'HOST', database: { name, key: 'host' } }];
     const findPlace = ({ body }: Awaited<ReturnType<typeof put>>) =>
       body.spec.env[0].value.split('.')[1];
-    for (const [namespace, expected] of [
-      ['red', 'red'],
-      ['green', 'green'],
-      ['blue', api.namespace],
-    ]) {
+    for (const namespace of ['red', 'green']) {
       const path = `${deployments}/in-${namespace}`;
       const made = await put(path, { image, namespace, env: host('stock') });
-      expect(findPlace(made)).toBe(expected);
+      expect(findPlace(made)).toBe(namespace);
       expect((await put(path, { image, env: host('stock') })).status).toBe(200);
       expect(findPlace(await patch(made.body.id, { env: host('stock.red') }))).toBe('red');
-      expect(findPlace(await patch(made.body.id, { env: host('stock') }))).toBe(expected);
+      expect(findPlace(await patch(made.body.id, { env: host('stock') }))).toBe(namespace);
     }
 
-    const nearer = await put('/api/v1/databases/stock.blue', { engine: 'postgres' });
-    await finishOldestOperation(api, nearer.body.database.resourceName);
-    const reapplied = await put(`${deployments}/in-blue`, { image, env: host('stock') });
-    expect(findPlace(reapplied)).toBe(api.namespace);
+    const putInBlue = (name: string) => put(`${deployments}/web.blue`, { image, env: host(name) });
+    expect((await putInBlue('stock')).body.errors).toMatchObject([
+      { field: 'env[0].database.name' },
+    ]);
+    expect(findPlace(await putInBlue(`stock.${api.namespace}`))).toBe(api.namespace);
   });
 
   it('is rejected for databases of others, and for Secrets in another namespace', async () => {
-    const { env } = await createDatabase('refused');
+    await createDatabase('refused');
+    const env = buildVariables(`refused.${api.namespace}`);
     const listRejectedFields = async (user: string, identifier: string, namespace: string) => {
       const call = (method: string, path: string, body: object) =>
         api.call(user, method, path, { body });

@@ -96,6 +96,31 @@ describe.concurrent('windlass', () => {
     expect(await failing('db delete shop')).toMatch(/^2 warning: .* use database shop: shop\n/);
   });
 
+  it('finds a new database by its plain name only in its own namespace', async () => {
+    const file = (name: string) => `items:
+  - {database: ledger, engine: postgres}
+  - deployment: audit.${pod.otherNamespace}
+    image: a:1
+    env: [{name: HOST, database: {name: ${name}, key: host}}]`;
+    const line = 'apply -f - --dry-run';
+    expect(await failing(line, file('ledger'))).toMatch(/^[23] .*write ledger\.NAMESPACE/s);
+    expect(await failing(line, file(`ledger.${pod.namespace}`))).toMatch(/^0 /);
+  });
+
+  it("doesn't restore from another namespace, or from a namesake in its own", async () => {
+    await windlass('apply -f - --no-wait', '{database: bills, engine: postgres}');
+    const { id } = JSON.parse(await windlass('get db bills -o json'));
+    const inOther = async (line: string, file?: string) =>
+      (await runWindlass(line, { ...env, WINDLASS_NAMESPACE: pod.otherNamespace }, file)).stderr;
+    const rejection = `must be ${pod.namespace}, as in the backup`;
+    for (const source of ['bills', `bills.${pod.namespace}`, id]) {
+      const file = `{database: copy, engine: postgres, restore: {database: ${source}, backup: a}}`;
+      expect(await inOther('apply -f -', file)).toContain(rejection);
+    }
+    await inOther('apply -f - --no-wait', '{database: bills, engine: postgres}');
+    expect(await inOther(`db restore bills.${pod.namespace} a copy`)).toContain(rejection);
+  });
+
   it('applies one file to two namespaces, undoes a failed rollout, and deletes it', async () => {
     const [staging, prod] = ['staging', 'prod'].map((each) => `${pod.namespace}-${each}`);
     await kubectl(`create namespace ${staging}`);

@@ -1,7 +1,7 @@
 /** The dry runs of `apply`. The API checks one document at a time, against the current state. */
 
 import { bodyOf, mapDatabaseVariables, type Schemas } from '@windlass/api-client';
-import { shortName, splitIdentifier } from '@windlass/base';
+import { qualifyName, shortName, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
 import type { View } from '../output.ts';
@@ -84,6 +84,13 @@ async function dryRunDatabase(session: Session, document: Document, earlier: Ear
   await warnIfArchiveEnds(session, name, init.body);
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
   if (!isNew) earlier.newDatabases.delete(name);
+  const startsEmpty = dryRun.operations[0]?.type === 'create' && init.body.restore === undefined;
+  if (startsEmpty) {
+    // Its namespace is certain, and deployments in others won't find it by its plain name.
+    const namespace = init.body.namespace ?? (await findNewNamespace(session, name));
+    earlier.newDatabases.delete(name);
+    earlier.newDatabases.add(qualifyName(shortName(name), namespace));
+  }
   const changes = [
     ...dryRun.operations.map(
       ({ type, change }) => `${type}: ${formatFields(type === 'create' ? document.body : change)}`,
@@ -107,9 +114,9 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
     return response;
   };
   const request = await fetchRequest(session, name);
-  const namespace = request?.namespace ?? splitIdentifier(name).namespace;
   let dryRun = await send(body);
   if ((!dryRun.valid || dryRun.warnings) && earlier.newDatabases.size > 0) {
+    const namespace = request?.namespace ?? (await findNewNamespace(session, name));
     // The API can't fill in variables from a database that the dry run hasn't created.
     const known = mapDatabaseVariables(body, (variable, database) => {
       const isNew = [database, `${database}.${namespace}`].some((id) =>
@@ -136,6 +143,11 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
   );
   const verb = chooseVerb(request === null, dryRun);
   return dryRunView(name, verb, { ...dryRun, problems, warnings, valid: problems.length === 0 });
+}
+
+/** Where the API creates a resource with this identifier. */
+async function findNewNamespace({ api }: Session, identifier: string): Promise<string> {
+  return splitIdentifier(identifier).namespace ?? (await api.me()).defaultNamespace;
 }
 
 function chooseVerb(isNew: boolean, dryRun: Schemas['DryRun']): 'created' | 'updated' | 'changed' {

@@ -7,9 +7,6 @@ type Deployment = { readonly name: string; readonly body: Readonly<Record<string
 /** `namespace` is null if only the API knows it. The database may then be in any namespace. */
 type Database = { readonly name: string; readonly namespace: string | null };
 
-/** These come from a Secret, which pods can only read in their own namespace. */
-const SECRET_KEYS: readonly unknown[] = ['username', 'password', 'url'];
-
 /**
  * Moves each deployment behind the last one that has a release and shares a database with it. All
  * others keep their order. So do those with a release, which would otherwise wait for each other.
@@ -46,17 +43,14 @@ function mayBeSame(left: Database, right: Database): boolean {
 /** Those of all containers. Jobs and the release have no variables of their own. */
 function listDatabases({ name: identifier, body }: Deployment): Database[] {
   const names = new Set<string>();
-  const localNames = new Set<string>();
   mapDatabaseVariables(body, (variable, name) => {
-    const { database } = variable;
     names.add(name);
-    if (isObject(database) && SECRET_KEYS.includes(database['key'])) localNames.add(name);
     return variable;
   });
   const { namespace } = body;
   const own = typeof namespace === 'string' ? namespace : splitIdentifier(identifier).namespace;
   return [...names].map((name) => {
     const database = splitIdentifier(name);
-    return localNames.has(name) ? { ...database, namespace: database.namespace ?? own } : database;
+    return { ...database, namespace: database.namespace ?? own };
   });
 }

@@ -26,7 +26,7 @@ export function SecretLink({ name, namespace }: LinkProps) {
   return <PageLink to={`/secrets?namespace=${namespace}`}>{name}</PageLink>;
 }
 
-/** A variable may use a short name, for which the database in its own namespace comes first. */
+/** A plain name in a variable is a database in the deployment's namespace. */
 export function DatabaseLink({ name, namespace }: LinkProps) {
   const { api } = useSession();
   const query = {
@@ -86,7 +86,7 @@ function toAllKeysRow(from: Schemas['KubeEnvFromSource'], namespace: string): Ro
 export function Environment(props: {
   readonly of: Schemas['Deployment'];
   readonly spec: Spec | undefined;
-  readonly canChange: boolean;
+  readonly showsActions: boolean;
 }) {
   const { identifier: name, namespace } = props.of;
   const rows = listContainers(props.spec).flatMap(({ name: container, env = [], envFrom = [] }) =>
@@ -118,7 +118,7 @@ export function Environment(props: {
     </DialogButton>
   );
   return (
-    <Section title="Environment variables" actions={props.canChange && edit}>
+    <Section title="Environment variables" actions={props.showsActions && edit}>
       <DataTable
         label="Environment variables"
         items={rows}

@@ -1,6 +1,6 @@
 /** Reads databases and operations. Rows outside the scope are never found. */
 
-import { isUuid, required, splitIdentifier } from '@windlass/base';
+import { isUuid, qualifyName, required, splitIdentifier } from '@windlass/base';
 import { getDriver, possibleResourceNames } from '@windlass/database-model';
 import {
   isInScope,
@@ -14,6 +14,7 @@ import {
   byShortName,
   contains,
   inScope,
+  limitBytes,
   listInScope,
   type Queryable,
   type ScopedList,
@@ -31,6 +32,8 @@ import type {
 import {
   type DatabaseRow,
   databaseColumns,
+  type OperationRow,
+  operationColumns,
   toDatabaseRecord,
   toOperationRecord,
   unreadSince,
@@ -58,7 +61,7 @@ export function getDatabase(
   return queryDatabase(prisma, sql`${isTarget(target)} AND ${inScope('d', scope)}`);
 }
 
-/** Like `resolveDatabase`, but also by ID, and even if the data is deleted. Finds the newest. */
+/** By ID, or as in `matchName`. Also finds databases whose data is deleted. */
 export function getLastDatabase(
   { prisma }: Postgres,
   scope: Scope,
@@ -70,8 +73,7 @@ export function getLastDatabase(
 }
 
 /**
- * Resolves a name: prefers the database in the namespace `from`, then the one with this exact
- * name.
+ * Resolves the name in a deployment's variable. A plain name only counts in the namespace `from`.
  *
  * @param transaction another store's transaction, if the caller is inside one
  */
@@ -82,8 +84,9 @@ export function resolveDatabase(
   from: string,
   transaction: Queryable = prisma,
 ): Promise<DatabaseRecord | null> {
+  const qualified = name.includes('.') ? name : qualifyName(name, from);
   // Only names count. An ID differs between regions.
-  const rest = sql`d.status <> 'gone' AND ${inScope('d', scope)} AND ${matchName(name, from)}`;
+  const rest = sql`d.status <> 'gone' AND ${inScope('d', scope)} AND ${matchName(qualified, from)}`;
   return queryDatabase(transaction, rest);
 }
 
@@ -185,17 +188,15 @@ export async function listOperations(
   page: PageInput,
 ): Promise<Page<DatabaseOperation>> {
   const after = afterUuid(page);
-  const rows = await prisma.databaseOperation.findMany({
-    where: {
-      databaseId,
-      ...(filter.type !== undefined && { type: filter.type }),
-      ...(after !== null && { id: { lt: after } }),
-    },
-    include: withDatabase,
-    orderBy: { id: 'desc' },
-    take: page.limit + 1,
-  });
-  // The operations belong to one database, so either all or none are in the scope.
-  const visible = rows.filter(({ database }) => isInScope(scope, database));
-  return toPage(visible, page, toOperationRecord, ({ id }) => id);
+  const { type = null } = filter;
+  const operations = sql`
+    SELECT ${operationColumns}
+      FROM database_operations o JOIN databases d ON d.id = o.database_id
+     WHERE o.database_id = ${databaseId} AND ${inScope('d', scope)}
+       AND (${type}::text IS NULL OR o.type = ${type})
+       AND (${after}::uuid IS NULL OR o.id < ${after})
+     ORDER BY o.id DESC
+     LIMIT ${page.limit + 1}`;
+  const rows = await prisma.$queryRaw<OperationRow[]>(limitBytes(operations));
+  return toPage(rows, page, toOperationRecord, ({ id }) => id);
 }

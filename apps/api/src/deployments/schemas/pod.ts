@@ -61,7 +61,9 @@ const database = {
   additionalProperties: false,
   required: ['name', 'key'],
   properties: {
-    name: qualifiedName("Name of a database. One in the deployment's namespace comes first."),
+    name: qualifiedName(
+      "A database in the deployment's namespace, or name.namespace. Other namespaces give no credentials.",
+    ),
     key: oneOf('The connection detail that the variable gets.', databaseKeys),
   },
 };

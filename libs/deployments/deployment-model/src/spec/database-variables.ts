@@ -111,8 +111,7 @@ export function databaseProblems(
       );
     }
     const connection = connections.get(name);
-    if (connection === undefined)
-      return problem('name', `must be a database that you can see, not ${name}`);
+    if (connection === undefined) return problem('name', describeMissing(name, namespace));
     if (connection === null) {
       return problem('name', `must be a database with an address; ${name} has no operator yet`);
     }
@@ -124,6 +123,11 @@ export function databaseProblems(
       `must be a database in the namespace ${namespace}, because pods can't read Secrets of other namespaces; ${name} is in ${connection.namespace}`,
     );
   });
+}
+
+function describeMissing(name: string, namespace: string): string {
+  if (name.includes('.')) return `must be a database that you can see, not ${name}`;
+  return `must be a database that you can see in ${namespace}, not ${name}. For the host or port of one in another namespace, write ${name}.NAMESPACE`;
 }
 
 /** Restores `database` in a spec that was read from the cluster, from the same stored variables. */
