@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { routeRoles } from '@windlass/base';
 import { Check } from 'typebox/schema';
 import { expect, it } from 'vitest';
 import { generateOpenapiDocument } from './generate-openapi.ts';
@@ -49,6 +50,12 @@ it('every operation has a unique ID, a summary, a tag and a problem document', a
     if (['ping', 'getLoginMethod'].includes(operation.operationId)) continue;
     expect(operation.responses['401']?.content).toHaveProperty('application/problem+json');
   }
+}, 120_000);
+
+it('the table of roles has exactly the operations of the document', async () => {
+  const operations = Object.values((await assembled).paths).flatMap((each) => Object.values(each));
+  const ids = operations.map(({ operationId }) => operationId);
+  expect(Object.keys(routeRoles).sort()).toEqual(ids.sort());
 }, 120_000);
 
 it('describes each pattern in words, like the errors do', async () => {

@@ -16,6 +16,7 @@ import type { Access } from './common/auth/authenticate.ts';
 import { guardRoutes } from './common/auth/guard.ts';
 import { loginRoute } from './common/auth/login-route.ts';
 import type { ApiServer } from './common/http/api-server.ts';
+import { limitRequestsInFlight } from './common/http/in-flight.ts';
 import { pingRoute } from './common/http/ping.ts';
 import { toRelativeUrl } from './common/http/relative-url.ts';
 import { noQuery } from './common/http/schemas/parameters.ts';
@@ -48,6 +49,7 @@ import { serveRunbooks } from './site/runbooks/route.ts';
 import type { StreamDeps } from './streams/monitor.ts';
 import { getStreamsRoute } from './streams/route.ts';
 import { streamSchemas } from './streams/schemas.ts';
+import { authorizeMembers } from './teams/authorize.ts';
 import type { TeamDirectory } from './teams/directory.ts';
 import { meRoute, meSchema, type NamespaceSettings } from './teams/route.ts';
 
@@ -117,8 +119,10 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   await server.register(async (api) => {
     api.decorateRequest('caller');
     guardRoutes(api, options.access, options.failedLogins, options.teams);
+    authorizeMembers(api, { ...options.deployments, databases: options.databases.databases });
     auditRejections(api, options.rejections);
     await limitRates(api, options.rateLimit);
+    limitRequestsInFlight(api);
     addRoutes(api.withTypeProvider<TypeBoxTypeProvider>(), options);
   });
 }
@@ -165,12 +169,12 @@ function serveStartPage(server: FastifyInstance): void {
   );
 }
 
-/** Generated once, after the last route was added. */
+/** Generated once, after the last route was added. Unread responses share the buffer. */
 function serveDocument(server: FastifyInstance, path: string, generate: () => string): void {
-  let text: string | null = null;
+  let bytes: Buffer | null = null;
   server.get(path, { schema: { hide: true } }, (_request, reply) => {
-    text ??= generate();
-    return reply.type('application/json; charset=utf-8').send(text);
+    bytes ??= Buffer.from(`${generate()}\n`);
+    return reply.type('application/json; charset=utf-8').send(bytes);
   });
 }
 

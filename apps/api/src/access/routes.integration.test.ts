@@ -20,7 +20,9 @@ const { runningInCluster } = createDeploymentCalls(() => api);
 
 beforeAll(async () => {
   api = await startTestApi({ kubernetes: true, kubedb: true, nats: null });
-  await api.setTeams([{ namespace: api.namespace, team: 'shop', users: ['alice'] }]);
+  await api.setTeams([
+    { namespace: api.namespace, team: 'shop', users: ['alice'], roles: { dan: 'deployer' } },
+  ]);
   await runningInCluster('web');
   await runningInCluster('host');
   await startDatabase('orders');
@@ -63,9 +65,10 @@ function knock(path: string, user: string, more = {}): Promise<unknown> {
 
 describe('access to pods', () => {
   it.each([exec, 'deployments/web/tunnel?port=1', 'databases/orders/tunnel'])(
-    'denies viewers, strangers and browsers (%#)',
+    'denies deployers, viewers, strangers and browsers (%#)',
     async (path) => {
       expect([await knock(path, 'viewer'), await knock(path, 'eve')]).toEqual([404, 404]);
+      expect(await knock(path, 'dan')).toBe(403);
       expect(await knock(path, 'alice', { origin: api.url })).toBe(403);
       expect((await api.call('alice', 'GET', `/api/v1/${path}`)).status).toBe(400);
     },

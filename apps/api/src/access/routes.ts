@@ -146,15 +146,17 @@ function addExec(server: ApiServer, deps: Deps): void {
 function buildSocketRoute(deps: Deps, action: string) {
   return {
     exposeHeadRoute: false,
-    config: { action, showsCredentials: true, rateLimit: clusterRateLimit },
+    config: { action, rateLimit: clusterRateLimit },
     handler: rejectPlainRequest,
     wsHandler: (client: WebSocket, request: FastifyRequest) => {
       const { caller } = request;
       const plan = required(plans.get(request.raw), 'a plan');
       // The handshake bypasses the reply, but the log and the metrics read the status from it.
       plan.reply.raw.statusCode = switchingProtocols;
+      request.slot.release();
       deps.relay(client, {
         caller,
+        namespace: plan.target.namespace,
         isVisible: plan.target.isVisible,
         connect: (signal) => auditAndConnect(deps.deployments, caller, action, plan, signal),
         renew: (token) => renewCaller(deps, request, token),

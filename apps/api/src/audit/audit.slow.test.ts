@@ -65,7 +65,7 @@ it('records who has joined and left a team, once, and only for that team', async
   const read = async (user: string) =>
     (await api.call(user, 'GET', '/api/v1/audit?target=guests')).body.items;
   expect(await read('ada')).toMatchObject([
-    { action: 'team.leave', detail: 'group' },
+    { action: 'team.leave', detail: 'group: owner' },
     { action: 'team.join' },
   ]);
   expect(await read('eve')).toEqual([]);

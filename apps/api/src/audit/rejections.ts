@@ -12,6 +12,7 @@ import { type ErrorCode, getErrorCode } from '@windlass/errors';
 import type { Journal, NewAuditEntry } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { RoleDenial } from '../common/auth/team-roles.ts';
 import { type Caller, toActor } from '../common/http/caller.ts';
 import { createRateCheck, outsidersMax, perUserMax } from './rate-check.ts';
 
@@ -45,6 +46,7 @@ export type RejectionAudit = {
     readonly action: string;
     readonly target: string;
     readonly code: ErrorCode;
+    readonly denial?: RoleDenial;
   }) => void;
   /** Resolves when every queued entry has been written or has failed. */
   readonly stop: () => Promise<void>;
@@ -71,15 +73,16 @@ export function createRejectionAudit(options: {
   let isWriting = false;
 
   return {
-    record: ({ caller, action, target, code }) => {
+    record: ({ caller, action, target, code, denial }) => {
       if (!audited.has(code)) return;
       const entry = {
         ...toActor(caller),
         action,
         target: target.slice(0, targetLengthMax),
         // Without a namespace, only the caller sees the entry. It can't reveal that a target
-        // exists.
-        namespace: null,
+        // exists. A member knows that anyway, so the team sees what a role has denied.
+        namespace: denial?.namespace ?? null,
+        ...(denial && { detail: denial.detail }),
         revision: null,
         outcome: code,
       };
@@ -142,6 +145,7 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
         action,
         target: getAuditTarget(request),
         code: getErrorCode(error),
+        ...(error instanceof RoleDenial && { denial: error }),
       });
     }
     done();
@@ -152,7 +156,8 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
 function getAuditTarget({ params, body }: FastifyRequest): string {
   const path = [getString(params, 'namespace'), getString(params, 'name')];
   if (path[0] !== null) return path.filter((part) => part !== null).join('/');
-  return getString(params, 'id') ?? getString(body, 'identifier') ?? getString(body, 'key') ?? '';
+  const created = getString(body, 'identifier') ?? getString(body, 'name');
+  return getString(params, 'id') ?? created ?? getString(body, 'key') ?? '';
 }
 
 function getString(value: unknown, name: string): string | null {

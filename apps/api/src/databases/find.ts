@@ -2,7 +2,7 @@
 import { type Driver, findForeignDriver, getDriver } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { type Caller, toScope } from '../common/http/caller.ts';
+import { type Caller, toReadScope, toScope } from '../common/http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { noDatabase, noOperation } from './errors.ts';
 
@@ -17,14 +17,17 @@ export async function requireDatabase(
   return database;
 }
 
-/** The database that backups belong to. It may be deleted, because backups outlive it. */
+/**
+ * The database that backups belong to. It may be deleted, because backups outlive it. A name means
+ * the same database on every route, so the caller may only be a reader there.
+ */
 export async function requireSource(
   { databases }: Pick<DatabaseDeps, 'databases'>,
   caller: Caller,
   target: string,
   from?: string,
 ): Promise<DatabaseRecord> {
-  const database = await databases.getLastDatabase(toScope(caller), target, from);
+  const database = await databases.getLastDatabase(toReadScope(caller), target, from);
   if (database === null) throw noDatabase(target);
   return database;
 }

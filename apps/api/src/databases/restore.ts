@@ -1,6 +1,6 @@
 /** Finds what a new database is restored from, and checks that the caller may read it. */
 
-import { shortName } from '@windlass/base';
+import { routeRoles, shortName } from '@windlass/base';
 import {
   type Archive,
   checkDatabaseVersion,
@@ -22,6 +22,7 @@ import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { type KubeClient, logBytesMax } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
+import { checkTeamRole } from '../common/auth/team-roles.ts';
 import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
 import { listPods } from '../common/cluster/pods.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
@@ -66,6 +67,8 @@ export async function findRestore(
   if (request.database === undefined)
     return findInStore(deps, caller, body, request, namespace ?? deps.defaultNamespace);
   const database = await requireSource(deps, caller, request.database, namespace);
+  const denial = checkTeamRole(caller, database.namespace, routeRoles.createDatabase);
+  if (denial !== null) throw denial;
   if (database.engine !== body.engine) {
     const message = `must be ${database.engine}, as in the backup`;
     throw toInvalid('engine', message, 'The backup is from another engine.');

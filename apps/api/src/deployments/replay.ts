@@ -1,6 +1,6 @@
 /** Replays dead letters: each replay adds a revision with the same change. */
 
-import { Operation } from '@windlass/deployment-model';
+import { getReplayRole, Operation } from '@windlass/deployment-model';
 import {
   addReplay,
   lockDeadLetter,
@@ -10,12 +10,14 @@ import {
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
-import { type Caller, toActor, toScope } from '../common/http/caller.ts';
+import { checkTeamRole, RoleDenial } from '../common/auth/team-roles.ts';
+import { type Caller, toActor, toReadScope, toScope } from '../common/http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { noDeadLetter } from './errors.ts';
 import { admitChange } from './policy.ts';
 import { checkAdoptionNamespace, checkUnadoption } from './read-adoption.ts';
 import type { ReplayCounts } from './schemas/dead-letter.ts';
+import { checkUnappliedSpec } from './unapplied-spec.ts';
 
 type Outcome = ReplayOutcome | { readonly kind: 'rejected'; readonly error: WindlassError };
 
@@ -72,23 +74,40 @@ export async function replayDeadLetters(
     ended: 0,
     notFound: 0,
   };
+  const auditedNamespaces = new Set<string>();
   for (const id of ids.slice(0, limit)) {
-    const { kind } = await tryReplay(deps, caller, id);
-    counts[counterByOutcome[kind]] += 1;
+    const outcome = await tryReplay(deps, caller, id);
+    counts[counterByOutcome[outcome.kind]] += 1;
+    const error = outcome.kind === 'rejected' ? outcome.error : null;
+    if (error instanceof RoleDenial && !auditedNamespaces.has(error.namespace)) {
+      auditedNamespaces.add(error.namespace);
+      await auditDenial(deps, caller, id, error);
+    }
   }
   // Replayable dead letters come first. So if none was replayed, there are no more of them.
   return { ...counts, more: ids.length > limit && counts.replayed > 0 };
 }
 
+/** The request as a whole succeeds, so it isn't audited as a rejection. */
+async function auditDenial(
+  { journal }: DeploymentDeps,
+  caller: Caller,
+  target: string,
+  { namespace, detail, code }: RoleDenial,
+): Promise<void> {
+  const entry = { action: 'dead-letter.replay-all', target, namespace, detail };
+  await journal.audit({ ...toActor(caller), ...entry, revision: null, outcome: code });
+}
+
 async function tryReplay(deps: DeploymentDeps, caller: Caller, id: string): Promise<Outcome> {
   const outcome = await deps.requests.transaction(async (tx): Promise<Outcome> => {
-    const replay = await lockDeadLetter(tx, toScope(caller), id);
+    const replay = await lockDeadLetter(tx, toReadScope(caller), id);
     if (replay.kind !== 'replayable') return replay;
     const error = await admitReplay(deps, tx, caller, replay);
     if (error !== null) return { kind: 'rejected', error };
     return addReplay(tx, replay, toActor(caller));
   });
-  if (outcome.kind === 'replayed') deps.onCommitted(outcome.request.identifier);
+  if (outcome.kind === 'replayed') deps.onCommitted(outcome.request);
   return outcome;
 }
 
@@ -97,9 +116,13 @@ async function admitReplay(
   deps: DeploymentDeps,
   tx: Transaction,
   caller: Caller,
-  { locked: { current }, change }: Replay,
+  { locked: { current }, change, original }: Replay,
 ): Promise<WindlassError | null> {
   const { operation, namespace } = current;
+  const denial =
+    checkTeamRole(caller, namespace, getReplayRole(original)) ??
+    (await checkUnappliedSpec(tx, caller, current, change));
+  if (denial !== null) return denial;
   if (operation === Operation.Delete) return null;
   if (operation === Operation.Unadopt) return checkUnadoption(deps, caller, current);
   return (

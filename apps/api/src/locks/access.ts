@@ -47,8 +47,11 @@ export async function requireTenant(
   scope: ScopeName,
   rule: string,
 ): Promise<readonly string[]> {
-  if (teams.own.length === 0) {
+  if (teams.roles.size === 0) {
     throw new WindlassError('forbidden', `${rule} without being in a team.`);
+  }
+  if (teams.own.length === 0) {
+    throw new WindlassError('forbidden', `${rule} without being a responder in a team.`);
   }
   const cluster = locks.isConnected ? await locks.cluster(scope) : null;
   const own = teams.own.filter((namespace) => cluster !== null && isTenant(cluster, namespace));

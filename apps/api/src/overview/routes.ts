@@ -1,4 +1,5 @@
 /** GET /api/v1/overview and /api/v1/why/:name. Read next: sources.ts. */
+import type { TeamRole } from '@windlass/base';
 import { type Diagnosis, restrictToAccess } from '@windlass/diagnosis';
 import { isInScope } from '@windlass/postgres';
 import { Type } from 'typebox';
@@ -69,13 +70,22 @@ function parseWaitMs({ prefer }: Readonly<Record<string, unknown>>): number {
   return Math.max(waitMsDefault, 1_000 * Math.min(Number(seconds), waitSecondsMax));
 }
 
-/** Adds the teams, and removes the advice that a viewer isn't allowed to follow. */
+/** Adds the teams, and marks or removes the steps that the caller isn't allowed to take. */
 function presentToCaller(diagnoses: readonly Diagnosis[], caller: Caller): Diagnosis[] {
-  const writable = toScope({ ...caller, role: caller.role === 'admin' ? 'admin' : 'user' });
   return diagnoses.map((each) => {
     const { namespace, userId = null } = each;
     if (namespace === null) return each;
-    const access = isInScope(writable, { namespace, userId }) ? 'write' : 'read';
-    return restrictToAccess({ ...each, team: caller.teams.findTeam(namespace) }, access);
+    const role = findRole(caller, { namespace, userId });
+    return restrictToAccess({ ...each, team: caller.teams.findTeam(namespace) }, role);
   });
+}
+
+/** Admins count as owners, as do creators in a shared namespace. Null for a global viewer. */
+function findRole(
+  caller: Caller,
+  resource: { readonly namespace: string; readonly userId: string | null },
+): TeamRole | null {
+  if (caller.role === 'admin') return 'owner';
+  if (!isInScope(toScope({ ...caller, role: 'user' }), resource)) return null;
+  return caller.teams.roles.get(resource.namespace) ?? 'owner';
 }

@@ -1,4 +1,5 @@
 /** Keeps a team's Ingresses and certificates off the hosts of other teams, and off our own. */
+import { includesRole } from '@windlass/base';
 import { listCertificateNames } from '@windlass/deployment-cluster';
 import type { TeamNamespace } from '@windlass/postgres';
 import type { Caller } from '../common/http/caller.ts';
@@ -27,8 +28,8 @@ export function overlaps(left: string, right: string): boolean {
 }
 
 /**
- * The other namespaces whose hosts overlap with this name, except those of the same team that the
- * caller can use too. None if the namespace lists this exact host, which takes precedence.
+ * The other namespaces whose hosts overlap with this name, except those of the same team in which
+ * the caller deploys. None if the namespace lists this exact host, which takes precedence.
  */
 export function listRivals(
   { teams, role }: Caller,
@@ -37,13 +38,12 @@ export function listRivals(
 ): TeamNamespace[] {
   const own = teams.find(namespace);
   if (!name.includes('*') && own?.hosts.includes(name)) return [];
+  const mayUse = (other: string) =>
+    role === 'admin' || other === namespace || includesRole(teams.roles.get(other), 'deployer');
   return teams.all
     .flatMap((each) => teams.find(each) ?? [])
     .filter(({ hosts }) => hosts.some((host) => overlaps(host, name)))
-    .filter(
-      (each) =>
-        each.team !== own?.team || !(role === 'admin' || teams.own.includes(each.namespace)),
-    );
+    .filter((each) => each.team !== own?.team || !mayUse(each.namespace));
 }
 
 /**

@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
 import { type TestTeam, teamNamespace } from '../testing/teams.ts';
-import { buildMembership, getCallerTeams } from './membership.ts';
+import { buildMembership, getCallerTeams, type Membership } from './membership.ts';
 
 const of = (rows: readonly TestTeam[], namespacesAllowed = ['default']) =>
   buildMembership(rows.map(teamNamespace), { namespacesAllowed, ownNamespace: 'windlass' });
+
+const listOwn = (membership: Membership, identity: { userId: string; groups: string[] }) =>
+  getCallerTeams(identity, () => membership).own;
 
 const teams = of([
   { namespace: 'blog', team: 'blog', users: ['ada'] },
@@ -13,10 +16,8 @@ const teams = of([
 ]);
 
 it('admits the users and groups that a namespace lists', () => {
-  expect(teams.getOwnNamespaces({ userId: 'bob', groups: ['shop-developers'] })).toEqual([
-    'shop-test',
-  ]);
-  expect(teams.getOwnNamespaces({ userId: 'ada', groups: ['shop-operators'] })).toEqual([
+  expect(listOwn(teams, { userId: 'bob', groups: ['shop-developers'] })).toEqual(['shop-test']);
+  expect(listOwn(teams, { userId: 'ada', groups: ['shop-operators'] })).toEqual([
     'blog',
     'shop-prod',
     'shop-test',
@@ -24,14 +25,14 @@ it('admits the users and groups that a namespace lists', () => {
 });
 
 it("grants no access by team name, and doesn't mix up users and groups", () => {
-  expect(teams.getOwnNamespaces({ userId: 'eve', groups: [] })).toEqual(['imitation']);
-  expect(teams.getOwnNamespaces({ userId: 'shop-operators', groups: ['shop', 'ada'] })).toEqual([]);
+  expect(listOwn(teams, { userId: 'eve', groups: [] })).toEqual(['imitation']);
+  expect(listOwn(teams, { userId: 'shop-operators', groups: ['shop', 'ada'] })).toEqual([]);
   expect(teams.listNamespaces('shop')).toEqual(['imitation', 'shop-prod', 'shop-test']);
 });
 
 it('keeps a namespace closed after it has lost its label, until the allow-list names it', () => {
   const lost = [{ namespace: 'shop', team: null, users: ['ada'] }];
-  expect(of(lost).getOwnNamespaces({ userId: 'ada', groups: [] })).toEqual([]);
+  expect(listOwn(of(lost), { userId: 'ada', groups: [] })).toEqual([]);
   expect(of(lost, ['*', 'sho*']).all).toEqual(['shop']);
   expect(of(lost, ['shop']).all).toEqual([]);
   expect(of([{ namespace: 'shop', team: 'shop' }], ['shop']).all).toEqual(['shop']);
@@ -41,7 +42,7 @@ it('never assigns a Kubernetes or Windlass namespace to a team', () => {
   const rows = ['kube-system', 'windlass'].map((namespace) => {
     return { namespace, team: 'shop', users: ['ada'] };
   });
-  expect(of(rows).getOwnNamespaces({ userId: 'ada', groups: [] })).toEqual([]);
+  expect(listOwn(of(rows), { userId: 'ada', groups: [] })).toEqual([]);
 });
 
 it('gives a caller a snapshot of the teams, and the latest teams on request', () => {
@@ -52,4 +53,15 @@ it('gives a caller a snapshot of the teams, and the latest teams on request', ()
   expect(snapshot.latest()).toMatchObject({ own: [], all: ['blog'] });
   expect(snapshot.own).toEqual(['blog', 'shop-prod']);
   expect(snapshot.findTeam('blog')).toBe('blog');
+});
+
+it('counts the highest role that the user or one of their groups has', () => {
+  const members = [
+    { kind: 'user', name: 'ada', role: 'responder' },
+    { kind: 'group', name: 'ci', role: 'deployer' },
+    { kind: 'group', name: 'all', role: 'reader' },
+  ] as const;
+  const { getRoles } = of([{ namespace: 'shop', team: 'shop', members }]);
+  expect(getRoles({ userId: 'ada', groups: ['all'] }).get('shop')).toBe('responder');
+  expect(getRoles({ userId: 'ada', groups: ['ci', 'all'] }).get('shop')).toBe('deployer');
 });

@@ -1,4 +1,5 @@
 /** Who is in which team's namespace. Pure. Read next: directory.ts, which keeps this up to date. */
+import { chooseHigherRole, compareText, type TeamRole } from '@windlass/base';
 import { isReservedNamespace, type SafetyPolicy } from '@windlass/deployment-model';
 import type { TeamNamespace } from '@windlass/postgres';
 import type { CallerTeams, Identity } from '../common/http/caller.ts';
@@ -6,9 +7,9 @@ import type { CallerTeams, Identity } from '../common/http/caller.ts';
 export type NamespaceRules = Pick<SafetyPolicy, 'namespacesAllowed' | 'ownNamespace'>;
 
 /** The teams at one moment. */
-export type Membership = Omit<CallerTeams, 'own' | 'latest'> & {
-  /** The namespaces that name the user or one of the groups, sorted. */
-  readonly getOwnNamespaces: (identity: Pick<Identity, 'userId' | 'groups'>) => readonly string[];
+export type Membership = Omit<CallerTeams, 'roles' | 'own' | 'latest'> & {
+  /** The highest role in each namespace that names the user or one of the groups, sorted. */
+  readonly getRoles: (identity: Pick<Identity, 'userId' | 'groups'>) => CallerTeams['roles'];
 };
 
 /** Builds indexes, so that the time of a request doesn't grow with the number of teams. */
@@ -16,17 +17,19 @@ export function buildMembership(rows: readonly TeamNamespace[], rules: Namespace
   const closed = rows.filter((row) => isClosed(row, rules));
   const byName = new Map(closed.map((row) => [row.namespace, row]));
   const labelled = closed.filter(({ team }) => team !== null);
-  const byTeam = namespacesBy(labelled, ({ team }) => (team === null ? [] : [team]));
-  const byUser = namespacesBy(labelled, ({ users }) => users);
-  const byGroup = namespacesBy(labelled, ({ groups }) => groups);
+  const byTeam = Map.groupBy(labelled, ({ team }) => team);
+  const grants = labelled.flatMap(({ namespace, members }) =>
+    members.map((member) => ({ ...member, namespace })),
+  );
+  const byMember = Map.groupBy(grants, ({ kind, name }) => `${kind} ${name}`);
   return {
     all: [...byName.keys()],
     find: (namespace) => byName.get(namespace) ?? null,
     findTeam: (namespace) => byName.get(namespace)?.team ?? null,
-    listNamespaces: (team) => byTeam.get(team) ?? [],
-    getOwnNamespaces: ({ userId, groups }) => {
-      const ofGroups = groups.flatMap((group) => byGroup.get(group) ?? []);
-      return [...new Set([...(byUser.get(userId) ?? []), ...ofGroups])].sort();
+    listNamespaces: (team) => (byTeam.get(team) ?? []).map(({ namespace }) => namespace),
+    getRoles: ({ userId, groups }) => {
+      const keys = [`user ${userId}`, ...groups.map((group) => `group ${group}`)];
+      return toHighestRoles(keys.flatMap((key) => byMember.get(key) ?? []));
     },
   };
 }
@@ -40,19 +43,15 @@ function isClosed({ namespace, team }: TeamNamespace, rules: NamespaceRules): bo
   return team !== null || !rules.namespacesAllowed.includes(namespace);
 }
 
-function namespacesBy(
-  rows: readonly TeamNamespace[],
-  getKeys: (row: TeamNamespace) => readonly string[],
-): ReadonlyMap<string, readonly string[]> {
-  const index = new Map<string, string[]>();
-  for (const row of rows) {
-    for (const key of getKeys(row)) {
-      const namespaces = index.get(key) ?? [];
-      namespaces.push(row.namespace);
-      index.set(key, namespaces);
-    }
+function toHighestRoles(
+  grants: readonly { readonly namespace: string; readonly role: TeamRole }[],
+): CallerTeams['roles'] {
+  const sorted = grants.toSorted((left, right) => compareText(left.namespace, right.namespace));
+  const roles = new Map<string, TeamRole>();
+  for (const { namespace, role } of sorted) {
+    roles.set(namespace, chooseHigherRole(role, roles.get(namespace) ?? role));
   }
-  return index;
+  return roles;
 }
 
 /** @param latest returns the newest membership, and the same object until there is a newer one */
@@ -62,8 +61,9 @@ export function getCallerTeams(
 ): CallerTeams {
   let membership = latest();
   const snapshot = (): CallerTeams => {
-    const { getOwnNamespaces, ...shared } = membership;
-    return { ...shared, own: getOwnNamespaces(identity), latest: refreshed };
+    const { getRoles, ...shared } = membership;
+    const roles = getRoles(identity);
+    return { ...shared, roles, own: [...roles.keys()], latest: refreshed };
   };
   const refreshed = (): CallerTeams => {
     if (latest() !== membership) {

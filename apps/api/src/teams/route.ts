@@ -1,4 +1,5 @@
 /** GET /api/v1/me */
+import { required, teamRoles } from '@windlass/base';
 import { isReservedNamespace } from '@windlass/deployment-model';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../common/http/api-server.ts';
@@ -12,6 +13,9 @@ export type NamespaceSettings = NamespaceRules & { readonly defaultNamespace: st
 const namespaceSchema = Type.Object({
   name: Type.String({ description: 'For shared namespaces, `*` is a wildcard.' }),
   team: nullableText('Null: a shared namespace, in which you only see your own resources.'),
+  role: Type.Optional(
+    oneOf('Your highest role there. Admins are owners. Not set in shared namespaces.', teamRoles),
+  ),
   hosts: Type.Array(Type.String(), { description: 'Host names that `ingress` can use.' }),
 });
 
@@ -27,7 +31,7 @@ export const meSchema = Type.Object(
     }),
     teams: Type.Array(Type.String(), { description: 'The teams in which you are a member.' }),
     namespaces: Type.Array(namespaceSchema, {
-      description: 'Where you can create deployments and databases.',
+      description: 'The namespaces of your teams, and the shared ones.',
     }),
     jobs: Type.Array(oneOf('A feature.', ['deployments', 'databases', 'locks', 'streams']), {
       description:
@@ -52,7 +56,7 @@ export function meRoute(
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'getMe',
-      summary: 'Get your groups, teams and namespaces',
+      summary: 'Get your groups, teams, namespaces and roles',
       description: 'Start here if you get 404 for a resource of your team.',
       tags: ['teams'],
       response: { 200: jsonResponse('The caller.', 'Me'), ...problemResponses() },
@@ -66,9 +70,14 @@ export function meRoute(
 }
 
 function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs' | 'canListLocks'> {
-  const { own, all, find, findTeam } = caller.teams;
+  const { own, all, find, findTeam, roles } = caller.teams;
   const ofTeams = (caller.role === 'admin' ? all : own)
-    .map((name) => ({ name, team: findTeam(name), hosts: [...(find(name)?.hosts ?? [])] }))
+    .map((name) => ({
+      name,
+      team: findTeam(name),
+      role: caller.role === 'admin' ? ('owner' as const) : required(roles.get(name), 'a role'),
+      hosts: [...(find(name)?.hosts ?? [])],
+    }))
     .filter(({ team }) => team !== null);
   const shared = settings.namespacesAllowed
     .filter((name) => find(name) === null && !isReservedNamespace(name, settings))

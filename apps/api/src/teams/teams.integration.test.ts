@@ -33,7 +33,7 @@ it('shows callers their groups, teams and namespaces', async () => {
     canListLocks: false,
     teams: ['shop'],
     namespaces: [
-      { name: 'shop', team: 'shop', hosts },
+      { name: 'shop', team: 'shop', role: 'owner', hosts },
       { name: 'default', team: null, hosts: [] },
       { name: 's*', team: null, hosts: [] },
     ],

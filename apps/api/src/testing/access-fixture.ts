@@ -46,6 +46,13 @@ function buildBodies({ name, namespace }: Target): Readonly<Record<string, objec
     'POST /api/v1/databases/{id}/adopt': { namespace },
     'PATCH /api/v1/databases/{id}': { deletionProtection: false },
     'POST /api/v1/databases/{id}/operations': { type: 'restart' },
+    'PATCH /api/v1/secrets/{namespace}/{name}': { values: { KEY: 'value' } },
+    'POST /api/v1/locks/force-release': {
+      scope: 'REGIONAL',
+      key: `${namespace}/job`,
+      token: 1,
+      reason: 'it hangs',
+    },
   };
 }
 
@@ -58,7 +65,11 @@ export function callRoute(
 ) {
   const [method = '', path = ''] = route.split(' ');
   const query = path.endsWith('/deployments/{id}/tunnel') ? '?port=80' : '';
-  return api.call(user, method, path.replace('{id}', id).replace('{name}', 'a-run') + query, {
+  const filled = path
+    .replace('{id}', id)
+    .replace('{name}', 'a-run')
+    .replace('{namespace}', target.namespace);
+  return api.call(user, method, filled + query, {
     body: buildBodies(target)[route],
     headers: key === undefined ? headers : { ...headers, 'x-request-id': key },
   });

@@ -1,13 +1,32 @@
 /** Teams for tests. With a running API, use `setTeams` of test-api.ts. */
+import type { TeamRole } from '@windlass/base';
 import type { TeamNamespace } from '@windlass/postgres';
 import type { Caller } from '../common/http/caller.ts';
 import { buildMembership, getCallerTeams } from '../teams/membership.ts';
 
 /** Lists that are left out are empty. */
-export type TestTeam = Pick<TeamNamespace, 'namespace' | 'team'> & Partial<TeamNamespace>;
+export type TestTeam = Pick<TeamNamespace, 'namespace' | 'team'> &
+  Partial<TeamNamespace> & {
+    /** Owners. */
+    readonly users?: readonly string[];
+    /** Owners. */
+    readonly groups?: readonly string[];
+    /** By user ID. */
+    readonly roles?: Readonly<Record<string, TeamRole>>;
+  };
 
-export function teamNamespace(given: TestTeam): TeamNamespace {
-  return { groups: [], users: [], hosts: [], ...given };
+export function teamNamespace({
+  users = [],
+  groups = [],
+  roles = {},
+  ...given
+}: TestTeam): TeamNamespace {
+  const members = [
+    ...users.map((name) => ({ kind: 'user', name, role: 'owner' }) as const),
+    ...groups.map((name) => ({ kind: 'group', name, role: 'owner' }) as const),
+    ...Object.entries(roles).map(([name, role]) => ({ kind: 'user', name, role }) as const),
+  ];
+  return { members, hosts: [], ...given };
 }
 
 /** A user without groups. `teams` is called again for each `caller.teams.latest()`. */

@@ -31,10 +31,12 @@ it('keeps the row of a namespace that is no longer listed, without members', asy
   await copy(async () => [shop('ada')]);
   await copy(async () => []);
   expect(await teams.listNamespaces()).toEqual([
-    { namespace: 'shop', team: null, groups: [], users: [], hosts: [] },
+    { namespace: 'shop', team: null, members: [], hosts: [] },
   ]);
   await copy(async () => [shop('bob')]);
-  expect(await teams.listNamespaces()).toMatchObject([{ team: 'shop', users: ['bob'] }]);
+  expect(await teams.listNamespaces()).toMatchObject([
+    { team: 'shop', members: [{ name: 'bob' }] },
+  ]);
 });
 
 it('never replaces a newer list, even one that has changed nothing', async () => {
@@ -44,13 +46,13 @@ it('never replaces a newer list, even one that has changed nothing', async () =>
     await copy(async () => [shop('bob')]);
     return [shop('ada')];
   });
-  expect(await teams.listNamespaces()).toMatchObject([{ users: ['bob'] }]);
+  expect(await teams.listNamespaces()).toMatchObject([{ members: [{ name: 'bob' }] }]);
 });
 
 it('follows a restored cluster, whose resource versions are lower', async () => {
   await copy(async () => [shop('bob')], '100');
   await copy(async () => [shop('ada')], '7');
-  expect(await teams.listNamespaces()).toMatchObject([{ users: ['ada'] }]);
+  expect(await teams.listNamespaces()).toMatchObject([{ members: [{ name: 'ada' }] }]);
 });
 
 it('changes nothing without the permission to list, or during an outage', async () => {
@@ -59,5 +61,7 @@ it('changes nothing without the permission to list, or during an outage', async 
   await copy(async () => [shop('ada')]);
   expect(await copy(failWith(403))).toBe('forbidden');
   await expect(copy(failWith(503))).rejects.toThrow(KubeError);
-  expect(await teams.listNamespaces()).toMatchObject([{ team: 'shop', users: ['ada'] }]);
+  expect(await teams.listNamespaces()).toMatchObject([
+    { team: 'shop', members: [{ name: 'ada' }] },
+  ]);
 });

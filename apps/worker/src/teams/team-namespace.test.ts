@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { teamLabel, toTeamNamespace } from './team-namespace.ts';
+import { findRejectedEntries, teamLabel, toTeamNamespace } from './team-namespace.ts';
 
 const shop = { name: 'shop-prod', labels: { [teamLabel]: 'shop' } };
 
@@ -11,15 +11,34 @@ it('reads lists that are separated by commas, with any spaces and line breaks', 
   expect(toTeamNamespace({ ...shop, annotations })).toEqual({
     namespace: 'shop-prod',
     team: 'shop',
-    groups: ['/Shop Developers', 'acme:shop'],
-    users: [],
+    members: [
+      { kind: 'group', name: '/Shop Developers', role: 'owner' },
+      { kind: 'group', name: 'acme:shop', role: 'owner' },
+    ],
     hosts: ['*.shop.example.com'],
   });
 });
 
 it("leaves out what PostgreSQL can't store", () => {
   const annotations = { 'windlass.dev/users': 'a\u0000da,\ud800,bob' };
-  expect(toTeamNamespace({ ...shop, annotations })?.users).toEqual(['bob']);
+  expect(toTeamNamespace({ ...shop, annotations })?.members.map(({ name }) => name)).toEqual([
+    'bob',
+  ]);
+});
+
+it('gives each member their highest role, and nothing for a malformed annotation', () => {
+  const annotations = {
+    'windlass.dev/reader-users': 'ada,bob',
+    'windlass.dev/responder-groups': '["ada"]',
+    'windlass.dev/deployer-users': '["bob"',
+    'windlass.dev/users': 'ada',
+  };
+  expect(toTeamNamespace({ ...shop, annotations })?.members).toEqual([
+    { kind: 'group', name: 'ada', role: 'responder' },
+    { kind: 'user', name: 'ada', role: 'owner' },
+    { kind: 'user', name: 'bob', role: 'reader' },
+  ]);
+  expect(findRejectedEntries({ annotations })).toEqual(['["bob"']);
 });
 
 it('finds no team in an empty label', () => {
@@ -37,5 +56,7 @@ it.each([
   ['team=shop,YWRh==', ['YWRh==', 'team=shop']],
 ])('reads a JSON list, and never splits a distinguished name: %s', (text, groups) => {
   const annotations = { 'windlass.dev/groups': text };
-  expect(toTeamNamespace({ ...shop, annotations })?.groups).toEqual(groups);
+  expect(toTeamNamespace({ ...shop, annotations })?.members.map(({ name }) => name)).toEqual(
+    groups,
+  );
 });

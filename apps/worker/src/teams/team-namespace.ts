@@ -1,9 +1,11 @@
 /** Reads a namespace's team from its label and annotations. Pure. Read next: docs/operations/teams.md. */
-import { parseNameList } from '@windlass/base';
+import { parseNameList, type TeamRole, teamRoles } from '@windlass/base';
 import type { ObjectMeta } from '@windlass/kube-model';
-import type { TeamNamespace } from '@windlass/postgres';
+import type { TeamMember, TeamNamespace } from '@windlass/postgres';
 
 export const teamLabel = 'windlass.dev/team';
+
+const memberKinds = ['group', 'user'] as const;
 
 /** Null without a team, also if the label is empty. */
 export function toTeamNamespace({ name, labels, annotations }: ObjectMeta): TeamNamespace | null {
@@ -12,16 +14,35 @@ export function toTeamNamespace({ name, labels, annotations }: ObjectMeta): Team
   return {
     namespace: name,
     team,
-    groups: parseItems(annotations?.['windlass.dev/groups']),
-    users: parseItems(annotations?.['windlass.dev/users']),
+    members: memberKinds.flatMap((kind) => readMembers(kind, annotations)),
     hosts: parseItems(annotations?.['windlass.dev/hosts']?.toLowerCase()),
   };
 }
 
+function readMembers(
+  kind: TeamMember['kind'],
+  annotations: ObjectMeta['annotations'],
+): TeamMember[] {
+  const byName = new Map<string, TeamMember>();
+  // A higher role comes later, and replaces a lower one.
+  for (const role of teamRoles) {
+    for (const name of parseItems(annotations?.[toAnnotation(kind, role)])) {
+      byName.set(name, { kind, name, role });
+    }
+  }
+  return [...byName.values()];
+}
+
+/** Such as `windlass.dev/reader-groups`. The annotations for owners don't name their role. */
+function toAnnotation(kind: TeamMember['kind'], role: TeamRole): string {
+  return role === 'owner' ? `windlass.dev/${kind}s` : `windlass.dev/${role}-${kind}s`;
+}
+
 /** The entries that are left out, because they are parts of a name or invalid JSON. */
 export function findRejectedEntries({ annotations }: ObjectMeta): readonly string[] {
-  return ['groups', 'users', 'hosts'].flatMap(
-    (list) => parseNameList(annotations?.[`windlass.dev/${list}`] ?? '').rejected,
+  const names = memberKinds.flatMap((kind) => teamRoles.map((role) => toAnnotation(kind, role)));
+  return [...names, 'windlass.dev/hosts'].flatMap(
+    (name) => parseNameList(annotations?.[name] ?? '').rejected,
   );
 }
 

@@ -21,8 +21,22 @@ export { type OptionRule, type OptionRules, omitUndefined, option, timerMsMax } 
 export { pause, raceDeadline, startTimer } from './pause.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { readBody } from './read-body.ts';
+export {
+  acceptRiskRole,
+  databaseOperationRoles,
+  type RouteRole,
+  routeRoles,
+} from './required-roles.ts';
 export { fail, ok, type Result } from './result.ts';
+export { getShare } from './share.ts';
 export type { SpecProblem } from './spec-problem.ts';
+export {
+  chooseHigherRole,
+  describeMissingRole,
+  includesRole,
+  type TeamRole,
+  teamRoles,
+} from './team-roles.ts';
 export { escapeControls, keepOnlyColours } from './terminal.ts';
 export {
   compareText,

@@ -2,7 +2,15 @@
  * What /overview and /why report about one resource. The texts have ages, such as `14 min`, and no
  * time of day, because the API doesn't know the reader's time zone.
  */
-import { formatAge, formatNumber, shortName } from '@windlass/base';
+import {
+  databaseOperationRoles,
+  formatAge,
+  formatNumber,
+  includesRole,
+  routeRoles,
+  shortName,
+  type TeamRole,
+} from '@windlass/base';
 import type { DiagnosisState } from './states.ts';
 import type { Tile } from './tile.ts';
 
@@ -22,6 +30,21 @@ export type NextStep = {
   readonly id?: string;
   readonly path?: string;
   readonly primary?: boolean;
+  /** A finding only sets it for `retry` and `replay`. See `restrictToAccess` for responses. */
+  readonly requiredRole?: TeamRole;
+};
+
+/** The steps that change something. */
+const stepRoles: Partial<Record<NextStep['action'], TeamRole>> = {
+  rollback: routeRoles.rollbackDeployment,
+  restart: routeRoles.restartDeployment,
+  resume: routeRoles.resumeDeployment,
+  'run-job': routeRoles.startRun,
+  drop: routeRoles.dropDeadLetter,
+  delete: routeRoles.deleteDeployment,
+  recreate: databaseOperationRoles.recreate,
+  backup: databaseOperationRoles.backup,
+  'schedule-backups': databaseOperationRoles['schedule-backups'],
 };
 
 /** A change in a few words. Never has the value of a variable, or the contents of a file. */
@@ -62,7 +85,7 @@ export type Diagnosis = {
   readonly suspect?: Suspect;
   readonly stillWorks: string | null;
   readonly next: readonly NextStep[];
-  /** Not public. Instructions for callers who may change the resource: see `restrictToAccess`. */
+  /** Not public. Instructions for the resource's team or creator: see `restrictToAccess`. */
   readonly advice?: string;
   /** Not public. Replaces `advice` in a shared namespace, where some commands don't work. */
   readonly adviceWithoutTeam?: string;
@@ -112,17 +135,27 @@ function describeOther({ title, summary }: Finding): string {
   return summary === undefined ? `Also: ${title}` : `Also: ${title}. ${summary}`;
 }
 
-/** Offers only what the caller is allowed to do. */
+/**
+ * A member sees all steps, with `requiredRole` on those that need a colleague with a higher role.
+ *
+ * @param role null for a global viewer outside the team, who only gets the steps that read
+ */
 export function restrictToAccess(
   { advice, adviceWithoutTeam = advice, ...diagnosis }: Diagnosis,
-  access: 'read' | 'write',
+  role: TeamRole | null,
 ): Diagnosis {
-  if (access === 'write') {
-    const text = diagnosis.team === null ? adviceWithoutTeam : advice;
-    return text === undefined ? diagnosis : addCause(diagnosis, text);
+  if (role === null) {
+    const next = diagnosis.next.filter(({ action }) => readActions.some((each) => each === action));
+    return { ...diagnosis, next };
   }
-  const next = diagnosis.next.filter(({ action }) => readActions.some((each) => each === action));
-  return { ...diagnosis, next };
+  const marked = { ...diagnosis, next: diagnosis.next.map((step) => markIfDenied(step, role)) };
+  const text = diagnosis.team === null ? adviceWithoutTeam : advice;
+  return text === undefined ? marked : addCause(marked, text);
+}
+
+function markIfDenied({ requiredRole, ...step }: NextStep, role: TeamRole): NextStep {
+  const needed = requiredRole ?? stepRoles[step.action] ?? 'reader';
+  return includesRole(role, needed) ? step : { ...step, requiredRole: needed };
 }
 
 export function addCause<Value extends Pick<Finding, 'causes'>>(

@@ -104,15 +104,27 @@ it('ranks outages before delays', () => {
   expect(sorted).toEqual([postgres, down, losing, ...rest]);
 });
 
-it('offers commands and changes only to callers with write access', () => {
+it('offers commands and changes only to members and creators', () => {
   const next = [showLogs, { action: 'restart', label: 'Restart' } as const];
   const diagnosis = critical('deployment', 'web', { advice: 'Adopt it again', next });
-  expect(restrictToAccess(diagnosis, 'write')).toMatchObject({ causes: ['Adopt it again'], next });
+  expect(restrictToAccess(diagnosis, 'owner')).toMatchObject({ causes: ['Adopt it again'], next });
   const shared = { ...diagnosis, team: null, adviceWithoutTeam: 'Use kubectl' };
-  expect(restrictToAccess(shared, 'write').causes).toEqual(['Use kubectl']);
-  expect(restrictToAccess(diagnosis, 'read')).toEqual(
+  expect(restrictToAccess(shared, 'owner').causes).toEqual(['Use kubectl']);
+  expect(restrictToAccess(diagnosis, null)).toEqual(
     critical('deployment', 'web', { next: [showLogs] }),
   );
+});
+
+it("names the role of each step that a member can't take", () => {
+  const actions = ['logs', 'rollback', 'recreate', 'delete'] as const;
+  const retry = { action: 'retry', label: 'Retry', requiredRole: 'deployer' } as const;
+  const next = [...actions.map((action) => ({ action, label: action })), retry];
+  const listRoles = (role: 'reader' | 'deployer') =>
+    restrictToAccess(critical('database', 'orders', { next }), role).next.map(
+      ({ requiredRole }) => requiredRole ?? '-',
+    );
+  expect(listRoles('reader')).toEqual(['-', 'responder', 'deployer', 'owner', 'deployer']);
+  expect(listRoles('deployer')).toEqual(['-', '-', '-', 'owner', '-']);
 });
 
 const slow = { value: null, failure: { ...failure, isCertain: false } };

@@ -2,15 +2,23 @@
  * A copy of the namespaces that belong to teams. Workers write it and the API reads it, so the API
  * knows the teams during an outage of the cluster. Read next: docs/operations/teams.md.
  */
+import type { TeamRole } from '@windlass/base';
 import { bindAll } from './bind.ts';
+import { fromJson } from './column-values.ts';
 import type { Postgres } from './connect.ts';
+
+export type TeamMember = {
+  readonly kind: 'user' | 'group';
+  readonly name: string;
+  readonly role: TeamRole;
+};
 
 export type TeamNamespace = {
   readonly namespace: string;
-  /** Null: the label was removed, or the namespace was deleted. The three lists are then empty. */
+  /** Null: the label was removed, or the namespace was deleted. Both lists are then empty. */
   readonly team: string | null;
-  readonly groups: readonly string[];
-  readonly users: readonly string[];
+  /** Invariant: each user and group appears once, with its highest role. */
+  readonly members: readonly TeamMember[];
   /** Host names for Ingresses, such as `*.shop.example.com`. */
   readonly hosts: readonly string[];
 };
@@ -22,8 +30,9 @@ export function createTeamStore(postgres: Postgres) {
 }
 
 /** All namespaces that have ever had the label, by name. */
-function listNamespaces({ prisma }: Postgres): Promise<readonly TeamNamespace[]> {
-  return prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } });
+async function listNamespaces({ prisma }: Postgres): Promise<readonly TeamNamespace[]> {
+  const rows = await prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } });
+  return rows.map((row) => ({ ...row, members: fromJson<TeamMember[]>(row.members) }));
 }
 
 /** Read this before you list the cluster's namespaces, and pass it to `saveList`. */
@@ -33,7 +42,7 @@ async function listVersion({ prisma }: Postgres): Promise<string> {
 
 /**
  * Saves all namespaces that have the label now. All others lose their team and their members.
- * The audit trail gets an entry for each user and group that has joined or left.
+ * The audit trail gets an entry for each user and group that has joined, left or changed its role.
  *
  * This is a compare-and-swap: it only saves a list that began after the last one was saved. So an
  * older list never replaces a newer one. Resource versions can't be used for this, because they
@@ -42,8 +51,7 @@ async function listVersion({ prisma }: Postgres): Promise<string> {
  * 1. `swapped` locks the row of `team_list`, and increases the version if it is still the expected
  *    one. Both writes below require its row, so of two concurrent calls, only the first one writes.
  * 2. `desired` has the labelled namespaces, and an empty row for each stored one without the label.
- * 3. `audited` lists each member once for the new list (`team.join`) and once for the stored one
- *    (`team.leave`). A member that appears only once has joined or left. It reads the statement's
+ * 3. `audited` compares each member's stored role with the new one. It reads the statement's
  *    snapshot, so it sees the old rows even if the INSERT runs first.
  * 4. The INSERT writes the rows of `desired` that differ from the stored ones.
  *
@@ -60,30 +68,35 @@ function saveList(
          AND version = ${version} RETURNING version
     ), labelled AS (
       SELECT * FROM jsonb_to_recordset(${JSON.stringify(labelled)})
-          AS (namespace text, team text, groups text[], users text[], hosts text[])
+          AS (namespace text, team text, members jsonb, hosts text[])
     ), desired AS (
       SELECT * FROM labelled
        UNION ALL
-      SELECT namespace, NULL, '{}', '{}', '{}'
+      SELECT namespace, NULL, '[]', '{}'
         FROM (SELECT namespace FROM team_namespaces EXCEPT SELECT namespace FROM labelled) AS lost
+    ), old_members AS (
+      SELECT namespace, kind, name, role AS old_role
+        FROM team_namespaces, jsonb_to_recordset(members) AS m(kind text, name text, role text)
+    ), new_members AS (
+      SELECT namespace, kind, name, role AS new_role
+        FROM labelled, jsonb_to_recordset(members) AS m(kind text, name text, role text)
     ), audited AS (
       INSERT INTO audit_log (user_id, role, action, target, namespace, outcome, detail)
-      SELECT 'windlass', 'admin', min(action), left(name, 256), namespace, 'accepted', kind
-        FROM (SELECT 'team.join' AS action, namespace, users, groups FROM labelled
-               UNION ALL
-              SELECT 'team.leave', namespace, users, groups FROM team_namespaces) AS sides,
-             LATERAL (SELECT 'user' AS kind, unnest(users) AS name
-                       UNION SELECT 'group', unnest(groups)) AS members
-       WHERE EXISTS (SELECT FROM swapped)
-       GROUP BY namespace, kind, name HAVING count(*) = 1
+      SELECT 'windlass', 'admin',
+             CASE WHEN old_role IS NULL THEN 'team.join'
+                  WHEN new_role IS NULL THEN 'team.leave'
+                  ELSE 'team.change-role' END,
+             left(name, 256), namespace, 'accepted',
+             kind || ': ' || concat_ws(' to ', old_role, new_role)
+        FROM old_members FULL JOIN new_members USING (namespace, kind, name)
+       WHERE old_role IS DISTINCT FROM new_role AND EXISTS (SELECT FROM swapped)
     )
-    INSERT INTO team_namespaces (namespace, team, groups, users, hosts)
+    INSERT INTO team_namespaces (namespace, team, members, hosts)
     SELECT * FROM (
-      SELECT * FROM desired EXCEPT SELECT namespace, team, groups, users, hosts FROM team_namespaces
+      SELECT * FROM desired EXCEPT SELECT namespace, team, members, hosts FROM team_namespaces
     ) AS changed
      WHERE EXISTS (SELECT FROM swapped)
         ON CONFLICT (namespace) DO UPDATE
-       SET team = excluded.team, groups = excluded.groups, users = excluded.users,
-           hosts = excluded.hosts
-    RETURNING namespace, team, groups, users, hosts`;
+       SET team = excluded.team, members = excluded.members, hosts = excluded.hosts
+    RETURNING namespace, team, members, hosts`;
 }

@@ -131,10 +131,11 @@ function getCallers(path: string): Readonly<Record<'member' | 'admin', RequestFa
 
 /** No worker runs, so the rows that it would write come from here. */
 const teamRows = `
-INSERT INTO team_namespaces (namespace, team, groups, users, hosts)
-SELECT 'team-' || n, 'team-' || n, '{}',
-       ARRAY(SELECT 'developer-' || (n + ${teams} - back) % ${teams}
-               FROM generate_series(0, ${teamsPerDeveloper - 1}) back), '{}'
+INSERT INTO team_namespaces (namespace, team, members, hosts)
+SELECT 'team-' || n, 'team-' || n,
+       (SELECT jsonb_agg(jsonb_build_object('kind', 'user', 'role', 'owner',
+                 'name', 'developer-' || (n + ${teams} - back) % ${teams}))
+          FROM generate_series(0, ${teamsPerDeveloper - 1}) back), '{}'
   FROM generate_series(0, ${teams - 1}) n`;
 
 const deploymentRows = `

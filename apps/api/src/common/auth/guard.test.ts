@@ -1,4 +1,4 @@
-import { required } from '@windlass/base';
+import { required, type TeamRole } from '@windlass/base';
 import { parseSettings } from '@windlass/config';
 import { createHttpServer } from '@windlass/http';
 import { createHealth } from '@windlass/lifecycle';
@@ -7,8 +7,9 @@ import { expect, it } from 'vitest';
 import { createFailedLogins } from '../../audit/failed-logins.ts';
 import { settings as definition } from '../../config.ts';
 import { testCaller } from '../../testing/teams.ts';
+import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { createAccess } from './authenticate.ts';
-import { guardRoutes } from './guard.ts';
+import { guardRoutes, renewCaller } from './guard.ts';
 
 type Headers = Readonly<Record<string, string>>;
 
@@ -41,7 +42,9 @@ function guarded(env: Headers, nowMs = () => 0) {
       getTeams,
       getLastKnownTeams: getTeams,
     });
-    api.all('/', (request, reply) => reply.send(request.caller));
+    const read = { schema: { operationId: 'getDeployment' } };
+    api.get('/', read, (request, reply) => reply.send(request.caller));
+    api.post('/', (request, reply) => reply.send(request.caller));
   });
   const call = async (
     headers: Headers,
@@ -77,6 +80,24 @@ it('grants the viewer role by name or role, but only for read requests', async (
     Promise.all(callers.map(async (headers) => (await call(headers, '127.0.0.1', method)).role));
   expect(await rolesFor('GET')).toEqual(['viewer', 'viewer', 'user']);
   expect(await rolesFor('POST')).toEqual(['user', 'user', 'user']);
+});
+
+it("takes a namespace from an open shell's scope after a demotion, also with a renewed token", async () => {
+  const roles: Record<string, TeamRole> = { ada: 'owner' };
+  const readCaller = () => testCaller('ada', () => [{ namespace: 'shop', team: 'shop', roles }]);
+  const deps = {
+    access: { challenge: 'Bearer', authenticate: () => ({ ...readCaller(), needsTeam: true }) },
+    teams: { getTeams: () => readCaller().teams },
+  };
+  const renew = (operationId: string) => {
+    const request = { caller: readCaller(), routeOptions: { schema: { operationId } } };
+    return renewCaller(deps as never, request as never, 'token');
+  };
+  const listOwn = (caller: Caller) => getCurrentScope(caller).teams?.own;
+  const [shell, logs] = [await renew('execInDeployment'), await renew('getDeploymentLogs')];
+  expect(listOwn(shell)).toEqual(['shop']);
+  roles['ada'] = 'deployer';
+  expect([shell, await renew('execInDeployment'), logs].map(listOwn)).toEqual([[], [], ['shop']]);
 });
 
 it('accepts the hosts in the settings, and all hosts with the shared secret', async () => {

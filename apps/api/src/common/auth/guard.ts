@@ -6,6 +6,7 @@ import type { TeamDirectory } from '../../teams/directory.ts';
 import { type Caller, type CallerTeams, getClientAddress, type Identity } from '../http/caller.ts';
 import type { Access } from './authenticate.ts';
 import { isOpenToViewers } from './roles.ts';
+import { getRouteRole, narrowTeams } from './team-roles.ts';
 import { isPullRequest } from './workload-tokens.ts';
 
 export function guardRoutes(
@@ -23,7 +24,7 @@ export function guardRoutes(
       if (role !== identity.role) viewersAsUsers.add(request);
       const enter = (found: CallerTeams) => {
         // Also set for a denial, which the audit trail records.
-        request.caller = toCaller({ ...identity, role }, found);
+        request.caller = toCaller(request, { ...identity, role }, found);
         const { denial } = request.caller;
         if (denial === undefined) done();
         else reject(new WindlassError('forbidden', denial));
@@ -70,8 +71,9 @@ function getRole({ role }: Identity, request: FastifyRequest) {
   return role === 'viewer' && !isOpenToViewers(request) ? 'user' : role;
 }
 
-function toCaller(identity: Identity, teams: CallerTeams): Caller {
-  const lacksTeam = identity.needsTeam && identity.role === 'user' && teams.own.length === 0;
+function toCaller(request: FastifyRequest, identity: Identity, found: CallerTeams): Caller {
+  const teams = narrowTeams(found, getRouteRole(request));
+  const lacksTeam = identity.needsTeam && identity.role === 'user' && teams.roles.size === 0;
   return { ...(lacksTeam && { denial: notInTeam(identity) }), ...identity, teams };
 }
 
@@ -85,15 +87,14 @@ export async function renewCaller(
   const headers = { value: { ...request.headers, authorization: `Bearer ${token}` } };
   const identity = await access.authenticate(Object.create(request, { headers }));
   const role = getRole(identity, request);
-  const caller = toCaller({ ...identity, role }, await teams.getTeams(identity));
+  const caller = toCaller(request, { ...identity, role }, await teams.getTeams(identity));
   if (caller.userId === request.caller.userId && caller.denial === undefined) return caller;
   throw new WindlassError('forbidden', caller.denial ?? 'The token belongs to another user.');
 }
 
 function notInTeam({ userId, groups }: Identity): string {
-  const orGroup =
-    groups.length > 0 ? `, or one of these to windlass.dev/groups: ${groups.join(', ')}` : '';
-  const advice = `Ask an admin to add this name to the annotation windlass.dev/users of your team's namespace${orGroup}.`;
+  const orGroup = groups.length > 0 ? `, or to one of your groups: ${groups.join(', ')}` : '';
+  const advice = `Ask an admin to give a role in your team's namespace to this name${orGroup}. Roles are set under \`teams\` in the platform chart, or in annotations such as windlass.dev/users.`;
   const warning = isPullRequest(userId)
     ? " Warning: whoever can open a pull request could then read that namespace's secrets, so only use one for previews."
     : '';

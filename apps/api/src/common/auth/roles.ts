@@ -2,6 +2,7 @@
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import type { Caller, CallerRole } from '../http/caller.ts';
+import { getRouteRole } from './team-roles.ts';
 
 /** These settings are documented in config.ts. */
 export type RoleSettings = {
@@ -27,8 +28,8 @@ export function resolveRole(
  * Whether the viewer role applies to this request. In all other requests, a viewer is a regular
  * user, so mutating handlers don't have to know about viewers.
  */
-export function isOpenToViewers({ method, routeOptions }: FastifyRequest): boolean {
-  return (method === 'GET' || method === 'HEAD') && routeOptions.config.showsCredentials !== true;
+export function isOpenToViewers(request: FastifyRequest): boolean {
+  return getRouteRole(request) === 'reader';
 }
 
 /**

@@ -8,6 +8,7 @@ import type {
   RawServerDefault,
 } from 'fastify';
 import type { Caller } from './caller.ts';
+import type { RequestSlot } from './in-flight.ts';
 
 export type ApiServer = FastifyInstance<
   RawServerDefault,
@@ -21,12 +22,12 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The authenticated user. Set before any handler of /api/v1 runs, except for the ping. */
     caller: Caller;
+    /** Its place among the requests in flight. Set for the same handlers as `caller`. */
+    slot: RequestSlot;
   }
   interface FastifyContextConfig {
     /** Name of this route in the audit trail. Without it, rejections aren't recorded. */
     action?: string;
-    /** The viewer role grants no access to this route. */
-    showsCredentials?: boolean;
     /** Serves admins and viewers during an outage of PostgreSQL, with the last known teams. */
     worksWithoutPostgres?: boolean;
   }

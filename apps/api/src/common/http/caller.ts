@@ -1,5 +1,5 @@
 /** The caller, as the rest of the API sees it. Read next: ../auth/guard.ts, which sets it. */
-import { fail, ok, type Result, unmapIpv4 } from '@windlass/base';
+import { fail, ok, type Result, type TeamRole, unmapIpv4 } from '@windlass/base';
 import type { Actor, Role, Scope, TeamNamespace } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
 
@@ -28,7 +28,9 @@ export type Caller = Identity & { readonly teams: CallerTeams };
 
 /** The teams at the time when the request arrived. Read next: ../teams/membership.ts. */
 export type CallerTeams = {
-  /** The namespaces of the caller's teams, sorted. Being an admin doesn't add any. */
+  /** The caller's highest role in each namespace, sorted by namespace. Being an admin adds none. */
+  readonly roles: ReadonlyMap<string, TeamRole>;
+  /** Those of these namespaces in which the role is high enough for this request. */
   readonly own: readonly string[];
   /** All namespaces that belong to a team, or have lost their label and are still restricted. */
   readonly all: readonly string[];
@@ -80,6 +82,11 @@ export function toActor({ userId, role, remoteAddress, pipeline }: Caller): Acto
 /** Admins and viewers see all rows. Users see those of their teams, and their own in other namespaces. */
 export function toScope({ userId, role, teams: { own, all } }: Caller): Scope {
   return { userId: role === 'user' ? userId : null, teams: { own, all } };
+}
+
+/** For what a change only refers to, such as a database's host. Any role is enough for that. */
+export function toReadScope(caller: Caller): Scope {
+  return toScope({ ...caller, teams: { ...caller.teams, own: [...caller.teams.roles.keys()] } });
 }
 
 /** For long-running requests, because the caller can join or leave a team in the meantime. */

@@ -98,7 +98,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
   });
 
   server.get(`${databasesPath}/:id/credentials`, {
-    config: { action: 'database.credentials', showsCredentials: true, rateLimit: clusterRateLimit },
+    config: { action: 'database.credentials', rateLimit: clusterRateLimit },
     schema: {
       operationId: 'getDatabaseCredentials',
       summary: 'Get the user name and password',

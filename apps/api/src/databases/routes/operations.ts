@@ -27,7 +27,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
       operationId: 'startDatabaseOperation',
       summary: 'Start an operation on a database',
       description:
-        'Operations run one at a time, in order. `status` and `reason` show the result of each one.',
+        'Operations run one at a time, in order. `status` and `reason` show the result of each one. Responders can start restart, resume, backup, grow and resize. The others need a deployer.',
       params: databaseParams,
       querystring: operationWaitQuery,
       headers: changeHeaders,
@@ -97,7 +97,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
       operationId: 'cancelOperation',
       summary: 'Cancel an operation',
       description:
-        "Possible until the operator starts it, and again once it has run for two minutes. A backup can always be cancelled. A started create, update or delete can't (409).",
+        "Possible until the operator starts it, and again once it has run for two minutes. A backup can always be cancelled. A started create, update or delete can't (409). A backup that a deletion waits for needs an owner.",
       params: operationParams,
       headers: createHeaders,
       body: emptyBody,
@@ -120,7 +120,8 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     schema: {
       operationId: 'retryOperation',
       summary: 'Retry an operation',
-      description: 'Starts a new operation with the same change, if this one did not succeed.',
+      description:
+        'Starts a new operation with the same change, if this one did not succeed. It needs the role of the original operation.',
       params: operationParams,
       querystring: operationWaitQuery,
       headers: changeHeaders,

@@ -92,7 +92,7 @@ export function deadLetterRoutes(server: ApiServer, deps: DeploymentDeps): void 
       operationId: 'replayDeadLetter',
       summary: 'Retry a dead letter',
       description:
-        'Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.',
+        'Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed. It needs the role of the original change.',
       params: deadLetterParams,
       body: emptyBody,
       response: {

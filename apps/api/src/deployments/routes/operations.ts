@@ -65,7 +65,7 @@ export const deploymentOperationRoutes = [
     operation: Operation.Rollback,
     summary: 'Roll back to an earlier revision',
     description:
-      'Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. It is rejected (409) if the current pods were healthy, and a secret, the Service or the Ingress has changed since. A second rollback in a row changes nothing. The number of replicas only goes back if a volume or a disruption budget determines it. A paused rollout stays paused. A rollback runs no release and restores no data: `dataWarning` names the releases that it goes back past.',
+      'Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. It is rejected (409) if the current pods were healthy, and a secret, the Service or the Ingress has changed since. A second rollback in a row changes nothing. The number of replicas only goes back if a volume or a disruption budget determines it. A paused rollout stays paused. A rollback runs no release and restores no data: `dataWarning` names the releases that it goes back past. A revision that was never applied needs a deployer.',
     body: rollbackBody,
     toChange: (body) => ({ operation: Operation.Rollback, body }),
   }),

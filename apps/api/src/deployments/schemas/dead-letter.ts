@@ -1,4 +1,6 @@
 /** Dead letters in responses, and the result of a replay. */
+import { teamRoles } from '@windlass/base';
+import { getReplayRole } from '@windlass/deployment-model';
 import type { DeadLetterRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
 import type { CallerTeams } from '../../common/http/caller.ts';
@@ -7,6 +9,7 @@ import {
   nullableInteger,
   nullableText,
   nullableTimestamp,
+  oneOf,
   timestamp,
 } from '../../common/http/schemas/primitives.ts';
 
@@ -14,6 +17,7 @@ const deadLetterSchema = Type.Object(
   {
     id: Type.String(),
     userId: Type.String({ description: 'The user who created the deployment.' }),
+    namespace: Type.String({ description: 'The namespace of the deployment.' }),
     team: nullableText('The team of the deployment; null: none.'),
     identifier: Type.String({ description: 'The deployment.' }),
     requestId: Type.String({ description: 'The ID of the request.' }),
@@ -25,6 +29,7 @@ const deadLetterSchema = Type.Object(
     replayMessage: Type.String({
       description: 'The same as text, with the reason, such as `a newer revision exists`.',
     }),
+    replayRole: oneOf('The role that a replay needs: that of the original change.', teamRoles),
     replayedRevision: nullableInteger('The revision that a replay has created.'),
     droppedAt: nullableTimestamp('When it was dropped.'),
   },
@@ -38,6 +43,7 @@ export function presentDeadLetter(record: DeadLetterRecord, teams: CallerTeams):
   return {
     id: record.id,
     userId: record.userId,
+    namespace: record.namespace,
     team: teams.findTeam(record.namespace),
     identifier: record.identifier,
     requestId: record.request,
@@ -47,6 +53,7 @@ export function presentDeadLetter(record: DeadLetterRecord, teams: CallerTeams):
     createdAt: record.createdAt.toISOString(),
     replayable: record.isReplayable,
     replayMessage: describeReplay(record),
+    replayRole: getReplayRole(record.operation),
     replayedRevision: record.replayedRevision,
     droppedAt: record.droppedAt?.toISOString() ?? null,
   };
@@ -69,7 +76,7 @@ const replayAllSchema = Type.Object(
     }),
     rejected: Type.Integer({
       description:
-        'Not replayed, because they are no longer allowed. Replay one individually to see why.',
+        'Not replayed, because they are no longer allowed, or need a higher role. Replay one individually to see why.',
     }),
     notFound: Type.Integer({ description: 'IDs for which the caller has no dead letter.' }),
     more: Type.Boolean({ description: 'True if there may be more. Call it again for the rest.' }),

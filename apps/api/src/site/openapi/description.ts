@@ -3,6 +3,7 @@ import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import { isObject } from '@windlass/base';
 import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
 import { runningBuild } from '@windlass/telemetry';
+import { getOperationRole } from '../../common/auth/team-roles.ts';
 
 /** The server can respond with these before or instead of any route. */
 const serverErrors: readonly ErrorCode[] = [
@@ -95,21 +96,35 @@ function markOmittable(_name: string, schema: unknown): unknown {
   return schema;
 }
 
+function describeRole(operationId: string): string {
+  const role = getOperationRole(operationId);
+  if (role === 'none') return 'Lowest role: none.';
+  if (role === 'viewer') return 'Lowest role: global viewer.';
+  return `Lowest role in a team's namespace: ${role}.`;
+}
+
 type Body = {
   required?: boolean;
   readonly content: Readonly<Record<string, { readonly schema?: { readonly type?: unknown } }>>;
 };
 
-type Operation = { readonly requestBody?: Body; readonly responses: Record<number, object> };
+type Operation = {
+  readonly operationId: string;
+  description?: string;
+  readonly requestBody?: Body;
+  readonly responses: Record<number, object>;
+};
 
-/** Adds `serverErrors`. Also, the plugin marks every body as required, but those that can be null are optional. */
+/** Adds the role and `serverErrors`. Also, the plugin marks every body as required, but those that can be null are optional. */
 function completeOperations(document: { openapiObject?: object; swaggerObject?: object }): object {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the plugin's own output
   const { paths = {} } = document.openapiObject as {
     readonly paths?: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
   };
   for (const operations of Object.values(paths)) {
-    for (const { requestBody, responses } of Object.values(operations)) {
+    for (const operation of Object.values(operations)) {
+      const { operationId, description = '', requestBody, responses } = operation;
+      operation.description = `${description}\n\n${describeRole(operationId)}`.trim();
       for (const code of serverErrors) {
         responses[getErrorEntry(code).status] ??= { $ref: `#/components/responses/${code}` };
       }

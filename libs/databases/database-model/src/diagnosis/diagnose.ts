@@ -1,5 +1,10 @@
 /** The only rule for what counts as a problem of a database. The store only preselects candidates. */
-import { canonicalJson, formatCount, formatIdentifier } from '@windlass/base';
+import {
+  canonicalJson,
+  databaseOperationRoles,
+  formatCount,
+  formatIdentifier,
+} from '@windlass/base';
 import {
   addCause,
   capitalize,
@@ -181,7 +186,8 @@ function listFailedOperations(context: Context): readonly Finding[] {
       const hasTarget = database.health !== 'missing' || isCreation(type) || type === 'delete';
       const accepts = type === 'create' && database.spec.restoredFrom?.isIncomplete;
       const label = accepts ? 'Accept the incomplete data' : `Retry ${type}`;
-      const retry = { action: 'retry', label, id } as const;
+      const requiredRole = databaseOperationRoles[type];
+      const retry = { action: 'retry', label, id, requiredRole } as const;
       const isRetryable = hasTarget && canRetry;
       const advice = isRetryable && !accepts ? adviseBeforeRetry(operation, context) : null;
       const suspect = toSuspect(operation, nowMs);

@@ -26,6 +26,7 @@ export {
 export {
   canCancel,
   findInterruption,
+  isDeletion,
   planSkips,
   type Settlement,
   stopDependents,

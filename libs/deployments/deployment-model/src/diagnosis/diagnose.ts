@@ -19,6 +19,7 @@ import {
 import { isNodeReason } from '@windlass/kube-model';
 import { getShownHealth, ShownHealth } from '../health/index.ts';
 import { keptSeconds } from '../jobs/index.ts';
+import { getReplayRole } from '../requests/replay-role.ts';
 import { addDataWarning } from './data-warning.ts';
 import { removeDeadEnds } from './dead-ends.ts';
 import {
@@ -352,10 +353,12 @@ function explainChange(context: Context): Finding | null {
     };
   }
   const reason = request.error?.message ?? 'the reason is unknown';
+  const original = revisions.find(({ operation }) => operation !== 'REPLAY');
+  const requiredRole = getReplayRole(original?.operation ?? null);
   const replay =
     deadLetter !== null && problem !== null
       ? ([
-          { action: 'replay', label: 'Replay', id: deadLetter },
+          { action: 'replay', label: 'Replay', id: deadLetter, requiredRole },
           { action: 'drop', label: 'Drop', id: deadLetter },
           runbook('dead-letters'),
         ] as const)

@@ -6,4 +6,5 @@ export {
   type RequestState,
 } from './machine.ts';
 export { listOperations, operationProperties } from './operations.ts';
+export { getReplayRole } from './replay-role.ts';
 export * from './types.ts';

@@ -29,11 +29,19 @@ export const isObsolete = sql`EXISTS (
    WHERE r.identifier = l.identifier AND r.revision > l.revision AND r.status = 'SUCCESS'
      AND (r.created_at > l.created_at OR r.operation = ANY(${listOperations('isRemoval')})))`;
 
+/** The operation that dead letter `l` began with. A REPLAY repeats the revision before it. */
+export const originalOperation = sql`(
+  SELECT o.operation FROM revisions o
+   WHERE o.identifier = l.identifier AND o.revision <= l.revision AND o.operation <> 'REPLAY'
+   ORDER BY o.revision DESC
+   LIMIT 1)`;
+
 /** The columns of DeadLetterRow, for SQL on dead_letters as l. */
 export const deadLetterColumns = sql`
   id, user_id AS "userId", identifier, request_id AS request, revision, reason, attempts,
   created_at AS "createdAt", replayed_revision AS "replayedRevision",
-  dropped_at AS "droppedAt", ${canBeReplayed} AS "isReplayable", ${requestNamespace} AS namespace`;
+  dropped_at AS "droppedAt", ${canBeReplayed} AS "isReplayable", ${requestNamespace} AS namespace,
+  ${originalOperation} AS operation`;
 
 /** The dead letters that are neither replayed nor dropped, newest first. */
 export const waitingLetters: ScopedList = {

@@ -1,3 +1,5 @@
+import type { Operation } from '@windlass/deployment-model';
+
 export type DeadLetterFilter = {
   readonly replayable?: boolean;
   /** Matches a substring of the reason. */
@@ -13,6 +15,8 @@ export type DeadLetterRecord = {
   readonly identifier: string;
   readonly request: string;
   readonly revision: number;
+  /** That of the original change, before any replays. Null if its revision is gone. */
+  readonly operation: Operation | null;
   readonly reason: string;
   readonly attempts: number;
   readonly createdAt: Date;

@@ -1,6 +1,7 @@
 /** Finds the spec that a rollback restores. */
 import {
   annotationNames,
+  checkSpecLimits,
   type DeploymentSpec,
   findPodHash,
   findRollbackTarget,
@@ -26,13 +27,14 @@ type RollbackSpec = Restored & { readonly spec: DeploymentSpec };
  * Only finds revisions of the same request, so a rollback can't restore a deleted deployment.
  *
  * @param revision null: the last version that worked (see `findRollbackTarget`)
- * @returns `unreleased` if its pods still need a release, which a rollback never runs
+ * @returns `unreleased` if its pods still need a release, which a rollback never runs; `oversized` if
+ *   it exceeds the limits of a spec, and was never applied
  */
 export async function findRollbackSpec(
   tx: Queryable,
   request: RequestRecord,
   revision: number | null,
-): Promise<RollbackSpec | 'unreleased' | null> {
+): Promise<RollbackSpec | 'unreleased' | 'oversized' | null> {
   const versions = await listVersions(tx, request);
   if (revision !== null) return findNamedSpec(tx, request, revision, versions);
   const newest = await readNewestRevision(tx, request);
@@ -78,7 +80,7 @@ async function findNamedSpec(
   { identifier, id }: RequestRecord,
   revision: number,
   versions: readonly Version[],
-): Promise<RollbackSpec | 'unreleased' | null> {
+): Promise<RollbackSpec | 'unreleased' | 'oversized' | null> {
   const row = await tx.revision.findUnique({
     where: {
       identifier_revision: { identifier, revision },
@@ -92,7 +94,26 @@ async function findNamedSpec(
   const release: ReleaseCommandRecord | null = fromJson(row.release);
   const isReleased = row.status === 'SUCCESS' || release?.status === 'succeeded';
   if (spec.release && !isReleased) return 'unreleased';
+  if (row.status !== 'SUCCESS' && checkSpecLimits(spec).length > 0) return 'oversized';
   return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision };
+}
+
+/** Whether this revision has succeeded. Without a revision: whether any has. */
+export async function wasApplied(
+  tx: Queryable,
+  { identifier, id }: RequestRecord,
+  revision?: number,
+): Promise<boolean> {
+  const row = await tx.revision.findFirst({
+    where: {
+      identifier,
+      requestId: id,
+      status: 'SUCCESS',
+      ...(revision !== undefined && { revision }),
+    },
+    select: { revision: true },
+  });
+  return row !== null;
 }
 
 /**

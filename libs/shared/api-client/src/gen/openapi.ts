@@ -13,6 +13,8 @@ export interface paths {
         /**
          * Find out how to log in
          * @description Needs no authentication.
+         *
+         *     Lowest role: none.
          */
         get: operations["getLoginMethod"];
         put?: never;
@@ -33,6 +35,8 @@ export interface paths {
         /**
          * Check that the server responds
          * @description Needs no authentication, and does not check other systems. For those, use /ready.
+         *
+         *     Lowest role: none.
          */
         get: operations["ping"];
         put?: never;
@@ -53,6 +57,8 @@ export interface paths {
         /**
          * Follow changes
          * @description Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["streamEvents"];
         put?: never;
@@ -73,6 +79,8 @@ export interface paths {
         /**
          * Read the audit trail
          * @description Your changes and rejected requests, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listAudit"];
         put?: never;
@@ -93,6 +101,8 @@ export interface paths {
         /**
          * Get the workers, shards, lag and moves of all streams
          * @description For viewers and admins. Lease consumers report every 5 s.
+         *
+         *     Lowest role: global viewer.
          */
         get: operations["getStreams"];
         put?: never;
@@ -111,8 +121,10 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Get your groups, teams and namespaces
+         * Get your groups, teams, namespaces and roles
          * @description Start here if you get 404 for a resource of your team.
+         *
+         *     Lowest role: none.
          */
         get: operations["getMe"];
         put?: never;
@@ -135,6 +147,8 @@ export interface paths {
         /**
          * Create a deployment
          * @description Accepts the request and responds immediately. A worker then applies it. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         post: operations["createDeploymentRequest"];
         delete?: never;
@@ -153,15 +167,22 @@ export interface paths {
         /**
          * Get a deployment
          * @description The state in the cluster. A deployment exists here after its first revision was applied.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["getDeployment"];
         /**
          * Create or update a deployment
          * @description Creates the deployment, or adds a revision if it differs from the body. Fields of the body are set, and fields that only the last spec has are removed. If nothing differs, nothing changes (200).
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         put: operations["putDeployment"];
         post?: never;
-        /** Delete a deployment by its name */
+        /**
+         * Delete a deployment by its name
+         * @description Lowest role in a team's namespace: owner.
+         */
         delete: operations["deleteDeployment"];
         options?: never;
         head?: never;
@@ -178,6 +199,8 @@ export interface paths {
         /**
          * List requests
          * @description Your requests and those of your teams, newest first. Admins get the requests of all users.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDeploymentRequests"];
         put?: never;
@@ -195,13 +218,18 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Get a request */
+        /**
+         * Get a request
+         * @description Lowest role in a team's namespace: reader.
+         */
         get: operations["getDeploymentRequest"];
         put?: never;
         post?: never;
         /**
          * Delete a deployment by its request
          * @description Adds a revision of type DELETE to the request. A retry returns the same request (200). The request succeeds when the deployment is gone from the cluster. Then the identifier is free again.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         delete: operations["deleteDeploymentRequest"];
         options?: never;
@@ -209,6 +237,8 @@ export interface paths {
         /**
          * Change a deployment
          * @description Adds a revision to the request (type UPDATE, status CREATED). The body is a JSON merge patch (RFC 7396), as application/json or application/merge-patch+json.
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         patch: operations["updateDeploymentRequest"];
         trace?: never;
@@ -223,6 +253,8 @@ export interface paths {
         /**
          * List deployments
          * @description Your deployments and those of your teams, with their state in the cluster. Admins get the deployments of all users.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDeployments"];
         put?: never;
@@ -243,6 +275,8 @@ export interface paths {
         /**
          * List the revisions of a deployment
          * @description Newest first. You can roll back to these revisions.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDeploymentRevisions"];
         put?: never;
@@ -263,6 +297,8 @@ export interface paths {
         /**
          * List the pods of a deployment
          * @description Read from the cluster, newest first.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDeploymentPods"];
         put?: never;
@@ -283,6 +319,8 @@ export interface paths {
         /**
          * Get the DNS target and the certificate of a deployment
          * @description Read from the cluster. What can't be read is reported as unknown.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["getDeploymentIngress"];
         put?: never;
@@ -303,6 +341,8 @@ export interface paths {
         /**
          * Get or follow the logs of a deployment
          * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["getDeploymentLogs"];
         put?: never;
@@ -323,6 +363,8 @@ export interface paths {
         /**
          * List the Kubernetes events of a deployment
          * @description Events of the Deployment, its newest replica sets, and up to 10 pods (failing pods first). Newest first. Kubernetes keeps them for an hour.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDeploymentEvents"];
         put?: never;
@@ -343,6 +385,8 @@ export interface paths {
         /**
          * Get the spec of what is in the cluster
          * @description Includes changes that were made with kubectl. If the Deployment can't be read, it returns the stored spec with a warning.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["exportDeployment"];
         put?: never;
@@ -362,7 +406,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Set the number of replicas */
+        /**
+         * Set the number of replicas
+         * @description Lowest role in a team's namespace: responder.
+         */
         post: operations["scaleDeployment"];
         delete?: never;
         options?: never;
@@ -382,6 +429,8 @@ export interface paths {
         /**
          * Restart the pods
          * @description Replaces all pods with new ones, according to the strategy.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["restartDeployment"];
         delete?: never;
@@ -402,6 +451,8 @@ export interface paths {
         /**
          * Pause the rollout
          * @description Changes are still accepted, but pods are not replaced until you resume the rollout.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["pauseDeployment"];
         delete?: never;
@@ -419,7 +470,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Resume the rollout */
+        /**
+         * Resume the rollout
+         * @description Lowest role in a team's namespace: responder.
+         */
         post: operations["resumeDeployment"];
         delete?: never;
         options?: never;
@@ -438,7 +492,9 @@ export interface paths {
         put?: never;
         /**
          * Roll back to an earlier revision
-         * @description Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. It is rejected (409) if the current pods were healthy, and a secret, the Service or the Ingress has changed since. A second rollback in a row changes nothing. The number of replicas only goes back if a volume or a disruption budget determines it. A paused rollout stays paused. A rollback runs no release and restores no data: `dataWarning` names the releases that it goes back past.
+         * @description Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. It is rejected (409) if the current pods were healthy, and a secret, the Service or the Ingress has changed since. A second rollback in a row changes nothing. The number of replicas only goes back if a volume or a disruption budget determines it. A paused rollout stays paused. A rollback runs no release and restores no data: `dataWarning` names the releases that it goes back past. A revision that was never applied needs a deployer.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["rollbackDeployment"];
         delete?: never;
@@ -459,6 +515,8 @@ export interface paths {
         /**
          * Take over a running Deployment
          * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         post: operations["adoptDeployment"];
         delete?: never;
@@ -479,6 +537,8 @@ export interface paths {
         /**
          * Stop managing a deployment, and leave it running
          * @description Removes the labels and annotations of Windlass, and frees the identifier (type DELETE). The pods keep running. Only admins can do this for a deployment that Windlass has created, or in a namespace without a team.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         post: operations["unadoptDeployment"];
         delete?: never;
@@ -497,6 +557,8 @@ export interface paths {
         /**
          * List the objects that have no record
          * @description Deployments and databases of another installation, or created after the backup that was restored. Only for viewers and admins.
+         *
+         *     Lowest role: global viewer.
          */
         get: operations["listUnknownObjects"];
         put?: never;
@@ -514,10 +576,16 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List the releases, one-off commands and job runs of a deployment, newest first */
+        /**
+         * List the releases, one-off commands and job runs of a deployment, newest first
+         * @description Lowest role in a team's namespace: reader.
+         */
         get: operations["listRuns"];
         put?: never;
-        /** Run a command, or one of the jobs, in a new pod of a deployment */
+        /**
+         * Run a command, or one of the jobs, in a new pod of a deployment
+         * @description Lowest role in a team's namespace: deployer.
+         */
         post: operations["startRun"];
         delete?: never;
         options?: never;
@@ -534,7 +602,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Stop a run that hasn't finished, and delete its pod and log */
+        /**
+         * Stop a run that hasn't finished, and delete its pod and log
+         * @description Lowest role in a team's namespace: responder.
+         */
         post: operations["stopRun"];
         delete?: never;
         options?: never;
@@ -552,6 +623,8 @@ export interface paths {
         /**
          * List dead letters
          * @description Work that failed after all retries, with the reason and the number of attempts, newest first.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDeadLetters"];
         put?: never;
@@ -569,13 +642,18 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Get a dead letter */
+        /**
+         * Get a dead letter
+         * @description Lowest role in a team's namespace: reader.
+         */
         get: operations["getDeadLetter"];
         put?: never;
         post?: never;
         /**
          * Drop a dead letter
          * @description It can't be replayed after that. The status of the request is still FAILURE.
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         delete: operations["dropDeadLetter"];
         options?: never;
@@ -594,7 +672,9 @@ export interface paths {
         put?: never;
         /**
          * Retry a dead letter
-         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed.
+         * @description Adds a revision with the same spec, and sets the request to CREATED. Not possible if there is a newer revision, or if the change is no longer allowed. It needs the role of the original change.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["replayDeadLetter"];
         delete?: never;
@@ -615,6 +695,8 @@ export interface paths {
         /**
          * Retry several dead letters
          * @description Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["replayDeadLetters"];
         delete?: never;
@@ -633,12 +715,16 @@ export interface paths {
         /**
          * List databases
          * @description Your databases and those of your teams, newest first, including deleted ones whose data is kept. Admins get the databases of all users.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDatabases"];
         put?: never;
         /**
          * Create a database
          * @description Accepts the request and responds immediately, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         post: operations["createDatabase"];
         delete?: never;
@@ -654,17 +740,24 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Get a database */
+        /**
+         * Get a database
+         * @description Lowest role in a team's namespace: reader.
+         */
         get: operations["getDatabase"];
         /**
          * Create or update a database
          * @description Creates the database if it does not exist. Otherwise, the differences become operations, which are accepted together or not at all. Without a difference, nothing is changed.
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         put: operations["putDatabase"];
         post?: never;
         /**
          * Delete a database
          * @description Its data is kept, unless you add `data=delete`. To remove the data later, delete the database again with `data=delete`.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         delete: operations["deleteDatabase"];
         options?: never;
@@ -672,6 +765,8 @@ export interface paths {
         /**
          * Change the deletion protection or the drift policy
          * @description The drift policy decides what happens to direct edits of the resource.
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         patch: operations["changeDatabase"];
         trace?: never;
@@ -683,7 +778,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** List the engines and versions that the cluster offers */
+        /**
+         * List the engines and versions that the cluster offers
+         * @description Lowest role: none.
+         */
         get: operations["listEngines"];
         put?: never;
         post?: never;
@@ -705,6 +803,8 @@ export interface paths {
         /**
          * Take over a running database
          * @description Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         post: operations["adoptDatabase"];
         delete?: never;
@@ -725,6 +825,8 @@ export interface paths {
         /**
          * Stop managing a database, and leave it running
          * @description Removes the labels and annotations of Windlass, and frees the name. Only admins can do this for a database that Windlass has created, or in a namespace without a team.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         post: operations["unadoptDatabase"];
         delete?: never;
@@ -743,12 +845,16 @@ export interface paths {
         /**
          * List the operations on a database
          * @description Newest first.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDatabaseOperations"];
         put?: never;
         /**
          * Start an operation on a database
-         * @description Operations run one at a time, in order. `status` and `reason` show the result of each one.
+         * @description Operations run one at a time, in order. `status` and `reason` show the result of each one. Responders can start restart, resume, backup, grow and resize. The others need a deployer.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["startDatabaseOperation"];
         delete?: never;
@@ -764,7 +870,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Get an operation */
+        /**
+         * Get an operation
+         * @description Lowest role in a team's namespace: reader.
+         */
         get: operations["getOperation"];
         put?: never;
         post?: never;
@@ -785,7 +894,9 @@ export interface paths {
         put?: never;
         /**
          * Cancel an operation
-         * @description Possible until the operator starts it, and again once it has run for two minutes. A backup can always be cancelled. A started create, update or delete can't (409).
+         * @description Possible until the operator starts it, and again once it has run for two minutes. A backup can always be cancelled. A started create, update or delete can't (409). A backup that a deletion waits for needs an owner.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["cancelOperation"];
         delete?: never;
@@ -805,7 +916,9 @@ export interface paths {
         put?: never;
         /**
          * Retry an operation
-         * @description Starts a new operation with the same change, if this one did not succeed.
+         * @description Starts a new operation with the same change, if this one did not succeed. It needs the role of the original operation.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["retryOperation"];
         delete?: never;
@@ -824,6 +937,8 @@ export interface paths {
         /**
          * Get the address of a database
          * @description Host, port, and the Secret with the credentials. The `env` of a deployment can name the database instead. Never contains a password.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["getDatabaseConnection"];
         put?: never;
@@ -844,6 +959,8 @@ export interface paths {
         /**
          * Get the user name and password
          * @description Each read is in the audit trail. Deployments should use the Secret instead.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         get: operations["getDatabaseCredentials"];
         put?: never;
@@ -864,6 +981,8 @@ export interface paths {
         /**
          * List the pods of a database
          * @description Read from the cluster, newest first.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDatabasePods"];
         put?: never;
@@ -884,6 +1003,8 @@ export interface paths {
         /**
          * List the Kubernetes events of a database
          * @description Events of its resource and its pods, newest first. Kubernetes keeps them for an hour.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDatabaseEvents"];
         put?: never;
@@ -904,6 +1025,8 @@ export interface paths {
         /**
          * Get or follow the logs of a database
          * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["getDatabaseLogs"];
         put?: never;
@@ -924,6 +1047,8 @@ export interface paths {
         /**
          * List the backups of a database
          * @description Newest first. Backups are kept when the database is deleted. If its name was reused, use its ID.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listDatabaseBackups"];
         put?: never;
@@ -944,6 +1069,8 @@ export interface paths {
         /**
          * Compare the resource with the spec
          * @description The current differences, and what the drift policy does about each one.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["getDatabaseDrift"];
         put?: never;
@@ -964,6 +1091,8 @@ export interface paths {
         /**
          * List the secrets of a team's namespace
          * @description Sorted by name. No endpoint returns their values.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listSecrets"];
         put?: never;
@@ -987,6 +1116,8 @@ export interface paths {
         /**
          * Delete a secret
          * @description Rejected while a deployment uses it.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         delete: operations["deleteSecret"];
         options?: never;
@@ -994,6 +1125,8 @@ export interface paths {
         /**
          * Set or remove keys of a secret
          * @description Creates the secret if necessary, and keeps its other keys. Restarts the deployments whose pods read it, unless they were created or restarted since its last change. So it is safe to retry.
+         *
+         *     Lowest role in a team's namespace: deployer.
          */
         patch: operations["patchSecret"];
         trace?: never;
@@ -1008,6 +1141,8 @@ export interface paths {
         /**
          * List held locks
          * @description Returns the holders and the queue of each lock. For viewers and admins. If the lock manager enforces tenants, members get the locks whose key starts with `<namespace>/`, for the namespaces of their teams.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["listLocks"];
         put?: never;
@@ -1028,6 +1163,8 @@ export interface paths {
         /**
          * Get the status of the lock nodes
          * @description Returns which nodes and regions are up, the leader, and the lag of each follower. Also works without a leader. For viewers and admins.
+         *
+         *     Lowest role: global viewer.
          */
         get: operations["getLockCluster"];
         put?: never;
@@ -1050,6 +1187,8 @@ export interface paths {
         /**
          * Force-release a lock
          * @description Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins. If the lock manager enforces tenants, also for the members of the namespace that the key starts with.
+         *
+         *     Lowest role in a team's namespace: responder.
          */
         post: operations["forceReleaseLock"];
         delete?: never;
@@ -1068,6 +1207,8 @@ export interface paths {
         /**
          * Get the status overview
          * @description Returns the problems of this region by severity, a summary for each system, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["getOverview"];
         put?: never;
@@ -1088,6 +1229,8 @@ export interface paths {
         /**
          * Explain the state of a resource
          * @description Returns a diagnosis for each deployment, database, stream application and held lock with this name: its state, the cause, the impact, and the next steps.
+         *
+         *     Lowest role in a team's namespace: reader.
          */
         get: operations["explain"];
         put?: never;
@@ -1108,6 +1251,8 @@ export interface paths {
         /**
          * Open a TCP connection to a database
          * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         get: operations["openDatabaseTunnel"];
         put?: never;
@@ -1128,6 +1273,8 @@ export interface paths {
         /**
          * Open a TCP connection to a pod of a deployment
          * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         get: operations["openDeploymentTunnel"];
         put?: never;
@@ -1148,6 +1295,8 @@ export interface paths {
         /**
          * Run a command in the main container of a running pod
          * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.
+         *
+         *     Lowest role in a team's namespace: owner.
          */
         get: operations["execInDeployment"];
         put?: never;
@@ -3370,6 +3519,8 @@ export interface components {
             id: string;
             /** @description The user who created the deployment. */
             userId: string;
+            /** @description The namespace of the deployment. */
+            namespace: string;
             /** @description The team of the deployment; null: none. */
             team: string | null;
             /** @description The deployment. */
@@ -3391,6 +3542,11 @@ export interface components {
             replayable: boolean;
             /** @description The same as text, with the reason, such as `a newer revision exists`. */
             replayMessage: string;
+            /**
+             * @description The role that a replay needs: that of the original change.
+             * @enum {string}
+             */
+            replayRole: "reader" | "responder" | "deployer" | "owner";
             /** @description The revision that a replay has created. */
             replayedRevision: number | null;
             /**
@@ -3412,7 +3568,7 @@ export interface components {
             superseded: number;
             /** @description Not replayed, because they were already replayed or dropped. */
             ended: number;
-            /** @description Not replayed, because they are no longer allowed. Replay one individually to see why. */
+            /** @description Not replayed, because they are no longer allowed, or need a higher role. Replay one individually to see why. */
             rejected: number;
             /** @description IDs for which the caller has no dead letter. */
             notFound: number;
@@ -3679,7 +3835,7 @@ export interface components {
             configMapKeyRef?: components["schemas"]["KubeConfigMapKeySelector"];
             /** @description The API fills in value or secretKeyRef from this database, and replaces those sent. */
             database?: {
-                /** @description Name of a database. One in the deployment's namespace comes first. */
+                /** @description A database in the deployment's namespace, or name.namespace. Other namespaces give no credentials. */
                 name: string;
                 /**
                  * @description The connection detail that the variable gets.
@@ -5631,6 +5787,11 @@ export interface components {
             id?: string;
             /** @description For `runbook`: its path on this server. */
             path?: string;
+            /**
+             * @description The role that this step needs. Only set if yours is lower.
+             * @enum {string}
+             */
+            requiredRole?: "reader" | "responder" | "deployer" | "owner";
             /** @description The step that may fix the problem. If none has it, start with the first. */
             primary?: boolean;
         };
@@ -5866,12 +6027,17 @@ export interface components {
             groupsOmitted: boolean;
             /** @description The teams in which you are a member. */
             teams: string[];
-            /** @description Where you can create deployments and databases. */
+            /** @description The namespaces of your teams, and the shared ones. */
             namespaces: {
                 /** @description For shared namespaces, `*` is a wildcard. */
                 name: string;
                 /** @description Null: a shared namespace, in which you only see your own resources. */
                 team: string | null;
+                /**
+                 * @description Your highest role there. Admins are owners. Not set in shared namespaces.
+                 * @enum {string}
+                 */
+                role?: "reader" | "responder" | "deployer" | "owner";
                 /** @description Host names that `ingress` can use. */
                 hosts: string[];
             }[];
@@ -6318,7 +6484,7 @@ export interface operations {
                 target?: string;
                 /** @description Only entries from this time on, such as 2026-01-05T10:00:00Z. */
                 since?: string;
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -6541,7 +6707,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -6787,7 +6953,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -6959,7 +7125,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -7137,7 +7303,7 @@ export interface operations {
                 team?: string;
                 /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
                 user?: string;
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -7319,7 +7485,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -7487,7 +7653,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -7666,7 +7832,7 @@ export interface operations {
                 team?: string;
                 /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
                 user?: string;
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -7745,7 +7911,7 @@ export interface operations {
     listDeploymentRevisions: {
         parameters: {
             query?: {
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -8291,7 +8457,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8469,7 +8635,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8639,7 +8805,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8809,7 +8975,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8979,7 +9145,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -9157,7 +9323,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -9316,7 +9482,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a rollback returns to another database or claim. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -9882,7 +10048,7 @@ export interface operations {
                 replayable?: boolean;
                 /** @description Only reasons that contain this text, in any case. */
                 reason?: string;
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -10333,7 +10499,7 @@ export interface operations {
                 team?: string;
                 /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
                 user?: string;
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -11344,7 +11510,7 @@ export interface operations {
             query?: {
                 /** @description Only operations of this type. */
                 type?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -12531,7 +12697,7 @@ export interface operations {
     listSecrets: {
         parameters: {
             query?: {
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;
@@ -12850,7 +13016,7 @@ export interface operations {
                 prefix?: string;
                 /** @description true: only locks with a queue. */
                 waited?: boolean;
-                /** @description Items per page. */
+                /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
                 cursor?: string;

@@ -1,4 +1,5 @@
 /** The schemas of a diagnosis, which the overview and several systems return. */
+import { teamRoles } from '@windlass/base';
 import type { Diagnosis, NextStep } from '@windlass/diagnosis';
 import { type Static, type TSchema, Type } from 'typebox';
 import { nullableText, nullableTimestamp, oneOf, timestamp } from './primitives.ts';
@@ -56,6 +57,9 @@ const stepSchema = schemaFor<NextStep>()(
       ),
       id: Type.Optional(Type.String({ description: 'The operation, dead letter, run or job.' })),
       path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
+      requiredRole: Type.Optional(
+        oneOf('The role that this step needs. Only set if yours is lower.', teamRoles),
+      ),
       primary: Type.Optional(
         Type.Boolean({
           description: 'The step that may fix the problem. If none has it, start with the first.',
