@@ -1,4 +1,5 @@
 /** The layout and the routes. What the overview doesn't need is loaded lazily. */
+
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
 import { ErrorBoundary } from './components/error-boundary.tsx';
@@ -6,9 +7,11 @@ import { Empty, Loading, Page, Section } from './components/page.tsx';
 import { Shell } from './components/shell.tsx';
 import { PageLink } from './components/text.tsx';
 import { consolePath } from './data/api-url.ts';
+import { mayOpenPage } from './data/permissions.ts';
 import { DialogHost } from './dialogs/host.tsx';
 import { CliPage } from './pages/cli.tsx';
 import { OverviewPage } from './pages/overview.tsx';
+import { useSession } from './session/session.ts';
 
 const pages: Readonly<Record<string, ComponentType>> = {
   '/': OverviewPage,
@@ -36,8 +39,21 @@ export function App() {
   );
 }
 
+function NoAccess() {
+  return (
+    <Page title="Access denied">
+      <Section>
+        <Empty title="This page needs the global role viewer">
+          <PageLink to="/">Go to the overview</PageLink>
+        </Empty>
+      </Section>
+    </Page>
+  );
+}
+
 function Routes() {
   const [path] = useLocation();
+  const { me } = useSession();
   return (
     <ErrorBoundary key={path}>
       <Suspense fallback={<Loading />}>
@@ -45,7 +61,7 @@ function Routes() {
         <Switch location={path.includes('%') ? '/invalid' : path}>
           {Object.entries(pages).map(([pattern, Content]) => (
             <Route key={pattern} path={pattern}>
-              <Content />
+              {mayOpenPage(me, pattern) ? <Content /> : <NoAccess />}
             </Route>
           ))}
           <Route>

@@ -109,13 +109,13 @@ export const empty: Responses = {
   '/overview': emptyOverview,
 };
 
-/** A member of team shop, who can't read the nodes of the lock manager. */
-export const lockMember: Responses = {
+/** A responder of team shop, who can't read the nodes of the lock manager. */
+export const responder: Responses = {
   '/me': {
     ...me,
     role: 'user',
     teams: ['shop'],
-    namespaces: [{ name: 'shop', team: 'shop', hosts: [] }],
+    namespaces: [{ name: 'shop', team: 'shop', role: 'responder', hosts: [] }],
   },
   '/locks/cluster': problem(403, 'forbidden', 'Only viewers and admins can see the nodes.'),
 };

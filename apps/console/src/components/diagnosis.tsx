@@ -6,7 +6,7 @@ import type { Schemas } from '@windlass/api-client';
 import { splitIdentifier } from '@windlass/base';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
-import { mayChange } from '../data/permissions.ts';
+import { seesActions } from '../data/permissions.ts';
 import { useReturnToRow } from '../data/scroll-restoration.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { getPagePath, getStepTarget, type Target } from '../data/steps.ts';
@@ -17,7 +17,7 @@ import { Chip, StateBadge } from './state.tsx';
 import { Age, Ago, PageLink, RunbookLink } from './text.tsx';
 
 type Diagnosis = Schemas['Diagnosis'];
-type Step = Schemas['NextStep'] & { readonly target: Target };
+type Step = Schemas['NextStep'] & Pick<Diagnosis, 'namespace'> & { readonly target: Target };
 
 type IssueProps = {
   readonly diagnosis: Diagnosis;
@@ -140,11 +140,12 @@ export function Sentence({ text }: { readonly text: string }) {
 /** One button, and links for the rest. */
 function Steps({ diagnosis, here }: IssueProps) {
   const { me } = useSession();
+  const { namespace } = diagnosis;
   const steps = diagnosis.next.flatMap((step): Step[] => {
     const target = getStepTarget(diagnosis, step);
     const changes = target?.kind === 'dialog' && step.action !== 'compare';
     if (target === null || step.action === here) return [];
-    return changes && !mayChange(me, diagnosis) ? [] : [{ ...step, target }];
+    return changes && !seesActions(me, diagnosis) ? [] : [{ ...step, target, namespace }];
   });
   const first = steps.find(({ primary }) => primary) ?? steps[0];
   if (first === undefined) return null;
@@ -160,9 +161,16 @@ function Steps({ diagnosis, here }: IssueProps) {
   );
 }
 
-function StepButton({ target, label, variant }: Step & { readonly variant: string }) {
+function StepButton({
+  target,
+  label,
+  variant,
+  namespace,
+  requiredRole,
+}: Step & { readonly variant: string }) {
   const props = { variant, children: label };
-  if (target.kind === 'dialog') return <DialogButton dialog={target.dialog} {...props} />;
+  if (target.kind === 'dialog')
+    return <DialogButton dialog={target.dialog} {...{ namespace, requiredRole }} {...props} />;
   if (target.kind === 'page') {
     return (
       <Link asChild href={target.path} state={{}}>
@@ -173,8 +181,13 @@ function StepButton({ target, label, variant }: Step & { readonly variant: strin
   return <Button component="a" href={apiUrl + target.path} target="_blank" {...props} />;
 }
 
-function StepLink({ target, label }: Step) {
-  if (target.kind === 'dialog') return <DialogLink dialog={target.dialog}>{label}</DialogLink>;
+function StepLink({ target, label, namespace, requiredRole }: Step) {
+  if (target.kind === 'dialog')
+    return (
+      <DialogLink dialog={target.dialog} {...{ namespace, requiredRole }}>
+        {label}
+      </DialogLink>
+    );
   if (target.kind === 'page') return <PageLink to={target.path}>{label}</PageLink>;
   return <RunbookLink path={target.path}>{label}</RunbookLink>;
 }

@@ -16,7 +16,7 @@ import type { Schemas } from '@windlass/api-client';
 import { formatCount, formatNumber } from '@windlass/base';
 import { Link, useLocation } from 'wouter';
 import { useOverview } from '../data/overview.ts';
-import { seesEverything } from '../data/permissions.ts';
+import { mayOpenPage } from '../data/permissions.ts';
 import { useSession } from '../session/session.ts';
 import { StateBadge } from './state.tsx';
 
@@ -39,9 +39,7 @@ type PageLink = {
 };
 
 export function listPages(me: Schemas['Me']): PageLink[] {
-  return pages.filter(({ path }) =>
-    path === '/locks' ? me.canListLocks : path !== '/streams' || seesEverything(me),
-  );
+  return pages.filter(({ path }) => mayOpenPage(me, path));
 }
 
 export function Logo() {

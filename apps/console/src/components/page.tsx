@@ -4,6 +4,7 @@ import { Fragment, type ReactNode, useEffect } from 'react';
 import { describeError, hasStatus, isRejection } from '../data/errors.ts';
 import type { QueryResult } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
+import { OwnRole, PageNamespace } from './role.tsx';
 import { RunbookLink } from './text.tsx';
 
 type Children = { readonly children: ReactNode };
@@ -20,10 +21,12 @@ export function Page(props: {
   readonly breadcrumb?: ReactNode;
   /** Shown after the heading. */
   readonly state?: ReactNode;
+  /** If the page shows only one. The user's role in it decides which actions are disabled. */
+  readonly namespace?: string | null | undefined;
   readonly actions?: ReactNode;
   readonly children: ReactNode;
 }) {
-  const { title, heading = title, breadcrumb, state, actions, children } = props;
+  const { title, heading = title, breadcrumb, state, namespace = null, actions, children } = props;
   const { region } = useSession();
   useEffect(() => {
     document.title = [title, region, 'Windlass'].filter(Boolean).join(' · ');
@@ -36,7 +39,7 @@ export function Page(props: {
     focusHeading();
   }, []);
   return (
-    <>
+    <PageNamespace value={namespace}>
       {breadcrumb && (
         <Text className="breadcrumb" c="dimmed" fz={13}>
           {breadcrumb}
@@ -46,6 +49,7 @@ export function Page(props: {
         <Group gap="0 0.75rem" miw={0}>
           <Title tabIndex={-1}>{heading}</Title>
           {state}
+          <OwnRole namespace={namespace} />
         </Group>
         {actions && (
           <Group className="actions" gap="sm">
@@ -54,7 +58,7 @@ export function Page(props: {
         )}
       </Group>
       {children}
-    </>
+    </PageNamespace>
   );
 }
 

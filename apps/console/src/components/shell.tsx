@@ -172,6 +172,9 @@ function Freshness() {
 
 function User() {
   const { me, signOut } = useSession();
+  // An admin owns the namespaces of all teams.
+  const memberships =
+    me.role === 'admin' ? [] : me.namespaces.filter(({ role }) => role !== undefined);
   return (
     <Menu position="bottom-end" withinPortal={false} withInitialFocusPlaceholder={false}>
       <Menu.Target>
@@ -182,13 +185,18 @@ function User() {
           </Text>
         </Button>
       </Menu.Target>
-      <Menu.Dropdown maw="20rem">
+      <Menu.Dropdown maw="20rem" mah="80dvh" style={{ overflowY: 'auto' }}>
         <Menu.Item disabled={!signOut} onClick={() => signOut?.()} opacity={1} c="inherit">
           {signOut ? 'Sign out' : 'Signed in through a proxy'}
           <Text c="dimmed" fz="xs">
             {me.userId} ({me.role})
           </Text>
         </Menu.Item>
+        {memberships.map(({ name, role }) => (
+          <Menu.Label key={name}>
+            {role} in {name}
+          </Menu.Label>
+        ))}
       </Menu.Dropdown>
     </Menu>
   );

@@ -4,7 +4,7 @@ import { findUnresolvedFailures } from '../pages/unresolved-failures.ts';
 import { describeError, isRejection } from './errors.ts';
 import { formatClock } from './format.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
-import { mayChange } from './permissions.ts';
+import { seesActions } from './permissions.ts';
 import { toRolloutLines } from './pods.ts';
 import { keepOrder, toRows } from './steady-rows.ts';
 import { getPagePath, getStepTarget } from './steps.ts';
@@ -28,13 +28,15 @@ test('items with the same key each get a row', () => {
 });
 
 test.each([
-  [{ userId: 'bob', team: 'shop' }, true],
+  [{ userId: 'bob', team: 'shop', namespace: 'shop-dev' }, true],
+  [{ userId: 'bob', team: 'shop', namespace: 'shop-prod' }, false],
   [{ userId: 'ada', team: null }, true],
   [{ userId: 'ada', team: 'left' }, false],
   [{ userId: 'bob', team: null }, false],
   [{}, false],
-])('a viewer may change what belongs to %j: %s', (owner, expected) => {
-  expect(mayChange({ role: 'viewer', userId: 'ada', teams: ['shop'] }, owner)).toBe(expected);
+])('a viewer sees the actions for what belongs to %j: %s', (owner, expected) => {
+  const namespaces = [{ name: 'shop-dev', team: 'shop', hosts: [], role: 'reader' as const }];
+  expect(seesActions({ role: 'viewer', userId: 'ada', namespaces }, owner)).toBe(expected);
 });
 
 test('a next step links to the page for its kind of resource', () => {

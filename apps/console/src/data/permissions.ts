@@ -1,21 +1,56 @@
-/** Decides which links and buttons are shown. The API decides what is allowed. */
+/**
+ * Decides which links and buttons are shown, and which are disabled. The API decides what is
+ * allowed. A member sees all actions of a namespace, and a viewer outside the team sees none.
+ */
 import type { Schemas } from '@windlass/api-client';
+import { includesRole, routeRoles, type TeamRole } from '@windlass/base';
 
-type Me = Pick<Schemas['Me'], 'role' | 'userId' | 'teams'>;
-type Owner = { readonly userId?: string | null; readonly team?: string | null };
+type Me = Pick<Schemas['Me'], 'role' | 'userId' | 'namespaces'>;
+type Namespace = string | null | undefined;
+type Owner = {
+  readonly userId?: string | null;
+  readonly team?: string | null;
+  readonly namespace?: Namespace;
+};
 
-export function mayChange(me: Me, owner: Owner): boolean {
-  // Except for viewers, users can only see what they may change.
+/** Undefined in a shared namespace, and in those of other teams. */
+export function findRole(me: Me, namespace: Namespace): TeamRole | undefined {
+  return me.namespaces.find(({ name }) => name === namespace)?.role;
+}
+
+/** Returns `needed` if the user is a member with a lower role, and otherwise null. */
+export function findMissingRole(me: Me, namespace: Namespace, needed: TeamRole): TeamRole | null {
+  const role = findRole(me, namespace);
+  return role === undefined || includesRole(role, needed) ? null : needed;
+}
+
+/** Where the user may create deployments and databases. */
+export function listWritableNamespaces({ namespaces }: Me): Me['namespaces'] {
+  return namespaces.filter(
+    ({ role }) => role === undefined || includesRole(role, routeRoles.putDeployment),
+  );
+}
+
+export function seesActions(me: Me, owner: Owner): boolean {
+  // Only viewers can see the resources of others without being able to change them.
   if (me.role !== 'viewer') return true;
-  return owner.team ? me.teams.includes(owner.team) : owner.userId === me.userId;
+  return owner.team ? findRole(me, owner.namespace) !== undefined : owner.userId === me.userId;
 }
 
 export function seesEverything(me: Me): boolean {
   return me.role !== 'user';
 }
 
-/** Keys only belong to teams if the lock manager enforces tenants. */
-export function mayReleaseLock(me: Schemas['Me'], key: string, enforcesTenants: boolean): boolean {
-  const isOwn = me.namespaces.some(({ name, team }) => team !== null && key.startsWith(`${name}/`));
-  return me.role === 'admin' || (enforcesTenants && isOwn);
+export function mayOpenPage(me: Schemas['Me'], path: string): boolean {
+  if (path === '/locks') return me.canListLocks;
+  return path !== '/streams' || seesEverything(me);
+}
+
+/** The user's namespace that a key belongs to, if the lock manager enforces tenants. */
+export function findLockNamespace(me: Me, key: string): string | undefined {
+  return me.namespaces.find(({ name, team }) => team !== null && key.startsWith(`${name}/`))?.name;
+}
+
+export function seesLockRelease(me: Me, key: string, enforcesTenants: boolean): boolean {
+  return me.role === 'admin' || (enforcesTenants && findLockNamespace(me, key) !== undefined);
 }

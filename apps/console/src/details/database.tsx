@@ -1,20 +1,23 @@
 /** The cards that only databases have: how to connect, and what can be restored. */
+
 import { Button, Group, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAddress } from '@windlass/base';
+import { formatAddress, routeRoles } from '@windlass/base';
 import { useState } from 'react';
 import { Command, Copyable } from '../components/copy.tsx';
 import { ACTIONS, type Column, DataTable } from '../components/data-table.tsx';
 import { Empty, Facts, Loaded, Section } from '../components/page.tsx';
 import { RecoveryTimeline, useBackups } from '../components/recovery-window.tsx';
+import { disableWithoutRole } from '../components/role.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { Ago } from '../components/text.tsx';
+import { findMissingRole } from '../data/permissions.ts';
 import { useOnce, usePoll } from '../data/poll.ts';
 import { toCommand } from '../dialogs/database-view.ts';
 import { DialogButton, RowButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
-export type CardProps = { readonly of: Schemas['DatabaseDetails']; readonly canChange: boolean };
+export type CardProps = { readonly of: Schemas['DatabaseDetails']; readonly showsActions: boolean };
 
 const byId = (id: string, signal: AbortSignal) => ({ params: { path: { id } }, signal });
 
@@ -26,9 +29,14 @@ function Values({ of }: { readonly of: Readonly<Record<string, string | null>> }
   return <Facts of={Object.fromEntries(values)} />;
 }
 
-export function Connection({ of: it, canChange }: CardProps) {
-  const { api } = useSession();
+export function Connection({ of: it, showsActions }: CardProps) {
+  const { api, me } = useSession();
   const [isShown, setShown] = useState(false);
+  const missingRole = findMissingRole(me, it.namespace, routeRoles.getDatabaseCredentials);
+  const toggle = {
+    onClick: () => setShown(!isShown),
+    children: isShown ? 'Hide credentials' : 'Show credentials',
+  };
   const result = usePoll(['database', it.name, 'connection'], (signal) =>
     bodyOf(api.GET('/api/v1/databases/{id}/connection', byId(it.name, signal))),
   );
@@ -46,13 +54,11 @@ export function Connection({ of: it, canChange }: CardProps) {
           />
         )}
       </Loaded>
-      {isShown && <Credentials name={it.name} />}
-      {canChange && (
+      {isShown && missingRole === null && <Credentials name={it.name} />}
+      {showsActions && (
         <Stack gap="sm" mt="sm">
-          <Command args={toCommand('shell', it)} />
-          <Button onClick={() => setShown(!isShown)}>
-            {isShown ? 'Hide credentials' : 'Show credentials'}
-          </Button>
+          {missingRole === null && <Command args={toCommand('shell', it)} />}
+          <Button {...disableWithoutRole(missingRole, toggle)} />
           <Text c="dimmed" fz={13}>
             Viewing credentials is recorded in the audit log.
           </Text>
@@ -74,16 +80,16 @@ function Credentials({ name }: { readonly name: string }) {
   );
 }
 
-export function RecoveryWindow({ of: { name, spec, status }, canChange }: CardProps) {
+export function RecoveryWindow({ of: { name, spec, status }, showsActions }: CardProps) {
   const result = useBackups(name);
   const { items = [], latestRestoreAt } = result.data ?? {};
   const isOff = spec.backupSchedule === null;
-  const turnOn = isOff && canChange && status === 'present' && !spec.halted && (
+  const turnOn = isOff && showsActions && status === 'present' && !spec.halted && (
     <DialogButton dialog={{ kind: 'database', name, action: 'schedule-backups' }}>
       Turn on backups
     </DialogButton>
   );
-  const restore = canChange && items.some((it) => it.status === 'done') && (
+  const restore = showsActions && items.some((it) => it.status === 'done') && (
     <DialogButton dialog={{ kind: 'restore-database', name }}>
       {latestRestoreAt ? 'Restore to a point in time' : 'Restore a backup'}
     </DialogButton>
@@ -139,7 +145,7 @@ export function Backups(props: CardProps) {
       title: ACTIONS,
       widthRem: 6,
       cell: ({ name: backup, status }) =>
-        props.canChange &&
+        props.showsActions &&
         status === 'done' && (
           <div className="steps">
             <RowButton

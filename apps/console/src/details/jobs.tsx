@@ -77,14 +77,17 @@ function formatRunTime({ startedAt, finishedAt }: Run) {
   return startedAt && finishedAt && formatAge(Date.parse(finishedAt) - Date.parse(startedAt));
 }
 
-export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canChange: boolean }) {
+export function Jobs(props: {
+  readonly of: Schemas['Deployment'];
+  readonly showsActions: boolean;
+}) {
   const {
     of: { identifier: name, jobs },
-    canChange,
+    showsActions,
   } = props;
   const runs = useRuns(name);
   const runNow = ({ name: job }: Job) =>
-    canChange && (
+    showsActions && (
       <div className="steps">
         <RowButton label={`Run now: ${job}`} dialog={{ kind: 'run', name, job }}>
           Run now
@@ -144,7 +147,7 @@ export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canCh
           empty="No scheduled jobs. To run a command on a schedule, add “jobs” to the YAML."
         />
       </Section>
-      <Section title="Runs" actions={canChange && runCommand}>
+      <Section title="Runs" actions={showsActions && runCommand}>
         <Loaded result={runs}>
           {({ items }) => (
             <DataTable

@@ -12,7 +12,7 @@ import { useSession } from '../session/session.ts';
 
 export default function Yaml(props: {
   readonly of: Schemas['Deployment'];
-  readonly canChange: boolean;
+  readonly showsActions: boolean;
 }) {
   const { identifier: name, namespace } = props.of;
   const { api } = useSession();
@@ -27,7 +27,7 @@ export default function Yaml(props: {
   const actions = (
     <Group gap="sm">
       {result.data && <CopyButton label="YAML" text={result.data.text} />}
-      {props.canChange && (
+      {props.showsActions && (
         <DialogButton dialog={{ kind: 'edit-deployment', name, action: 'yaml' }}>
           Edit YAML
         </DialogButton>

@@ -1,7 +1,9 @@
 import { ActionIcon, Menu } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { createContext, type ReactNode, type RefObject, use, useRef } from 'react';
+import { disableWithoutRole } from '../components/role.tsx';
 import { type Dialog, useDialogs } from './dialog.ts';
+import { useMissingRole } from './required-role.ts';
 
 const MenuButton = createContext<RefObject<HTMLElement | null>>({ current: null });
 
@@ -30,14 +32,18 @@ export function ActionMenu({ children }: { readonly children: ReactNode }) {
 export function ActionItem({ label, dialog }: { readonly label: string; readonly dialog: Dialog }) {
   const { open } = useDialogs();
   const button = use(MenuButton);
+  const missingRole = useMissingRole({ dialog });
+  const isAllowed = missingRole === null;
   const onClick = () => {
     // The dialog returns the focus to its opener, and the item is gone by then.
     button.current?.focus();
     open(dialog);
   };
   return (
-    <Menu.Item onClick={onClick} c={label === 'Delete' ? 'var(--critical-text)' : 'inherit'}>
-      {label}
-    </Menu.Item>
+    <Menu.Item
+      closeMenuOnClick={isAllowed}
+      {...(isAllowed && label === 'Delete' && { c: 'var(--critical-text)' })}
+      {...disableWithoutRole(missingRole, { onClick, children: label })}
+    />
   );
 }

@@ -79,7 +79,7 @@ export function DeploymentDialog(change: Change) {
     assert('valid' in result, 'the API returns a dry run');
     return result;
   });
-  const { canSend, query, findings } = usePreflight(dryRun.data);
+  const { canSend, query, findings } = usePreflight(dryRun.data, seen.data?.body.namespace);
   // Without a revision, the API chooses the target.
   const target = change.revision ?? dryRun.data?.rollbackTarget?.revision;
   const toTarget = target === undefined ? '' : ` to revision ${target}`;

@@ -1,6 +1,7 @@
 import { Autocomplete, NativeSelect } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
 import { type ReactNode, useState } from 'react';
+import { listWritableNamespaces } from '../data/permissions.ts';
 import { useScope } from '../data/scope.ts';
 import { useSession } from '../session/session.ts';
 
@@ -9,7 +10,9 @@ const isPattern = (name: string) => name.includes('*');
 
 /** The namespace of a new resource. It starts with the best match for the header's filter, or the user's only team. */
 export function useNamespace(): [string, (namespace: string) => void] {
-  const { namespaces, teams, defaultNamespace } = useSession().me;
+  const { me } = useSession();
+  const { teams, defaultNamespace } = me;
+  const namespaces = listWritableNamespaces(me);
   const [scope] = useScope();
   const find = (test: (each: Schemas['Me']['namespaces'][number]) => boolean) =>
     namespaces.find((each) => !isPattern(each.name) && test(each))?.name;
@@ -30,7 +33,7 @@ export function NamespaceSelect(props: {
   readonly error?: ReactNode;
 }) {
   const { value, onChange, error } = props;
-  const names = useSession().me.namespaces.map(({ name }) => name);
+  const names = listWritableNamespaces(useSession().me).map(({ name }) => name);
   if (names.some(isPattern)) return <Autocomplete label="Namespace" data={names} {...props} />;
   return (
     <NativeSelect

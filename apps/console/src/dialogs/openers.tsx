@@ -1,9 +1,10 @@
 import { Anchor, Button, type ButtonProps } from '@mantine/core';
 import type { ReactNode } from 'react';
-import { type Dialog, useDialogs } from './dialog.ts';
+import { disableWithoutRole } from '../components/role.tsx';
+import { useDialogs } from './dialog.ts';
+import { type Action, useMissingRole } from './required-role.ts';
 
-type OpenerProps = {
-  readonly dialog: Dialog;
+type OpenerProps = Action & {
   /**
    * A label for screen readers, to tell apart links with the same text. Must begin with that text.
    */
@@ -11,20 +12,21 @@ type OpenerProps = {
   readonly children: ReactNode;
 };
 
-export function DialogButton(props: OpenerProps & Pick<ButtonProps, 'size' | 'variant' | 'my'>) {
-  const { dialog, label, ...button } = props;
+function useOpener(props: OpenerProps) {
+  const { dialog, label, children } = props;
   const { open } = useDialogs();
-  return <Button aria-label={label} onClick={() => open(dialog)} {...button} />;
+  const control = { 'aria-label': label, onClick: () => open(dialog), children };
+  return disableWithoutRole(useMissingRole(props), control);
+}
+
+export function DialogButton(props: OpenerProps & Pick<ButtonProps, 'size' | 'variant' | 'my'>) {
+  const { size = 'sm', variant = 'default', my = 0 } = props;
+  return <Button size={size} variant={variant} my={my} {...useOpener(props)} />;
 }
 
 /** A button that is as small as a link, for rows and sentences. */
-export function DialogLink({ dialog, label, children }: OpenerProps) {
-  const { open } = useDialogs();
-  return (
-    <Anchor component="button" aria-label={label} onClick={() => open(dialog)}>
-      {children}
-    </Anchor>
-  );
+export function DialogLink(props: OpenerProps) {
+  return <Anchor component="button" {...useOpener(props)} />;
 }
 
 /** For a risky action in a row, which must not look like a link. */

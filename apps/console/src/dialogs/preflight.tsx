@@ -1,7 +1,11 @@
 /** The warnings of a dry run, and the checkbox that overrides its refusals. */
+
 import { Checkbox } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
+import { acceptRiskRole } from '@windlass/base';
 import { type ReactNode, useState } from 'react';
+import { findMissingRole } from '../data/permissions.ts';
+import { useSession } from '../session/session.ts';
 import { Warning } from './confirm.tsx';
 
 type Preflight = {
@@ -12,7 +16,12 @@ type Preflight = {
   readonly findings: ReactNode;
 };
 
-export function usePreflight(dryRun: Schemas['DryRun'] | null | undefined): Preflight {
+/** @param namespace needed if the change itself takes a lower role than accepting its risk */
+export function usePreflight(
+  dryRun: Schemas['DryRun'] | null | undefined,
+  namespace?: string,
+): Preflight {
+  const missingRole = findMissingRole(useSession().me, namespace, acceptRiskRole);
   // The consent ends with the dry run for which it was given.
   const [accepted, setAccepted] = useState<unknown>(null);
   const isRefused =
@@ -30,6 +39,8 @@ export function usePreflight(dryRun: Schemas['DryRun'] | null | undefined): Pref
         {isRefused && (
           <Checkbox
             label="Accept the risk, for this change only"
+            description={missingRole && `This needs the role ${missingRole}.`}
+            disabled={missingRole !== null}
             checked={isAccepted}
             onChange={() => setAccepted(isAccepted ? null : dryRun)}
           />

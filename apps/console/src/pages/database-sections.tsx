@@ -1,6 +1,6 @@
 import { Group, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAge, formatCount, shortName } from '@windlass/base';
+import { databaseOperationRoles, formatAge, formatCount, shortName } from '@windlass/base';
 import { describeSchedule } from '@windlass/kube-model';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Facts, Loaded, Note, Section } from '../components/page.tsx';
@@ -71,14 +71,19 @@ function Progress({ of: { status, startedAt, endedAt, deadline, reason } }: { of
   );
 }
 
-function renderActions(it: Operation, hasFailed: boolean, canChange: boolean) {
-  if (!hasFailed && !(it.cancellable && canChange)) return null;
+function renderActions(it: Operation, hasFailed: boolean, showsActions: boolean) {
+  if (!hasFailed && !(it.cancellable && showsActions)) return null;
   const action = it.cancellable ? 'cancel' : 'retry';
   const dialog = { kind: 'operation', name: it.database, action, id: it.id } as const;
+  const requiredRole = action === 'retry' ? databaseOperationRoles[it.type] : undefined;
   return (
     <div className="steps">
-      {canChange && (it.canRetry || it.cancellable) && (
-        <DialogLink label={`${capitalize(action)} the ${it.type}`} dialog={dialog}>
+      {showsActions && (it.canRetry || it.cancellable) && (
+        <DialogLink
+          label={`${capitalize(action)} the ${it.type}`}
+          dialog={dialog}
+          requiredRole={requiredRole}
+        >
           {capitalize(action)}
         </DialogLink>
       )}
@@ -87,7 +92,7 @@ function renderActions(it: Operation, hasFailed: boolean, canChange: boolean) {
   );
 }
 
-export function Operations({ of: { name }, canChange }: CardProps) {
+export function Operations({ of: { name }, showsActions }: CardProps) {
   const { api } = useSession();
   const list = usePagedList(
     ['database', name, 'operations'],
@@ -121,7 +126,7 @@ export function Operations({ of: { name }, canChange }: CardProps) {
     {
       title: ACTIONS,
       widthRem: 7.5,
-      cell: (it) => renderActions(it, failures.includes(it.id), canChange),
+      cell: (it) => renderActions(it, failures.includes(it.id), showsActions),
     },
   ];
   const table = { list, columns, getKey: (it: Operation) => it.id };

@@ -7,7 +7,7 @@ import { Columns, Loaded, Page } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { PageLink } from '../components/text.tsx';
 import { getDatabaseState } from '../data/format.ts';
-import { mayChange } from '../data/permissions.ts';
+import { seesActions } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
 import { useName, useParameter } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
@@ -34,7 +34,7 @@ export default function DatabasePage() {
     ]),
   );
   const database = result.data?.[0];
-  const canChange = database !== undefined && mayChange(me, database);
+  const showsActions = database !== undefined && seesActions(me, database);
   return (
     <Page
       title={shortName(name)}
@@ -45,7 +45,8 @@ export default function DatabasePage() {
         </>
       }
       state={database && <StateBadge of={getDatabaseState(database)} />}
-      actions={canChange && <Actions of={database} />}
+      namespace={database?.namespace}
+      actions={showsActions && <Actions of={database} />}
     >
       <Loaded result={result} fills="page">
         {([it, diagnosis]) => (
@@ -59,12 +60,12 @@ export default function DatabasePage() {
               {
                 id: 'summary',
                 label: 'Summary',
-                content: <Summary of={it} canChange={canChange} />,
+                content: <Summary of={it} showsActions={showsActions} />,
               },
               {
                 id: 'backups',
                 label: 'Backups',
-                content: <Backups of={it} canChange={canChange} />,
+                content: <Backups of={it} showsActions={showsActions} />,
               },
               ...createClusterTabs({ kind: 'database', name }),
             ]}
@@ -76,7 +77,7 @@ export default function DatabasePage() {
 }
 
 function Summary(props: CardProps) {
-  const { of: it, canChange } = props;
+  const { of: it, showsActions } = props;
   const isPresent = it.status === 'present';
   return (
     <Columns
@@ -89,7 +90,7 @@ function Summary(props: CardProps) {
     >
       {isPresent && <Instances of={it} />}
       <RecoveryWindow {...props} />
-      <Operations of={it} canChange={canChange && isPresent} />
+      <Operations of={it} showsActions={showsActions && isPresent} />
       {isPresent && <Drift name={it.name} />}
     </Columns>
   );

@@ -7,7 +7,7 @@ import { Empty, Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { Ago, PageLink } from '../components/text.tsx';
 import { capitalize } from '../data/format.ts';
-import { mayChange } from '../data/permissions.ts';
+import { findMissingRole, seesActions } from '../data/permissions.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
 import { useFilters } from '../data/url-params.ts';
@@ -63,11 +63,13 @@ const columns: readonly Column<Letter>[] = [
 
 function Actions({ of: letter }: { readonly of: Letter }) {
   const { me } = useSession();
-  if (!mayChange(me, letter)) return null;
+  if (!seesActions(me, letter)) return null;
   const link = (action: 'replay' | 'drop', text: string) => (
     <DialogLink
       label={`${text} ${letter.identifier}`}
       dialog={{ kind: 'dead-letter', action, id: letter.id }}
+      namespace={letter.namespace}
+      requiredRole={action === 'replay' ? letter.replayRole : undefined}
     >
       {text}
     </DialogLink>
@@ -94,8 +96,10 @@ export default function DeadLettersPage() {
     return bodyOf(api.GET('/api/v1/dead-letters', { params: { query }, signal }));
   });
   const shown = list.data ?? [];
+  const mayReplay = (it: Letter) =>
+    seesActions(me, it) && findMissingRole(me, it.namespace, it.replayRole) === null;
   // A list shows fewer rows than the API replays in one request.
-  const letters = shown.filter((it) => it.replayable && mayChange(me, it));
+  const letters = shown.filter((it) => it.replayable && mayReplay(it));
   const which =
     letters.length === shown.length
       ? `the ${letters.length}`

@@ -127,12 +127,12 @@ export function Revisions(props: {
   readonly name: string;
   readonly list: PagedList<Revision>;
   readonly live: Deployment | null;
-  readonly canChange: boolean;
+  readonly showsActions: boolean;
 }) {
-  const { name, list, live, canChange } = props;
+  const { name, list, live, showsActions } = props;
   const actions = ({ revision, status, requestId }: Revision) => (
     <div className="steps">
-      {canChange &&
+      {showsActions &&
         status === 'SUCCESS' &&
         requestId === live?.requestId &&
         revision !== live.revision && (

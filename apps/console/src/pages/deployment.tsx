@@ -8,7 +8,7 @@ import { Empty, Loaded, Loading, Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { PageLink } from '../components/text.tsx';
 import { nullIfMissing } from '../data/errors.ts';
-import { mayChange } from '../data/permissions.ts';
+import { seesActions } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
 import { findRevision } from '../data/revisions.ts';
 import { useName } from '../data/url-params.ts';
@@ -65,14 +65,14 @@ export default function DeploymentPage() {
   const { me } = useSession();
   const { result, history } = useDeployment(name);
   const { deployment = null, diagnosis = null, spec } = result.data ?? {};
-  const canChange =
+  const showsActions =
     diagnosis !== null &&
     deployment?.health !== 'Deleting' &&
-    mayChange(me, deployment ?? diagnosis);
+    seesActions(me, deployment ?? diagnosis);
   const namespace = deployment?.namespace ?? diagnosis?.namespace;
   const state = deployment?.health ?? diagnosis?.state;
   const revisions = (
-    <Revisions name={name} list={history} live={deployment} canChange={canChange} />
+    <Revisions name={name} list={history} live={deployment} showsActions={showsActions} />
   );
   const banner = diagnosis && <IssueBanner diagnosis={diagnosis} />;
   return (
@@ -86,12 +86,13 @@ export default function DeploymentPage() {
         </>
       }
       state={state && <StateBadge of={state} />}
-      actions={canChange && <Actions name={name} live={deployment} />}
+      namespace={namespace}
+      actions={showsActions && <Actions name={name} live={deployment} />}
     >
       <Loaded result={result} fills="page">
         {() => {
           if (deployment)
-            return <Tabs of={deployment} {...{ spec, canChange, banner, revisions }} />;
+            return <Tabs of={deployment} {...{ spec, showsActions, banner, revisions }} />;
           if (diagnosis)
             return (
               <Stack>
@@ -116,11 +117,11 @@ export default function DeploymentPage() {
 function Tabs(props: {
   readonly of: Deployment;
   readonly spec: Spec | undefined;
-  readonly canChange: boolean;
+  readonly showsActions: boolean;
   readonly banner: ReactNode;
   readonly revisions: ReactNode;
 }) {
-  const { of, spec, canChange, banner, revisions } = props;
+  const { of, spec, showsActions, banner, revisions } = props;
   const subject = { kind: 'deployment', name: of.identifier } as const;
   const contents = {
     Summary: (
@@ -132,12 +133,12 @@ function Tabs(props: {
       </Stack>
     ),
     Logs: <Logs {...subject} />,
-    Environment: <Environment of={of} spec={spec} canChange={canChange} />,
-    Jobs: <Jobs of={of} canChange={canChange} />,
+    Environment: <Environment of={of} spec={spec} showsActions={showsActions} />,
+    Jobs: <Jobs of={of} showsActions={showsActions} />,
     Events: <Events {...subject} />,
     YAML: (
       <Suspense fallback={<Loading />}>
-        <Yaml of={of} canChange={canChange} />
+        <Yaml of={of} showsActions={showsActions} />
       </Suspense>
     ),
   };

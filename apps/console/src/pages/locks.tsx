@@ -10,7 +10,12 @@ import { Chip } from '../components/state.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
 import { getNowMs } from '../data/now.ts';
-import { mayReleaseLock, seesEverything } from '../data/permissions.ts';
+import {
+  findLockNamespace,
+  findRole,
+  seesEverything,
+  seesLockRelease,
+} from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
 import { useParameter } from '../data/url-params.ts';
@@ -129,7 +134,9 @@ function Locks({ scope, enforcesTenants }: ListProps) {
   const { me } = useSession();
   const [{ namespace }] = useScope();
   const [typed] = useParameter('prefix');
-  const prefix = typed || (enforcesTenants && namespace ? `${namespace}/` : '');
+  // The API denies members the prefix of a shared namespace.
+  const mayFilter = seesEverything(me) || findRole(me, namespace) !== undefined;
+  const prefix = typed || (enforcesTenants && namespace && mayFilter ? `${namespace}/` : '');
   const waited = useLocks({ scope, prefix, waited: true });
   const held = useLocks({ scope, prefix, waited: false });
   // There are no GLOBAL locks.
@@ -139,13 +146,14 @@ function Locks({ scope, enforcesTenants }: ListProps) {
     widthRem: 8,
     phone: 'state',
     cell: (lock) =>
-      mayReleaseLock(me, lock.key, enforcesTenants) &&
+      seesLockRelease(me, lock.key, enforcesTenants) &&
       lock.holders.length > 0 && (
         <Group justify="end" my={{ md: -5 }}>
           <DialogButton
             size="xs"
             label={`Force release ${lock.key}`}
             dialog={{ kind: 'lock', scope, lock }}
+            namespace={findLockNamespace(me, lock.key)}
           >
             Force release
           </DialogButton>

@@ -61,7 +61,7 @@ const columns: readonly Column<Secret>[] = [
 
 const actions: Column<Secret> = {
   title: ACTIONS,
-  widthRem: 8,
+  widthRem: 13,
   phone: 'state',
   cell: ({ namespace, name: secret }) => (
     <Group justify="end" wrap="nowrap">
@@ -90,12 +90,13 @@ export default function SecretsPage() {
     ? [scope.namespace]
     : own.filter(({ team }) => team === (scope.team ?? team)).map(({ name }) => name);
   const namespace = linked || inScope[0];
-  const mayChange = own.some(({ name }) => name === namespace);
+  const showsActions = own.some(({ name }) => name === namespace);
   // Viewers can also read the keys of other teams.
-  const mayRead = mayChange || me.role === 'viewer';
+  const mayRead = showsActions || me.role === 'viewer';
   return (
     <Page
       title="Secrets"
+      namespace={namespace}
       state={
         namespace && (
           <NativeSelect
@@ -108,7 +109,7 @@ export default function SecretsPage() {
       }
       actions={
         namespace &&
-        mayChange && (
+        showsActions && (
           <DialogButton
             variant="filled"
             dialog={{ kind: 'secret', action: 'set', namespace, secret: null }}
@@ -120,7 +121,7 @@ export default function SecretsPage() {
     >
       <Section>
         {namespace && mayRead ? (
-          <Secrets key={namespace} namespace={namespace} mayChange={mayChange} />
+          <Secrets key={namespace} namespace={namespace} showsActions={showsActions} />
         ) : (
           <Empty title="Secrets are kept in the namespaces of teams">
             <Text c="dimmed">
@@ -128,9 +129,8 @@ export default function SecretsPage() {
                 "Choose a team's namespace in the filter at the top."
               ) : (
                 <>
-                  You don't have one yet. A cluster admin can give a namespace the label{' '}
-                  <Chip>windlass.dev/team</Chip>, and add you to its annotation{' '}
-                  <Chip>windlass.dev/users</Chip>.
+                  You don't have one yet. An admin can add you under <Chip>teams</Chip> in the
+                  values of the platform chart.
                 </>
               )}
             </Text>
@@ -143,10 +143,10 @@ export default function SecretsPage() {
 
 function Secrets({
   namespace,
-  mayChange,
+  showsActions,
 }: {
   readonly namespace: string;
-  readonly mayChange: boolean;
+  readonly showsActions: boolean;
 }) {
   const { api } = useSession();
   const list = usePagedList(['secrets', namespace], (query, signal) =>
@@ -179,7 +179,7 @@ function Secrets({
       fills="card"
       label="Secrets"
       list={list}
-      columns={mayChange ? [...columns, actions] : columns}
+      columns={showsActions ? [...columns, actions] : columns}
       getKey={({ name }) => name}
     />
   );

@@ -2,8 +2,8 @@ import { bodyOf } from '@windlass/api-client';
 import { eventually } from '@windlass/testkit';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { byKeyboard, byPointer, sees, seesSoon } from '../browser.ts';
-import { type Area, button, confirm, link, open, stack } from '../context.ts';
+import { byKeyboard, byPointer, findDefects, sees, seesSoon } from '../browser.ts';
+import { type Area, button, confirm, link, loaded, open, stack } from '../context.ts';
 import { untilState } from '../failures.ts';
 import { waitOptions } from '../stack.ts';
 
@@ -14,7 +14,12 @@ async function createTeam() {
   const metadata = {
     name: getTeam(),
     labels: { 'windlass.dev/team': 'vault' },
-    annotations: { 'windlass.dev/users': 'erin', 'windlass.dev/hosts': '*.vault.example.com' },
+    annotations: {
+      'windlass.dev/users': 'erin',
+      'windlass.dev/responder-users': 'ken',
+      'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
+      'windlass.dev/hosts': '*.vault.example.com',
+    },
   };
   await stack.kubectl(
     'apply -f -',
@@ -73,6 +78,7 @@ export const changes: Area = {
   tests() {
     afterAll(() => stack.kubectl(`delete namespace ${getTeam()} --wait=false`));
     creation();
+    roles();
     edits();
     secrets();
     it('does not undo a change that was made while the dialog was open', async () => {
@@ -106,6 +112,49 @@ export const changes: Area = {
     });
   },
 };
+
+function roles(): void {
+  it('lets a responder restart, names the roles for the rest, and is denied nothing', async () => {
+    const id = `guarded.${getTeam()}`;
+    await stack.client.putDeployment(id, { image: 'shop/guarded:1', readinessProbe });
+    const database = `ledger.${getTeam()}`;
+    const spec = { engine: 'postgres', backupSchedule: null } as const;
+    const { operations } = await stack.client.putDatabase(database, spec);
+    const page = await open('cli', 'ken');
+    const denied: string[] = [];
+    page.on('response', (response) => {
+      if (response.status() === 403) denied.push(response.url());
+    });
+    const visit = async (path: string) => {
+      await page.goto(`${stack.api.url}/console/${path}`);
+      await loaded(page);
+    };
+    const expectDisabled = async (name: string) =>
+      expect(await button(page, name).isDisabled()).toBe(true);
+    for (const path of ['', 'streams', 'locks', 'secrets']) await visit(path);
+    await expectDisabled('New secret needs deployer');
+    for (const each of operations) await stack.client.waitForOperation(each.id, waitOptions);
+    await visit(`databases/${database}`);
+    await expectDisabled('Show credentials needs owner');
+
+    await untilState(stack, id, 'healthy');
+    await visit(`deployments/${id}`);
+    await sees(page, /Your role: responder/);
+    await expectDisabled('Deploy image needs deployer');
+    await button(page, 'More actions').click();
+    await page.getByRole('menuitem', { name: 'Delete needs owner' }).press('Enter');
+    expect(await findDefects(page)).toEqual([]);
+    expect(await page.getByRole('dialog').count()).toBe(0);
+    await page.keyboard.press('Escape');
+    await button(page, 'Restart').click();
+    await submit(page, /would accept/, 'Restart');
+    expect(denied).toEqual([]);
+    // It would be reported as missing once the team's namespace is deleted.
+    const params = { path: { id: database }, query: { data: 'delete' } } as const;
+    const { operation } = await bodyOf(stack.client.DELETE('/api/v1/databases/{id}', { params }));
+    await stack.client.waitForOperation(operation.id, waitOptions);
+  });
+}
 
 function creation(): void {
   it('creates a deployment from the form and its YAML, but never overwrites one', async () => {

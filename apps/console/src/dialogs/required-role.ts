@@ -1,0 +1,59 @@
+/** The role that each dialog needs. The tables are those that the API enforces. */
+import { databaseOperationRoles, routeRoles, type TeamRole } from '@windlass/base';
+import { use } from 'react';
+import { PageNamespace } from '../components/role.tsx';
+import { findMissingRole, listWritableNamespaces } from '../data/permissions.ts';
+import { useSession } from '../session/session.ts';
+import type { Dialog } from './dialog.ts';
+
+export type Action = {
+  readonly dialog: Dialog;
+  /** Default: that of the page. */
+  readonly namespace?: string | null | undefined;
+  /** Replaces the dialog's role. A retry or a replay needs that of the original change. */
+  readonly requiredRole?: TeamRole | undefined;
+};
+
+/** The role that the user lacks for this action, or null. */
+export function useMissingRole({ dialog, namespace, requiredRole }: Action): TeamRole | null {
+  const { me } = useSession();
+  const pageNamespace = use(PageNamespace);
+  const needed = requiredRole ?? getRequiredRole(dialog);
+  const choosesNamespace = dialog.kind === 'create-deployment' || dialog.kind === 'create-database';
+  if (choosesNamespace) return listWritableNamespaces(me).length > 0 ? null : needed;
+  return findMissingRole(me, namespace ?? pageNamespace, needed);
+}
+
+function getRequiredRole(dialog: Dialog): TeamRole {
+  switch (dialog.kind) {
+    case 'deployment':
+      return routeRoles[`${dialog.action}Deployment`];
+    case 'create-deployment':
+      return routeRoles.putDeployment;
+    case 'edit-deployment':
+      return dialog.action === 'delete' ? routeRoles.deleteDeployment : routeRoles.putDeployment;
+    case 'run':
+      return routeRoles.startRun;
+    case 'secret':
+      return dialog.action === 'delete' ? routeRoles.deleteSecret : routeRoles.patchSecret;
+    case 'compare':
+      return routeRoles.listDeploymentRevisions;
+    case 'database':
+      return databaseOperationRoles[dialog.action];
+    case 'create-database':
+    case 'restore-database':
+      return routeRoles.putDatabase;
+    case 'delete-database':
+      return routeRoles.deleteDatabase;
+    case 'operation':
+      return routeRoles[`${dialog.action}Operation`];
+    case 'dead-letter':
+      return routeRoles[`${dialog.action}DeadLetter`];
+    case 'dead-letters':
+      return routeRoles.replayDeadLetters;
+    case 'lock':
+      return routeRoles.forceReleaseLock;
+    default:
+      return dialog satisfies never;
+  }
+}
