@@ -83,6 +83,7 @@ describe.skipIf(hasSettings)('the README', () => {
     expect(output).toMatch(/lockmgr-us-west +lockmgr +3\/3/);
     // Fewer than 60 if closed shards are among them, because each counts for all its children.
     expect(output).toMatch(/\d+ shards are not being read.*\n.*needs 4 running workers/);
+    expect(output).toContain(`ken can't delete it: "You are a responder in shop.`);
     expect(output).toContain('Acquired the lock across all regions');
   });
 });

@@ -2,7 +2,7 @@
 import { relative } from 'node:path';
 import { formatTable } from '@windlass/base';
 import { acceptsAnyUser, localAdmin } from '../components/environment.ts';
-import { exampleTeams } from '../components/example-teams.ts';
+import { exampleTeams, formatMembers } from '../components/example-teams.ts';
 import { lockManagerAddresses } from '../components/lock-managers.ts';
 import { withoutSecrets } from '../planning.ts';
 import { loopbackHost } from '../ports/probe.ts';
@@ -31,16 +31,14 @@ function streamRows(plan: StackPlan): string[][] {
 
 function userRows(plan: StackPlan): string[][] {
   if (!acceptsAnyUser(process.env)) return [];
-  const teams = exampleTeams.map(({ name, users }) => `${name} (${users.join(', ')})`).join(', ');
+  const teams = exampleTeams.map((team) => [`team ${team.name}`, formatMembers(team)]);
   const admins = process.env['ADMIN_USERS'] ?? localAdmin;
   return [
     [
       'users',
       `any name in WINDLASS_USER or X-User-ID, with groups in X-User-Groups; admins: ${admins}`,
     ],
-    ...(plan.kubernetes.kind === 'own'
-      ? [['teams', `${teams}; see docs/operations/teams.md`]]
-      : []),
+    ...(plan.kubernetes.kind === 'own' ? teams : []),
   ];
 }
 

@@ -5,11 +5,43 @@ import type { Component } from '../supervisor/component.ts';
 import { errorMessage } from '../system-errors.ts';
 import { server } from './server-component.ts';
 
-/** Each team has one namespace, with the team's name. */
-export const exampleTeams = [
-  { name: 'shop', users: ['ada', 'grace'], hosts: ['*.shop.example.com'] },
-  { name: 'blog', users: ['linus', 'grace'], hosts: [] },
-] as const;
+type ExampleTeam = {
+  /** Also the name of its only namespace. */
+  readonly name: string;
+  /** The users of each role. */
+  readonly members: Readonly<Record<string, readonly string[]>>;
+  readonly hosts: readonly string[];
+};
+
+export const shopTeam = {
+  name: 'shop',
+  members: {
+    owner: ['ada', 'grace'],
+    deployer: ['dennis'],
+    responder: ['ken'],
+    reader: ['barbara'],
+  },
+  hosts: ['*.shop.example.com'],
+} as const;
+
+export const exampleTeams: readonly ExampleTeam[] = [
+  shopTeam,
+  { name: 'blog', members: { owner: ['linus', 'grace'] }, hosts: [] },
+];
+
+export function toMemberAnnotations({ members }: ExampleTeam): Record<string, string> {
+  const entries = Object.entries(members).map(([role, users]) => {
+    const key = role === 'owner' ? 'windlass.dev/users' : `windlass.dev/${role}-users`;
+    return [key, users.join()] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Such as `owner: ada, grace; reader: barbara`. */
+export function formatMembers({ members }: ExampleTeam): string {
+  const roles = Object.entries(members).map(([role, users]) => `${role}: ${users.join(', ')}`);
+  return roles.join('; ');
+}
 
 export const exampleTeamsName = 'teams';
 
@@ -39,8 +71,10 @@ async function createMissing(kubeconfig: string): Promise<void> {
   for (const team of exampleTeams) {
     if (present.includes(`namespace/${team.name}`)) continue;
     const annotations = {
-      'windlass.dev/users': team.users.join(),
+      ...toMemberAnnotations(team),
       'windlass.dev/groups': `${team.name}-developers`,
+      // Simulated pods run no containers, so there is nothing to confine.
+      'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
       ...(team.hosts.length === 0 ? {} : { 'windlass.dev/hosts': team.hosts.join() }),
     };
     const metadata = { name: team.name, labels: { 'windlass.dev/team': team.name }, annotations };

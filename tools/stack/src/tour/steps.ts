@@ -15,7 +15,7 @@ export type TourContext = {
 };
 
 const tourIdentifier = 'tour-web';
-const tourImage = 'nginx:1.27';
+export const tourImage = 'nginx:1.27';
 const replicasScaled = 3;
 const pollMs = 50;
 
@@ -87,7 +87,7 @@ export async function removeRequest(
   });
 }
 
-async function untilSuccess(context: TourContext, id: string): Promise<void> {
+export async function untilSuccess(context: TourContext, id: string): Promise<void> {
   const { api, stepDeadlineMs } = context;
   const { status, error } = await api.waitForRequest(id, { deadlineMs: stepDeadlineMs });
   if (status === 'SUCCESS') return;

@@ -2,6 +2,7 @@
  * The tour at the end of `make run`, with the real API, workers and cluster:
  *
  * - a deployment is requested, rolled out, scaled and deleted
+ * - the members of a team are allowed and denied what their roles say
  * - a database is used and repaired
  * - a lock is taken and handed over
  * - a stream is resharded, and its consumers are scaled
@@ -23,6 +24,7 @@ import { errorMessage } from '../system-errors.ts';
 import { createTourApi, TourFailure, tourAccess } from './api.ts';
 import { tourDatabases } from './databases.ts';
 import { tourLocks } from './locks.ts';
+import { hasExampleMembers, tourRoles } from './roles.ts';
 import {
   deleteDeployment,
   deleteLeftovers,
@@ -46,6 +48,7 @@ export async function runTour(
   settings: StackSettings,
 ): Promise<void> {
   const context = await showDeploymentsTour(state, settings);
+  if (context !== null) await showRolesTour(context, state, settings);
   if (context !== null && state.plan.ports.operator > 0) await showDatabasesTour(context, settings);
   await showLocksTour(state, settings);
   if (state.plan.streams) await showStreamsTour(folder, state);
@@ -73,6 +76,22 @@ async function showLocksTour(state: StackState, settings: StackSettings): Promis
     });
   } catch (error) {
     throw toTourFailure('locks', error, settings.stack);
+  }
+}
+
+async function showRolesTour(
+  context: TourContext,
+  state: StackState,
+  { authMode, stack }: StackSettings,
+): Promise<void> {
+  const canActAsMembers = authMode === 'header' && state.plan.kubernetes.kind === 'own';
+  if (!canActAsMembers || !(await hasExampleMembers(context))) return;
+  print();
+  print('Tour of roles:');
+  try {
+    await tourRoles(context, getApiUrl(state), show);
+  } catch (error) {
+    throw toTourFailure('roles', error, stack);
   }
 }
 
