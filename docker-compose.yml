@@ -24,8 +24,10 @@ x-environment: &environment
   LOG_LEVEL: ${LOG_LEVEL:-info}
 
 # Each kind of cluster has a database name of its own. After a switch, a leftover app-replica then can't read the other's specs.
-x-database-url: &database-url
+x-database-urls: &database-urls
   DATABASE_URL: postgres://windlass:${POSTGRES_PASSWORD:-windlass}@postgresql:5432/windlass${WINDLASS_KUBECONFIG:+_own}
+  # The migrations create this user. It doesn't own the tables, so it can't rewrite the audit trail.
+  APPS_DATABASE_URL: &apps-database-url postgres://windlass_apps:${POSTGRES_APPS_PASSWORD:-windlass-apps}@postgresql:5432/windlass${WINDLASS_KUBECONFIG:+_own}
 
 # API, worker, watcher and reconciler in one process.
 x-single-pod: &single-pod
@@ -33,7 +35,8 @@ x-single-pod: &single-pod
   extends: { file: *cluster-file, service: app }
   image: kubedb-dbaas:latest
   environment:
-    <<: [*environment, *database-url]
+    <<: *environment
+    DATABASE_URL: *apps-database-url
     KUBECONFIG: /run/cluster/kubeconfig
     # Calls from this machine come from the network's gateway. They can set X-User-ID, but only if they call localhost: see ALLOWED_HOSTS.
     TRUSTED_PROXIES: 172.30.83.1/32
@@ -172,7 +175,7 @@ services:
       context: .
       dockerfile: deploy/images/migrations.Dockerfile
     environment:
-      <<: *database-url
+      <<: *database-urls
       LOG_FORMAT: text
     depends_on:
       postgresql: { condition: service_healthy }

@@ -1,5 +1,5 @@
 # PostgreSQL and NATS for Windlass, each with three servers on three nodes. It needs CloudNativePG, and the Secrets
-# windlass-database and windlass-nats. See docs/operations/high-availability.md.
+# windlass-database-owner, windlass-database and windlass-nats. See docs/operations/high-availability.md.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata:
@@ -13,7 +13,13 @@ spec:
     initdb:
       database: windlass
       owner: windlass
-      secret: { name: windlass-database }
+      secret: { name: windlass-database-owner }
+  managed:
+    roles:
+      # The migrations grant it access to the rows.
+      - name: windlass_apps
+        login: true
+        passwordSecret: { name: windlass-database }
   postgresql:
     # A commit waits for one standby, and only a standby that has all commits is promoted.
     synchronous: { method: any, number: 1, failoverQuorum: true }

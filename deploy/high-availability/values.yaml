@@ -7,5 +7,10 @@ global:
   natsStreamReplicas: 3
   # Set it to false if you need no locks.
   locks: true
+migrations:
+  # Only the migrations own the tables, so the apps can't rewrite the audit trail.
+  secrets:
+    DATABASE_URL: { secret: windlass-database-owner, key: url }
+    APPS_DATABASE_URL: { secret: windlass-database, key: url }
 lockmgr:
   antiAffinity: required

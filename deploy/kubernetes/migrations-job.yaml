@@ -2,7 +2,8 @@
 #   kubectl -n windlass delete job windlass-migrations --ignore-not-found
 #   kubectl -n windlass apply -f deploy/kubernetes/migrations-job.yaml
 #   kubectl -n windlass wait --for=condition=complete --timeout=30m job/windlass-migrations
-# It needs the Secret windlass-database, with the URL of the database in the key url.
+# It needs two Secrets, each with a URL in the key url: windlass-database-owner for the owner of the tables, and
+# windlass-database for another user, which the apps connect as.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -46,6 +47,8 @@ spec:
         - name: migrations
           image: windlass/migrations:0.1.0
           env:
+            - name: APPS_DATABASE_URL_FILE
+              value: /etc/windlass/APPS_DATABASE_URL
             - name: DATABASE_URL_FILE
               value: /etc/windlass/DATABASE_URL
           resources:
@@ -71,6 +74,11 @@ spec:
             sources:
               - secret:
                   name: windlass-database
+                  items:
+                    - key: url
+                      path: APPS_DATABASE_URL
+              - secret:
+                  name: windlass-database-owner
                   items:
                     - key: url
                       path: DATABASE_URL

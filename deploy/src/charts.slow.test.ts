@@ -284,7 +284,11 @@ describe('the migrations', () => {
   it('are the same Job with and without Helm', async () => {
     const file = join(repositoryDir, 'deploy/kubernetes/migrations-job.yaml');
     const plain = only(parseManifests(readFileSync(file, 'utf8')), 'Job').spec;
-    const chart = only(await render('migrations'), 'Job').spec;
+    const set = [
+      'secrets.DATABASE_URL.secret=windlass-database-owner',
+      'secrets.APPS_DATABASE_URL.secret=windlass-database,secrets.APPS_DATABASE_URL.key=url',
+    ];
+    const chart = only(await render('migrations', { set }), 'Job').spec;
     const { template: plainTemplate, ...plainRest } = { ...plain };
     const { template, ...rest } = { ...chart };
     expect(plainRest).toEqual(rest);

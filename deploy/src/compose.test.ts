@@ -118,6 +118,13 @@ describe('docker-compose.yml', () => {
     expect(ports.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
   });
 
+  it("gives the app another user of PostgreSQL than the tables' owner", () => {
+    const migrations = compose.services['migrations']?.environment;
+    const url = compose.services['app']?.environment?.['DATABASE_URL'];
+    expect(url).toBe(migrations?.['APPS_DATABASE_URL']);
+    expect(url).not.toBe(migrations?.['DATABASE_URL']);
+  });
+
   it('ignores KUBECONFIG', () => {
     expect(readCompose({ KUBECONFIG: '/production' })).toEqual(compose);
   });

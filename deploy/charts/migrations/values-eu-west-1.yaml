@@ -4,6 +4,7 @@ global:
   imageRegistry: registry.example.com
 region: eu-west-1
 secrets:
-  DATABASE_URL: { secret: windlass-database-eu-west-1, key: url }
+  DATABASE_URL: { secret: windlass-database-owner-eu-west-1, key: url }
+  APPS_DATABASE_URL: { secret: windlass-database-eu-west-1, key: url }
 files:
   DATABASE_TLS_CA_FILE: { configMap: postgresql-ca, key: ca.crt }

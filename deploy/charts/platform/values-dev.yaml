@@ -3,6 +3,11 @@ global:
   localImages: true
   databaseSecret: windlass-database
   natsUrl: nats://nats:4222
+migrations:
+  # Only the migrations own the tables, so the apps can't rewrite the audit trail.
+  secrets:
+    DATABASE_URL: { secret: windlass-database-owner, key: url }
+    APPS_DATABASE_URL: { secret: windlass-database, key: url }
 api:
   settings:
     AUTH_MODE: header

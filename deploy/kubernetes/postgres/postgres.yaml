@@ -9,7 +9,7 @@ metadata:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: windlass-database
+  name: windlass-database-owner
   namespace: dep-manager
   labels:
     app.kubernetes.io/name: postgres
@@ -17,6 +17,18 @@ metadata:
 stringData:
   password: windlass
   url: postgres://windlass:windlass@postgres:5432/windlass
+---
+# For the apps. The migrations create this user, and set its password.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: windlass-database
+  namespace: dep-manager
+  labels:
+    app.kubernetes.io/name: postgres
+    app.kubernetes.io/part-of: windlass
+stringData:
+  url: postgres://windlass_apps:windlass-apps@postgres:5432/windlass
 ---
 apiVersion: v1
 kind: Service
@@ -154,7 +166,7 @@ spec:
             sizeLimit: 128Mi
         - name: password
           secret:
-            secretName: windlass-database
+            secretName: windlass-database-owner
             defaultMode: 288
             items:
               - key: password
