@@ -26,6 +26,24 @@ const listPermissions = (objects: readonly Manifest[], app: string) =>
     .filter(({ kind, metadata }) => kind.includes('Role') && metadata.name.includes(app))
     .map((each) => ({ ...each, metadata: { ...each.metadata, labels: {} } }));
 
+/** The name of the Secret from which a workload reads a setting. */
+function findSecret(objects: readonly Manifest[], name: string, setting: string): string {
+  const { volumes = [] } = getPodSpec(findWorkload(objects, name));
+  const source = volumes
+    .flatMap(({ projected }) => projected?.sources ?? [])
+    .find(({ secret }) => secret?.items?.[0]?.path === setting);
+  return required(source?.secret?.name, `${setting} of ${name}`);
+}
+
+/** The apps connect to PostgreSQL as the user whom the migrations grant access, not as the owner. */
+function expectSeparateUsers(objects: readonly Manifest[]): void {
+  const granted = findSecret(objects, 'migrations', 'APPS_DATABASE_URL');
+  expect(findSecret(objects, 'migrations', 'DATABASE_URL')).not.toBe(granted);
+  for (const app of ['api', 'worker', 'reconciler']) {
+    expect(findSecret(objects, app, 'DATABASE_URL')).toBe(granted);
+  }
+}
+
 it('gives each app the same permissions as its own chart does', async () => {
   const together = await renderWith(
     everything,
@@ -70,7 +88,7 @@ it.each([
   expect(getApiSettings(objects)['BUNDLED_SERVERS']).toBe(noted);
 });
 
-it('gives the values for high availability to each app that uses NATS', async () => {
+it('gives the values for high availability to each app', async () => {
   const values = ['../../high-availability/values.yaml'];
   const objects = await render('platform', { values, set: [everything] });
   for (const app of ['api', 'worker', 'watcher', 'consumer']) {
@@ -79,6 +97,7 @@ it('gives the values for high availability to each app that uses NATS', async ()
     expect(JSON.stringify(workload)).toContain('"name":"windlass-nats","items":[{"key":"token"');
   }
   expect(JSON.stringify(findWorkload(objects, 'lockmgr'))).toContain('requiredDuringScheduling');
+  expectSeparateUsers(objects);
   const { stderr } = await tryRender('platform', { values, set: ['global.natsUrl='] });
   expect(stderr).toContain('need global.natsUrl');
 });
@@ -99,6 +118,7 @@ it('has neither servers nor an account for the admin in `make deploy`', async ()
   const objects = await render('platform', { values: ['values-dev.yaml'], complete: false });
   expect(objects.filter(({ metadata }) => metadata.namespace === 'default')).toHaveLength(2);
   expect(JSON.stringify(objects)).not.toMatch(/windlass-admin|bundled|StatefulSet/i);
+  expectSeparateUsers(objects);
 });
 
 it('connects the optional parts, and gives all pods the pull secrets', async () => {
@@ -108,6 +128,19 @@ it('connects the optional parts, and gives all pods the pull secrets', async () 
   expect(JSON.stringify(findWorkload(objects, 'consumer'))).toContain('windlass-bundled-nats');
   for (const workload of objects.filter(({ spec }) => spec?.template))
     expect(getPodSpec(workload).imagePullSecrets).toEqual([{ name: 'login' }]);
+});
+
+it('gives each namespace only its own locks, and the API all of them', async () => {
+  const objects = await renderWith(everything);
+  const settings = getEnvironment(getContainer(findWorkload(objects, 'lockmgr')));
+  expect(settings['CLIENT_AUTH_MODE']).toBe('enforce');
+  // The default reader, `windlass`, could be a team if the release is in another namespace.
+  expect(settings).not.toHaveProperty('CLIENT_AUTH_READERS');
+  const secret = findSecret(objects, 'lockmgr', 'ADMIN_TOKEN');
+  expect(findSecret(objects, 'api', 'LOCKS_TOKEN')).toBe(secret);
+  expect(listNames(objects, 'Secret')).toContain(secret);
+  const set = [everything, 'lockmgr.secrets.ADMIN_TOKEN.secret=mine'];
+  expect((await tryRender('platform', { set })).stderr).toContain('set api.secrets.LOCKS_TOKEN');
 });
 
 it('rejects an unknown value of a part', async () => {

@@ -8,7 +8,7 @@ global:
   imagePullSecrets: []
   # Leave out runAsUser, runAsGroup and fsGroup in all parts. Set it on OpenShift, which assigns these IDs itself.
   omitUserIds: false
-  # Your own PostgreSQL: the name of a Secret whose key `url` has its URL. Empty: this chart runs one.
+  # Your own PostgreSQL: the name of a Secret whose key `url` has the apps' URL. Empty: this chart runs one.
   databaseSecret: ""
   # Your own NATS, such as nats://nats.example.com:4222. Empty: this chart runs one.
   natsUrl: ""
@@ -16,10 +16,31 @@ global:
   natsSecret: ""
   # Replicas of each stream in your own NATS, for all parts. Use 3 for a cluster.
   natsStreamReplicas: 1
-  # Also install the lock manager, for one region, and connect the API to it.
+  # Also install the lock manager, for one region, and connect the API to it. Each namespace can only use its own locks.
   locks: false
   # Also install lease consumers. Set lease-consumer.consumer.stream.name.
   streams: false
+
+# One entry for each namespace of a team, with the name of the namespace as its key. Its fields are team, readers,
+# responders, deployers, owners, hosts, labels, quota, allowFrom, networkPolicy, podSecurity, reservedSecrets and
+# reservedServiceAccounts. See docs/operations/teams.md.
+teams: {}
+# The ResourceQuota of each namespace in `teams`. An entry's `quota` replaces single amounts, or adds others.
+teamQuota:
+  requests.cpu: 32
+  requests.memory: 64Gi
+  # All volume claims, including those of databases and of ephemeral volumes.
+  requests.storage: 10Ti
+  # On the nodes' disks. Only counts containers that request it.
+  requests.ephemeral-storage: 256Gi
+  pods: 500
+  secrets: 500
+  persistentvolumeclaims: 500
+  services: 500
+  # Members can only create these if api.settings.SERVICE_TYPES allows it.
+  services.loadbalancers: 5
+  # Also counts the ports of load balancers. With 0, cert-manager's default HTTP solver can't create its Service.
+  services.nodeports: 20
 
 # The bundled servers. Both also accept podLabels, podAnnotations, nodeSelector, affinity, tolerations and
 # priorityClassName.
@@ -74,6 +95,11 @@ reconciler:
   fullnameOverride: windlass-reconciler
 lockmgr:
   nameOverride: windlass-lockmgr
+  # A pod needs a token, and can only use the keys that start with `<its namespace>/`. See docs/locks/tenants.md.
+  clientAuth: { enabled: true, readers: [] }
+  secrets:
+    # The chart creates this Secret, and gives it to the API. With your own, also set api.secrets.LOCKS_TOKEN.
+    ADMIN_TOKEN: { secret: windlass-lock-admin, key: token }
 lease-consumer:
   nameOverride: windlass-lease-consumer
   fullnameOverride: windlass-lease-consumer

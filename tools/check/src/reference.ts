@@ -59,7 +59,7 @@ function formatTable([head = [], ...lines]: readonly (readonly string[])[]): str
 }
 
 /** The comment, indentation, key and value of an entry, and the lines of its list, if any. */
-const yamlEntry = /^((?: *#.*\n)*)( *)([\w-]+): ?(.*)(\n\2 {2}- .*(?:\n\2 {2}.*)*)?/gm;
+const yamlEntry = /^((?: *#.*\n)*)( *)([\w.-]+): ?(.*)(\n\2 {2}- .*(?:\n\2 {2}.*)*)?/gm;
 
 /** The values in a chart's values.yaml, each with the comment above it. */
 export function readValues(owner: string, yaml: string): readonly Row[] {

@@ -11,9 +11,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import * as addOns from './add-ons.ts';
 import { installOperator } from './cloudnative-pg.ts';
-import { apply, createNamespace, kubectl, testLabel } from './cluster.ts';
+import { apply, createNamespace, kubectl } from './cluster.ts';
 import { findPrimary } from './database-objects.ts';
-import { runDocumented, serverImages } from './install.ts';
+import { installPlatform, readDocumentedValues } from './install.ts';
 import { createLaptop } from './laptop.ts';
 import { provideShopImage } from './podman.ts';
 import { images, root, settings } from './settings.ts';
@@ -41,12 +41,7 @@ beforeAll(async () => {
   const token = randomUUID();
   await createSecret('windlass-tls', { 'tls.crt': certificate, 'tls.key': key });
   await createSecret('metrics', { token });
-  const notes = await install(
-    parse(findBlock('className', 'docs/operations/cluster.md')).api.ingress,
-  );
-  await succeed('bash', ['-ec', capture(notes, /^(kubectl apply .*?^EOF)$/ms)]);
-  await kubectl('label', 'namespace/shop', `${testLabel}=`);
-  await kubectl('annotate', 'namespace/shop', `windlass.dev/hosts=${shopHost}`);
+  const notes = await install(readDocumentedValues('className').api.ingress);
   laptop.write('token.txt', await succeed('bash', ['-c', capture(notes, /(.*token ada.*)\|/)]));
   await addOns.installAlerting(token);
 });
@@ -231,14 +226,12 @@ it.skipIf(!settings.gatewayCrds)('serves the API through an HTTPRoute (GATEWAY_C
 
 /** Also upgrades. Returns Helm's notes. */
 function install(ingress: object): Promise<string> {
-  const windlass = [
-    ...serverImages,
+  return installPlatform(
+    readDocumentedValues('accounts'),
     `--set-json=api.ingress=${JSON.stringify(ingress)}`,
     '--set-json=api.secrets.METRICS_TOKEN={"secret":"metrics","key":"token"}',
     '--set=worker.settings.INGRESS_CLASS=traefik',
-  ];
-  const document = 'docs/getting-started/install.md';
-  return runDocumented(document, '$charts/windlass-platform', { helm: { windlass } });
+  );
 }
 
 function createSecret(name: string, stringData: object): Promise<void> {
@@ -247,8 +240,9 @@ function createSecret(name: string, stringData: object): Promise<void> {
 }
 
 /** The first code block that contains the text. Only the image's repository is replaced. */
-function findBlock(text: string, document = 'docs/getting-started/from-compose.md'): string {
-  const blocks = read(document).match(/(?<=^```\w+\n).*?(?=\n```)/gms);
+function findBlock(text: string): string {
+  const guide = read('docs/getting-started/from-compose.md');
+  const blocks = guide.match(/(?<=^```\w+\n).*?(?=\n```)/gms);
   const block = blocks?.find((each) => each.includes(text));
   return required(block, `a block with "${text}"`).replaceAll('ghcr.io/acme/shop', repository);
 }

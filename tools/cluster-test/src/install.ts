@@ -1,9 +1,9 @@
 /** Installs the release by running the documented commands, and removes it again. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@windlass/base';
-import { shellExamples, succeed } from '@windlass/testkit';
-import { parseAllDocuments } from 'yaml';
+import { shellExamples, succeed, temporaryFolder } from '@windlass/testkit';
+import { parse, parseAllDocuments } from 'yaml';
 import { apply, helm, kubectl, podTimeout, testLabel } from './cluster.ts';
 import { images, root, settings } from './settings.ts';
 
@@ -16,6 +16,9 @@ export type RunOptions = {
   readonly replace?: Readonly<Record<string, string>>;
 };
 
+const installationGuide = 'docs/getting-started/install.md';
+/** Selects the namespaces of the platform chart's `teams`. */
+const chartTeams = '--selector=app.kubernetes.io/name=windlass-team';
 /** The namespaces that the documented commands and our manifests create. */
 const documentedNamespaces = [
   'windlass',
@@ -45,11 +48,11 @@ export function runDocumented(
     'registry.example.com': settings.registry,
     'version=0.1.0': `version=${settings.version}`,
     'windlass:password@postgres.example.com': 'windlass:windlass@postgres.dep-manager',
+    'other-password@postgres.example.com': 'windlass-apps@postgres.dep-manager',
     'nats.example.com': 'nats.dep-manager',
     ...options.replace,
   };
-  let script =
-    findExample('docs/getting-started/install.md', 'charts=oci:') + findExample(document, text);
+  let script = findExample(installationGuide, 'charts=oci:') + findExample(document, text);
   for (const [from, to] of Object.entries(replacements)) script = script.replaceAll(from, () => to);
   const args = ['--norc', '-euo', 'pipefail', '-c', `${wrapHelm(options.helm ?? {})}\n${script}`];
   return succeed('bash', args, { deadlineMs: exampleDeadlineMs });
@@ -74,6 +77,29 @@ function wrapHelm(byRelease: HelmArguments): string {
 export const serverImages = (['postgres', 'nats'] as const).flatMap((name) =>
   images[name] ? `--set=${name}.image=${images[name]}` : [],
 );
+
+/** The first values in the installation guide that contain `text`. */
+export function readDocumentedValues(text: string): ReturnType<typeof parse> {
+  const guide = readFileSync(join(root, installationGuide), 'utf8');
+  const block = guide.match(/(?<=^```yaml\n).*?(?=^```)/gms)?.find((each) => each.includes(text));
+  assert(block !== undefined, `${installationGuide} has values with "${text}"`);
+  return parse(block);
+}
+
+/** Installs or upgrades the platform chart with these values. Returns Helm's output. */
+export async function installPlatform(values: object, ...args: readonly string[]): Promise<string> {
+  const folder = temporaryFolder();
+  const file = join(folder.path, 'values.yaml');
+  writeFileSync(file, JSON.stringify(values));
+  try {
+    return await runDocumented(installationGuide, '$charts/windlass-platform', {
+      helm: { windlass: [...serverImages, ...args] },
+      replace: { 'values.yaml': file },
+    });
+  } finally {
+    folder.remove();
+  }
+}
 
 const manifests = {
   postgres: 'postgres/postgres.yaml',
@@ -167,7 +193,9 @@ export async function removeAll(): Promise<void> {
 async function findNamespaces(): Promise<readonly string[]> {
   const get = ['get', 'namespaces', '--output=name'];
   const documented = await kubectl(...get, '--ignore-not-found', ...documentedNamespaces);
-  return lines(documented + (await kubectl(...get, `--selector=${testLabel}`)));
+  const labelled = await kubectl(...get, `--selector=${testLabel}`);
+  const teams = await kubectl(...get, chartTeams);
+  return [...new Set(lines(documented + labelled + teams))];
 }
 
 function lines(text: string): readonly string[] {

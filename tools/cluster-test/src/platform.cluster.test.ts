@@ -5,15 +5,8 @@ import { join } from 'node:path';
 import { eventually, freePorts, succeed, temporaryFolder } from '@windlass/testkit';
 import { afterAll, expect, it } from 'vitest';
 import { installOperator } from './cloudnative-pg.ts';
-import {
-  commandDeadlineMs,
-  createNamespace,
-  helm,
-  kubectl,
-  podTimeout,
-  testLabel,
-} from './cluster.ts';
-import { runDocumented, serverImages } from './install.ts';
+import { commandDeadlineMs, createNamespace, helm, kubectl, podTimeout } from './cluster.ts';
+import { installPlatform, readDocumentedValues, runDocumented, serverImages } from './install.ts';
 import { provideShopImage } from './podman.ts';
 import { images, root, settings } from './settings.ts';
 
@@ -55,7 +48,6 @@ it("leads to a team member's first deployment with the commands of NOTES.txt", a
     else if (step.includes('token ada')) await logIn('ada', /teams +shop/);
     // A test must not install anything globally.
     else if (!step.includes('npm install')) await shell(step);
-    if (step.includes('kind: Namespace')) await kubectl('label', 'namespace/shop', `${testLabel}=`);
   }
   expect(await shell('windlass whoami')).toContain('windlass-admin (admin)');
   const status = await shell('windlass status');
@@ -114,7 +106,6 @@ it('says which operator a database needs', async () => {
 it('lets the member deploy the shop', async () => {
   removeOperator = await installOperator();
   await copyShop();
-  await kubectl('annotate', 'namespace/shop', 'windlass.dev/hosts=shop.example.com');
   await shell('echo sesame | windlass secret set shop API_KEY -n shop');
   const apply =
     'windlass apply -f shop/shop.yaml -n shop --set TAG=1.0 --set HOST=shop.example.com';
@@ -126,15 +117,16 @@ it('lets the member deploy the shop', async () => {
 });
 
 it("keeps the team's pods out of the bundled servers", async () => {
-  // Where NetworkPolicies are enforced, the connections time out instead.
+  // Where NetworkPolicies are enforced, the connections time out or are rejected instead.
   const postgres = `new (require('pg').Client)({connectionString: 'postgres://windlass:windlass@postgres.windlass', connectionTimeoutMillis: 5000})
     .connect().catch((error) => console.log(error.message)).finally(() => process.exit())`;
-  expect(await runInShop(postgres)).toMatch(/password authentication failed|timeout/);
+  expect(await runInShop(postgres)).toMatch(/password authentication failed|timeout|ECONNREFUSED/);
   const nats = String.raw`const socket = net.connect(4222, 'nats.windlass');
     socket.setTimeout(5000, () => process.exit(console.log(socket.connecting ? 'timeout' : 'open')));
+    socket.on('error', ({ code }) => process.exit(console.log(code)));
     socket.write('CONNECT {}\r\nPING\r\n');
     socket.pipe(process.stdout)`;
-  expect(await runInShop(nats)).toMatch(/Authorization Violation|timeout/);
+  expect(await runInShop(nats)).toMatch(/Authorization Violation|timeout|ECONNREFUSED/);
 });
 
 it('upgrades with a new migration, and leaves the servers running', async () => {
@@ -195,14 +187,10 @@ function shell(script: string): Promise<string> {
 
 /** Also upgrades. Only the local port and the image differ from the printed notes. */
 async function install(...args: readonly string[]): Promise<void> {
-  const output = await runDocumented(
-    'docs/getting-started/install.md',
-    '$charts/windlass-platform',
-    {
-      helm: {
-        windlass: [...serverImages, '--set=worker.settings.IGNORE_MISSING_METRICS=true', ...args],
-      },
-    },
+  const output = await installPlatform(
+    readDocumentedValues('accounts'),
+    '--set=worker.settings.IGNORE_MISSING_METRICS=true',
+    ...args,
   );
   const [, notes = ''] = output.split('NOTES:\n');
   steps = notes.replaceAll('8000', String(port)).replace('nginx:1.27', images.nginx).split('\n\n');

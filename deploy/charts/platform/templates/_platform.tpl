@@ -40,6 +40,7 @@
 {{- end -}}
 {{- if $global.locks -}}
 {{- $_ := set $settings "LOCKS_ADDRESS" (default "lockmgr:9090" $settings.LOCKS_ADDRESS) -}}
+{{- $_ := set $values.secrets "LOCKS_TOKEN" (default (dict "secret" "windlass-lock-admin" "key" "token") $values.secrets.LOCKS_TOKEN) -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $values -}}

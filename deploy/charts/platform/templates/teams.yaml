@@ -1,0 +1,95 @@
+{{- /* No pod depends on `teams`, so a change restarts none. The workers read the namespaces. */ -}}
+{{- range $namespace, $entry := .Values.teams }}
+{{- $metadata := include "windlass-platform.teamMetadata" (list $ $namespace "windlass-team") }}
+{{- $waived := include "windlass-platform.waivedBoundaries" (list $ $entry) | splitList "," }}
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: {{ $namespace | quote }}
+  labels:
+    {{- include "windlass-platform.namespaceLabels" (list $ $namespace $entry) | nindent 4 }}
+  annotations:
+    # Deleting the namespace would delete the team's databases.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    windlass.dev/hosts: {{ default list $entry.hosts | toJson | quote }}
+    windlass.dev/waived-boundaries: {{ join "," $waived | quote }}
+    {{- with $entry.reservedSecrets }}
+    windlass.dev/reserved-secrets: {{ toJson . | quote }}
+    {{- end }}
+    {{- with $entry.reservedServiceAccounts }}
+    windlass.dev/reserved-service-accounts: {{ toJson . | quote }}
+    {{- end }}
+    {{- include "windlass-platform.memberAnnotations" (list $ $entry) | trim | nindent 4 }}
+
+{{- /* The watcher and the reconciler only read, and can do that in all namespaces. */}}
+{{- range $app := list $.Subcharts.api $.Subcharts.worker }}
+{{- if $app.Values.rbac.create }}
+{{- $role := include "windlass.clusterName" $app }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+{{ include "windlass-platform.teamMetadata" (list $ $namespace (print $role "-team")) }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role | quote }}}
+{{ include "windlass.subject" $app }}
+{{- end }}
+{{- end }}
+
+{{- if not (has "quota" $waived) }}
+{{- $hard := deepCopy $.Values.teamQuota }}
+{{- range $resource, $amount := $entry.quota }}
+{{- $_ := set $hard $resource $amount }}
+{{- end }}
+---
+apiVersion: v1
+kind: ResourceQuota
+{{ $metadata }}
+spec:
+  hard:
+    {{- range $resource, $amount := $hard }}
+    {{ $resource | quote }}: {{ toJson $amount | trimAll "\"" | quote }}
+    {{- end }}
+---
+# The quota rejects containers without requests. A default limit would reject all that request more than it.
+apiVersion: v1
+kind: LimitRange
+{{ $metadata }}
+spec:
+  limits:
+    - type: Container
+      defaultRequest: {cpu: 50m, memory: 64Mi}
+{{- end }}
+
+{{- if not (has "network-policy" $waived) }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ $metadata }}
+spec:
+  podSelector: {}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector: {}
+        - namespaceSelector:
+            {{- include "windlass-platform.infrastructureSelector" $ | nindent 12 }}
+        {{- range $entry.allowFrom }}
+        {{- if contains "/" . }}
+        - ipBlock: {cidr: {{ quote . }}}
+        {{- else }}
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: {{ quote . }}}
+        {{- end }}
+        {{- end }}
+{{- end }}
+{{- end }}
+
+{{- range include "windlass-platform.accounts" . | splitList " " | compact }}
+---
+# A login, without permissions in Kubernetes. In the team's namespace, members could run pods as each other.
+apiVersion: v1
+kind: ServiceAccount
+{{ include "windlass-platform.teamMetadata" (list $ $.Release.Namespace .) }}
+automountServiceAccountToken: false
+{{- end }}

@@ -1,0 +1,225 @@
+/** The platform chart's `teams`. The suite `teams` of tools/cluster-test runs them on real pods. */
+import { required } from '@windlass/base';
+import { eventually, locateServers, succeed, testKubernetes } from '@windlass/testkit';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { chartDir, type HelmName, helmNames, render, tryRender } from './testing/charts.ts';
+import { createKubectl } from './testing/kubectl.ts';
+import type { Manifest } from './testing/manifest.ts';
+import { admitsNamespace } from './testing/network-policy.ts';
+
+describe('an entry', () => {
+  const teams = {
+    shop: {
+      team: 'retail',
+      readers: { groups: ['CN=Shop,DC=acme'] },
+      responders: { accounts: ['ken'] },
+      owners: { users: ['ada'] },
+      hosts: ['*.shop.example.com'],
+      labels: { tier: '1' },
+      quota: { 'requests.cpu': 0.5, secrets: 10_000_000, 'services.loadbalancers': 0 },
+      allowFrom: ['123', '192.0.2.0/24'],
+      reservedSecrets: ['wildcard-*'],
+    },
+    123: { deployers: { accounts: ['ken'] } },
+    true: { quota: false, networkPolicy: false, podSecurity: false },
+  };
+  const set = [
+    'global.locks=true,api.settings.POD_SECURITY=restricted',
+    'api.settings.NAMESPACE_ALLOW_LIST=dev-*,api.rbac.namespaces={dev-a,shop}',
+  ];
+  let objects: readonly Manifest[];
+  beforeAll(async () => {
+    objects = await render('platform', { set, setJson: [`teams=${JSON.stringify(teams)}`] });
+  });
+
+  const listIn = (namespace: string) =>
+    objects.filter(({ metadata }) => (metadata.namespace ?? metadata.name) === namespace);
+  const find = (kind: string, namespace: string) =>
+    required(
+      listIn(namespace).find((each) => each.kind === kind),
+      `a ${kind} for ${namespace}`,
+    );
+
+  it('describes the team in its namespace', () => {
+    expect(find('Namespace', 'shop').metadata).toMatchObject({
+      labels: {
+        'windlass.dev/team': 'retail',
+        'pod-security.kubernetes.io/enforce': 'restricted',
+        tier: '1',
+      },
+      annotations: {
+        'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+        'windlass.dev/reader-groups': '["CN=Shop,DC=acme"]',
+        'windlass.dev/responder-users': '["system:serviceaccount:windlass:ken"]',
+        'windlass.dev/deployer-users': '[]',
+        'windlass.dev/users': '["ada"]',
+        'windlass.dev/hosts': '["*.shop.example.com"]',
+        'windlass.dev/reserved-secrets': '["wildcard-*"]',
+        'windlass.dev/waived-boundaries': '',
+      },
+    });
+  });
+
+  it('creates each object once, also with an account in two teams, and `rbac.namespaces`', () => {
+    const ids = objects.map(
+      ({ kind, metadata }) => `${kind} ${metadata.namespace}/${metadata.name}`,
+    );
+    expect(ids).toContain('ServiceAccount windlass/ken');
+    expect(ids).toEqual([...new Set(ids)]);
+  });
+
+  it('replaces single amounts of its own quota', () => {
+    expect(find('ResourceQuota', 'shop').spec?.['hard']).toMatchObject({
+      'requests.cpu': '0.5',
+      'requests.memory': '64Gi',
+      secrets: '10000000',
+      'services.loadbalancers': '0',
+    });
+    expect(find('ResourceQuota', '123').spec?.['hard']).toMatchObject({ 'requests.cpu': '32' });
+  });
+
+  it('declares the boundaries that it turns off', () => {
+    const kinds = listIn('true').map(({ kind }) => kind);
+    expect(kinds).toEqual(['Namespace', 'RoleBinding', 'RoleBinding']);
+    const { labels, annotations } = find('Namespace', 'true').metadata;
+    expect(labels?.['pod-security.kubernetes.io/enforce']).toBeUndefined();
+    expect(annotations?.['windlass.dev/waived-boundaries']).toBe(
+      'network-policy,pod-security,quota',
+    );
+  });
+
+  it('admits its own pods, `allowFrom`, and namespaces in which no user can deploy', () => {
+    const { 'windlass.dev/team': _team, ...rest } = find('Namespace', 'true').metadata.labels ?? {};
+    const sources = [
+      ...['shop', '123', 'true'].map((name) => find('Namespace', name).metadata),
+      { name: 'hand-made', labels: { 'windlass.dev/team': 'retail' } },
+      { name: 'lost-its-label', labels: rest },
+      ...['dev-a', 'cnpg-system', 'windlass'].map((name) => ({ name })),
+    ];
+    const listAdmitted = (target: string) =>
+      sources
+        .filter((source) => admitsNamespace(find('NetworkPolicy', target), source))
+        .map(({ name }) => name);
+    expect(listAdmitted('shop')).toEqual(['shop', '123', 'cnpg-system', 'windlass']);
+    expect(listAdmitted('123')).toEqual(['123', 'cnpg-system', 'windlass']);
+
+    const { spec } = find('NetworkPolicy', 'shop');
+    expect(spec?.podSelector).toEqual({});
+    expect(spec?.ingress?.[0]?.from).toContainEqual({ ipBlock: { cidr: '192.0.2.0/24' } });
+  });
+
+  it('changes no other object, so that no pod restarts', async () => {
+    const others = objects.filter(
+      ({ metadata }) => metadata.labels?.['app.kubernetes.io/name'] !== 'windlass-team',
+    );
+    expect(others).toEqual(await render('platform', { set }));
+  });
+});
+
+it('names each malformed field', async () => {
+  const shop = {
+    owner: {},
+    readers: { group: [], users: [123] },
+    hosts: ['https://shop.example.com'],
+    quota: { memroy: '1Gi', 'requests.storage': '1TB' },
+    allowFrom: ['10.0.0.1'],
+  };
+  const setJson = [`teams=${JSON.stringify({ shop, 'My.Shop': {} })}`];
+  const { stderr } = await tryRender('platform', { setJson });
+  const names = ["'owner'", "'group'", 'memroy', 'My.Shop'];
+  const paths = ['readers/users/0', 'hosts/0', 'quota/requests.storage', 'allowFrom/0'];
+  for (const text of [...names, ...paths]) expect(stderr).toContain(text);
+});
+
+it.each([
+  ['teams.kube-system.team=a', 'teams.kube-system: this namespace is reserved'],
+  ['teams.windlass.team=a', 'teams.windlass: this namespace is reserved'],
+  ['api.settings.NAMESPACE_ALLOW_LIST={dev,shop}', 'teams.shop: all users share'],
+  ['api.settings.NAMESPACE_ALLOW_LIST=dev-*', "can't keep out the shared namespaces dev-*"],
+  ['watcher.settings.WATCH_NAMESPACE=blog', "the watcher wouldn't see"],
+  ['teams.shop.readers.accounts={windlass-admin}', 'the account windlass-admin is reserved'],
+  [String.raw`teams.shop.labels.windlass\.dev/team=b`, 'remove windlass.dev/team'],
+])('rejects a team with %s', async (value, message) => {
+  const { stderr } = await tryRender('platform', { set: ['teams.shop.team=a', value] });
+  expect(stderr).toContain(message);
+});
+
+it.for(helmNames)('%s never deletes a namespace', { timeout: 400_000 }, async (helm) => {
+  const { team, kubectl, runHelm, upgrade, followAdvice } = await prepareRelease(helm);
+  const readNamespace = async (): Promise<Manifest['metadata']> =>
+    JSON.parse(await kubectl(['get', 'namespace', team, '--output=json'])).metadata;
+  const { uid } = await readNamespace();
+  const expectKept = async (owners: string | undefined) => {
+    const metadata = await readNamespace();
+    expect(metadata.uid).toBe(uid);
+    expect(metadata.deletionTimestamp).toBeUndefined();
+    expect(metadata.annotations?.['windlass.dev/users']).toBe(owners);
+  };
+  const listBoundaries = () =>
+    kubectl(['get', 'quota,limits,networkpolicies,rolebindings', '-n', team, '--output=name']);
+  const entry = `--set=teams.${team}.owners.users={ada}`;
+  const atomic = helm === 'helm3' ? ['--atomic'] : ['--rollback-on-failure', '--force-conflicts'];
+
+  await upgrade();
+  await kubectl(['annotate', 'namespace', team, 'windlass.dev/groups=former']);
+  await followAdvice(upgrade(entry, '--take-ownership', ...atomic), 'already exists');
+  // Only the API server rejects this range, after Helm has adopted the namespace.
+  const invalid = `--set=teams.${team}.allowFrom={999.0.0.0/8}`;
+  await expect(upgrade(entry, invalid, ...atomic)).rejects.toThrow('has been rolled back');
+  await expectKept('["ada"]');
+  expect((await readNamespace()).annotations?.['windlass.dev/groups']).toBe('[]');
+
+  await upgrade(entry);
+  // The default request must not exceed a container's own, smaller limit.
+  const containers = [{ name: 'a', image: 'a', resources: { limits: { memory: '16Mi' } } }];
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' }, spec: { containers } };
+  const create = ['create', '-n', team, '--dry-run=server', '-f', '-', '-o=jsonpath={..requests}'];
+  const requests = await eventually(() => kubectl(create, { items: [pod] }));
+  expect(JSON.parse(requests)).toEqual({ cpu: '50m', memory: '16Mi' });
+
+  await kubectl(['annotate', 'namespace', team, 'helm.sh/resource-policy-']);
+  await followAdvice(upgrade(), 'has lost the annotation');
+  await followAdvice(upgrade(), 'still has members');
+  await upgrade();
+  await expectKept(undefined);
+  expect(await listBoundaries()).toBe('');
+
+  await upgrade(entry);
+  await runHelm('rollback', 'windlass');
+  await expectKept('["ada"]');
+
+  await upgrade(entry);
+  await runHelm('uninstall', 'windlass');
+  await expectKept('["ada"]');
+});
+
+/** A namespace for a release without pods, and an existing one for its team. */
+async function prepareRelease(helm: HelmName) {
+  const [own, team] = await Promise.all([testKubernetes(), testKubernetes()]);
+  onTestFinished(own.drop);
+  onTestFinished(team.drop);
+  const kubectl = createKubectl(own.kubeconfigPath);
+  const cluster = [`--kubeconfig=${own.kubeconfigPath}`, `--namespace=${own.namespace}`];
+  const runHelm = (...args: readonly string[]) =>
+    succeed(locateServers().path(helm), [...cluster, ...args]);
+  const values = [
+    '--set=global.localImages=true,global.databaseSecret=a,global.natsUrl=nats://a',
+    '--set=api.replicas=0,worker.replicas=0,watcher.replicas=0,reconciler.replicas=0',
+    // Otherwise, Helm 3's rollback would fail at the old Job, before it deletes anything.
+    '--set=migrations.job.hook=true',
+    '--no-hooks',
+  ];
+  const upgrade = (...args: readonly string[]) =>
+    runHelm('upgrade', '--install', 'windlass', chartDir('platform'), ...values, ...args);
+
+  /** Expects that Helm stops with this problem, and runs the commands in its message. */
+  async function followAdvice(attempt: Promise<string>, problem: string): Promise<void> {
+    await expect(attempt).rejects.toThrow(problem);
+    const message = await attempt.catch(String);
+    for (const [command] of message.matchAll(/(?<= kubectl )[^&\n]+/g)) {
+      await kubectl(command.trim().split(' '));
+    }
+  }
+
+  return { team: team.namespace, kubectl, runHelm, upgrade, followAdvice };
+}
