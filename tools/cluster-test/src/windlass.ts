@@ -1,7 +1,7 @@
 /** The command line of this checkout, connected to the API in the cluster by a forwarded port. */
 import { join } from 'node:path';
 import { type CommandOutcome, eventually, run } from '@windlass/testkit';
-import { commandDeadlineMs, forward } from './cluster.ts';
+import { commandDeadlineMs, forward, kubectl } from './cluster.ts';
 import { root } from './settings.ts';
 
 export type Windlass = {
@@ -18,9 +18,20 @@ export type Windlass = {
 };
 
 /** @param service `windlass` for the single pod, or `windlass-api` */
-export async function connectWindlass(service = 'windlass', user = 'admin'): Promise<Windlass> {
+export function connectWindlass(service = 'windlass', user = 'admin'): Promise<Windlass> {
+  return connect(service, { WINDLASS_USER: user, WINDLASS_TOKEN: undefined });
+}
+
+/** Logs in to the platform chart's API with one of the `accounts` in its values. */
+export async function connectAccount(account: string): Promise<Windlass> {
+  const audience = '--audience=windlass/windlass/windlass';
+  const token = await kubectl('-n', 'windlass', 'create', 'token', account, audience);
+  return connect('windlass-api', { WINDLASS_USER: undefined, WINDLASS_TOKEN: token.trim() });
+}
+
+async function connect(service: string, login: NodeJS.ProcessEnv): Promise<Windlass> {
   const url = `http://localhost:${await forward('windlass', service, 80)}`;
-  const env = { ...process.env, WINDLASS_URL: url, WINDLASS_USER: user, WINDLASS_TOKEN: undefined };
+  const env = { ...process.env, WINDLASS_URL: url, ...login };
   const start = (args: readonly string[], input = '') =>
     run(join(root, 'tools/bin/windlass'), args, { env, input, deadlineMs: commandDeadlineMs });
   const pipe = async (input: string, ...args: readonly string[]) => {
