@@ -12,6 +12,8 @@ import { callDeadlineDefaultMs } from './limits.ts';
 import { type FaultProxy, writeKubeconfig } from './testing/fault-proxy.ts';
 import {
   catchKubeError,
+  configMap,
+  configMaps,
   deployment,
   openTestClient,
   type TestClient,
@@ -43,6 +45,17 @@ async function listenOnFreePort(server: Server): Promise<number> {
   if (address === null || typeof address === 'string') throw new Error('no port');
   return address.port;
 }
+
+it('lists objects that exceed the size of a response, in smaller pages', async () => {
+  // Kubernetes writes this character as six bytes, so the list has 72 MB.
+  const value = '<'.repeat(1_000_000);
+  const names = Array.from({ length: 12 }, (_, index) => `large-${index + 10}`);
+  for (const name of names)
+    await client.create(configMaps, configMap(namespace, name, value), windlass);
+  const selection = { namespace, labelSelector: 'windlass.test/selected', deadlineMs: 60_000 };
+  const { items } = await client.listAll(configMaps, selection);
+  expect(items.map(({ metadata }) => metadata.name)).toEqual(names);
+}, 120_000);
 
 describe('missing and incomplete responses', () => {
   it('ends a call at its deadline, and closes its connection', async () => {

@@ -51,7 +51,7 @@ export type KubeClient = {
     resource: Resource<Kind>,
     options: ObjectKey & CallOptions,
   ) => Promise<Kind>;
-  /** One page, with 500 objects by default. Always up to date (a quorum read). */
+  /** One page, with 500 objects by default, or fewer if they are large. Always up to date (a quorum read). */
   readonly list: <Kind extends KubeObject>(
     resource: Resource<Kind>,
     options: ListSelection &

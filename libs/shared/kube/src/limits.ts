@@ -27,7 +27,12 @@ export const errorCausesMax = 32;
 
 /** Objects per page, as in kubectl and client-go. */
 export const pageLimit = 500;
-/** Maximum pages per list (500,000 objects), in case a server never ends a list. */
+/**
+ * Divides the `limit` of a page that was too large. Each failed attempt reads `responseBytesMax`, so
+ * one step is usually enough: 32 objects of etcd's 1.5 MiB fit.
+ */
+export const pageShrinkFactor = 16;
+/** Maximum full pages per list (500,000 objects), in case a server never ends a list. */
 export const pagesMax = 1_000;
 /** How often a list restarts because its continue token expired. */
 export const listRestartsMax = 3;
