@@ -19,6 +19,7 @@
  */
 
 import {
+  checkRebasedLimits,
   dependencyProblems,
   needsReleaseCommand,
   operationProperties,
@@ -71,7 +72,11 @@ function checkSpec(lease: LeasedRevision): AttemptOutcome | null {
 
   // When an earlier change fails, its fields are removed from the specs that are queued behind it.
   // This spec may need one of those fields, such as the Service for its Ingress.
-  const [problem] = dependencyProblems(lease.spec);
+  // It also gets back what that change has removed, which can make it too large.
+  const [problem] = [
+    ...dependencyProblems(lease.spec),
+    ...checkRebasedLimits(lease, lease.applied?.spec),
+  ];
   if (problem === undefined) return null;
   const message = `This change depends on an earlier one that failed: ${problem.field} ${problem.message}.`;
   return toPermanent(FailureCode.EarlierChangeFailed, message);

@@ -134,7 +134,8 @@ export async function workerFixture(
 
   // The tests play the watcher.
   const watcher = respondToPings(bus, subjects.watcherPing(nats.prefix));
-  const wakeRevision = createWorkQueues(bus, nats.prefix).revisions.wake;
+  const wakeRevision = (key: string) =>
+    createWorkQueues(bus, nats.prefix).revisions.wake({ key, namespace });
   return {
     ...stores,
     installation: () => readInstallation(postgres),
@@ -185,7 +186,8 @@ export async function workerFixture(
         };
         if (operation === 'ROLLBACK') {
           const restored = await findRollbackSpec(tx, current, null);
-          if (restored === null || restored === 'unreleased') throw new Error('no earlier version');
+          if (restored === null || typeof restored === 'string')
+            throw new Error('no earlier version');
           const rollback = operationChange('ROLLBACK', current.spec, restored);
           return addRevision(tx, locked, input, rollback);
         }

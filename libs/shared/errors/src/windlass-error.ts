@@ -10,7 +10,17 @@ export type FieldProblem = {
   readonly limit?: number | string;
 };
 
+/** A small request can break thousands of rules, and each message can quote a long value. */
+const fieldsMax = 100;
+const messageLengthMax = 4_096;
+
+function truncateProblem(problem: FieldProblem): FieldProblem {
+  if (problem.message.length <= messageLengthMax) return problem;
+  return { ...problem, message: `${problem.message.slice(0, messageLengthMax).toWellFormed()}…` };
+}
+
 export type WindlassErrorOptions = {
+  /** Only the first 100 are kept. */
   readonly fields?: readonly FieldProblem[];
   readonly cause?: unknown;
   /** Sent as Retry-After, rounded up to whole seconds. */
@@ -34,7 +44,7 @@ export class WindlassError extends Error {
   constructor(code: ErrorCode, detail: string, options: WindlassErrorOptions = {}) {
     super(detail, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.fields = options.fields ?? [];
+    this.fields = (options.fields ?? []).slice(0, fieldsMax).map(truncateProblem);
     this.retryAfterMs = options.retryAfterMs ?? null;
     this.extra = options.extra ?? {};
   }

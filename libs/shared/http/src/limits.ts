@@ -10,12 +10,18 @@ export type HttpLimits = {
   readonly paramLengthMax: number;
   /** Nesting depth of JSON. A spec has 8 levels. Deeper ones are probably attacks on recursion. */
   readonly jsonDepthMax: number;
+  /** Values in a body, at any depth. Each can cause errors in a validator. A spec has at most 2,000. */
+  readonly jsonValuesMax: number;
   /** Problems in one response: enough for any user, and still a small response. */
   readonly fieldProblemsMax: number;
   /** All headers must arrive within this time, because each slow client occupies a connection. */
   readonly headersTimeoutMs: number;
   /** The whole request must arrive within this time. 256 KiB take 26 s at 10 KiB/s. */
   readonly requestTimeoutMs: number;
+  /** A response must be sent within this time, unless it is a stream. 1 MiB needs 35 KiB/s. */
+  readonly responseTimeoutMs: number;
+  /** Requests that wait behind another one on a connection. With more, the connection is closed. */
+  readonly pipelinedRequestsMax: number;
   /**
    * A connection without data for this long is closed, even if a handler is running. Streams must
    * send heartbeats more often, and handlers must respond sooner.
@@ -35,9 +41,12 @@ export const defaultHttpLimits: HttpLimits = {
   urlLengthMax: 8 * 1024,
   paramLengthMax: 512,
   jsonDepthMax: 32,
+  jsonValuesMax: 3_000,
   fieldProblemsMax: 100,
   headersTimeoutMs: 10_000,
   requestTimeoutMs: 30_000,
+  responseTimeoutMs: 30_000,
+  pipelinedRequestsMax: 32,
   idleTimeoutMs: 120_000,
   keepAliveTimeoutMs: 75_000,
   timeoutCheckIntervalMs: 2_000,

@@ -3,7 +3,7 @@ import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { type RequestPart, requestParts, toFieldProblems } from './field-problems.ts';
 import type { HttpLimits } from './limits.ts';
-import { findUnsafeValues, isTooDeep } from './unsafe-values.ts';
+import { findExcessValues, findUnsafeValues, isTooDeep } from './unsafe-values.ts';
 
 /**
  * Problems that don't depend on a schema, because no route accepts such values. If there are any,
@@ -15,7 +15,9 @@ export function checkUnsafeValues(
   request: FastifyRequest,
   limits: HttpLimits,
 ): WindlassError | null {
-  const { jsonDepthMax, fieldProblemsMax } = limits;
+  const { jsonDepthMax, jsonValuesMax, fieldProblemsMax } = limits;
+  const excess = findExcessValues(request.body, jsonValuesMax);
+  if (excess !== null) return toValidationError([excess], limits);
   const unsafe = [
     ...findUnsafeValues(request.params, requestParts.params, jsonDepthMax, fieldProblemsMax),
     ...findUnsafeValues(request.body, requestParts.body, jsonDepthMax, fieldProblemsMax),

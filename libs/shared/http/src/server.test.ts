@@ -168,8 +168,15 @@ describe('validation', () => {
     }
   });
 
+  it("doesn't pass a body with too many values to validators", async () => {
+    const many = Array.from({ length: 3_000 }, () => ({}));
+    const { status, body } = await callJson('POST', '/things', { many });
+    expect(status).toBe(400);
+    expect(body).toMatchObject({ errors: [{ field: 'many', limit: 3_000 }] });
+  });
+
   it('limits the number of reported fields', async () => {
-    const many = Object.fromEntries(Array.from({ length: 10_000 }, (_, n) => [`f${n}`, n]));
+    const many = Object.fromEntries(Array.from({ length: 3_000 }, (_, n) => [`f${n}`, n]));
     const { status, body } = await callJson('POST', '/things', many);
     expect([status, Object(body).errors.length]).toEqual([400, 100]);
   });

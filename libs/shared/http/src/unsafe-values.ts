@@ -3,6 +3,7 @@
  * accepts neither NUL nor lone surrogates, deep nesting overflows the stack in recursive code, and
  * `__proto__` changes objects that it is copied into.
  */
+import { isObject } from '@windlass/base';
 import type { FieldProblem } from '@windlass/errors';
 import { childPath } from './field-path.ts';
 
@@ -46,6 +47,30 @@ export function findUnsafeValues(
     }
   }
   return problems;
+}
+
+/** A problem for the field with which a body exceeds `valuesMax`. Null if it has no more values. */
+export function findExcessValues(body: unknown, valuesMax: number): FieldProblem | null {
+  const fields = isObject(body) ? body : { body };
+  let count = 0;
+  for (const name in fields) {
+    count += countValues(fields[name], valuesMax);
+    if (count <= valuesMax) continue;
+    const message = `must not take the body above ${valuesMax} JSON values`;
+    return { field: childPath('', name), message, limit: valuesMax };
+  }
+  return null;
+}
+
+/** Counts without recursion, and stops above `countMax`. */
+function countValues(root: unknown, countMax: number): number {
+  const values = [root];
+  for (const value of values) {
+    if (values.length > countMax) break;
+    if (typeof value === 'object' && value !== null)
+      values.push(...Object.values(value).slice(0, countMax));
+  }
+  return values.length;
 }
 
 /** True if the value is nested too deeply for recursive code. Only that problem has a limit. */

@@ -39,7 +39,20 @@ export function checkChange(
     const message = spec.config[name] === value ? null : checkParameter(driver, name, value);
     if (message !== null) problems.push({ field: `config.${name}`, message });
   }
-  return problems;
+  return [...problems, ...checkConfigSize(spec, change)];
+}
+
+/** Each `reconfigure` stores a copy, and the resource has three. */
+const configBytesMax = 16 * 1_024;
+
+const countBytes = (value: object) => new TextEncoder().encode(JSON.stringify(value)).length;
+
+/** Parameters that are already larger, for example after an adoption, must only not grow. */
+function checkConfigSize(spec: DatabaseSpec, { config = {} }: SpecChange): readonly SpecProblem[] {
+  const bytes = countBytes(config);
+  if (bytes <= configBytesMax || bytes <= countBytes(spec.config)) return [];
+  const message = `must have at most ${configBytesMax} bytes of JSON, not ${bytes}`;
+  return [{ field: 'config', message, limit: configBytesMax }];
 }
 
 function checkParameter({ ownParameters, operator }: Driver, parameter: string, value: string) {

@@ -19,6 +19,7 @@ export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manif
 export { describeRevision, diffSpecs, summarizeRevision } from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
 export { findFilesName, hasFiles } from './files.ts';
+export { checkRebasedLimits, checkSpecLimits, mayBePruned, revisionsKept } from './limits.ts';
 export type * from './manifest-types.ts';
 export { applyMergePatch } from './merge-spec.ts';
 export {

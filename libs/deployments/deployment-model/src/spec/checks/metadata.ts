@@ -7,11 +7,6 @@ import type { DeploymentSpec } from '../types.ts';
 const nameLengthMax = 63;
 const prefixLengthMax = 253;
 const labelValueLengthMax = 63;
-/**
- * Kubernetes allows 256 KiB for all annotations of an object together. 4 KiB are reserved for the
- * annotations of Windlass and the controllers.
- */
-const annotationBytesMax = 252 * 1024;
 
 export function metadataProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   const labels = Object.entries(spec.labels ?? {});
@@ -22,7 +17,6 @@ export function metadataProblems(spec: DeploymentSpec): readonly SpecProblem[] {
       return [...keyProblems(key, field), ...labelValueProblems(value, field)];
     }),
     ...annotations.flatMap(([key]) => keyProblems(key, memberPath('annotations', key))),
-    ...annotationSizeProblems(annotations),
   ];
 }
 
@@ -68,16 +62,4 @@ export function labelValueProblems(value: string, field: string): readonly SpecP
   if (value === '' || (value.length <= labelValueLengthMax && isName(value))) return [];
   const message = `must have a value of at most ${labelValueLengthMax} letters, digits, -, _ and ., which starts and ends with a letter or digit`;
   return [{ field, message, limit: labelValueLengthMax }];
-}
-
-function annotationSizeProblems(
-  annotations: readonly (readonly [string, string])[],
-): readonly SpecProblem[] {
-  const encoder = new TextEncoder();
-  const bytes = annotations
-    .map(([key, value]) => encoder.encode(key).length + encoder.encode(value).length)
-    .reduce((sum, size) => sum + size, 0);
-  if (bytes <= annotationBytesMax) return [];
-  const message = `must have at most ${annotationBytesMax} bytes in total, including the names`;
-  return [{ field: 'annotations', message, limit: annotationBytesMax }];
 }
