@@ -1,6 +1,6 @@
 /** Three-way merge: applies a change to an object that other tools also edit. See ADR 0062. */
 import { canonicalJson, isObject } from '@windlass/base';
-import { type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
+import { type Fields, getMember, indexItems, toFields, toItems } from '../pod/fields.ts';
 import { isEquivalent } from '../spec/index.ts';
 
 /**
@@ -31,8 +31,7 @@ export function merge(
   name = '',
 ): unknown {
   const { before, after, named } = sides;
-  const isUnchanged = isEqual(before, after);
-  if (named === undefined && isUnchanged) return live;
+  if (named === undefined && isEqual(before, after)) return live;
   if (keyedList.test(name) && [live, after].some(Array.isArray)) {
     const items = mergeList(toItems(live), sides, isMerged, name);
     return items.length === 0 ? undefined : items;
@@ -56,11 +55,21 @@ export function merge(
 
 function mergeList(live: readonly Fields[], sides: Sides, isMerged: IsMerged, name: string) {
   const key = name === 'volumeMounts' ? 'mountPath' : 'name';
-  const find = (list: unknown, item: Fields) =>
-    toItems(list).find((each) => each[key] === item[key]);
+  const toFinder = (list: unknown) => {
+    const index = indexItems(toItems(list), key);
+    return (item: Fields) => index.get(item[key]);
+  };
+  const findLive = toFinder(live);
+  const findBefore = toFinder(sides.before);
+  const findAfter = toFinder(sides.after);
+  const findNamed = toFinder(sides.named);
   const ours = toItems(sides.after).flatMap((desired): readonly Fields[] => {
-    const present = find(live, desired);
-    const part = mapSides(sides, (list) => find(list, desired));
+    const present = findLive(desired);
+    const part = {
+      before: findBefore(desired),
+      after: findAfter(desired),
+      named: findNamed(desired),
+    };
     // A rendered patch always contains the main container's name, so the name alone doesn't count.
     const isNamed = name !== 'containers' || Object.keys(toFields(part.named)).length > 1;
     const merged = merge(present, isNamed ? part : { ...part, named: undefined }, isMerged, name);
@@ -69,21 +78,26 @@ function mergeList(live: readonly Fields[], sides: Sides, isMerged: IsMerged, na
     const isAlike = isEquivalent({ ...merged, resources: {} }, { ...present, resources: {} }, name);
     return [part.before !== undefined && (isAlike || isMerged(name, desired)) ? merged : desired];
   });
-  const theirs = live.filter((item) => !find(sides.before, item) && !find(sides.after, item));
+  const theirs = live.filter((item) => !findBefore(item) && !findAfter(item));
   if (unorderedList.test(name)) return inLiveOrder([...theirs, ...ours], live);
   // Keep each outside item after its predecessors: a variable can only refer to earlier variables.
+  const getPlace = createPlaces(live, key);
   return theirs.reduce((items, item) => {
-    const earlier = live.slice(0, live.indexOf(item));
-    return items.toSpliced(items.findLastIndex((each) => find(earlier, each)) + 1, 0, item);
+    const place = live.indexOf(item);
+    return items.toSpliced(items.findLastIndex((each) => getPlace(each) < place) + 1, 0, item);
   }, ours);
+}
+
+/** Returns a function that finds the first index of an item with the same key, or else the length. */
+function createPlaces(items: readonly Fields[], key: string): (item: Fields) => number {
+  const places = new Map(items.map((item, index) => [item[key], index] as const).toReversed());
+  return (item) => places.get(item[key]) ?? items.length;
 }
 
 /** Sorts items in their live order, with new items last. */
 export function inLiveOrder(items: readonly Fields[], live: readonly Fields[]): readonly Fields[] {
-  const order = [...live, ...items].map(({ name }) => name);
-  return items.toSorted(
-    (left, right) => order.indexOf(left['name']) - order.indexOf(right['name']),
-  );
+  const getPlace = createPlaces([...live, ...items], 'name');
+  return items.toSorted((left, right) => getPlace(left) - getPlace(right));
 }
 
 function mapSides({ before, after, named }: Sides, pick: (side: unknown) => unknown): Sides {

@@ -11,7 +11,7 @@
  */
 
 import { isObject } from '@windlass/base';
-import { split } from '../pod/fields.ts';
+import { getMember, split } from '../pod/fields.ts';
 import { type DeploymentSpec, isSameSpec, type SpecChange } from '../spec/index.ts';
 import {
   isChangedByOthers,
@@ -80,10 +80,10 @@ function differsInCluster(fields: object, { open, seen }: PutState): boolean {
 
 /** The JSON Merge Patch that turns each of the earlier values into the desired one. */
 function withRemovals(desired: object, earlier: readonly unknown[]): Record<string, unknown> {
-  const members = earlier.filter(isObject).flatMap((each) => Object.entries(each));
-  const patch = new Map<string, unknown>(members.map(([name]) => [name, null]));
+  const objects = earlier.filter(isObject);
+  const patch = new Map<string, unknown>(objects.flatMap(Object.keys).map((name) => [name, null]));
   for (const [name, value] of Object.entries(desired)) {
-    const former = members.filter(([each]) => each === name).map(([, member]) => member);
+    const former = objects.map((each) => getMember(each, name));
     patch.set(name, isObject(value) ? withRemovals(value, former) : value);
   }
   return Object.fromEntries(patch);

@@ -11,6 +11,16 @@ export function toItems(list: unknown): readonly Fields[] {
   return Array.isArray(list) ? list.filter(isObject) : [];
 }
 
+/** The first item for each value of the member `key`, in the order of the list. */
+export function indexItems<Item extends Fields>(
+  items: readonly Item[],
+  key: string,
+): ReadonlyMap<unknown, Item> {
+  const index = new Map<unknown, Item>();
+  for (const item of items) if (!index.has(item[key])) index.set(item[key], item);
+  return index;
+}
+
 /** Ignores inherited members, because a label can be named `constructor`. */
 export function getMember(value: unknown, name: string): unknown {
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;

@@ -2,7 +2,15 @@
 import { isObject } from '@windlass/base';
 import type { PodTemplate, WithFields } from '@windlass/kube-model';
 import { containerNames, mountNames, podNames, podSecurityNames } from './field-names.ts';
-import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './fields.ts';
+import {
+  compact,
+  type Fields,
+  indexItems,
+  split,
+  toFields,
+  toItems,
+  unlessEmpty,
+} from './fields.ts';
 import type { PodFields } from './types.ts';
 
 /**
@@ -43,7 +51,7 @@ export function toPod(fields: Fields, main: string): object {
       ...split(fields, podNames)[0],
       containers: [container, ...toItems(fields['containers'])].map(toContainer),
       initContainers: toItems(fields['initContainers']).map(toContainer),
-      volumes: volumes.filter(isFirstMount).map(withoutMount),
+      volumes: [...indexItems(volumes, 'name').values()].map(withoutMount),
       imagePullSecrets: Array.isArray(imagePullSecrets)
         ? imagePullSecrets.map((name: unknown) => ({ name }))
         : undefined,
@@ -67,10 +75,6 @@ function toContainer({ env, ports, ...fields }: Fields): Fields {
 function toVariable({ database: _database, secretKeyRef, configMapKeyRef, ...variable }: Fields) {
   const valueFrom = unlessEmpty(compact({ secretKeyRef, configMapKeyRef }));
   return valueFrom === undefined ? variable : { name: variable['name'], valueFrom };
-}
-
-function isFirstMount({ name }: Fields, index: number, volumes: readonly Fields[]): boolean {
-  return volumes.findIndex((volume) => volume['name'] === name) === index;
 }
 
 function withoutMount(volume: Fields): Fields {

@@ -22,8 +22,11 @@ export type PolicyContext = NamespaceContext &
     readonly pods?: { readonly running: Fields; readonly predicted: readonly PodTemplate[] };
   };
 
+/** An error shows no more, and finding the field of each one takes time. */
+const findingsMax = 100;
+
 /**
- * All violations of the policy. Empty if the deployment is allowed. An existing deployment can stay in its namespace, but
+ * The violations of the policy. Empty if the deployment is allowed. An existing deployment can stay in its namespace, but
  * in a team's namespace, only members can change it.
  */
 export function checkPolicy(
@@ -44,11 +47,13 @@ export function checkPolicy(
       present: had.map((each) => toPod(each, '')),
       isSpec,
     };
-    return checkPod(pod, podContext, policy).map(({ rule, path, message }) => ({
-      rule,
-      field: toSpecField(spec, path),
-      message,
-    }));
+    return checkPod(pod, podContext, policy)
+      .slice(0, findingsMax)
+      .map(({ rule, path, message }) => ({
+        rule,
+        field: toSpecField(spec, path),
+        message,
+      }));
   };
   const rendered = toPod(spec, '');
   const ofSpec = check(rendered, present, true);

@@ -26,6 +26,7 @@ export function withoutKept(
   present: readonly CheckedPod[],
   isSpec: boolean,
 ): readonly Finding[] {
+  if (present.length === 0) return pod.findings;
   const toId = createIds();
   const had = present.map((each) => new Set(listAllKeys(each, toId)));
   const isKept = (keys: readonly string[]) => had.some((set) => keys.every((key) => set.has(key)));
@@ -41,8 +42,12 @@ export function withoutKept(
   });
   if (rejected.length > 0) return rejected;
 
+  // One finding per container or volume is enough. A volume can have hundreds, and as many mounts.
+  const byItem = new Map(
+    findings.filter(({ kind }) => kind !== 'image').map((each) => [getItem(pod, each), each]),
+  );
   const privilegedContainers = new Set(
-    findings.filter(({ kind }) => kind !== 'image').flatMap((each) => listUsers(pod, each)),
+    [...byItem.values()].flatMap((each) => listUsers(pod, each)),
   );
   const changedVolumes = pod.volumes.filter((volume) => !keptVolumes.has(volume));
   return pod.containers
@@ -59,6 +64,7 @@ export function withoutKept(
 
 function withoutReadableSecrets(pod: CheckedPod, present: readonly Pod[]): readonly Finding[] {
   const readable = new Set(present.flatMap(listReadableSecrets));
+  if (readable.size === 0) return pod.findings;
   const paths = listSecrets(pod)
     .filter(({ keys }) => keys.length > 0)
     .filter(
@@ -81,9 +87,10 @@ function listReadableSecrets(pod: Pod): readonly string[] {
       const { subPath, subPathExpr, mountPath } = toFields(value);
       return container === pod.main && mountPath !== undefined && !subPath && !subPathExpr;
     });
-  return listSecrets(pod)
-    .filter((secret) => isReadable(getItem(pod, secret)))
-    .flatMap(({ name, keys }) => keys.map((key) => `${name}/${key}`));
+  const containers = pod.containers.filter(isReadable);
+  return listSecrets({ ...pod, containers, volumes: pod.volumes.filter(isReadable) }).flatMap(
+    ({ name, keys }) => keys.map((key) => `${name}/${key}`),
+  );
 }
 
 function listSharedFields({ spec }: Pod): readonly Found[] {
@@ -137,10 +144,14 @@ type ToId = (value: unknown) => number;
 function createIds(): ToId {
   const byText = new Map<string, number>();
   const byValue = new Map<unknown, number>();
+  // The pods are mostly copies of each other, and plain JSON is much cheaper than the normal form.
+  const normalForms = new Map<string, string>();
   return (value) => {
     const known = byValue.get(value);
     if (known !== undefined) return known;
-    const text = toNormalForm(value, '');
+    const json = JSON.stringify(value);
+    const text = normalForms.get(json) ?? toNormalForm(value, '');
+    normalForms.set(json, text);
     const id = byText.get(text) ?? byText.size;
     byText.set(text, id);
     byValue.set(value, id);

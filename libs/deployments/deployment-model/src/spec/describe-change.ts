@@ -4,9 +4,10 @@
  */
 import { canonicalJson, compareText, formatCount, isObject } from '@windlass/base';
 import type { ChangeSummary } from '@windlass/diagnosis';
+import { getMember, split } from '../pod/fields.ts';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sortFiles } from './files.ts';
-import { sameIfEmpty } from './same-spec.ts';
+import { isSameJson, sameIfEmpty } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type SpecDifference = {
@@ -31,12 +32,20 @@ export function diffSpecs(
   before: DeploymentSpec | null,
   after: DeploymentSpec,
 ): readonly SpecDifference[] {
-  const old = new Map(before === null ? [] : flatten(before));
-  const next = new Map(flatten(after));
+  // A page of the history compares many specs, and most of their fields are the same.
+  const same = new Set(
+    Object.keys(after).filter((name) =>
+      isSameJson(getMember(before, name), getMember(after, name)),
+    ),
+  );
+  const flattenChanged = (spec: DeploymentSpec | null) =>
+    new Map(Object.entries(split(spec, same)[1]).flatMap(([name, value]) => flatten(value, name)));
+  const old = flattenChanged(before);
+  const next = flattenChanged(after);
   return [...new Set([...old.keys(), ...next.keys()])]
+    .filter((field) => old.get(field) !== next.get(field))
     .sort((left, right) => rankField(left) - rankField(right) || compareText(left, right))
     .map((field) => ({ field, before: old.get(field) ?? null, after: next.get(field) ?? null }))
-    .filter((each) => each.before !== each.after)
     .map((each) => (each.field.startsWith('files.') ? shortenFile(each) : each));
 }
 
@@ -140,7 +149,7 @@ type Field = readonly [name: string, value: string];
  * Flattens a spec to paths and values. Variables, jobs and sidecars are keyed by name. Init
  * containers keep their index, because they run in order.
  */
-function flatten(value: unknown, path = ''): readonly Field[] {
+function flatten(value: unknown, path: string): readonly Field[] {
   const name = path.slice(path.lastIndexOf('.') + 1);
   if (name === 'env' && Array.isArray(value)) {
     return value.map((variable: EnvironmentVariable) => [
@@ -157,7 +166,7 @@ function flatten(value: unknown, path = ''): readonly Field[] {
   if (!isListOfObjects && !isObject(value)) return [[path, JSON.stringify(value)]];
   const members = Object.entries(value);
   if (members.length === 0 && !sameIfEmpty.test(name)) return [[path, '{}']];
-  return members.flatMap(([key, member]) => flatten(member, path === '' ? key : `${path}.${key}`));
+  return members.flatMap(([key, member]) => flatten(member, `${path}.${key}`));
 }
 
 function formatSource({ value = '', valueFrom, ...shorthand }: EnvironmentVariable): string {

@@ -6,7 +6,6 @@ import { canonicalJson, isObject } from '@windlass/base';
 import { parseQuantityNanos } from '@windlass/kube-model';
 import { timeoutSecondsDefault } from '../jobs/job-spec.ts';
 import { withoutDefaults } from '../pod/defaults.ts';
-import { getMember } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import { specDefaults } from './deployment-manifest.ts';
 import { sortFiles } from './files.ts';
@@ -68,7 +67,22 @@ export function hasSamePodFields(left: DeploymentSpec, right: DeploymentSpec): b
 
 /** @param name the key of both values in their parent, such as `containers` */
 export function isEquivalent(left: unknown, right: unknown, name: string): boolean {
+  // Most values that are compared are identical, and that is much cheaper to see.
+  if (isSameJson(left, right)) return true;
   return toNormalForm(left, name) === toNormalForm(right, name);
+}
+
+/** Ignores the order of members. */
+export function isSameJson(left: unknown, right: unknown): boolean {
+  if (left === right) return true;
+  if (Array.isArray(left) && Array.isArray(right))
+    return left.length === right.length && left.every((item, at) => isSameJson(item, right[at]));
+  if (!isObject(left) || !isObject(right)) return false;
+  const names = Object.keys(left);
+  return (
+    names.length === Object.keys(right).length &&
+    names.every((name) => Object.hasOwn(right, name) && isSameJson(left[name], right[name]))
+  );
 }
 
 /** Serializes a value so that equivalent values give the same text. */
@@ -97,7 +111,8 @@ function normalize(value: unknown, name: string, parent = ''): unknown {
       if (key === 'targetPort') return member !== value['port'];
       if (name === 'jobs' && key === 'timeoutSeconds') return member !== timeoutSecondsDefault.job;
       if (name === 'ingress' && key === 'path') return member !== '/';
-      return ![getMember(implied, key)].flat().includes(member);
+      const isImplied = Object.hasOwn(implied, key) && implied[key]?.includes(member) === true;
+      return member !== undefined && !isImplied;
     });
   return Object.fromEntries(members);
 }

@@ -1,5 +1,6 @@
 /** Kubernetes would accept most of these paths, but the container then can't start. */
 import type { SpecProblem } from '@windlass/base';
+import { indexItems } from '../../pod/fields.ts';
 import { filesVolume } from '../files.ts';
 import type { DeploymentSpec } from '../types.ts';
 
@@ -8,8 +9,9 @@ const filesBytesMax = 64 * 1_024;
 
 export function fileProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   const { files = [], volumes = [] } = spec;
+  const mounts = listMounts(spec);
   const problems = files.flatMap(({ path }, index): SpecProblem[] => {
-    const message = checkPath(path) ?? findCollision(spec, path, index);
+    const message = checkPath(path) ?? findCollision(path, files.slice(0, index), mounts);
     return message === undefined ? [] : [{ field: `files[${index}].path`, message }];
   });
   const bytes = new TextEncoder().encode(files.map(({ content }) => content).join('')).length;
@@ -34,25 +36,42 @@ function checkPath(path: string): string | undefined {
 }
 
 function isWithin(inner: string, outer: string): boolean {
-  return `${inner}/`.startsWith(`${outer}/`);
+  const endsAtSegment = inner.length === outer.length || inner[outer.length] === '/';
+  return endsAtSegment && inner.startsWith(outer);
 }
 
-function findCollision(spec: DeploymentSpec, path: string, own: number): string | undefined {
-  const { files = [], volumes = [], volumeMounts = [] } = spec;
-  const other = files
-    .slice(0, own)
-    .find((file) => isWithin(file.path, path) || isWithin(path, file.path));
-  if (other !== undefined) return `collides with the file ${other.path}`;
-  const mount = [...volumes, ...volumeMounts].find(({ name, mountPath, readOnly }) => {
-    const directory = mountPath?.replaceAll(/\/+(?=\/|$)/g, '');
-    const { configMap, secret, projected, downwardAPI, image } =
-      volumes.find((each) => each.name === name) ?? {};
-    // A file's mount point can't be created in a read-only volume.
+type Mount = {
+  readonly name: string;
+  readonly mountPath: string;
+  /** The path without repeated and trailing slashes. */
+  readonly directory: string;
+  readonly isReadOnly: boolean;
+};
+
+function listMounts({ volumes = [], volumeMounts = [] }: DeploymentSpec): readonly Mount[] {
+  const byName = indexItems(volumes, 'name');
+  return [...volumes, ...volumeMounts].flatMap(({ name, mountPath, readOnly }) => {
+    if (mountPath === undefined) return [];
+    const directory = mountPath.replaceAll(/\/+/g, '/').replace(/\/$/, '');
+    const { configMap, secret, projected, downwardAPI, image } = byName.get(name) ?? {};
     const isReadOnly = Boolean(
       configMap ?? secret ?? projected ?? downwardAPI ?? image ?? readOnly,
     );
-    if (directory === undefined) return false;
-    return isWithin(directory, path) || (isReadOnly && isWithin(path, directory));
+    return [{ name, mountPath, directory, isReadOnly }];
   });
+}
+
+function findCollision(
+  path: string,
+  earlier: readonly { readonly path: string }[],
+  mounts: readonly Mount[],
+): string | undefined {
+  const other = earlier.find((file) => isWithin(file.path, path) || isWithin(path, file.path));
+  if (other !== undefined) return `collides with the file ${other.path}`;
+  // A file's mount point can't be created in a read-only volume.
+  const mount = mounts.find(
+    ({ directory, isReadOnly }) =>
+      isWithin(directory, path) || (isReadOnly && isWithin(path, directory)),
+  );
   return mount && `collides with the volume ${mount.name}, which is mounted at ${mount.mountPath}`;
 }

@@ -15,6 +15,7 @@ export function resourceProblems(spec: Pick<ContainerFields, 'resources'>): read
   if (!spec.resources) return [];
   const requests = spec.resources.requests ?? {};
   const limits = spec.resources.limits ?? {};
+  const effectiveRequests = { ...limits, ...requests };
   return [
     ...quantityProblems(requests, 'resources.requests'),
     ...quantityProblems(limits, 'resources.limits'),
@@ -22,9 +23,7 @@ export function resourceProblems(spec: Pick<ContainerFields, 'resources'>): read
     ...Object.entries(requests).flatMap(([name, request]) =>
       pairProblems(name, request, limits[name]),
     ),
-    ...Object.keys(limits).flatMap((name) =>
-      missingRequestProblems(name, { ...limits, ...requests }),
-    ),
+    ...Object.keys(limits).flatMap((name) => missingRequestProblems(name, effectiveRequests)),
   ];
 }
 

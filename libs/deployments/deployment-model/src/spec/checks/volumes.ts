@@ -1,14 +1,18 @@
 /** Volumes and where they are mounted. */
-import { canonicalJson, type SpecProblem } from '@windlass/base';
+import type { SpecProblem } from '@windlass/base';
 import { parseQuantityNanos } from '@windlass/kube-model';
 import { mountNames } from '../../pod/field-names.ts';
-import { split } from '../../pod/fields.ts';
+import { indexItems, split } from '../../pod/fields.ts';
 import type { PodFields, Volume } from '../../pod/index.ts';
+import { isSameJson } from '../same-spec.ts';
 import { duplicateProblems, within } from '../spec-problem.ts';
 
 export function volumeProblems(spec: PodFields): readonly SpecProblem[] {
   const volumes = spec.volumes ?? [];
-  const names = volumes.map((each) => (isFurtherMount(each, volumes) ? undefined : each.name));
+  const firsts = indexItems(volumes, 'name');
+  const names = volumes.map((each) =>
+    isFurtherMount(each, firsts.get(each.name)) ? undefined : each.name,
+  );
   return [
     ...volumes.flatMap((volume, index) => checkVolume(volume, `volumes[${index}]`)),
     ...duplicateProblems('name', names, (index) => `volumes[${index}].name`),
@@ -17,10 +21,8 @@ export function volumeProblems(spec: PodFields): readonly SpecProblem[] {
 }
 
 /** A volume can be mounted several times, for example with different sub-paths. */
-function isFurtherMount(volume: Volume, volumes: readonly Volume[]): boolean {
-  const first = volumes.find(({ name }) => name === volume.name) ?? volume;
-  const [left, right] = [first, volume].map((each) => canonicalJson(split(each, mountNames)[1]));
-  return first !== volume && left === right;
+function isFurtherMount(volume: Volume, first = volume): boolean {
+  return first !== volume && isSameJson(split(first, mountNames)[1], split(volume, mountNames)[1]);
 }
 
 /** The mounts of one container. */
