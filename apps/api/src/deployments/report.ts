@@ -77,7 +77,7 @@ async function report({ status, nowMs }: Deps, scope: Scope) {
       .map((each) => diagnoseDeployment({ ...each, pods: null }, nowMs()))
       // It may have recovered between the two reads.
       .filter(({ severity }) => severity !== 'none'),
-    problemsOmitted: Math.max(0, unhealthy.length - problemsShownMax),
+    problemsOmitted: unhealthy.length - statuses.length,
     readAtMs: unreadSince?.getTime() ?? readAtMs,
   };
 }

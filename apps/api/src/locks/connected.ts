@@ -19,7 +19,7 @@ import {
 } from '@windlass/lock-status';
 import type { Actor } from '@windlass/postgres';
 import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
-import { invalidCursor } from '../common/http/page.ts';
+import { countFitting, invalidCursor } from '../common/http/page.ts';
 import { findNamespace, isTenant } from './access.ts';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
 import {
@@ -202,8 +202,12 @@ async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Prom
     if (nextCursor !== null) break;
   }
   const readAtMs = systemClock.nowMs();
+  const presented = locks.map((lock) => presentLock(toLockState(lock), readAtMs));
+  const items = presented.slice(0, countFitting(presented));
+  if (items.length < presented.length)
+    nextCursor = Buffer.from(items.at(-1)?.key ?? '').toString('base64url');
   return {
-    items: locks.map((lock) => presentLock(toLockState(lock), readAtMs)),
+    items,
     nextCursor,
     readAt: new Date(readAtMs).toISOString(),
   };

@@ -1,10 +1,12 @@
 /** Waits for the restarts that follow a change of a secret, or of a database's password. */
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
 import { listOperations } from '@windlass/deployment-model/operations';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
+import { findRevision } from './find-revision.ts';
 import { withId } from './names.ts';
 import { finish } from './rollout.ts';
 import type { WaitOptions } from './wait.ts';
@@ -76,11 +78,10 @@ async function awaitEarlierRestart(session: Session, restart: Restart, options: 
   const request = await bodyOf(
     api.GET('/api/v1/deployments/requests/{id}', withId(restart.request)),
   );
-  const { items } = await bodyOf(
-    api.GET('/api/v1/deployments/{id}/history', withId(restart.identifier)),
-  );
   // The newest revision that may have replaced the pods.
-  const last = items.find(
+  const last = await findRevision(
+    api,
+    restart.identifier,
     ({ operation }) =>
       operation === 'RESTART' || !listOperations('keepsVersion').includes(operation),
   );

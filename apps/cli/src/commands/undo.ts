@@ -4,6 +4,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { findRevision } from './find-revision.ts';
 import { withId } from './names.ts';
 import { printDataWarning } from './release.ts';
 import { type Change, finish } from './rollout.ts';
@@ -67,11 +68,12 @@ async function undo(session: Session, own: Request, options: WaitOptions): Promi
 }
 
 /** The last one that was applied. */
-async function findEarlierRevision({ api }: Session, { identifier, revision }: Request) {
-  const history = api.list('/api/v1/deployments/{id}/history', { path: { id: identifier } });
-  for await (const each of history)
-    if (each.revision < revision && each.status === 'SUCCESS') return each;
-  return null;
+function findEarlierRevision({ api }: Session, { identifier, revision }: Request) {
+  return findRevision(
+    api,
+    identifier,
+    (each) => each.revision < revision && each.status === 'SUCCESS',
+  );
 }
 
 /** The parameters of a change that fails if somebody else has made one since this revision. */

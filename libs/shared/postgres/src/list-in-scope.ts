@@ -9,6 +9,7 @@
 
 import type { Scope } from './contract.ts';
 import { type RawQueryable } from './hot-path.ts';
+import { limitBytes } from './pages.ts';
 import { type Alias, join, raw, type Sql, sql } from './query.ts';
 import { inScope } from './scope.ts';
 
@@ -55,7 +56,7 @@ export function contains(column: Sql, text: string): Sql {
   return sql`strpos(lower(${column}), lower(${text})) > 0`;
 }
 
-/** Each combination of filters is another statement, so that it gets its own plan. */
+/** Returns rows for `toPage`. Each combination of filters is another statement, so that it gets its own plan. */
 export function listInScope<Row>(
   target: RawQueryable,
   list: ScopedList,
@@ -96,11 +97,12 @@ export function listInScope<Row>(
     if (!sources.ownRows) return shared;
     return sql`${keysWith(sql`${alias}.user_id`, scope.userId)} UNION ALL ${shared}`;
   };
-  return target.$queryRaw<Row[]>`
+  const rows = sql`
     ${list.select}
      WHERE ${key} = ANY(ARRAY(
        SELECT DISTINCT ${column} FROM (${selectKeys()}) parts ORDER BY ${column} ${order} LIMIT ${limit}))
      ORDER BY ${key} ${order}`;
+  return target.$queryRaw<Row[]>(limitBytes(rows));
 }
 
 /** Where to find the rows of a scope that are in the `requested` namespaces. Null: anywhere. */

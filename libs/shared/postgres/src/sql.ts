@@ -22,7 +22,7 @@ export {
   selectShortName,
 } from './list-in-scope.ts';
 export { lockName, lockUsers } from './locks.ts';
-export { afterNumber, afterUuid, toPage } from './pages.ts';
+export { afterNumber, afterUuid, dropOverflow, limitBytes, toPage } from './pages.ts';
 export { periodicChecks } from './periodic-checks.ts';
 export {
   type Alias,

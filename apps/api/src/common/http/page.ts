@@ -1,6 +1,6 @@
 /** Pages of lists: their query and schema, and how one is read from a store. */
 import { WindlassError } from '@windlass/errors';
-import type { Page, PageInput, Scope } from '@windlass/postgres';
+import { type Page, type PageInput, pageBytesMax, type Scope } from '@windlass/postgres';
 import { type TProperties, Type } from 'typebox';
 import { type Caller, type CallerTeams, toScope, userIdForm, userIdLengthMax } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';
@@ -50,11 +50,27 @@ export async function readPage<Query extends ListQuery, Row, Item>(
   const binding = { list, userId: `${caller.role}:${caller.userId}`, filters };
   const after = cursor === undefined ? null : parsePosition(binding, cursor);
   const selected = { ...others, ...namespaceFilter(caller.teams, namespace, team) };
-  const page = await read(toScope(caller), selected, { limit, after });
-  return {
-    items: page.items.map((row) => present(row, caller.teams)),
-    nextCursor: page.next === null ? null : encodeCursor(binding, page.next),
+  const readItems = async (count: number) => {
+    const { items, next } = await read(toScope(caller), selected, { limit: count, after });
+    return {
+      items: items.map((row) => present(row, caller.teams)),
+      nextCursor: next === null ? null : encodeCursor(binding, next),
+    };
   };
+  const page = await readItems(limit);
+  // The stores limit the size of their rows, but an item can be larger, and secrets have no rows.
+  const fitting = countFitting(page.items);
+  return fitting < page.items.length ? readItems(fitting) : page;
+}
+
+/** How many of the items a page takes. It ends with the item that fills it. */
+export function countFitting(items: readonly unknown[]): number {
+  let bytes = 0;
+  for (const [index, item] of items.entries()) {
+    bytes += Buffer.byteLength(JSON.stringify(item));
+    if (bytes >= pageBytesMax) return index + 1;
+  }
+  return items.length;
 }
 
 /** The name of a team only narrows a list. The scope decides which of its namespaces are shown. */
@@ -92,7 +108,7 @@ export function listQuery<FilterSchemas extends TProperties>(filters: FilterSche
       ...filters,
       limit: Type.Optional(
         Type.Integer({
-          description: 'Items per page.',
+          description: 'Maximum items per page. A page also ends at about 1 MiB.',
           minimum: 1,
           maximum: pageLimitMax,
           default: pageLimitDefault,

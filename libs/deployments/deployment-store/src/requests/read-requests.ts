@@ -1,6 +1,7 @@
 /** Reads requests and their revisions. */
 
 import { isUuid, shortName } from '@windlass/base';
+import { revisionsKept } from '@windlass/deployment-model';
 import {
   isInScope,
   type Page,
@@ -13,6 +14,7 @@ import {
   afterUuid,
   byShortName,
   inScope,
+  limitBytes,
   listInScope,
   type Model,
   type Queryable,
@@ -86,6 +88,12 @@ const requestList: ScopedList = {
   select: sql`SELECT ${requestColumns} FROM request_records q`,
 };
 
+/** For SQL on revisions as r. The newest revisions always keep the one that they are based on. */
+const isPreviousPruned = sql`(
+  r.operation NOT IN ('CREATE', 'ADOPT')
+  AND r.revision <= (SELECT last_revision FROM identifiers WHERE identifier = r.identifier) - ${revisionsKept}::int
+  AND NOT EXISTS (SELECT FROM revisions WHERE identifier = r.identifier AND revision = r.revision - 1))`;
+
 /** Only the revisions of requests in the scope, even if others had the identifier before. */
 export async function listRevisions(
   { prisma }: Postgres,
@@ -94,13 +102,14 @@ export async function listRevisions(
   page: PageInput,
 ): Promise<Page<ListedRevision>> {
   const after = afterNumber(page);
-  const rows = await prisma.$queryRaw<ListedRevisionRow[]>`
-    SELECT ${listedRevisionColumns}
+  const history = sql`
+    SELECT ${listedRevisionColumns}, ${isPreviousPruned} AS "isPreviousPruned"
       FROM revisions r
       JOIN deployment_requests q ON q.id = r.request_id
      WHERE r.identifier = ${identifier} AND ${inScope('q', scope)}
        AND (${after}::bigint IS NULL OR r.revision < ${after})
      ORDER BY r.revision DESC
      LIMIT ${page.limit + 1}`;
+  const rows = await prisma.$queryRaw<ListedRevisionRow[]>(limitBytes(history));
   return toPage(rows, page, toListedRevision, ({ revision }) => String(revision));
 }

@@ -27,7 +27,7 @@ export async function listCandidates(
   const rows = await hotPath.$queryRaw<Row[]>`
     WITH oldest_open AS (
       SELECT DISTINCT ON (identifier) identifier, operation, created_at, release,
-             CASE WHEN release IS NOT NULL THEN spec -> 'release' END AS command
+             CASE WHEN release IS NOT NULL THEN (spec -> 'release') - '{command,args,resources}'::text[] END AS command
         FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
     ), candidates AS (
       SELECT identifier FROM deployments d

@@ -1,7 +1,15 @@
 /** Reads the details of selected deployments, and the recent revisions. */
 
 import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
-import { inFilter, inScope, type Model, sql, toInterval } from '@windlass/postgres/sql';
+import {
+  dropOverflow,
+  inFilter,
+  inScope,
+  limitBytes,
+  type Model,
+  sql,
+  toInterval,
+} from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -20,8 +28,10 @@ import type { DeploymentStatus } from './status.ts';
 
 /** Enough to find the last one that worked, even after several attempts to fix it. */
 const revisionsMax = 20;
+/** The deployments of one call share this, so those with large specs get fewer revisions. */
+const revisionsBytesMax = 4 * 1_024 * 1_024;
 
-/** Omits identifiers that are free, or outside the scope. */
+/** Omits identifiers that are free or outside the scope, and the last ones if their specs fill a page. */
 export async function readStatuses(
   { hotPath }: Postgres,
   scope: Scope,
@@ -29,7 +39,7 @@ export async function readStatuses(
 ): Promise<readonly DeploymentStatus[]> {
   if (identifiers.length === 0) return [];
   type Row = Model.RequestRow & Pick<DeploymentStatus, 'deadLetter' | 'adopted'>;
-  const requests = await hotPath.$queryRaw<Row[]>`
+  const selected = sql`
     SELECT ${requestColumns},
            (SELECT l.id FROM dead_letters l
              WHERE q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
@@ -39,20 +49,26 @@ export async function readStatuses(
      WHERE q.id = ANY(ARRAY(
              SELECT x.request_id FROM identifiers x
               WHERE x.identifier = ANY(${identifiers}) AND x.released_at IS NULL))
-       AND ${inScope('q', scope)}`;
+       AND ${inScope('q', scope)}
+     ORDER BY array_position(${identifiers}::text[], q.identifier)`;
+  const requests = dropOverflow<Row>(await hotPath.$queryRaw<Row[]>(limitBytes(selected)));
   const names = requests.map(({ identifier }) => identifier);
   const ids = requests.map(({ id }) => id);
   type ObservedRow = DeploymentRow & Pick<DeploymentStatus, 'exitCode'>;
   const deployments = await hotPath.$queryRaw<ObservedRow[]>`
     SELECT ${deploymentColumns}, d.exit_code AS "exitCode" FROM ${deploymentTables}
      WHERE d.identifier = ANY(${names}) AND d.request_id = ANY(${ids}) AND NOT d.tombstone`;
+  const history = sql`
+    SELECT ${listedRevisionColumns} FROM revisions r
+     WHERE r.identifier = selected.identifier AND r.request_id = selected.request_id
+     ORDER BY r.revision DESC
+     LIMIT ${revisionsMax}`;
+  const bytesEach = Math.floor(revisionsBytesMax / Math.max(requests.length, 1));
+  // The row that overflows stays, so that a diagnosis always has two revisions to compare.
   const revisions = await hotPath.$queryRaw<ListedRevisionRow[]>`
     SELECT newest.*
       FROM unnest(${names}::text[], ${ids}::uuid[]) AS selected (identifier, request_id),
-           LATERAL (SELECT ${listedRevisionColumns} FROM revisions r
-                     WHERE r.identifier = selected.identifier AND r.request_id = selected.request_id
-                     ORDER BY r.revision DESC
-                     LIMIT ${revisionsMax}) newest
+           LATERAL (${limitBytes(history, bytesEach)}) newest
      ORDER BY newest.revision DESC`;
   return requests.map(({ deadLetter, adopted, ...request }) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
@@ -71,7 +87,7 @@ export async function readStatuses(
 
 type RecentRevision = ListedRevision & { readonly isRollingOut: boolean };
 
-/** The revisions that were accepted in the last `ageMs`, newest first. */
+/** The revisions that were accepted in the last `ageMs`, newest first. At most a page. */
 export async function listRecentRevisions(
   { hotPath }: Postgres,
   scope: FilteredScope,
@@ -88,12 +104,13 @@ export async function listRecentRevisions(
                       ORDER BY revision DESC LIMIT (SELECT ${limit}::int)) r
             WHERE ${inFilter('q', scope)} AND q.updated_at > ${since} AND r.created_at > ${since}`;
   type Row = ListedRevisionRow & { readonly rolling_out: boolean };
-  const rows = await hotPath.$queryRaw<Row[]>`
+  const newest = sql`
     SELECT ${listedRevisionColumns},
            EXISTS (SELECT FROM deployments d
                     WHERE d.identifier = r.identifier AND d.revision = r.revision
                       AND d.health = 'Progressing' AND NOT d.tombstone) AS rolling_out
       FROM (SELECT r.* FROM ${recent} ORDER BY r.created_at DESC LIMIT (SELECT ${limit}::int)) r
      ORDER BY r.created_at DESC, r.revision DESC`;
+  const rows = dropOverflow<Row>(await hotPath.$queryRaw<Row[]>(limitBytes(newest)));
   return rows.map((row) => ({ ...toListedRevision(row), isRollingOut: row.rolling_out }));
 }
