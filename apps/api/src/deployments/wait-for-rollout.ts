@@ -9,6 +9,7 @@ import {
   getShownHealth,
   isOverwritten,
   isScaling,
+  mayBePruned,
   Operation,
   RequestStatus,
   RequestType,
@@ -94,7 +95,10 @@ async function readProgress(
   const latest = await requests.getRequest(getCurrentScope(wait.caller), previous.record.id);
   const record = latest ?? previous.record;
   if (record.revision !== wait.revision) {
-    const own = await requireAwaited(requests, record, wait.revision);
+    const own = await requests.getAwaited(record, wait.revision);
+    if (own === null && mayBePruned(wait.revision, record.revision))
+      return superseded(record, `Revision ${wait.revision} has finished, and is no longer kept.`);
+    if (own === null) throw noRevision(record, wait.revision);
     const verdict = judgeEarlierRevision(own, record);
     if (verdict !== null) return { ...verdict, record, deployment: null };
   }
@@ -215,7 +219,11 @@ async function requireAwaited(
 ): Promise<OwnRevision> {
   const own = await requests.getAwaited(record, revision);
   if (own !== null) return own;
-  throw new WindlassError('not-found', `Request ${record.id} has no revision ${revision}.`);
+  throw noRevision(record, revision);
+}
+
+function noRevision(record: RequestRecord, revision: number): WindlassError {
+  return new WindlassError('not-found', `Request ${record.id} has no revision ${revision}.`);
 }
 
 /** Null if the newest revision continues the rollout of the awaited one. */

@@ -53,7 +53,8 @@ import {
 } from './requests/secret-users.ts';
 import { createFinishRevision } from './revisions/finish-revision.ts';
 import { createLeaseRevision } from './revisions/lease-revision.ts';
-import { findDue, findNamespace, findSpec, readStalledRevisions } from './revisions/read-queue.ts';
+import { pruneRevisions } from './revisions/prune-revisions.ts';
+import { findDue, findSpec, readStalledRevisions } from './revisions/read-queue.ts';
 import { readReleaseCommand, recordReleaseCommand } from './revisions/releases.ts';
 import { addWarnings, postpone, renewLease, requeueRevision } from './revisions/update-lease.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
@@ -86,6 +87,7 @@ export function createDeploymentStores(postgres: Postgres) {
         getDeployment,
         listDeployments,
         listRevisions,
+        pruneRevisions,
         listReleaseCommands,
         listDatabaseUsers,
         listDatabaseReleaseCommands,
@@ -117,7 +119,6 @@ export function createDeploymentStores(postgres: Postgres) {
         requeueRevision,
         readReleaseCommand,
         recordReleaseCommand,
-        findNamespace,
         findSpec,
         findDue,
         postpone,

@@ -13,6 +13,7 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
   const stalled = async () => ({ count: 1, oldestMs: 4_000 });
   const { stop } = startHousekeeping({
     journal: { ping: async () => undefined, prune: async () => 0 },
+    requests: { pruneRevisions: async () => 0 },
     deadLetters: { countOpen },
     databases: {
       countOverdue: async () => 3,

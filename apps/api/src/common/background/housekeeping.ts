@@ -1,7 +1,7 @@
 /** Periodic tasks: measures the backlog in PostgreSQL, and deletes expired rows. */
 import { pause } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
-import type { DeadLetterStore, StatusStore } from '@windlass/deployment-store';
+import type { DeadLetterStore, RequestStore, StatusStore } from '@windlass/deployment-store';
 import { superviseLoop } from '@windlass/lifecycle';
 import type { Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -16,6 +16,7 @@ const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 
 type HousekeepingOptions = {
   readonly journal: Pick<Journal, 'ping' | 'prune'>;
+  readonly requests: Pick<RequestStore, 'pruneRevisions'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
   readonly databases: Pick<
     DatabaseStore,
@@ -29,7 +30,7 @@ type HousekeepingOptions = {
 export function startHousekeeping(options: HousekeepingOptions): {
   readonly stop: () => Promise<void>;
 } {
-  const { journal, log } = options;
+  const { journal, requests, log } = options;
   const controller = new AbortController();
   const measure = createMeasurement(options);
   const supervision = { signal: controller.signal, log, backoff: backoffPolicy };
@@ -50,8 +51,9 @@ export function startHousekeeping(options: HousekeepingOptions): {
       while (!signal.aborted) {
         await pause(pruneMs, signal);
         if (signal.aborted) return;
-        const rows = await journal.prune(activityRetentionMs);
-        if (rows > 0) log.debug('rows_pruned', { rows });
+        const events = await journal.prune(activityRetentionMs);
+        const revisions = await requests.pruneRevisions();
+        if (events + revisions > 0) log.debug('rows_pruned', { events, revisions });
       }
     },
     supervision,

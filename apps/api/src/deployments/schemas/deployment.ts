@@ -235,17 +235,33 @@ type Revision = Static<typeof revisionSchema>;
 
 const revisionListSchema = pageSchema<Revision>('RevisionList', 'Revision');
 
-export function presentRevision(record: ListedRevision): Revision {
+function presentChange(
+  record: ListedRevision,
+): Pick<Revision, 'summary' | 'summaryParts' | 'changes'> {
+  if (record.isPreviousPruned) {
+    const summary = `${record.operation.toLowerCase()}; the previous revision is no longer kept`;
+    return {
+      summary,
+      summaryParts: { action: summary, fields: [], fieldsOmitted: 0 },
+      changes: [],
+    };
+  }
   const change = [record.operation, record.previousSpec, record.spec, record.restartCause] as const;
   const parts = summarizeRevision(...change);
+  return {
+    summary: describeRevision(...change),
+    summaryParts: { ...parts, fields: [...parts.fields] },
+    changes: [...diffSpecs(record.previousSpec, record.spec)],
+  };
+}
+
+export function presentRevision(record: ListedRevision): Revision {
   return {
     revision: record.revision,
     requestId: record.requestId,
     operation: record.operation,
     status: record.status,
-    summary: describeRevision(...change),
-    summaryParts: { ...parts, fields: [...parts.fields] },
-    changes: [...diffSpecs(record.previousSpec, record.spec)],
+    ...presentChange(record),
     spec: record.spec,
     healthy: record.healthy,
     crashed: record.wasHealthy && !record.healthy,

@@ -2,6 +2,7 @@
  * Checks the accepted requests against PostgreSQL and the API. Pure: it compares the ledger with a
  * snapshot, and returns the violations.
  */
+import { mayBePruned } from '@windlass/deployment-model';
 import type { Violation } from '../workload.ts';
 import { difference } from './intent.ts';
 import type { AcceptedRequest, Ledger } from './ledger.ts';
@@ -40,6 +41,7 @@ function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[
   const keys = new Map(snapshot.keys.map((row) => [`${row.userId} ${row.key}`, row.revision]));
   const revisions = revisionsByName(snapshot);
   const requests = new Set(snapshot.requests.map(({ id }) => id));
+  const pruned = revisionsByName({ revisions: listPruned(snapshot) });
   return accepted.flatMap((entry) => {
     const { userId, identifier, key, operation, requestId, status, revision, after } = entry;
     const violation = (rule: string, detail: string): readonly Violation[] => [
@@ -53,6 +55,7 @@ function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[
     if (status === 202 && stored !== revision) {
       return violation('changed', `revision ${revision} was acknowledged, but ${stored} is stored`);
     }
+    if (pruned.has(`${identifier} ${stored}`)) return [];
     const row = revisions.get(`${identifier} ${stored}`);
     if (row === undefined) return violation('lost', `revision ${stored} doesn't exist`);
     const isDeletion = row.operation === 'DELETE';
@@ -65,7 +68,28 @@ function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[
   });
 }
 
-function revisionsByName({ revisions }: Snapshot): ReadonlyMap<string, RevisionRow> {
+type KnownRevision = Pick<RevisionRow, 'identifier' | 'revision' | 'operation'>;
+
+/** The missing numbers before the newest revisions. Their keys and audit entries are still checked. */
+function listPruned({ revisions }: Snapshot): readonly KnownRevision[] {
+  return [...Map.groupBy(revisions, (row) => row.identifier)].flatMap(([identifier, rows]) => {
+    const kept = new Set(rows.map(({ revision }) => revision));
+    const newest = Math.max(...kept);
+    return Array.from({ length: newest }, (_unused, index) => index + 1)
+      .filter((revision) => !kept.has(revision) && mayBePruned(revision, newest))
+      .map((revision) => ({ identifier, revision, operation: 'pruned' }));
+  });
+}
+
+function listMade(snapshot: Snapshot): readonly KnownRevision[] {
+  return [...listPruned(snapshot), ...snapshot.revisions];
+}
+
+function revisionsByName<Row extends KnownRevision>({
+  revisions,
+}: {
+  readonly revisions: readonly Row[];
+}): ReadonlyMap<string, Row> {
   return new Map(revisions.map((row) => [`${row.identifier} ${row.revision}`, row]));
 }
 
@@ -84,7 +108,7 @@ function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[
   const repeats = repeatedBySystem(snapshot);
   const acceptedByName = Map.groupBy(ledger.accepted, ({ identifier }) => identifier);
   const open = Map.groupBy([...ledger.pending.values()], ({ identifier }) => identifier);
-  for (const [identifier, rows] of Map.groupBy(snapshot.revisions, (row) => row.identifier)) {
+  for (const [identifier, rows] of Map.groupBy(listMade(snapshot), (row) => row.identifier)) {
     const requested = rows.filter((row) => !repeats.has(`${identifier} ${row.revision}`)).length;
     const entries = acceptedByName.get(identifier) ?? [];
     const pendingCount = open.get(identifier)?.length ?? 0;
@@ -187,7 +211,7 @@ function findOutOfOrder({ revisions }: Snapshot): readonly Violation[] {
 function checkAudit(snapshot: Snapshot): readonly Violation[] {
   const name = (target: string, revision: number) => `${target} ${revision}`;
   const entries = Map.groupBy(snapshot.audit, (row) => name(row.target, row.revision));
-  const made = new Set(snapshot.revisions.map((row) => name(row.identifier, row.revision)));
+  const made = new Set(listMade(snapshot).map((row) => name(row.identifier, row.revision)));
   const wrong = [...made].filter((each) => (entries.get(each)?.length ?? 0) !== 1);
   const unknown = [...entries.keys()].filter((each) => !made.has(each));
   return [...wrong, ...unknown].map((each) => ({

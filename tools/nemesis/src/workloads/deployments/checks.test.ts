@@ -106,6 +106,21 @@ function brokenBy(
 }
 
 describe('the checks of the deployments workload', () => {
+  it('accept that a revision is missing only if 100 newer ones exist', () => {
+    const numbers = Array.from({ length: 102 }, (_unused, index) => index + 1);
+    const { ledger, snapshot } = valid();
+    ledger.accepted.push(...numbers.slice(2).map((revision) => accepted(revision)));
+    const keys = numbers.map((revision) => ({ userId, key: `key-${revision}`, revision }));
+    const entry = { target: identifier, action: 'request.update', outcome: 'accepted' };
+    const audit = numbers.map((revision) => ({ ...entry, revision }));
+    const checkNewest = (count: number) => {
+      const revisions = numbers.slice(-count).map((revision) => row(revision));
+      return checkRequests(ledger, { ...snapshot, keys, audit, revisions }, nothing);
+    };
+    expect(checkNewest(100)).toEqual([]);
+    expect(checkNewest(99).map(({ rule }) => rule)).toEqual(['lost', 'audit']);
+  });
+
   it('find nothing if everything is as requested', () => {
     const { ledger, snapshot } = valid();
     expect(rules(ledger, snapshot)).toEqual([]);

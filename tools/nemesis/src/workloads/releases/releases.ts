@@ -46,6 +46,13 @@ export function createReleasesWorkload(options: ReleasesOptions): Workload {
   let acceptedCount = 0;
   let last: Releases | null = null;
 
+  // Windlass prunes old revisions, but the checks need all of them. So each change reads them.
+  const seen = new Map<string, Revision>();
+  const readRevisions = async () => {
+    const [rows = []] = await queryOnce<Revision>(databaseUrl, [[revisionsText, [`${prefix}-%`]]]);
+    for (const row of rows) seen.set(`${row.identifier} ${row.revision}`, row);
+    return [...seen.values()];
+  };
   const createSend = (name: string, signal: AbortSignal): Send => {
     return async (method, path, body = null) => {
       const request = { userId: name, method, path, body, key: randomUUID() };
@@ -59,6 +66,8 @@ export function createReleasesWorkload(options: ReleasesOptions): Workload {
         const detail = `${method} ${path} returned ${response.status}`;
         incidents.push({ rule: 'unexpected-answer', subject: name, detail, fields: response });
       }
+      // PostgreSQL may be down. Many more reads follow before a revision is pruned.
+      await readRevisions().catch(() => undefined);
       return response.body;
     };
   };
@@ -80,9 +89,7 @@ export function createReleasesWorkload(options: ReleasesOptions): Workload {
     progress: () => Promise.resolve(`accepted ${acceptedCount}`),
     check: async () => {
       const observed = await observer.read();
-      const statement = [revisionsText, [`${prefix}-%`]] as const;
-      const [revisions = []] = await queryOnce<Revision>(databaseUrl, [statement]);
-      last = { ...observed, revisions };
+      last = { ...observed, revisions: await readRevisions() };
       return [...incidents, ...checkReleases(last)];
     },
     summary: () => Promise.resolve(last === null ? [] : [summarize(last)]),
