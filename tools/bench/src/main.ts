@@ -7,6 +7,7 @@ import { benchConsole } from './benches/console.ts';
 import { benchDatabases } from './benches/databases.ts';
 import { benchDeployments } from './benches/deployments.ts';
 import { benchFailover } from './benches/failover.ts';
+import { benchFairness } from './benches/fairness.ts';
 import { benchGrowth } from './benches/growth.ts';
 import { benchHeldLocks } from './benches/held-locks.ts';
 import { benchLeases } from './benches/leases.ts';
@@ -16,6 +17,7 @@ import { benchMemory } from './benches/memory.ts';
 import { benchNoise } from './benches/noise.ts';
 import { benchRegions } from './benches/regions.ts';
 import { benchRollout } from './benches/rollout.ts';
+import { benchSpecs } from './benches/specs.ts';
 import { benchSync } from './benches/sync.ts';
 import { benchWorkers } from './benches/workers.ts';
 import { UsageError } from './parts/bench-options.ts';
@@ -30,6 +32,7 @@ const benches: Readonly<Record<string, (argv: readonly string[]) => Promise<void
   databases: benchDatabases,
   deployments: benchDeployments,
   failover: benchFailover,
+  fairness: benchFairness,
   growth: benchGrowth,
   'held-locks': benchHeldLocks,
   leases: benchLeases,
@@ -39,6 +42,7 @@ const benches: Readonly<Record<string, (argv: readonly string[]) => Promise<void
   noise: benchNoise,
   regions: benchRegions,
   rollout: benchRollout,
+  specs: benchSpecs,
   sync: benchSync,
   workers: benchWorkers,
 };
