@@ -33,7 +33,7 @@ export function watchDatabases(deps: WatcherDeps): void {
   const queue = createWorkQueues(bus, settings.natsSubjectPrefix).databases;
   const announcer = createAnnouncer({
     publish: ({ name, namespace }) =>
-      queue.wake(toResourceKey({ name: parseResourceName(name), namespace })),
+      queue.wake({ key: toResourceKey({ name: parseResourceName(name), namespace }), namespace }),
     leadMs,
     coalesceMs,
     inFlightMax,

@@ -10,14 +10,13 @@ function setUp() {
   const toNamespace = (name: string) => name.split('/')[0] ?? '';
   const bulkhead = createBulkhead({
     concurrency: 4,
-    findNamespace: async (name) => toNamespace(name),
     postpone: async (name) => void postponed.add(name),
     clock: { monotonicMs: () => nowMs },
   });
   const wake = (name: string) =>
     new Promise((resolve) => {
-      const run = bulkhead(name, async (attempting) => {
-        attempting(toNamespace(name));
+      const run = bulkhead({ key: name, namespace: toNamespace(name) }, async (attempting) => {
+        attempting();
         resolve('started');
         await hanging.promise;
       });

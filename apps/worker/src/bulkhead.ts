@@ -5,7 +5,8 @@
  * Objects whose last attempt was slow form one group. The remaining objects of each affected
  * namespace form another. So a healthy object doesn't compete with the retries of its neighbours.
  */
-import { type Clock, systemRandom } from '@windlass/base';
+import { type Clock, getShare, systemRandom } from '@windlass/base';
+import type { Work } from '@windlass/nats';
 
 /** An attempt usually takes milliseconds. */
 export const slowAfterMs = 2_000;
@@ -18,81 +19,73 @@ const retries = '(retries)';
 
 type BulkheadOptions = {
   readonly concurrency: number;
-  /** null if the object doesn't exist. Only called while some work is slow. */
-  readonly findNamespace: (name: string) => Promise<string | null>;
   /** Records that the object's work is due after this delay. The sweeper then wakes it. */
   readonly postpone: (name: string, delayMs: number) => Promise<void>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
 };
 
 /** @param handle must call `attempting` before each attempt that calls the cluster */
-type Bulkhead = (
-  name: string,
-  handle: (attempting: (namespace: string) => void) => Promise<void>,
-) => Promise<void>;
+type Bulkhead = (work: Work, handle: (attempting: () => void) => Promise<void>) => Promise<void>;
 
-type Work = { group: string | null; attempt: { namespace: string; sinceMs: number } | null };
+/** `attemptSinceMs` is null until the handler calls the cluster. */
+type Running = { readonly group: string; attemptSinceMs: number | null };
 
 export function createBulkhead(options: BulkheadOptions): Bulkhead {
-  const { concurrency, findNamespace, postpone } = options;
+  const { concurrency, postpone } = options;
   const { monotonicMs } = options.clock;
-  const running = new Set<Work>();
+  const running = new Set<Running>();
   /** When the last attempt finished, if it was slow. Oldest first. */
   const slowObjects = new Map<string, number>();
-  const slowNamespaces = new Map<string, number>();
+  const slowShares = new Map<string, number>();
 
-  const isSlow = ({ attempt }: Work) =>
-    attempt !== null && monotonicMs() - attempt.sinceMs >= slowAfterMs;
+  const isSlow = ({ attemptSinceMs }: Running) =>
+    attemptSinceMs !== null && monotonicMs() - attemptSinceMs >= slowAfterMs;
 
-  function findSlowGroups(): ReadonlySet<string | null> {
-    for (const remembered of [slowObjects, slowNamespaces]) {
+  function findSlowGroups(): ReadonlySet<string> {
+    for (const remembered of [slowObjects, slowShares]) {
       for (const [key, finishedMs] of remembered) {
         if (monotonicMs() - finishedMs < rememberMs) break;
         remembered.delete(key);
       }
     }
-    const groups = new Set<string | null>(slowNamespaces.keys());
+    const groups = new Set<string>(slowShares.keys());
     if (slowObjects.size > 0) groups.add(retries);
     for (const work of running) if (isSlow(work)) groups.add(work.group);
     return groups;
   }
 
-  function isFull(group: string, slowGroups: ReadonlySet<string | null>): boolean {
+  function isFull(group: string, slowGroups: ReadonlySet<string>): boolean {
     if (!slowGroups.has(group)) return false;
     const groups = [...running].map((work) => work.group).filter((each) => slowGroups.has(each));
-    const share = concurrency / 2 / new Set([group, ...groups]).size;
-    return groups.filter((each) => each === group).length >= share;
+    const groupMax = concurrency / 2 / new Set([group, ...groups]).size;
+    return groups.filter((each) => each === group).length >= groupMax;
   }
 
-  function remember(name: string, work: Work): void {
-    if (work.attempt === null) return;
-    const { namespace } = work.attempt;
+  function remember(name: string, share: string, work: Running): void {
+    if (work.attemptSinceMs === null) return;
     slowObjects.delete(name);
-    slowNamespaces.delete(namespace);
+    slowShares.delete(share);
     if (!isSlow(work)) return;
     slowObjects.set(name, monotonicMs());
-    slowNamespaces.set(namespace, monotonicMs());
+    slowShares.set(share, monotonicMs());
   }
 
-  return async (name, handle) => {
-    const work: Work = { group: null, attempt: null };
+  return async ({ key: name, namespace }, handle) => {
+    const share = getShare(namespace);
     const slowGroups = findSlowGroups();
-    if (slowGroups.size > 0) {
-      work.group = slowObjects.has(name) ? retries : await findNamespace(name);
-      if (work.group !== null && isFull(work.group, slowGroups)) {
-        await postpone(name, Math.round(postponeMsMax * systemRandom.next()));
-        return;
-      }
+    const work: Running = { group: slowObjects.has(name) ? retries : share, attemptSinceMs: null };
+    if (isFull(work.group, slowGroups)) {
+      await postpone(name, Math.round(postponeMsMax * systemRandom.next()));
+      return;
     }
     running.add(work);
     try {
-      await handle((namespace) => {
-        work.group ??= namespace;
-        work.attempt = { namespace, sinceMs: monotonicMs() };
+      await handle(() => {
+        work.attemptSinceMs = monotonicMs();
       });
     } finally {
       running.delete(work);
-      remember(name, work);
+      remember(name, share, work);
     }
   };
 }

@@ -30,7 +30,7 @@ export const settings = defineSettings(
       min: 1,
       max: 512,
       description:
-        'Number of deployments whose revisions are applied at the same time. Half as many are read.',
+        'Number of deployments whose revisions are applied at the same time. Half as many are read. Namespaces take turns.',
     }),
     attemptsMax: setting.integer({
       env: 'WORKER_ATTEMPTS_MAX',

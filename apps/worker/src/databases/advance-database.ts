@@ -71,7 +71,7 @@ export type AdvanceDeps = OwnerDeps & {
   /** Wakes the readers of the activity feed. */
   readonly wakeActivity: (name: string) => void;
   /** Adds a message for the database at the tail of the queue. */
-  readonly wake: (key: string) => Promise<void>;
+  readonly wake: () => Promise<void>;
   /** The Secret that encrypts backups; null: no backups. */
   readonly backupSecret: SecretReference | null;
 };
@@ -81,17 +81,17 @@ export const leaseMs = 15_000;
 
 /**
  * @param key see `leaseDatabase`
- * @param attempting called with the database's namespace, before the cluster is called
+ * @param attempting called before the cluster is called
  */
 export async function advanceDatabase(
   deps: AdvanceDeps,
   key: string,
-  attempting?: (namespace: string) => void,
+  attempting?: () => void,
 ): Promise<void> {
   const leased = await deps.store.leaseDatabase(key, leaseMs);
   if (leased.kind !== 'leased') return;
   const { lease } = leased;
-  attempting?.(lease.database.namespace);
+  attempting?.();
   const update = await takeStep(deps, lease)
     .then((taken) => explainAbsence(deps, lease, taken))
     .then((taken) => addInstances(deps, lease.database, taken))
@@ -99,7 +99,7 @@ export async function advanceDatabase(
   const released = await deps.store.recordAndRelease(lease, update);
   logProgress(deps.log, lease, update);
   deps.wakeActivity(lease.database.name);
-  if (released?.isDue) await deps.wake(key);
+  if (released?.isDue) await deps.wake();
 }
 
 /** Observes, decides and applies. Returns what to record. */

@@ -84,7 +84,7 @@ async function setUp(operator: Operator, methods: object, { isCreated = true } =
   const consumerDeps = deps as unknown as ConsumerDeps;
   stops.push(startDatabaseConsumer(consumerDeps).stop);
   return {
-    wake: () => queue.wake(key),
+    wake: () => queue.wake({ key, namespace: 'default' }),
     sweep: async () => queue.wakeMissing(await store.findDue()),
     sync: () => requestMissedChecks(consumerDeps, new AbortController().signal),
     syncPods: () =>

@@ -6,7 +6,6 @@
  * Read next: advance-database.ts.
  */
 import { systemClock } from '@windlass/base';
-import { parseResourceKey } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
@@ -41,13 +40,13 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
   const concurrency = settings.operationWorkers;
   const bulkhead = createBulkhead({
     concurrency,
-    findNamespace: async (key) => parseResourceKey(key).namespace,
     postpone: store.postpone,
     clock: systemClock,
   });
   log.info('operation_workers_started', { count: concurrency });
-  return queue.consume({ concurrency, slowAfterMs }, (key, signal) => {
-    const check = { ...deps, signal, wake: queue.wake, backupSecret, hasOtherInstallations };
-    return bulkhead(key, (attempting) => advanceDatabase(check, key, attempting));
+  return queue.consume({ concurrency, slowAfterMs }, (work, signal) => {
+    const wake = () => queue.wake(work);
+    const check = { ...deps, signal, wake, backupSecret, hasOtherInstallations };
+    return bulkhead(work, (attempting) => advanceDatabase(check, work.key, attempting));
   });
 }

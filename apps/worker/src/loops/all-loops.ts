@@ -103,8 +103,8 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
 
 /** Publishes a message for the work that is due, unless the queue already has one. */
 async function sweep(context: WorkerContext, queue: 'revisions' | 'databases'): Promise<boolean> {
-  const dueKeys = await context[queue].findDue();
-  const count = await context.queues[queue].wakeMissing(dueKeys);
+  const due = await context[queue].findDue();
+  const count = await context.queues[queue].wakeMissing(due);
   if (count > 0) context.log.debug('due_work_published', { queue, count });
   return true;
 }

@@ -19,7 +19,7 @@ type MessageContext = WorkerContext & {
   readonly workerId: string;
   readonly signal: AbortSignal;
   /** Notifies the bulkhead that an attempt starts. */
-  readonly attempting: (namespace: string) => void;
+  readonly attempting: () => void;
 };
 
 /** The caller stops this consumer, together with the worker's other consumers. */
@@ -29,14 +29,13 @@ export function startRevisionConsumer(context: WorkerContext): Consumption {
   const concurrency = settings.revisionConcurrency;
   const bulkhead = createBulkhead({
     concurrency,
-    findNamespace: revisions.findNamespace,
     postpone: revisions.postpone,
     clock: systemClock,
   });
-  return queues.revisions.consume({ concurrency, slowAfterMs }, (identifier, signal) =>
-    bulkhead(identifier, (attempting) => {
+  return queues.revisions.consume({ concurrency, slowAfterMs }, (work, signal) =>
+    bulkhead(work, (attempting) => {
       const deps = toHandleWakeDeps({ ...context, workerId, signal, attempting });
-      return handleWake(deps, identifier);
+      return handleWake(deps, work.key);
     }),
   );
 }
@@ -54,7 +53,7 @@ function toHandleWakeDeps(context: MessageContext): HandleWakeDeps {
     wake: context.queues.revisions.wake,
     wakeActivity: syncDeps.wakeActivity,
     attemptRevision: (lease, isLeased) => {
-      context.attempting(lease.namespace);
+      context.attempting();
       return attemptRevision(toAttemptDeps(context, lease, isLeased), lease);
     },
     recordWritten: (lease, object) => recordWritten({ ...syncDeps, signal }, lease, object),

@@ -83,3 +83,19 @@ it('counts attempts in the dead letter, not leases', async () => {
     isDeadLetter: true,
   });
 });
+
+it('applies one revision per turn, and queues the next one behind the other namespaces', async () => {
+  const attemptRevision = vi.fn<HandleWakeDeps['attemptRevision']>(async () => ({
+    kind: 'done',
+    written: null,
+  }));
+  const wake = vi.fn<HandleWakeDeps['wake']>();
+  const revisions: HandleWakeDeps['revisions'] = {
+    ...deps.revisions,
+    leaseRevision: async () => ({ kind: 'leased', revision }),
+    finishRevision: async () => ({ kind: 'finished', more: true }),
+  };
+  await handleWake({ ...deps, revisions, attemptRevision, wake }, 'web');
+  expect(attemptRevision).toHaveBeenCalledOnce();
+  expect(wake.mock.calls).toEqual([[{ key: 'web', namespace: 'default' }]]);
+});

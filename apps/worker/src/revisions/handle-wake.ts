@@ -1,10 +1,10 @@
 /**
  * Handles a wake-up for a deployment: leases the oldest open revision, applies it, finishes it, and
- * continues with the next one.
+ * sends a message for the next one. So a deployment with many revisions gets one per turn.
  *
  *     wake → lease ─┬─ idle, leased by another worker, or not due ──→ ack
  *                   ├─ exhausted ──────────────→ dead letter ─┐
- *                   └─ leased → attempt ─┬─ done ──→ finish ─┼─→ lease the next one, or ack
+ *                   └─ leased → attempt ─┬─ done ──→ finish ─┼─→ wake for the next one, ack
  *                                         ├─ permanent → fail ┘
  *                                         └─ transient, or waiting → record the due time → ack
  *
@@ -18,6 +18,7 @@ import type {
   RevisionQueue,
 } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube-model';
+import type { Work } from '@windlass/nats';
 import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { WorkerMetrics } from '../metrics.ts';
@@ -40,15 +41,12 @@ export type HandleWakeDeps = {
     isLeased: () => boolean,
   ) => Promise<AttemptOutcome>;
   /** Adds a message for the deployment at the tail of the queue. */
-  readonly wake: (identifier: string) => Promise<void>;
+  readonly wake: (work: Work) => Promise<void>;
   /** Updates the row of a written object. Never rejects, because the watcher also reports it. */
   readonly recordWritten: (lease: LeasedRevision, object: Deployment) => Promise<void>;
   /** Wakes the readers of the activity feed. */
   readonly wakeActivity: (identifier: string) => void;
 };
-
-/** Revisions per message, so that the long queue of one deployment doesn't block a slot. */
-const revisionsPerWakeMax = 16;
 
 /** A revision that is blocked for this long, by an outage or a finalizer, is dead-lettered. */
 const givenUpAfterMs = 24 * 3_600_000;
@@ -62,22 +60,19 @@ const retryAfterMaxMs = 30_000;
 const renewalsPerLease = 3;
 
 export async function handleWake(deps: HandleWakeDeps, identifier: string): Promise<void> {
-  for (let done = 0; done < revisionsPerWakeMax; done += 1) {
-    const isLeased = watchLease(deps.leaseMs);
-    const leased = await deps.revisions.leaseRevision({
-      identifier,
-      workerId: deps.workerId,
-      leaseMs: deps.leaseMs,
-      attemptsMax: deps.attemptsMax,
-      givenUpAfterMs,
-    });
-    if (leased.kind === 'idle' || leased.kind === 'waiting') return;
-    const hasMore = await (leased.kind === 'exhausted'
-      ? giveUp(deps, leased)
-      : runAttempt(deps, leased.revision, isLeased));
-    if (!hasMore) return;
-  }
-  await deps.wake(identifier);
+  const isLeased = watchLease(deps.leaseMs);
+  const leased = await deps.revisions.leaseRevision({
+    identifier,
+    workerId: deps.workerId,
+    leaseMs: deps.leaseMs,
+    attemptsMax: deps.attemptsMax,
+    givenUpAfterMs,
+  });
+  if (leased.kind === 'idle' || leased.kind === 'waiting') return;
+  const hasMore = await (leased.kind === 'exhausted'
+    ? giveUp(deps, leased)
+    : runAttempt(deps, leased.revision, isLeased));
+  if (hasMore) await deps.wake({ key: identifier, namespace: leased.revision.namespace });
 }
 
 /** @returns whether another revision may be due now */

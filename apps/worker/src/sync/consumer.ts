@@ -43,8 +43,15 @@ export function startSyncConsumer({ settings, bus, syncDeps }: WorkerContext): C
     concurrency: getSyncConcurrency(settings),
     slowAfterMs,
     ...redelivery,
+    getNamespace,
     handle: (message, { signal }) => handleMessage({ ...syncDeps, signal }, prefix, message),
   });
+}
+
+/** A comparison of all deployments has no namespace, and so gets turns of its own. */
+function getNamespace(message: ReceivedMessage): string {
+  const decoded = decodeMessage(DeploymentWakeSchema, message);
+  return decoded.ok ? decoded.value.namespace : '';
 }
 
 async function handleMessage(
@@ -80,10 +87,7 @@ async function handleDeploymentWake(
 
   await handleSync(deps, wake);
 
-  // The time of a redelivery would measure an outage, not the speed of the sync.
-  if (message.deliveries === 1) {
-    const seenAtMs = wake.seenAt ? timestampMs(wake.seenAt) : message.storedAtMs;
-    deps.metrics.syncSeconds.observe({}, (Date.now() - seenAtMs) / 1_000);
-  }
+  const seenAtMs = wake.seenAt ? timestampMs(wake.seenAt) : message.storedAtMs;
+  deps.metrics.syncSeconds.observe({}, (Date.now() - seenAtMs) / 1_000);
   return { kind: 'ack' };
 }

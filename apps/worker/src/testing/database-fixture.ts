@@ -57,7 +57,10 @@ export type DatabaseFixture = {
 export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
   const { databases, bus, prefix, namespace } = fixture;
   const wake = ({ resourceName: name }: DatabaseRecord) =>
-    createWorkQueues(bus, prefix).databases.wake(toResourceKey({ name, namespace }));
+    createWorkQueues(bus, prefix).databases.wake({
+      key: toResourceKey({ name, namespace }),
+      namespace,
+    });
   const createAgain = (kept: DatabaseRecord) =>
     databases.transaction(async (tx) => {
       const plan = {

@@ -16,11 +16,14 @@ const dueOperations = sql`
               FROM database_operations WHERE NOT settled ORDER BY database_id, id) o) first
    WHERE due_at <= now()`;
 
+/** `key` is from `toResourceKey`. */
+type DueDatabase = { readonly key: string; readonly namespace: string };
+
 /**
  * All databases without a lease whose operation or requested check is due, the longest waiting
- * first, by `toResourceKey`.
+ * first.
  */
-export async function findDue({ hotPath }: Postgres): Promise<readonly string[]> {
+export async function findDue({ hotPath }: Postgres): Promise<readonly DueDatabase[]> {
   const rows = await hotPath.$queryRaw<Pick<Model.Database, 'name' | 'namespace'>[]>`
     SELECT d.resource_name AS name, d.namespace
       FROM (${dueOperations}
@@ -29,7 +32,7 @@ export async function findDue({ hotPath }: Postgres): Promise<readonly string[]>
      WHERE coalesce(greatest(d.check_at, d.leased_until) <= now(), true)
      GROUP BY d.id
      ORDER BY min(due.due_at), d.id`;
-  return rows.map(toResourceKey);
+  return rows.map((row) => ({ key: toResourceKey(row), namespace: row.namespace }));
 }
 
 /** The last known state of each database, by ID, to compare it with the cluster. */

@@ -90,7 +90,7 @@ describe('a lease', () => {
 
 describe('a check', () => {
   const isDue = async (database: DatabaseRecord) =>
-    (await databases.findDue()).includes(toKey(database));
+    (await databases.findDue()).some(({ key }) => key === toKey(database));
   const waiting = {
     kind: 'open',
     step: 'pending',

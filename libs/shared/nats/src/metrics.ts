@@ -70,7 +70,7 @@ function createConsumerMetrics(metrics: Metrics): NatsMetrics['consumer'] {
     'Messages that were delivered again.',
     names,
   );
-  const pending = metrics.gauge('nats_pending', 'Messages that are waiting in the stream.', names);
+  const pending = metrics.gauge('nats_pending', 'Messages that no process has fetched yet.', names);
   const unacknowledged = metrics.gauge(
     'nats_unacknowledged',
     'Messages that were delivered to any process, but are not acknowledged yet.',

@@ -10,34 +10,38 @@ import { toApiFailure } from './api-failure.ts';
 import { type Bus, requireClients } from './connection/bus.ts';
 import { type ConsumeOptions, type Consumption, consume } from './consume/consume.ts';
 import { typedHandler } from './consume/typed.ts';
-import { checkSubject, encodeMessage } from './message.ts';
+import { FairQueue } from './fair-queue.ts';
+import { checkSubject, decodeMessage, encodeMessage } from './message.ts';
 import { StreamKind, streamName, subjects } from './names.ts';
 import { publishCore } from './publish/core.ts';
 import { publishOrThrow } from './publish/publish.ts';
 
+/** An object that has work. Its namespace only decides when it gets its turn. */
+export type Work = { readonly key: string; readonly namespace: string };
+
 export type WorkQueue = {
   /** Adds a message at the tail. @throws if JetStream hasn't stored it within 10 s */
-  readonly wake: (key: string) => Promise<void>;
+  readonly wake: (work: Work) => Promise<void>;
   /**
    * Like `wake`, but doesn't ask JetStream for an acknowledgement, which costs a tenth of the CPU
    * of a request to the API. Only for work that the sweeper finds if the message is lost.
    */
-  readonly wakeUnconfirmed: (key: string) => void;
+  readonly wakeUnconfirmed: (work: Work) => void;
   /**
-   * Adds a message for each key that has none, in the given order. Waiting messages keep their
-   * place, and get no duplicate, however many processes call this at the same time.
+   * Adds a message for each key that has none. The namespaces take turns, each in the given order.
+   * Waiting messages keep their place, and get no duplicate, however many processes call this.
    *
    * @returns the number of keys without a message: at most 1,000, and the next call continues
    * @throws if NATS is unavailable
    */
-  readonly wakeMissing: (keys: readonly string[]) => Promise<number>;
+  readonly wakeMissing: (due: readonly Work[]) => Promise<number>;
   /**
    * Shares the messages with all other workers. A message is acknowledged when `handle` resolves,
    * and delivered again if it rejects.
    */
   readonly consume: (
     limits: Pick<ConsumeOptions, 'concurrency' | 'slowAfterMs'>,
-    handle: (key: string, signal: AbortSignal) => Promise<void>,
+    handle: (work: Work, signal: AbortSignal) => Promise<void>,
   ) => Consumption;
 };
 
@@ -78,21 +82,23 @@ function createWorkQueue(
   { kind, consumer, schema, toSubject }: (typeof queues)[keyof typeof queues],
 ): WorkQueue {
   const stream = streamName(prefix, kind);
-  const toMessage = (key: string) => ({
+  const toMessage = ({ key, namespace }: Work) => ({
     subject: toSubject(prefix, key),
-    ...encodeMessage(schema, { key }),
+    ...encodeMessage(schema, { key, namespace }),
   });
-  const publishKey = (key: string, ifSubjectEmpty: boolean) =>
-    publishOrThrow(bus, { ...toMessage(key), id: newUuid(), ifSubjectEmpty });
+  const publishWork = (work: Work, ifSubjectEmpty: boolean) =>
+    publishOrThrow(bus, { ...toMessage(work), id: newUuid(), ifSubjectEmpty });
   return {
-    wake: async (key) => publishKey(key, false),
-    wakeUnconfirmed: (key) => void publishCore(bus, toMessage(key)),
-    wakeMissing: async (keys) => {
-      if (keys.length === 0) return 0;
+    wake: async (work) => publishWork(work, false),
+    wakeUnconfirmed: (work) => void publishCore(bus, toMessage(work)),
+    wakeMissing: async (due) => {
+      if (due.length === 0) return 0;
       const waiting = await listWaitingSubjects(bus, stream, consumer);
-      const missing = keys.filter((key) => !waiting.has(toSubject(prefix, key)));
+      const missing = new FairQueue<Work>();
+      for (const work of due) if (!waiting.has(toSubject(prefix, work.key))) missing.push(work);
+      const next = missing.drain().slice(0, missingMax);
       // The condition is for another process that has read the same list.
-      const published = missing.slice(0, missingMax).map((key) => publishKey(key, true));
+      const published = next.map((work) => publishWork(work, true));
       return (await Promise.all(published)).length;
     },
     consume: (limits, handle) =>
@@ -101,10 +107,14 @@ function createWorkQueue(
         consumer,
         ...limits,
         ...redelivery,
-        handle: typedHandler(schema, async ({ key }, message, { signal }) => {
+        getNamespace: (message) => {
+          const decoded = decodeMessage(schema, message);
+          return decoded.ok ? decoded.value.namespace : '';
+        },
+        handle: typedHandler(schema, async ({ key, namespace }, message, { signal }) => {
           const reason = checkSubject(message, () => toSubject(prefix, key));
           if (reason !== null) return { kind: 'drop', reason };
-          await handle(key, signal);
+          await handle({ key, namespace }, signal);
           return { kind: 'ack' };
         }),
       }),

@@ -10,10 +10,12 @@ const recheckSecondsMax = 300;
 
 /**
  * Returns the deployments whose recheck is due, and postpones their next recheck in the same
- * statement. If the caller fails, another worker takes them at that time.
+ * statement. If the caller fails, another worker takes them at that time. The namespaces take
+ * turns, because the end of a rollout can depend on its recheck.
  *
  * The subquery locks the rows, and skips those that are already locked. So concurrent workers get
- * different deployments, and this statement never waits for a batch of observations.
+ * different deployments, and this statement never waits for a batch of observations. The condition
+ * is repeated for `x`, so that PostgreSQL checks it again if another worker has just taken the row.
  */
 export function takeDueRechecks(
   { prisma }: Postgres,
@@ -24,11 +26,16 @@ export function takeDueRechecks(
        SET rechecks = d.rechecks + 1,
            recheck_at = now() + interval '1 second'
              * least(${recheckSecondsMax}::int, ${firstRecheckSeconds} * power(2, least(d.rechecks + 1, 16)))
-      FROM (SELECT identifier FROM deployments
-             WHERE recheck_at <= now()
-             ORDER BY recheck_at
+      FROM (SELECT x.identifier
+              FROM (SELECT identifier, recheck_at,
+                           row_number() OVER (PARTITION BY namespace ORDER BY recheck_at) AS turn
+                      FROM deployments WHERE recheck_at <= now()
+                     ORDER BY turn, recheck_at) turns
+              JOIN deployments x USING (identifier)
+             WHERE x.recheck_at <= now()
+             ORDER BY turns.turn, turns.recheck_at
              LIMIT ${limit}
-               FOR NO KEY UPDATE SKIP LOCKED) due
+               FOR NO KEY UPDATE OF x SKIP LOCKED) due
      WHERE d.identifier = due.identifier
     RETURNING d.namespace, d.identifier, d.observed_generation >= d.generation AS "isObserved",
               (SELECT x.adopted FROM identifiers x WHERE x.identifier = d.identifier) AS adopted`;

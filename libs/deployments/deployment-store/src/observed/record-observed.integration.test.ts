@@ -282,6 +282,22 @@ describe('takeDueRechecks', () => {
     expect(await dueIn('unsettled')).toBeNull();
   });
 
+  it('lets the namespaces take turns', async () => {
+    await db.rows('UPDATE deployments SET recheck_at = NULL');
+    for (const identifier of ['red-1', 'red-2', 'red-3', 'blue-1']) {
+      await created(identifier);
+      await db.store.recordObserved(observing(identifier, 10));
+    }
+    await db.rows(`
+      UPDATE deployments SET recheck_at = now() - interval '2 minutes' WHERE identifier LIKE 'red-%'`);
+    await db.rows(`
+      UPDATE deployments SET recheck_at = now() - interval '1 minute', namespace = 'blue'
+       WHERE identifier = 'blue-1'`);
+    const taken = await db.store.takeDueRechecks(2);
+    expect(taken.map(({ namespace }) => namespace).sort()).toEqual(['blue', 'default']);
+    await db.rows('UPDATE deployments SET recheck_at = NULL');
+  });
+
   it('is due when the health changes with time alone, and records that without a newer version', async () => {
     await created('timed');
     const starting = { health: 'Progressing', healthReason: 'Starting' } as const;

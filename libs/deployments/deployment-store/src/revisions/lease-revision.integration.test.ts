@@ -208,7 +208,9 @@ describe('leaseRevision', () => {
 describe('findDue', () => {
   // Other tests leave revisions open.
   const findDue = async (prefix: string) =>
-    (await db.store.findDue()).filter((identifier) => identifier.startsWith(prefix));
+    (await db.store.findDue())
+      .map(({ key }) => key)
+      .filter((identifier) => identifier.startsWith(prefix));
   const age = (identifier: string, hours: number) =>
     db.rows(
       `UPDATE revisions SET created_at = now() - interval '${hours} h' WHERE identifier = '${identifier}'`,

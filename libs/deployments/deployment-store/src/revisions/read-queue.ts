@@ -2,7 +2,7 @@
 
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson, type Model, sql } from '@windlass/postgres/sql';
+import { fromJson, sql } from '@windlass/postgres/sql';
 
 /**
  * The oldest open revision of each deployment. It is due when the one before it has finished, and
@@ -12,23 +12,27 @@ import { fromJson, type Model, sql } from '@windlass/postgres/sql';
  */
 const dueRevisions = sql`
   SELECT * FROM (
-    SELECT o.identifier, o.not_before,
+    SELECT o.identifier, o.request_id, o.not_before,
            greatest(o.created_at, o.leased_until, CASE WHEN o.leases > 0 THEN o.not_before END,
                     (SELECT ended_at FROM revisions
                       WHERE identifier = o.identifier AND revision = o.revision - 1)) AS due_at
       FROM (SELECT DISTINCT ON (identifier)
-                   identifier, revision, created_at, leases, leased_until, not_before
+                   identifier, revision, request_id, created_at, leases, leased_until, not_before
               FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision) o
     OFFSET 0) oldest
    WHERE due_at <= now()`;
 
+/** `key` is its identifier. */
+type DueDeployment = { readonly key: string; readonly namespace: string };
+
 /** All deployments with a revision that can be leased now, the longest waiting first. */
-export async function findDue({ hotPath }: Postgres): Promise<readonly string[]> {
-  const rows = await hotPath.$queryRaw<Pick<Model.Revision, 'identifier'>[]>`
-    SELECT identifier FROM (${dueRevisions}) due
+export function findDue({ hotPath }: Postgres): Promise<readonly DueDeployment[]> {
+  return hotPath.$queryRaw<DueDeployment[]>`
+    SELECT identifier AS key,
+           (SELECT namespace FROM deployment_requests WHERE id = due.request_id) AS namespace
+      FROM (${dueRevisions}) due
      WHERE coalesce(not_before <= now(), true)
      ORDER BY due_at, identifier`;
-  return rows.map(({ identifier }) => identifier);
 }
 
 type StalledRevisions = {
@@ -44,18 +48,6 @@ export async function readStalledRevisions({ hotPath }: Postgres): Promise<Stall
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
       FROM (${dueRevisions}) due`;
   return row;
-}
-
-/** Finds the namespace of a deployment without leasing a revision. */
-export async function findNamespace(
-  { prisma }: Postgres,
-  identifier: string,
-): Promise<string | null> {
-  const row = await prisma.identifier.findUnique({
-    where: { identifier },
-    select: { namespace: true },
-  });
-  return row?.namespace ?? null;
 }
 
 /** Null if there is no such revision. */

@@ -32,18 +32,11 @@ import type { NatsClients } from '../connection/dial.ts';
 import type { ConsumerMetrics } from '../metrics.ts';
 import { settleWithin } from '../waiting.ts';
 import { Acknowledger } from './delivery.ts';
-import { Handlers, type HandlersOptions } from './handlers.ts';
+import { Handlers, type HandlersOptions, unacknowledgedMax } from './handlers.ts';
 import { pull } from './pull.ts';
 
 /** Kubernetes and PostgreSQL respond or fail within seconds. A handler that takes longer hangs. */
 const handlerDeadlineMsDefault = 120_000;
-
-/**
- * Maximum number of unacknowledged messages, for all processes together. Messages that wait for a
- * retry count too. So if this many fail, the healthy ones behind them are delayed. If NATS has a
- * lower limit, that one applies.
- */
-const unacknowledgedMax = 10_000;
 
 /** With a lower value, the in-progress acks would be too late on a busy machine. */
 const ackWaitMsMin = 300;
@@ -56,6 +49,9 @@ const stableSessionMs = 10_000;
 
 /** The backlog is only for graphs, and every process requests it. */
 const backlogIntervalMs = 15_000;
+
+/** How often a process with waiting messages checks whether the others have fewer. */
+const balanceIntervalMs = 1_000;
 
 /** A pod has 30 s between SIGTERM and SIGKILL, and must stop other components too. */
 const stopDeadlineMsDefault = 10_000;
@@ -100,10 +96,12 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
     },
   );
   const backlog = setInterval(() => void readBacklog(bus, options, metrics), backlogIntervalMs);
+  const balancing = setInterval(() => void balance(bus, options, handlers), balanceIntervalMs);
   const loop = pullForever({ bus, options, handlers, log, metrics, stopping: stopping.signal });
   let stopped: Promise<void> | null = null;
   const stop = async (deadlineMs: number) => {
     clearInterval(backlog);
+    clearInterval(balancing);
     stopping.abort();
     await handlers.stop(deadlineMs);
     // The loop may still wait for a response about its consumer. It stops when that arrives.
@@ -202,18 +200,36 @@ async function ensureConsumer(
   }
 }
 
+async function balance(bus: Bus, options: ConsumeOptions, handlers: Handlers): Promise<void> {
+  if (!handlers.hasWaiting) return;
+  const info = await readInfo(bus, options);
+  if (info === null) return;
+  // Each process keeps one request for messages open.
+  const processes = info.num_waiting;
+  if (processes > 1) await handlers.returnSurplus(info.num_ack_pending / processes);
+}
+
 async function readBacklog(
   bus: Bus,
-  { stream, consumer }: ConsumeOptions,
+  options: ConsumeOptions,
   metrics: ConsumerMetrics,
 ): Promise<void> {
+  const info = await readInfo(bus, options);
+  if (info !== null) metrics.backlog(info.num_pending, info.num_ack_pending);
+}
+
+/** Null if NATS is unavailable. */
+async function readInfo(
+  bus: Bus,
+  { stream, consumer }: ConsumeOptions,
+): Promise<ConsumerInfo | null> {
   const { link, log } = bus.internal;
-  if (link.clients === null) return;
+  if (link.clients === null) return null;
   try {
-    const info = await link.clients.manager.consumers.info(stream, consumer);
-    metrics.backlog(info.num_pending, info.num_ack_pending);
+    return await link.clients.manager.consumers.info(stream, consumer);
   } catch (error) {
-    // The loop detects and reports the problem itself. Here, only the graph has a gap.
+    // The loop detects and reports the problem itself.
     log.debug('nats_backlog_unknown', { stream, consumer, error });
+    return null;
   }
 }

@@ -59,7 +59,7 @@ describe('concurrency', () => {
     expect(runningMax).toBe(4);
   });
 
-  it('never exceeds its limits of handlers and messages', async () => {
+  it('never exceeds its limit of handlers, although it fetches the whole backlog', async () => {
     const { bus, prefix, waiting, info } = await setUp();
     await publishMany(bus, wakes(prefix, 0, 300));
     const busy = gate();
@@ -78,14 +78,43 @@ describe('concurrency', () => {
         return { kind: 'ack' };
       },
     });
-    // Three messages are running and three are waiting. No others arrive meanwhile.
-    await eventually(async () => expect((await info()).num_ack_pending).toBe(6));
     await publish(bus, wake(prefix, 'late'));
-    expect((await info()).num_ack_pending).toBe(6);
+    await eventually(async () => expect((await info()).num_ack_pending).toBe(301));
     busy.open();
     await eventually(async () => expect(await waiting()).toBe(0));
     expect(handled).toBe(301);
     expect(runningMax).toBe(3);
+  });
+
+  it('shares the backlog that it has fetched with a process that starts later', async () => {
+    const { url, bus, prefix, info } = await setUp();
+    await publishMany(bus, wakes(prefix, 0, 100));
+    const busy = gate();
+    consumeRevisions(bus, prefix, { handle: () => busy.wait().then(() => ({ kind: 'ack' })) });
+    await eventually(async () => expect((await info()).num_ack_pending).toBe(100));
+    const { handle, handled } = recordingHandler();
+    consumeRevisions(await openBus(url), prefix, { handle });
+    await eventually(() => expect(handled.length).toBeGreaterThan(40));
+    busy.open();
+  });
+
+  it('keeps only the newest waiting message of a subject, in the place of the first', async () => {
+    const { bus, prefix, waiting } = await setUp();
+    const names = ['busy', 'web', 'api', 'web', 'web'];
+    for (const [index, name] of names.entries()) await publish(bus, wake(prefix, name, index));
+    const busy = gate();
+    const handled: string[] = [];
+    consumeRevisions(bus, prefix, {
+      concurrency: 1,
+      handle: async ({ id }) => {
+        handled.push(id);
+        await busy.wait();
+        return { kind: 'ack' };
+      },
+    });
+    await eventually(async () => expect(await waiting()).toBe(3));
+    busy.open();
+    await eventually(() => expect(handled).toEqual(['busy-0', 'web-4', 'api-2']));
   });
 
   it('distributes messages among processes, delivering each once', async () => {
@@ -203,9 +232,8 @@ describe('stop', () => {
         return { kind: 'ack' };
       },
     });
-    await eventually(async () => expect((await info()).num_ack_pending).toBe(4));
+    await eventually(async () => expect((await info()).num_ack_pending).toBe(20));
     const stopped = consumption.stop();
-    await eventually(async () => expect((await info()).num_ack_pending).toBeLessThanOrEqual(4));
     busy.open();
     await stopped;
     expect(begun).toBe(2);

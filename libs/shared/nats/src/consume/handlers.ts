@@ -2,6 +2,9 @@
  * The messages of this process: those whose handler is running, and a limited number that wait for
  * one. The server doesn't deliver them elsewhere meanwhile, and each one ends with exactly one
  * acknowledgement.
+ *
+ * A stream is first in, first out. So the processes fetch its backlog ahead of their handlers, and
+ * the namespaces take turns here (ADR 0091).
  */
 import { addAbortListener } from 'node:events';
 import {
@@ -13,10 +16,18 @@ import {
 } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
+import { FairQueue } from '../fair-queue.ts';
 import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMetrics } from '../metrics.ts';
 import { settleWithin } from '../waiting.ts';
 import type { Acknowledger, Delivery } from './delivery.ts';
+
+/**
+ * Maximum number of unacknowledged messages, for all processes together. Messages that wait for a
+ * handler or a retry count too. Further ones stay in the stream, and get no turn yet. If NATS has a
+ * lower limit, that one applies.
+ */
+export const unacknowledgedMax = 10_000;
 
 /** After its signal, a handler that respects it needs at most this long to return. */
 const abortGraceMs = 1_000;
@@ -43,7 +54,7 @@ export type HandlerContext = {
 };
 
 export type HandlersOptions = {
-  /** Maximum concurrent handlers in this process. As many messages are prefetched. */
+  /** Maximum concurrent handlers in this process. */
   readonly concurrency: number;
   /**
    * After this time, a handler no longer counts for `concurrency`, so that another one can start.
@@ -58,12 +69,19 @@ export type HandlersOptions = {
   /** Delays between deliveries. They continue until the message is handled, replaced or too old. */
   readonly backoff: BackoffPolicy;
   readonly handlerDeadlineMs: number;
-  /** If it throws, the error is logged and the message is retried. */
+  /** The namespace in whose turn a message is handled; empty if it has none. Must not throw. */
+  readonly getNamespace: (message: ReceivedMessage) => string;
+  /**
+   * If it throws, the error is logged and the message is retried. If several messages of one subject
+   * are waiting, it is only called for the newest.
+   */
   readonly handle: (message: ReceivedMessage, context: HandlerContext) => Promise<Verdict>;
 };
 
-/** A message that this process holds. */
+/** A message whose handler is running. */
 type Held = { readonly delivery: Delivery; readonly abort: AbortController; isOverdue: boolean };
+
+type Waiting = { readonly namespace: string; delivery: Delivery };
 
 export class Handlers {
   /** Number of messages that have arrived so far. */
@@ -72,7 +90,9 @@ export class Handlers {
   readonly #acknowledger: Acknowledger;
   readonly #log: Log;
   readonly #metrics: ConsumerMetrics;
-  readonly #waiting: Held[] = [];
+  /** By subject. Invariant: `#turns` has the same items. */
+  readonly #waiting = new Map<string, Waiting>();
+  readonly #turns = new FairQueue<Waiting>();
   readonly #running = new Set<Held>();
   readonly #slow = new Set<Held>();
   readonly #working: NodeJS.Timeout;
@@ -98,21 +118,19 @@ export class Handlers {
     );
   }
 
-  /**
-   * How many more messages can be accepted. One is prefetched per handler, so that none idles for a
-   * round trip. An overdue handler doesn't count, because its slot may never be free.
-   */
+  /** How many more messages can be accepted. None if all handlers are overdue, and may never end. */
   get capacity(): number {
-    if (this.#isStopping) return 0;
-    const usable = this.#runningMax - this.#overdueCount;
-    const held = this.#waiting.length + this.#running.size - this.#overdueCount;
-    return usable + Math.min(usable, this.#options.concurrency) - held;
+    return this.#isStopping || this.#isStuck ? 0 : unacknowledgedMax - this.#waiting.size;
   }
 
-  /** Waits until half of the waiting messages have started, so that a request is worthwhile. */
+  get hasWaiting(): boolean {
+    return this.#waiting.size > 0;
+  }
+
+  /** Returns false if the signal aborts first. */
   async waitForCapacity(signal: AbortSignal): Promise<boolean> {
     const listener = addAbortListener(signal, () => this.#onCapacity());
-    while (!signal.aborted && this.capacity <= this.#waiting.length) {
+    while (!signal.aborted && this.capacity <= 0) {
       await new Promise<void>((resolve) => {
         this.#onCapacity = resolve;
       });
@@ -129,8 +147,25 @@ export class Handlers {
       return;
     }
     if (delivery.message.deliveries > 1) this.#metrics.redelivery();
-    this.#waiting.push({ delivery, abort: new AbortController(), isOverdue: false });
+    const { message } = delivery;
+    const known = this.#waiting.get(message.subject);
+    if (known !== undefined) {
+      this.#coalesce(known, delivery);
+      return;
+    }
+    const waiting = { namespace: this.#options.getNamespace(message), delivery };
+    this.#waiting.set(message.subject, waiting);
+    this.#turns.push(waiting);
     this.#startNext();
+  }
+
+  /**
+   * Returns the messages that this process holds beyond the average of all processes, so that one
+   * that is faster, or has started later, gets some of them. A small difference isn't worth that.
+   */
+  async returnSurplus(average: number): Promise<void> {
+    const surplus = this.#waiting.size + this.#running.size - Math.ceil(average);
+    if (surplus >= this.#options.concurrency) await this.#returnWaiting(surplus, 0);
   }
 
   /**
@@ -139,8 +174,7 @@ export class Handlers {
    */
   async stop(deadlineMs: number): Promise<void> {
     this.#isStopping = true;
-    const unstarted = this.#waiting.splice(0);
-    await Promise.all(unstarted.map(({ delivery }) => this.#acknowledger.retry(delivery, 0)));
+    await this.#returnWaiting(this.#waiting.size, 0);
     await settleWithin(this.#idle(), deadlineMs);
     for (const { abort } of this.#running) abort.abort(new Error('the process is stopping'));
     await settleWithin(this.#idle(), abortGraceMs);
@@ -153,6 +187,25 @@ export class Handlers {
       this.#metrics.message('lost');
       await this.#acknowledger.retry(delivery, 0);
     }
+  }
+
+  /** The newer message gets the place in the queue, and stays in the stream until it is handled. */
+  #coalesce(waiting: Waiting, arrived: Delivery): void {
+    const order = compareAge(waiting.delivery.message, arrived.message);
+    const [older, newer] = order > 0 ? [arrived, waiting.delivery] : [waiting.delivery, arrived];
+    waiting.delivery = newer;
+    const isSameMessage = order === 0;
+    if (isSameMessage) return;
+    void this.#acknowledger.ack(older).then((isSent) => this.#count(isSent, 'ack'));
+  }
+
+  /** Returns up to `count` messages to the server: those whose turns come last. */
+  async #returnWaiting(count: number, delayMs: number): Promise<void> {
+    const kept = this.#turns.drain();
+    const returned = kept.splice(Math.max(0, kept.length - count));
+    for (const waiting of kept) this.#turns.push(waiting);
+    for (const { delivery } of returned) this.#waiting.delete(delivery.message.subject);
+    await Promise.all(returned.map(({ delivery }) => this.#acknowledger.retry(delivery, delayMs)));
   }
 
   #idle(): Promise<void> {
@@ -175,8 +228,10 @@ export class Handlers {
 
   #startNext(): void {
     while (this.#running.size < this.#runningMax) {
-      const held = this.#waiting.shift();
-      if (held === undefined) break;
+      const delivery = this.#turns.shift()?.delivery;
+      if (delivery === undefined) break;
+      this.#waiting.delete(delivery.message.subject);
+      const held = { delivery, abort: new AbortController(), isOverdue: false };
       this.#running.add(held);
       void this.#run(held);
     }
@@ -234,20 +289,15 @@ export class Handlers {
     }
   }
 
-  get #overdueCount(): number {
-    let count = 0;
-    for (const { isOverdue } of this.#running) count += isOverdue ? 1 : 0;
-    return count;
+  get #isStuck(): boolean {
+    for (const { isOverdue } of this.#running) if (!isOverdue) return false;
+    return this.#running.size >= this.#runningMax;
   }
 
   /** Aborts the handler. It keeps its slot until it returns, so the limit always holds. */
   #overdue(held: Held): void {
     held.isOverdue = true;
-    while (this.capacity < 0) {
-      const unstarted = this.#waiting.pop();
-      if (unstarted === undefined) break;
-      void this.#acknowledger.retry(unstarted.delivery, noCapacityDelayMs);
-    }
+    if (this.#isStuck) void this.#returnWaiting(this.#waiting.size, noCapacityDelayMs);
     const { handlerDeadlineMs } = this.#options;
     this.#log.error('nats_handler_overdue', {
       ...toLogFields(held.delivery),
@@ -291,11 +341,16 @@ export class Handlers {
   }
 
   #sendInProgress(): void {
-    for (const { delivery } of this.#waiting) this.#acknowledger.working(delivery);
+    for (const { delivery } of this.#waiting.values()) this.#acknowledger.working(delivery);
     for (const { delivery, isOverdue } of this.#running) {
       if (!isOverdue) this.#acknowledger.working(delivery);
     }
   }
+}
+
+/** Negative if `a` is older. The time comes first, because a new stream restarts its sequence. */
+function compareAge(a: ReceivedMessage, b: ReceivedMessage): number {
+  return a.storedAtMs - b.storedAtMs || a.sequence - b.sequence;
 }
 
 /** Position of a message, for the logs. */

@@ -23,6 +23,9 @@ const expiresMs = 30_000;
 /** Interval of the server's heartbeats. If two are missed, the request is lost. */
 const heartbeatMs = 5_000;
 
+/** Messages per request. A process that is paused keeps up to this many more until ack_wait. */
+const messagesPerRequestMax = 128;
+
 /** At a stop, messages that are still in flight are accepted for at most this long. */
 const drainDeadlineMs = 2_000;
 
@@ -45,7 +48,7 @@ export async function pull(
   const batchMax = info.config.max_batch || Number.POSITIVE_INFINITY;
   while (await handlers.waitForCapacity(signal)) {
     const messages = await consumer.fetch({
-      max_messages: Math.min(handlers.capacity, batchMax),
+      max_messages: Math.min(handlers.capacity, batchMax, messagesPerRequestMax),
       expires: expiresMs,
       idle_heartbeat: heartbeatMs,
     });

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file windlass/database/v1/messages.proto.
  */
 export const file_windlass_database_v1_messages: GenFile = /*@__PURE__*/
-  fileDesc("CiN3aW5kbGFzcy9kYXRhYmFzZS92MS9tZXNzYWdlcy5wcm90bxIUd2luZGxhc3MuZGF0YWJhc2UudjEiGwoMRGF0YWJhc2VXYWtlEgsKA2tleRgBIAEoCWIGcHJvdG8z");
+  fileDesc("CiN3aW5kbGFzcy9kYXRhYmFzZS92MS9tZXNzYWdlcy5wcm90bxIUd2luZGxhc3MuZGF0YWJhc2UudjEiLgoMRGF0YWJhc2VXYWtlEgsKA2tleRgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAliBnByb3RvMw");
 
 /**
  * DatabaseWake triggers a check of a database: it has a new operation, or its resource or an
@@ -28,6 +28,13 @@ export type DatabaseWake = Message<"windlass.database.v1.DatabaseWake"> & {
    * @generated from field: string key = 1;
    */
   key: string;
+
+  /**
+   * Its Kubernetes namespace. The workers take turns between namespaces.
+   *
+   * @generated from field: string namespace = 2;
+   */
+  namespace: string;
 };
 
 /**

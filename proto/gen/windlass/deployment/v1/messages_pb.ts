@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file windlass/deployment/v1/messages.proto.
  */
 export const file_windlass_deployment_v1_messages: GenFile = /*@__PURE__*/
-  fileDesc("CiV3aW5kbGFzcy9kZXBsb3ltZW50L3YxL21lc3NhZ2VzLnByb3RvEhZ3aW5kbGFzcy5kZXBsb3ltZW50LnYxIhsKDFJldmlzaW9uV2FrZRILCgNrZXkYASABKAkieAoORGVwbG95bWVudFdha2USEQoJbmFtZXNwYWNlGAEgASgJEgwKBG5hbWUYAiABKAkSKwoHc2Vlbl9hdBgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGAoQcmVzb3VyY2VfdmVyc2lvbhgEIAEoCSI7CgpSZWxpc3RXYWtlEi0KCWxpc3RlZF9hdBgBIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAiIwoMQWN0aXZpdHlXYWtlEhMKC2lkZW50aWZpZXJzGAEgAygJYgZwcm90bzM", [file_google_protobuf_timestamp]);
+  fileDesc("CiV3aW5kbGFzcy9kZXBsb3ltZW50L3YxL21lc3NhZ2VzLnByb3RvEhZ3aW5kbGFzcy5kZXBsb3ltZW50LnYxIi4KDFJldmlzaW9uV2FrZRILCgNrZXkYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJIngKDkRlcGxveW1lbnRXYWtlEhEKCW5hbWVzcGFjZRgBIAEoCRIMCgRuYW1lGAIgASgJEisKB3NlZW5fYXQYAyABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhgKEHJlc291cmNlX3ZlcnNpb24YBCABKAkiOwoKUmVsaXN0V2FrZRItCglsaXN0ZWRfYXQYASABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wIiMKDEFjdGl2aXR5V2FrZRITCgtpZGVudGlmaWVycxgBIAMoCWIGcHJvdG8z", [file_google_protobuf_timestamp]);
 
 /**
  * RevisionWake signals that a deployment has an open revision. Sent by the API after a commit, and
@@ -33,6 +33,13 @@ export type RevisionWake = Message<"windlass.deployment.v1.RevisionWake"> & {
    * @generated from field: string key = 1;
    */
   key: string;
+
+  /**
+   * Its Kubernetes namespace. The workers take turns between namespaces.
+   *
+   * @generated from field: string namespace = 2;
+   */
+  namespace: string;
 };
 
 /**
