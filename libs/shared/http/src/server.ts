@@ -39,6 +39,7 @@ import {
 } from './raw-responses.ts';
 import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
+import { limitResponseTime, serializePipelinedRequests } from './slow-readers.ts';
 import {
   createValidatorCompiler,
   type SchemaOptions,
@@ -64,6 +65,8 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   rejectUnsupportedRequests(server.server);
 
   const listMethods = trackRoutes(server);
+  serializePipelinedRequests(server, limits);
+  limitResponseTime(server, limits);
   observeRequests(server, options.log, options.metrics);
   rejectEarly(server, limits, listMethods);
   readBodies(server);
