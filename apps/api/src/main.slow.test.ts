@@ -153,7 +153,8 @@ describe('the process', { timeout }, () => {
       expect([200, 202]).toContain(again.status);
     }
     // The sweeper finds them, whether or not their message was published.
-    expect(new Set(await api.revisions.findDue())).toEqual(attempted);
+    const due = await api.revisions.findDue();
+    expect(new Set(due.map(({ key }) => key))).toEqual(attempted);
     await api.stop();
     await nats.drop();
     await database.drop();

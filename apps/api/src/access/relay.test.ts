@@ -38,9 +38,10 @@ afterEach(() => void vi.useRealTimers());
 
 async function open(expiresAtMs: number | null = null) {
   const [client, pod] = [new Socket(), new Socket()];
-  const caller = { userId: 'ada', expiresAtMs, teams: { latest: () => ({}) } };
+  const caller = { userId: 'ada', expiresAtMs, teams: { roles: new Map(), latest: () => ({}) } };
   relay(client as never, {
     caller: caller as never,
+    namespace: 'default',
     isVisible: async () => true,
     connect: async () => pod as never,
     renew: async (token) => ({ ...caller, expiresAtMs: Number(token) }) as never,

@@ -22,7 +22,8 @@ import {
   watchAccess,
 } from '../common/cluster/supervise.ts';
 import type { Caller } from '../common/http/caller.ts';
-import { createSlots } from '../common/http/slots.ts';
+import { toClaimant } from '../common/http/claimant.ts';
+import { createSlots, describeLimit } from '../common/http/slots.ts';
 
 /** Open connections. A user has enough for a connection pool, or a parallel restore. */
 const connectionLimits = { max: 200, perUserMax: 30 } as const;
@@ -43,12 +44,12 @@ const endMessages: Readonly<Record<string, string>> = {
   ...sharedEndMessages,
   finished: 'The pod has closed the connection.',
   'time-limit': 'A connection can stay open for at most eight hours.',
-  'rate-limited': `Too many connections are open. The limit is ${connectionLimits.perUserMax} for each user, and ${connectionLimits.max} for the server.`,
   'malformed-request': 'The only text that is accepted is {"token":"…"}, once a second.',
 };
 
 /** A caller's permission to reach one pod, and the means to use that permission. */
 type PodAccess = Grant & {
+  readonly namespace: string;
   /** Opens the socket to the pod, and returns it paused. */
   readonly connect: (signal: AbortSignal) => Promise<WebSocket>;
   /** Verifies a new token of the same user. */
@@ -61,9 +62,10 @@ export type Relay = (client: WebSocket, access: PodAccess) => void;
 export function createRelay(options: SuperviseOptions): Relay {
   const slots = createSlots(connectionLimits);
   return (client, access) => {
-    const slot = slots.take(access.caller.userId);
+    const slot = slots.take(toClaimant(access.caller, access.namespace));
     if (!slot.ok) {
-      sendReason(client, 'rate-limited');
+      const limit = describeLimit(slot.error, connectionLimits);
+      sendReason(client, 'rate-limited', `Too many connections are open. ${limit}`);
       close(client);
       return;
     }

@@ -26,7 +26,13 @@ it('survives a failover of PostgreSQL: an accepted operation never gets a 503', 
     nowMs: Date.now,
   });
   const caller = testCaller('alice');
-  const wait = { until: 'ended', timeoutSeconds: 20, signal } as const;
+  const wait = {
+    until: 'ended',
+    timeoutSeconds: 20,
+    signal,
+    namespace: null,
+    idleDuring: (idle: Promise<void>) => idle,
+  } as const;
   using slot = required(waits.reserve({ caller, wait }), 'a slot');
   expect(await waitForOperations({ getOperation }, caller, slot, [accepted])).toEqual([finished]);
 });

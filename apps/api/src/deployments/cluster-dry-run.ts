@@ -43,7 +43,9 @@ import {
 } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
-import type { Slots } from '../common/http/slots.ts';
+import type { Caller } from '../common/http/caller.ts';
+import { toClaimant } from '../common/http/claimant.ts';
+import { describeLimit, type Slots } from '../common/http/slots.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];
@@ -63,18 +65,19 @@ const attemptsMax = 5;
 export const dryRunLimits = { max: 64, perUserMax: 16 } as const;
 
 /**
- * Like `dryRun`, but takes one of the slots of the deployment's owner.
+ * Like `dryRun`, but takes one of the caller's slots.
  *
  * @throws WindlassError `rate-limited` if none is free
  */
 export function limitedDryRun(
   kube: KubeClient,
   slots: Slots,
+  caller: Caller,
   input: DryRunChange,
 ): Promise<ClusterDryRun> {
-  const slot = slots.take(input.identity.userId);
+  const slot = slots.take(toClaimant(caller, input.identity.namespace));
   if (slot.ok) return dryRun(kube, input).finally(slot.value);
-  const detail = 'Too many dry runs are waiting for the cluster.';
+  const detail = `Too many dry runs are waiting for the cluster. ${describeLimit(slot.error, dryRunLimits)}`;
   throw new WindlassError('rate-limited', detail, { retryAfterMs: 1_000 });
 }
 

@@ -34,7 +34,7 @@ export async function completeChange(
   if (!('request' in outcome)) throw toError(outcome);
   const record = outcome.request;
   const isAccepted = outcome.kind === 'accepted';
-  if (isAccepted) deps.onCommitted(record.identifier);
+  if (isAccepted) deps.onCommitted(record);
   if (slot === null) return { record, isAccepted };
   const revision = isAccepted ? record.revision : undefined;
   return { ...(await waitForRevision(deps, command, slot, record, revision)), isAccepted };

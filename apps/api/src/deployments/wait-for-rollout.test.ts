@@ -58,7 +58,16 @@ function waitOn(
   });
   const caller = { ...testCaller('alice'), expiresAtMs };
   const slot = required(
-    waits.reserve({ caller, wait: { until, timeoutSeconds: 20, signal } }),
+    waits.reserve({
+      caller,
+      wait: {
+        until,
+        timeoutSeconds: 20,
+        signal,
+        namespace: null,
+        idleDuring: (idle: Promise<void>) => idle,
+      },
+    }),
     'a slot',
   );
   const wait = { caller, record: accepted, revision: 1, isOwn: true };

@@ -3,6 +3,7 @@
  * until the deployment's health has settled. The request continues even if the wait times out. The
  * health is only reported while the revision is in effect: see superseded.ts in deployment-model.
  */
+import { isDeepStrictEqual } from 'node:util';
 import {
   type AwaitedRevision,
   findReplacedFields,
@@ -93,7 +94,7 @@ async function readProgress(
   previous: Progress,
 ): Promise<Progress> {
   const latest = await requests.getRequest(getCurrentScope(wait.caller), previous.record.id);
-  const record = latest ?? previous.record;
+  const record = latest === null ? previous.record : shareSpec(latest, wait.record);
   if (record.revision !== wait.revision) {
     const own = await requests.getAwaited(record, wait.revision);
     if (own === null && mayBePruned(wait.revision, record.revision))
@@ -106,6 +107,11 @@ async function readProgress(
   if (record.status === RequestStatus.Created) return withoutHealth(record, null);
   if (until === 'applied') return withoutHealth(record, WaitOutcome.Applied);
   return readRollout(requests, wait, record, previous.deployment);
+}
+
+/** Hundreds of waits can be open, so each one holds a single copy of a spec that hasn't changed. */
+function shareSpec(latest: RequestRecord, { spec }: RequestRecord): RequestRecord {
+  return isDeepStrictEqual(latest.spec, spec) ? { ...latest, spec } : latest;
 }
 
 function withoutHealth(record: RequestRecord, outcome: WaitOutcome | null): Progress {

@@ -24,7 +24,7 @@ beforeEach(() => {
   streams = createEventStreams({
     journal: memory,
     feed,
-    streamsMax: 10,
+    streamsMax: 100,
     streamsPerUserMax: 10,
     heartbeatMs: 60_000,
     joinDeadlineMs: 60,

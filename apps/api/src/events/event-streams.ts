@@ -17,7 +17,8 @@ import {
 } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, getCurrentScope } from '../common/http/caller.ts';
-import { createSlots } from '../common/http/slots.ts';
+import { toClaimant } from '../common/http/claimant.ts';
+import { createSlots, describeLimit } from '../common/http/slots.ts';
 import type { ActivityFeed, Membership } from './activity-feed.ts';
 import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts';
 
@@ -65,7 +66,8 @@ type EventStreamOptions = {
 export function createEventStreams(options: EventStreamOptions): EventStreams {
   const { feed, log } = options;
   const open = new Set<PassThrough>();
-  const slots = createSlots({ max: options.streamsMax, perUserMax: options.streamsPerUserMax });
+  const limits = { max: options.streamsMax, perUserMax: options.streamsPerUserMax };
+  const slots = createSlots(limits);
   let stopped = false;
   const ended = options.metrics.counter(
     'event_streams_closed_total',
@@ -82,7 +84,7 @@ export function createEventStreams(options: EventStreamOptions): EventStreams {
   return {
     open: async (caller, filter, lastEventId) => {
       if (stopped) throw stopping();
-      const release = reserve(caller.userId);
+      const release = reserve(caller);
       const stream = new PassThrough();
       try {
         const client = createClient(options, stream, caller, filter, (reason) => {
@@ -125,14 +127,21 @@ export function createEventStreams(options: EventStreamOptions): EventStreams {
     },
   };
 
-  function reserve(userId: string): () => void {
-    const slot = slots.take(userId);
+  function reserve(caller: Caller): () => void {
+    const slot = slots.take(toClaimant(caller, null));
     if (slot.ok) return slot.value;
-    const whose = slot.error === 'user' ? 'You have' : 'The server has';
-    throw new WindlassError('rate-limited', `${whose} too many event streams open.`, {
-      retryAfterMs: 5_000,
-    });
+    const detail = `Too many event streams are open. ${describeLimit(slot.error, limits)}`;
+    throw new WindlassError('rate-limited', detail, { retryAfterMs: 5_000 });
   }
+}
+
+const sharedFrames = new WeakMap<ActivityRecord, Buffer>();
+
+/** All streams get the same bytes, so that hundreds of unread streams don't each hold a copy. */
+function getSharedFrame(record: ActivityRecord): Buffer {
+  const frame = sharedFrames.get(record) ?? Buffer.from(activityFrame(record));
+  sharedFrames.set(record, frame);
+  return frame;
 }
 
 function stopping(): WindlassError {
@@ -162,7 +171,7 @@ function createClient(
   function sendNew(record: ActivityRecord): void {
     const wasAlreadySent = sent.delete(record.id);
     if (wasAlreadySent || !stream.writable) return;
-    stream.write(activityFrame(record));
+    stream.write(getSharedFrame(record));
     if (stream.writableLength + stream.readableLength > streamBufferBytesMax) cut('slow');
   }
 

@@ -45,7 +45,9 @@ export async function finishOldestOperation(
   resourceName: string,
   status: 'done' | 'failed' = 'done',
 ): Promise<void> {
-  const key = (await databases.findDue()).find((due) => due.startsWith(`${resourceName}.`));
+  const key = (await databases.findDue()).find((due) =>
+    due.key.startsWith(`${resourceName}.`),
+  )?.key;
   if (key === undefined) throw new Error(`${resourceName}: no operation is due`);
   const leased = await databases.leaseDatabase(key, leaseDefaults.leaseMs);
   if (leased.kind !== 'leased') throw new Error(`${resourceName}: the lease is ${leased.kind}`);

@@ -18,6 +18,7 @@ import {
   readReplication,
   subjects,
   subscribeCore,
+  type Work,
   type WorkQueues,
   workerStreams,
 } from '@windlass/nats';
@@ -29,8 +30,8 @@ const backoffPolicy = { initialMs: 100, maxMs: 2_000 };
 const streamsDeadlineMs = 10_000;
 
 export type Messaging = {
-  /** Call after each commit. `key` wakes a worker, and `name` the readers of the activity feed. */
-  readonly onCommitted: (queue: keyof WorkQueues, key: string, name: string) => void;
+  /** Call after each commit. `work` wakes a worker, and `name` the readers of the activity feed. */
+  readonly onCommitted: (queue: keyof WorkQueues, work: Work, name: string) => void;
   /** Readiness check: rejects with the reason if NATS is unavailable. */
   readonly check: () => Promise<void>;
   /** Rejects unless a worker responds. */
@@ -69,8 +70,8 @@ export function startMessaging(options: {
   });
 
   return {
-    onCommitted: (queue, key, name) => {
-      queues?.[queue].wakeUnconfirmed(key);
+    onCommitted: (queue, work, name) => {
+      queues?.[queue].wakeUnconfirmed(work);
       activity?.wake(name);
     },
     check: async () => connected().check(),

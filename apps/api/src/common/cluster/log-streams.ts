@@ -8,7 +8,8 @@ import { PassThrough } from 'node:stream';
 import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { heartbeatFrame } from '../../events/frames.ts';
-import { createSlots } from '../http/slots.ts';
+import { toClaimant } from '../http/claimant.ts';
+import { createSlots, describeLimit, type ReachedLimit } from '../http/slots.ts';
 import type { LogTarget } from './choose-logs.ts';
 import { followLog, type LogRead, logFailure } from './logs.ts';
 import {
@@ -46,13 +47,13 @@ export type LogStreams = {
   readonly open: (follow: Follow) => Promise<PassThrough>;
 };
 
-/** `open` throws `rate-limited` if the user or the process has too many streams. */
+/** `open` throws `rate-limited` if no slot is free for the caller. */
 export function createLogStreams(options: SuperviseOptions): LogStreams {
   const slots = createSlots(logStreamLimits);
   return {
     open: async (follow) => {
       const { caller, read } = follow;
-      const slot = slots.take(caller.userId);
+      const slot = slots.take(toClaimant(caller, read.namespace));
       if (!slot.ok) throw tooManyStreamsError(slot.error);
       const output = createOutput(follow.signal);
       output.stream.once('close', slot.value);
@@ -83,11 +84,11 @@ export function createLogStreams(options: SuperviseOptions): LogStreams {
   };
 }
 
-function tooManyStreamsError(whose: 'user' | 'process'): WindlassError {
+function tooManyStreamsError(reached: ReachedLimit): WindlassError {
   const detail =
-    whose === 'user'
+    reached === 'user'
       ? `You are already following ${logStreamLimits.perUserMax} logs. Close one of them.`
-      : `The server has reached its limit of ${logStreamLimits.max} log streams. Try again later.`;
+      : `Too many log streams are open. ${describeLimit(reached, logStreamLimits)}`;
   return new WindlassError('rate-limited', detail, { retryAfterMs: 5_000 });
 }
 

@@ -2,6 +2,7 @@
 import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Command, Precondition, Wait } from '../use-cases/command.ts';
+import { findNamedNamespace } from './claimant.ts';
 import { parseIfMatch } from './entity-tag.ts';
 
 /** The route's schema has validated it, and has added the default timeout. */
@@ -12,11 +13,14 @@ type Query = {
   readonly timeoutSeconds?: number;
 };
 
-type Request = Pick<FastifyRequest, 'caller' | 'method' | 'headers'> & { readonly query: Query };
+type Request = Pick<
+  FastifyRequest,
+  'caller' | 'slot' | 'method' | 'headers' | 'params' | 'body'
+> & { readonly query: Query };
 
 /** @throws WindlassError `validation-failed` if a header is malformed or contradicts another one */
 export function parseCommand(request: Request, reply: FastifyReply): Command {
-  const { dryRun, wait: until, timeoutSeconds = 0 } = request.query;
+  const { dryRun, wait: until } = request.query;
   const isDryRun = dryRun !== undefined;
   const idempotencyKey = parseIdempotencyKey(request.headers);
   const waits = until !== undefined && !isDryRun;
@@ -26,7 +30,17 @@ export function parseCommand(request: Request, reply: FastifyReply): Command {
     precondition: parsePrecondition(request),
     isDryRun,
     acceptedRisk: request.query.acceptRisk,
-    wait: waits ? { until, timeoutSeconds, signal: watchDisconnect(reply) } : null,
+    wait: waits ? toWait(request, reply, until) : null,
+  };
+}
+
+function toWait(request: Request, reply: FastifyReply, until: Wait['until']): Wait {
+  return {
+    until,
+    timeoutSeconds: request.query.timeoutSeconds ?? 0,
+    signal: watchDisconnect(reply),
+    namespace: findNamedNamespace(request),
+    idleDuring: (idle) => request.slot.releaseDuring(idle),
   };
 }
 

@@ -4,7 +4,8 @@
  */
 import { pause } from '@windlass/base';
 import { isTransient, WindlassError } from '@windlass/errors';
-import { createSlots } from '../http/slots.ts';
+import { toClaimant } from '../http/claimant.ts';
+import { createSlots, describeLimit } from '../http/slots.ts';
 import type { Command, Wait } from './command.ts';
 
 /** The state is checked at least this often, because the feed may have missed a change. */
@@ -22,7 +23,7 @@ export type WaitSlots = {
   /**
    * Call this before saving a change, so that a request that can't wait has no side effects.
    *
-   * @throws WindlassError `rate-limited` if no slot is free for this user
+   * @throws WindlassError `rate-limited` if no slot is free for this user or namespace
    */
   readonly reserve: (command: WaitCommand) => WaitSlot | null;
   /** For a change that is already saved. Returns null instead of throwing. */
@@ -56,33 +57,36 @@ export function createWaitSlots(options: {
   readonly nowMs: () => number;
 }): WaitSlots {
   const { feed, monotonicMs, waitsMax } = options;
-  // A single user can't take all slots.
-  const slots = createSlots({ max: waitsMax, perUserMax: Math.ceil(waitsMax / 4) });
+  const limits = { max: waitsMax, perUserMax: Math.ceil(waitsMax / 4) };
+  const slots = createSlots(limits);
 
   return { reserve, tryReserve };
 
-  function reserve(command: WaitCommand): WaitSlot | null {
-    const slot = tryReserve(command);
-    if (slot !== null || command.wait === null) return slot;
-    throw new WindlassError('rate-limited', 'Too many requests are already waiting.', {
-      retryAfterMs: 1_000,
-    });
+  function reserve({ caller, wait }: WaitCommand): WaitSlot | null {
+    if (wait === null) return null;
+    const slot = slots.take(toClaimant(caller, wait.namespace));
+    if (slot.ok) return toWaitSlot(wait, caller.expiresAtMs, slot.value);
+    const detail = `Too many requests are already waiting. ${describeLimit(slot.error, limits)}`;
+    throw new WindlassError('rate-limited', detail, { retryAfterMs: 1_000 });
   }
 
   function tryReserve({ caller, wait }: WaitCommand): WaitSlot | null {
     if (wait === null) return null;
-    const slot = slots.take(caller.userId);
-    if (!slot.ok) return null;
+    const slot = slots.take(toClaimant(caller, wait.namespace));
+    return slot.ok ? toWaitSlot(wait, caller.expiresAtMs, slot.value) : null;
+  }
+
+  function toWaitSlot(wait: Wait, expiresAtMs: number | null, release: () => void): WaitSlot {
     return {
       until: wait.until,
-      wait: (identifier, isDone) => poll(wait, caller.expiresAtMs, identifier, isDone),
-      [Symbol.dispose]: slot.value,
+      wait: (identifier, isDone) => poll(wait, expiresAtMs, identifier, isDone),
+      [Symbol.dispose]: release,
     };
   }
 
   /** The wait also times out when the caller's credentials expire. */
   async function poll(
-    { timeoutSeconds, signal }: Wait,
+    { timeoutSeconds, signal, idleDuring }: Wait,
     expiresAtMs: number | null,
     identifier: string,
     isDone: () => Promise<boolean>,
@@ -95,7 +99,8 @@ export function createWaitSlots(options: {
       const leftMs = deadlineAtMs - monotonicMs();
       if (changes.isAborted()) return 'interrupted';
       if (leftMs <= 0) return 'timeout';
-      await changes.next(Math.min(leftMs, pollMs));
+      await idleDuring(changes.next(Math.min(leftMs, pollMs)));
+      if (signal.aborted) return 'interrupted';
     }
     return 'done';
   }
