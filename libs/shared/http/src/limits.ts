@@ -10,7 +10,7 @@ export type HttpLimits = {
   readonly paramLengthMax: number;
   /** Nesting depth of JSON. A spec has 8 levels. Deeper ones are probably attacks on recursion. */
   readonly jsonDepthMax: number;
-  /** Values in a body, at any depth. Each can cause errors in a validator. A spec has at most 2,000. */
+  /** Values in a body, at any depth. Each can cause errors in a validator. A spec has at most 1,500. */
   readonly jsonValuesMax: number;
   /** Problems in one response: enough for any user, and still a small response. */
   readonly fieldProblemsMax: number;

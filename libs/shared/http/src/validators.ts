@@ -24,9 +24,18 @@ export const formKeyword = 'x-form';
 /** Set it to true in a shared schema to send its values as they are, without a compiled serializer. */
 export const verbatimKeyword = 'x-verbatim';
 
+/**
+ * ajv's generated code copies all earlier errors after each invalid `$ref`. For a list of invalid
+ * items, that takes quadratic time.
+ */
+function appendErrorsInPlace(code: string): string {
+  return code.replaceAll(/vErrors\.concat\(([\w.]+)\)/g, '(vErrors.push(...$1), vErrors)');
+}
+
 const commonOptions: Options = {
   // Reports all errors at once. The size of the body limits their number.
   allErrors: true,
+  code: { process: appendErrorsInPlace },
   // Adds the schema to each error, because it has the description of its pattern.
   verbose: true,
   removeAdditional: false,

@@ -100,7 +100,7 @@ async function measureSpec(api: RunningApp, spec: Spec, rounds: number): Promise
   const created = await sendAll('', { ...small, ...spec });
   await sendAll('?wait=applied', created.status < 300 ? { ...small, ...spec } : small);
   const changed = { ...spec, image: 'nginx:1.28' };
-  const dryRun = await sendAll('?dryRun=true', changed);
+  const dryRun = await sendAll('?dryRun=server', changed);
   const change = await sendAll('', changed);
   return {
     status: created.status,
@@ -118,6 +118,7 @@ async function put({ url }: RunningApp, path: string, spec: Spec): Promise<numbe
     body: JSON.stringify(spec),
   });
   const text = await response.text();
-  if (response.ok || [400, 422].includes(response.status)) return response.status;
+  const isSpecRejected = [400, 422].includes(response.status) && !text.includes('"query.');
+  if (response.ok || isSpecRejected) return response.status;
   throw new Error(`PUT ${path} returned ${response.status}: ${text}`);
 }

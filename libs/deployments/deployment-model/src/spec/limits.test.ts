@@ -6,7 +6,7 @@ const toNames = (length: number) => Array.from({ length }, (_, index) => ({ name
 describe.each([
   ['initContainers', 20, (size: number) => toNames(size - 1)],
   ['workingDir', 65_536, (size: number) => 'é'.padEnd(size - '{"workingDir":""}'.length - 1)],
-  ['args', 2_000, (size: number) => toNames(size - 1).map(({ name }) => name)],
+  ['args', 1_500, (size: number) => toNames(size - 1).map(({ name }) => name)],
   ['envFrom', 64, (size: number) => toNames(size).map((secretRef) => ({ secretRef }))],
   ['terminationGracePeriodSeconds', 3_600, (size: number) => size],
   ['livenessProbe', 3_600, (size: number) => ({ terminationGracePeriodSeconds: size })],
@@ -29,7 +29,7 @@ describe.each([
 
 it("doesn't count the contents of files, or further keys of one Secret", () => {
   const files = [{ path: '/etc/a', content: '"'.repeat(65_536) }];
-  const env = toNames(300).map(({ name }) => ({ name, secretKeyRef: { name: 'shop', key: name } }));
+  const env = toNames(200).map(({ name }) => ({ name, secretKeyRef: { name: 'shop', key: name } }));
   expect(checkSpecLimits({ files, env })).toEqual([]);
 });
 

@@ -25,7 +25,7 @@ const limits: readonly Limit[] = [
   // Each revision, ReplicaSet and pod has a copy.
   { max: 64 * 1_024, unit: 'bytes of JSON', measure: countBytes },
   // The CPU time of the checks depends on the values, not on the bytes.
-  { max: 2_000, unit: 'JSON values', measure: (fields) => listMembers(fields).length },
+  { max: 1_500, unit: 'JSON values', measure: (fields) => listMembers(fields).length },
   // The preflight check reads each one.
   { max: 64, unit: 'references to different objects', measure: countReferences },
   // A terminating pod keeps its resources, and delays the drain of its node.
