@@ -54,7 +54,8 @@ async function restore(fields: Fields, { backups = own, catalogues = [catalogue]
     recovery: { listUnknown: async () => [] },
     namespaceAdmission: () => null,
   };
-  const caller = { role: 'user', teams: { own: ['shop'], all: ['shop'], find: () => null } };
+  const roles = new Map([['shop', 'deployer']]);
+  const caller = { role: 'user', teams: { roles, own: ['shop'], all: ['shop'], find: () => null } };
   const body = { name: 'copy.shop', engine: 'postgres', ...fields } as const;
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is used
   return prepareCreation(deps as unknown as DatabaseDeps, caller as unknown as Caller, body).then(
