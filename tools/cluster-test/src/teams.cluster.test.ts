@@ -89,7 +89,8 @@ it('has Kubernetes enforce the default requests, the quota and Pod Security', as
     return kubectl('-n', 'blog', ...run, '--dry-run=server', '--output=jsonpath={..requests}');
   };
   expect(JSON.parse(await tryPod({}))).toEqual({ cpu: '50m', memory: '64Mi' });
-  await expect(tryPod({ securityContext: { privileged: true } })).rejects.toThrow('PodSecurity');
+  const securityContext = { capabilities: { add: ['SYS_ADMIN'] } };
+  await expect(tryPod({ securityContext })).rejects.toThrow('PodSecurity');
 
   const large = {
     deployment: 'large',
