@@ -3,10 +3,10 @@
  * does what a webhook changed in our own write: Kubernetes lists those fields as ours in
  * `managedFields`, until another writer changes them.
  */
-import { isObject } from '@windlass/base';
+import { canonicalJson, isObject } from '@windlass/base';
 import { type FieldSet, type KubeObject, managerName } from '@windlass/kube-model';
-import { getMember, toFields } from '../pod/fields.ts';
-import { isEquivalent } from '../spec/index.ts';
+import { getMember, split, toFields } from '../pod/fields.ts';
+import { isEquivalent, isSameJson } from '../spec/same-spec.ts';
 
 /** An addition changes the meaning of these values. */
 const indivisible = /^(?:selector|command|args)$/;
@@ -33,35 +33,47 @@ function compare(
   const [name = '', parent = ''] = path.toReversed();
   const isOwnedWhole = isObject(declared) ? /selector$/i.test(name) : !ownedByItem.test(name);
   const isOurs = isOwnedWhole && owned !== undefined && Object.keys(owned).length === 0;
-  if (declared === undefined || declared === live || isOurs) return [];
+  if (declared === undefined || isOurs || isSameJson(declared, live)) return [];
   const isDivisible = !indivisible.test(name);
   if (isObject(declared) && isDivisible) {
     return Object.entries(declared).flatMap(([key, member]) =>
       compare(member, getMember(live, key), owned?.[`f:${key}`], [...path, key]),
     );
   }
-  const hasItem = (item: unknown) =>
-    [live]
-      .flat()
-      .some(
-        (each) =>
-          isNamesake(item, each) &&
-          compare(item, each, findOwnedItem(owned, item), path).length === 0,
-      );
   const isKept =
     Array.isArray(declared) && isDivisible
-      ? declared.every(hasItem)
+      ? hasAllItems(declared, [live].flat(), owned, path)
       : isEquivalent({ [name]: declared }, { [name]: live }, parent);
   return isKept ? [] : [path.join('.')];
 }
 
+function hasAllItems(
+  declared: readonly unknown[],
+  live: readonly unknown[],
+  owned: FieldSet | undefined,
+  path: readonly string[],
+): boolean {
+  const findOwned = indexOwnedItems(owned);
+  return declared.every((item, index) => {
+    const ownedItem = findOwned(item);
+    const matches = (other: unknown) =>
+      isNamesake(item, other) && compare(item, other, ownedItem, path).length === 0;
+    // Most items are still in their place, and a search for each would take quadratic time.
+    return (index < live.length && matches(live[index])) || live.some(matches);
+  });
+}
+
 /** The key of an item has its identifying fields as JSON, such as `k:{"name":"web"}`. */
-function findOwnedItem(list: FieldSet | undefined, item: unknown): FieldSet | undefined {
-  const matches = (key: string) =>
-    Object.entries(toFields(JSON.parse(key.slice(2)))).every(
-      ([name, value]) => getMember(item, name) === value,
-    );
-  return Object.entries(list ?? {}).find(([key]) => key.startsWith('k:') && matches(key))?.[1];
+function indexOwnedItems(list: FieldSet = {}): (item: unknown) => FieldSet | undefined {
+  const keyNames = new Set<string>();
+  const byKey = new Map<string, FieldSet>();
+  for (const [key, fields] of Object.entries(list)) {
+    if (!key.startsWith('k:')) continue;
+    const identity = toFields(JSON.parse(key.slice(2)));
+    for (const name of Object.keys(identity)) keyNames.add(name);
+    byKey.set(canonicalJson(identity), fields);
+  }
+  return (item) => byKey.get(canonicalJson(split(item, keyNames)[0]));
 }
 
 /** Otherwise, another variable with the same value could pass for ours, whose name we still own. */

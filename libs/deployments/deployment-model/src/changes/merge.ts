@@ -1,7 +1,7 @@
 /** Three-way merge: applies a change to an object that other tools also edit. See ADR 0062. */
-import { canonicalJson, isObject } from '@windlass/base';
+import { isObject } from '@windlass/base';
 import { type Fields, getMember, indexItems, toFields, toItems } from '../pod/fields.ts';
-import { isEquivalent } from '../spec/index.ts';
+import { isEquivalent, isSameJson } from '../spec/same-spec.ts';
 
 /**
  * The inputs of a merge, each in the shape of the live value. `before`: last applied. `after`:
@@ -31,7 +31,8 @@ export function merge(
   name = '',
 ): unknown {
   const { before, after, named } = sides;
-  if (named === undefined && isEqual(before, after)) return live;
+  const isUntouched = named === undefined && isEqual(before, after);
+  if (isUntouched || isSameJson(live, after)) return live;
   if (keyedList.test(name) && [live, after].some(Array.isArray)) {
     const items = mergeList(toItems(live), sides, isMerged, name);
     return items.length === 0 ? undefined : items;
@@ -109,7 +110,7 @@ function getKind(value: unknown): string {
 }
 
 function isEqual(left: unknown, right: unknown): boolean {
-  return left === right || canonicalJson(left) === canonicalJson(right);
+  return isSameJson(left ?? null, right ?? null);
 }
 
 /** The JSON Merge Patch (RFC 7396) that turns the live value into the desired one. Undefined: nothing to change. */

@@ -1,5 +1,6 @@
 /** Finds the differences between two states of a Kubernetes object, for a dry run. */
 import { isObject } from '@windlass/base';
+import { isSameJson } from './same-spec.ts';
 
 export type ManifestDifference = {
   /**
@@ -40,6 +41,7 @@ export function diffManifests(before: unknown, after: unknown): readonly Manifes
 function compare(path: string, before: unknown, after: unknown): ManifestDifference[] {
   // An object that was read from a list lacks its type.
   if (ignoredPaths.has(path) || path === 'apiVersion' || path === 'kind') return [];
+  if (isSameJson(before, after)) return [];
   const byName = haveNames(before) && haveNames(after);
   const [old, next] = [listMembers(before, byName), listMembers(after, byName)];
   if (old === null || next === null || Array.isArray(before) !== Array.isArray(after)) {

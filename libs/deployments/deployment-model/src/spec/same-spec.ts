@@ -6,6 +6,7 @@ import { canonicalJson, isObject } from '@windlass/base';
 import { parseQuantityNanos } from '@windlass/kube-model';
 import { timeoutSecondsDefault } from '../jobs/job-spec.ts';
 import { withoutDefaults } from '../pod/defaults.ts';
+import { getMember } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import { specDefaults } from './deployment-manifest.ts';
 import { sortFiles } from './files.ts';
@@ -72,16 +73,15 @@ export function isEquivalent(left: unknown, right: unknown, name: string): boole
   return toNormalForm(left, name) === toNormalForm(right, name);
 }
 
-/** Ignores the order of members. */
+/** Ignores the order of members, and those that are undefined. */
 export function isSameJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;
   if (Array.isArray(left) && Array.isArray(right))
     return left.length === right.length && left.every((item, at) => isSameJson(item, right[at]));
   if (!isObject(left) || !isObject(right)) return false;
-  const names = Object.keys(left);
   return (
-    names.length === Object.keys(right).length &&
-    names.every((name) => Object.hasOwn(right, name) && isSameJson(left[name], right[name]))
+    Object.keys(left).every((name) => isSameJson(left[name], getMember(right, name))) &&
+    Object.keys(right).every((name) => right[name] === undefined || Object.hasOwn(left, name))
   );
 }
 
