@@ -101,6 +101,12 @@ it.each([
   expect(/`windlass secret set (.*) -n shop`/.exec(advice ?? '')?.[1] ?? null).toBe(words);
 });
 
+it('says how to retry pods that a quota has rejected', () => {
+  const observed = { healthReason: 'FailedCreate', healthMessage: 'forbidden: exceeded quota: a' };
+  const { advice } = diagnoseDeployment(createDetails([broke], observed), nowMs);
+  expect(advice).toMatch(/Once there is room, `windlass restart \w+ -n shop`/);
+});
+
 const healthy = { health: 'Healthy' } as const;
 const open = (minutes: number) => [revision(41, minutes, { status: 'OPEN' }), worked];
 const failed = (minutes: number) => ({ status: 'FAILURE', updatedAt: ago(minutes) }) as const;

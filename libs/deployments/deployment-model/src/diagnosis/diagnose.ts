@@ -44,6 +44,7 @@ import {
   listWarnings,
 } from './problems.ts';
 import {
+  adviseOnQuota,
   adviseOnSecret,
   getSteps,
   getTitle,
@@ -258,6 +259,7 @@ function explainFailure(observed: Observed, context: Context): Explanation {
     ...cause,
     next: [...getSteps(observed), ...next],
     ...adviseOnSecret(observed, context),
+    ...adviseOnQuota(observed, context),
   };
 }
 

@@ -104,6 +104,17 @@ export function adviseOnSecret(
   };
 }
 
+/** The ReplicaSet controller backs off for up to 16 minutes, and doesn't notice that there is room. */
+export function adviseOnQuota(
+  { healthMessage }: Observed,
+  { request: { identifier, namespace } }: DeploymentDetails,
+): Pick<Finding, 'advice'> {
+  if (!healthMessage.includes('exceeded quota')) return {};
+  return {
+    advice: `Free up room in the namespace, or ask an admin to raise its quota. Once there is room, \`windlass restart ${shortName(identifier)} -n ${namespace}\` retries at once.`,
+  };
+}
+
 /** Kubernetes has no `reason` code for quota errors, so this matches the message. */
 export function isQuotaError(message: string): boolean {
   return /(?:exceeded|failed) quota/.test(message);
