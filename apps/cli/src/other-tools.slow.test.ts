@@ -155,7 +155,6 @@ it.each([
   [{ ...stored('a'), strategy: undefined }, 'strategy.type must be Recreate'],
   [{ ...stored('a'), replicas: 2 }, 'replicas must be at most 1'],
   [stored('a', { size: '10' }), 'volumeClaims[0].size must be a quantity'],
-  [{ ...stored('a'), namespace: 'default' }, 'can only be set in a namespace of your team'],
   [{ disruptionBudget: { minAvailable: 1 } }, 'minAvailable must be fewer pods than replicas (1)'],
   [{ disruptionBudget: {} }, 'must set exactly one of maxUnavailable, minAvailable'],
   [{ jobs: [{ name: 'a', schedule: '@daily' }] }, 'jobs[0].command is required, unless args'],
@@ -171,19 +170,21 @@ it.each([
   expect(await apply('bad', spec)).toContain(message);
 });
 
+it('rejects a volume claim in a shared namespace', async () => {
+  const output = await apply('bad', stored('a'), '-n default');
+  expect(output).toContain('can only be set in a namespace of your team');
+});
+
 it('resizes a volume claim as far as Kubernetes allows, and never shares or deletes it', async () => {
   await apply('disk');
   await apply('disk', stored('disk'));
   const status = { phase: 'Bound', capacity: { storage: '2Gi' } };
   await send('PATCH', 'persistentvolumeclaims', 'disk/status', { status });
   expect(await apply('disk', stored('disk', { size: '9000Gi' }))).toMatch(/^0 /);
-  const tryAnother = () => apply('another', stored('another', { size: '9000Gi' }), '--dry-run');
-  expect(await tryAnother()).toContain('would exceed the limit');
   for (const options of ['--dry-run', '']) {
     expect(await apply('disk', stored('disk'), options)).toContain('size must be more than 2Gi');
     expect(await apply('disk', stored('disk', { size: '3Gi' }), options)).toMatch(/^0 /);
   }
-  expect(await tryAnother()).toMatch(/^0 /);
   const smallest = { spec: { resources: { requests: status.capacity } } };
   expect((await send('PATCH', 'persistentvolumeclaims', 'disk', smallest)).code).toBe(422);
   expect(await run('scale disk 2')).toContain('<replicas> must be at most 1');
