@@ -65,6 +65,13 @@ function expectLastToken({ nodes }: LockmgrCluster, metric: string, token: numbe
   }, patiently);
 }
 
+/** A node listens before it has restored its state. */
+function expectInLog(logFile: string, event: string): Promise<void> {
+  return eventually(async () => {
+    expect(await readFile(logFile, 'utf8')).toContain(event);
+  }, patiently);
+}
+
 it('continues REGIONAL tokens twice with the floor of one node, if the clock is behind', async () => {
   let clock = {};
   let floor = 0;
@@ -84,7 +91,7 @@ it('continues REGIONAL tokens twice with the floor of one node, if the clock is 
   const node = required(cluster.nodes[2], 'the node with the floor');
   await node.stop();
   await node.start();
-  expect(await readFile(node.logFile, 'utf8')).toContain('token_floor_ignored');
+  await expectInLog(node.logFile, 'token_floor_ignored');
 
   await recreate(cluster);
   const afterFirst = await takeToken(cluster, 'regional');
@@ -97,7 +104,7 @@ it('continues REGIONAL tokens twice with the floor of one node, if the clock is 
   floor = 0;
   await node.stop();
   await node.start();
-  expect(await readFile(node.logFile, 'utf8')).toContain('token_floor_needed');
+  await expectInLog(node.logFile, 'token_floor_needed');
 });
 
 it('continues with higher GLOBAL tokens, by the clock or twice by the floor of one region', async () => {
