@@ -28,7 +28,6 @@ beforeAll(async () => {
     'windlass.dev/hosts': 'shop.boundaries.test',
     'windlass.dev/reserved-secrets': 'wildcard*,orders-*',
     'windlass.dev/reserved-service-accounts': 'ci',
-    'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
   };
   const labels = { 'windlass.dev/team': namespace };
   await send('PATCH', '', { metadata: { labels, annotations } });

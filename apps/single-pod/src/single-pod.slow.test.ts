@@ -205,6 +205,7 @@ describe('two single pods', { timeout: 600_000 }, () => {
     const annotations = {
       'windlass.dev/users': 'joan',
       'windlass.dev/hosts': '*.shop.example.com',
+      'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
     };
     const metadata = { name, labels, annotations };
     await kube.create(namespaces, { metadata }, { fieldManager: 'test' });
