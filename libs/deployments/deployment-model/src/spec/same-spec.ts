@@ -70,7 +70,7 @@ export function hasSamePodFields(left: DeploymentSpec, right: DeploymentSpec): b
 export function isEquivalent(left: unknown, right: unknown, name: string): boolean {
   // Most values that are compared are identical, and that is much cheaper to see.
   if (isSameJson(left, right)) return true;
-  return toNormalForm(left, name) === toNormalForm(right, name);
+  return isSameJson(toNormalValue(left, name), toNormalValue(right, name));
 }
 
 /** Ignores the order of members, and those that are undefined. */
@@ -87,7 +87,11 @@ export function isSameJson(left: unknown, right: unknown): boolean {
 
 /** Serializes a value so that equivalent values give the same text. */
 export function toNormalForm(value: unknown, name: string): string {
-  return canonicalJson(normalize(withoutDefaults(value, name), name));
+  return canonicalJson(toNormalValue(value, name));
+}
+
+function toNormalValue(value: unknown, name: string): unknown {
+  return normalize(withoutDefaults(value, name), name) ?? null;
 }
 
 function normalize(value: unknown, name: string, parent = ''): unknown {
