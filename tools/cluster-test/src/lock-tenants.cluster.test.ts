@@ -78,8 +78,8 @@ it('elects a reconciler, and shows each user the right locks, without further se
     expect(metrics).toMatch(/^windlass_reconciler_leads\S* 1$/m);
   });
   const all = await admin.succeed('get', 'locks');
-  for (const account of ['windlass:windlass', 'shop-prod:default', 'blog-prod:default']) {
-    expect(all).toContain(`system:serviceaccount:${account}`);
+  for (const account of ['windlass', 'shop-prod/default', 'blog-prod/default']) {
+    expect(all).toContain(`(${account})`);
   }
 
   const own = await (await connectMember('shop-prod')).succeed('get', 'locks');

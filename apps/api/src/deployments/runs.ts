@@ -1,7 +1,7 @@
 /** One-off commands. A run is only a Kubernetes Job: PostgreSQL has nothing but its audit entry. */
 
 import { hash } from 'node:crypto';
-import { canonicalJson, shortName } from '@windlass/base';
+import { canonicalJson, shortenUserName, shortName } from '@windlass/base';
 import {
   createClusterReader,
   makeRoomForJob,
@@ -256,7 +256,8 @@ export async function stopRun(context: RunContext, name: string): Promise<Run> {
   const run = await requireRun(context, name);
   const { active, state, message } = run.result;
   // The reason why a pod couldn't start would disappear with it.
-  const cause = (state === 'failed' && message) || `was stopped by ${context.caller.userId}`;
+  const cause =
+    (state === 'failed' && message) || `was stopped by ${shortenUserName(context.caller.userId)}`;
   const patch = active ? toStopPatch(cause) : toEndPatch(run);
   if (patch !== null) {
     await context.deps.journal.audit(toEntry(context, 'run.stop', `Stopped ${name}`));

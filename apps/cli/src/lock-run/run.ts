@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { isatty } from 'node:tty';
-import { formatDuration, isObject, pause, systemClock } from '@windlass/base';
+import { formatDuration, isObject, pause, shortenUserName, systemClock } from '@windlass/base';
 import {
   createLockClient,
   type Lock,
@@ -176,7 +176,7 @@ async function describeHolder(client: LockClient, key: string): Promise<string> 
   // The lock was released a moment ago.
   if (first === undefined) return 'another client';
   const name = first.clientName || 'an unnamed client';
-  const identity = first.identity === '' ? '' : ` as ${first.identity}`;
+  const identity = first.identity === '' ? '' : ` as ${shortenUserName(first.identity)}`;
   const others = holderCount > 1 ? `, and by ${holderCount - 1} more` : '';
   return `${name}${identity} with token ${first.token}${others}`;
 }

@@ -1,6 +1,6 @@
 /** The tables of `windlass get`. In each table, the longest text goes in the last column. */
 import { type Schemas, sumUsage } from '@windlass/api-client';
-import { formatAge, formatIdentifier, shortName } from '@windlass/base';
+import { formatAge, formatIdentifier, shortenUserName, shortName } from '@windlass/base';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
 
 export type Table<Item> = {
@@ -35,7 +35,7 @@ export const deployments: Table<Schemas['Deployment']> = {
     IMAGE: (it) => it.image,
     READY: (it) => `${it.readyReplicas}/${it.replicas}`,
     REVISION: (it) => it.revision,
-    BY: (it) => it.changedBy,
+    BY: (it) => it.changedBy && shortenUserName(it.changedBy),
     CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
     MESSAGE: ({ health, healthMessage, failedRevision }) => {
       if (health !== 'Healthy') return healthMessage;
@@ -70,7 +70,7 @@ export const secrets: Table<Schemas['Secret']> = {
   columns: {
     NAME: (it) => it.name,
     CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
-    BY: (it) => it.changedBy,
+    BY: (it) => it.changedBy && shortenUserName(it.changedBy),
     TYPE: (it) => it.type,
     KEYS: (it) => it.keys.join(', '),
   },
@@ -86,7 +86,7 @@ export const revisions: Table<Schemas['Revision']> = {
         it.status
       ],
     HEALTHY: (it) => (it.healthy ? 'yes' : '-'),
-    BY: (it) => it.createdBy,
+    BY: (it) => shortenUserName(it.createdBy),
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
     CHANGE: (it) => (it.error === null ? it.summary : `${it.summary}: ${it.error.message}`),
   },
@@ -116,7 +116,7 @@ export const operations: Table<Schemas['DatabaseOperation']> = {
     ID: (it) => it.id,
     TYPE: (it) => it.type,
     STATUS: (it) => it.status,
-    BY: (it) => (it.origin === 'drift' ? 'drift' : it.createdBy),
+    BY: (it) => (it.origin === 'drift' ? 'drift' : shortenUserName(it.createdBy)),
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
     DETAILS: (it) =>
       [it.type === 'create' ? '' : formatFields(it.change), it.reason].filter(Boolean).join(': '),
@@ -179,7 +179,7 @@ export const runs: Table<Schemas['Run']> = {
     NAME: (it) => it.name,
     TYPE: (it) => (it.job === null ? it.type : `job ${it.job}`),
     STATE: (it) => it.state,
-    BY: (it) => it.startedBy,
+    BY: (it) => it.startedBy && shortenUserName(it.startedBy),
     NODE: (it) => it.node,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
     MESSAGE: (it) => it.message ?? '',
@@ -240,7 +240,9 @@ export const locks: Table<Schemas['Lock']> = {
     WAITING: ({ waiters, waiterCount }) => {
       const names = waiters
         .slice(0, WAITERS_SHOWN_MAX)
-        .map(({ clientName, identity }) => (identity ? `${clientName} (${identity})` : clientName));
+        .map(({ clientName, identity }) =>
+          identity ? `${clientName} (${shortenUserName(identity)})` : clientName,
+        );
       const more = waiterCount - names.length;
       return [...names, ...(more > 0 ? [`${more} more`] : [])].join(' <- ');
     },

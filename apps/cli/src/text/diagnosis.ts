@@ -1,6 +1,6 @@
 /** The overview and diagnoses as text. The API provides the wording, and this file the layout. */
 import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier, formatNumber } from '@windlass/base';
+import { formatIdentifier, formatNumber, shortenUserName } from '@windlass/base';
 import { ago, aligned, type Line, toned } from './lines.ts';
 import { addContext, type Endpoint, nextSteps } from './next-steps.ts';
 
@@ -45,7 +45,7 @@ export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint)
   const hidden = problemCount - problems.length;
   const changed = changes.items.map((each) => [
     `  ${ago(each.at, nowMs)}`,
-    each.userId,
+    shortenUserName(each.userId),
     formatSubject(each.kind, each.name),
     each.summary,
   ]);

@@ -14,7 +14,7 @@ import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 import { ChangeSummary } from './change-summary.tsx';
 import { Chip, StateBadge } from './state.tsx';
-import { Age, Ago, PageLink, RunbookLink } from './text.tsx';
+import { Age, Ago, PageLink, RunbookLink, UserName } from './text.tsx';
 
 type Diagnosis = Schemas['Diagnosis'];
 type Step = Schemas['NextStep'] & Pick<Diagnosis, 'namespace'> & { readonly target: Target };
@@ -111,7 +111,7 @@ function Explanation({ diagnosis, here }: IssueProps) {
         )}
         {suspect && (
           <Text className="suspect" {...(lead && detail)}>
-            {suspect.label} by {suspect.userId}, <Ago at={suspect.at} />:{' '}
+            {suspect.label} by <UserName name={suspect.userId} />, <Ago at={suspect.at} />:{' '}
             <ChangeSummary of={suspect} />
           </Text>
         )}

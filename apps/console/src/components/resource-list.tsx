@@ -82,7 +82,7 @@ export function ResourceList<Item, Health extends string>(props: {
       <Section>
         <Filters>
           <TextFilter name="search" label="Name" />
-          <TextFilter name="user" label="Owner" />
+          <TextFilter name="user" label="Owner (full ID)" />
           <SelectFilter name="health" label="Status" options={{ '': 'Any status', ...options }} />
         </Filters>
         <PagedTable

@@ -13,6 +13,7 @@ import {
 } from '@mantine/core';
 import { useHotkeys } from '@mantine/hooks';
 import { IconChevronDown, IconSearch, IconUser } from '@tabler/icons-react';
+import { shortenUserName } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useState } from 'react';
 import { useOutage } from '../data/outage.ts';
 import { useOverview } from '../data/overview.ts';
@@ -22,7 +23,7 @@ import { Logo, Navigation } from './navigation.tsx';
 import { focusHeading } from './page.tsx';
 import { ScopeFilter } from './scope-filter.tsx';
 import { StateBadge } from './state.tsx';
-import { Age, Ago } from './text.tsx';
+import { Address, Age, Ago } from './text.tsx';
 
 const Search = lazy(() => import('./search.tsx'));
 
@@ -178,10 +179,17 @@ function User() {
   return (
     <Menu position="bottom-end" withinPortal={false} withInitialFocusPlaceholder={false}>
       <Menu.Target>
-        <Button aria-label={`${me.userId}, account`} radius="xl" px="sm" maw="14rem" flex="none">
+        <Button
+          aria-label={`${me.userId}, account`}
+          title={me.userId}
+          radius="xl"
+          px="sm"
+          maw="14rem"
+          flex="none"
+        >
           <IconUser size={16} />
           <Text span inherit truncate px="xs" lh="sm" visibleFrom="sm">
-            {me.userId}
+            {shortenUserName(me.userId)}
           </Text>
         </Button>
       </Menu.Target>
@@ -189,7 +197,7 @@ function User() {
         <Menu.Item disabled={!signOut} onClick={() => signOut?.()} opacity={1} c="inherit">
           {signOut ? 'Sign out' : 'Signed in through a proxy'}
           <Text c="dimmed" fz="xs">
-            {me.userId} ({me.role})
+            <Address text={me.userId} /> ({me.role})
           </Text>
         </Menu.Item>
         {memberships.map(({ name, role }) => (

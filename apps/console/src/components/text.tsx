@@ -1,7 +1,7 @@
 /** Small pieces of text that look the same everywhere. */
 import { Anchor } from '@mantine/core';
-import { formatAge } from '@windlass/base';
-import type { ReactNode } from 'react';
+import { formatAge, shortenUserName } from '@windlass/base';
+import { createElement, Fragment, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
 import { formatClock } from '../data/format.ts';
@@ -46,16 +46,19 @@ export function Quiet({ children }: { readonly children: ReactNode }) {
   return <span data-tone="quiet">{children}</span>;
 }
 
-/** An address or an image. If it is too long, it wraps at its `@`. */
-function Address({ text }: { readonly text: string }) {
-  const at = text.indexOf('@');
-  if (at < 0) return text;
+/** A name, an address or an image. If it is too long, it wraps between its parts. */
+export function Address({ text }: { readonly text: string }) {
+  // A part starts with `@`, or with a dot that isn't in a version, or it ends with one of `:/|`.
+  const parts = text.split(/(?=@|\.\D)|(?<=[:/|])/);
+  return createElement(Fragment, null, ...parts.flatMap((part) => [part, createElement('wbr')]));
+}
+
+/** The short name. The tooltip shows the full one. */
+export function UserName({ name }: { readonly name: string }) {
   return (
-    <>
-      {text.slice(0, at)}
-      <wbr />
-      {text.slice(at)}
-    </>
+    <span className="user-name" title={name}>
+      <Address text={shortenUserName(name)} />
+    </span>
   );
 }
 
@@ -63,7 +66,7 @@ export function Author({ name, at }: { readonly name: string | null; readonly at
   return (
     name && (
       <>
-        <Address text={name} /> · <Ago at={at} />
+        <UserName name={name} /> · <Ago at={at} />
       </>
     )
   );

@@ -7,7 +7,7 @@ import { describeSchedule } from '@windlass/kube-model';
 import { ACTIONS, type Column, DataTable } from '../components/data-table.tsx';
 import { Loaded, Section } from '../components/page.tsx';
 import { StateBadge, Tiles } from '../components/state.tsx';
-import { Ago, PageLink } from '../components/text.tsx';
+import { Ago, PageLink, UserName } from '../components/text.tsx';
 import { capitalize, formatClock, getTone } from '../data/format.ts';
 import { useTicking } from '../data/now.ts';
 import { usePoll } from '../data/poll.ts';
@@ -67,10 +67,20 @@ export function NextRun({ of, prefix = '' }: { readonly of: Job; readonly prefix
   );
 }
 
-function describeRun({ type, job, startedBy, node }: Run): string {
+function RunOrigin({ of: { type, job, startedBy, node } }: { readonly of: Run }) {
   const where = node === null ? '' : `, on ${node}`;
   if (type === 'release') return `Release command${where}`;
-  return `${job === null ? 'Command' : `Job ${job}`}${startedBy === null ? '' : `, by ${startedBy}`}${where}`;
+  return (
+    <>
+      {job === null ? 'Command' : `Job ${job}`}
+      {startedBy !== null && (
+        <>
+          , by <UserName name={startedBy} />
+        </>
+      )}
+      {where}
+    </>
+  );
 }
 
 function formatRunTime({ startedAt, finishedAt }: Run) {
@@ -125,7 +135,7 @@ export function Jobs(props: {
       phone: 'line',
       cell: (it) => (
         <>
-          {describeRun(it)}{' '}
+          <RunOrigin of={it} />{' '}
           <Text span c="dimmed">
             {it.message}
           </Text>

@@ -6,7 +6,7 @@ import { isSameValue, type SizeField } from '@windlass/database-model';
 import { describeSchedule, nextRun } from '@windlass/kube-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
-import { Ago } from '../components/text.tsx';
+import { Ago, UserName } from '../components/text.tsx';
 import { capitalize, formatOperation, formatValue } from '../data/format.ts';
 import { getNowMs } from '../data/now.ts';
 import { useOnce } from '../data/poll.ts';
@@ -119,7 +119,7 @@ function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
   if (newest === undefined) return null;
   return (
     <div data-tone="quiet">
-      Latest operation: {formatOperation(newest)} by {newest.createdBy},{' '}
+      Latest operation: {formatOperation(newest)} by <UserName name={newest.createdBy} />,{' '}
       <Ago at={newest.createdAt} /> ({newest.status}).
     </div>
   );
@@ -279,7 +279,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
         {(it) => (
           <>
             <div>
-              {capitalize(formatOperation(it))} by {it.createdBy}, {it.status}
+              {capitalize(formatOperation(it))} by <UserName name={it.createdBy} />, {it.status}
               {it.reason && `: ${it.reason}`}
             </div>
             {action === 'cancel' && it.type === 'backup' && (

@@ -5,7 +5,7 @@ import { assert, formatIdentifier, shortName, toNameArguments } from '@windlass/
 import { useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { Failure, Loaded, Note } from '../components/page.tsx';
-import { Ago } from '../components/text.tsx';
+import { Ago, UserName } from '../components/text.tsx';
 import { formatValue } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
 import { findRevision } from '../data/revisions.ts';
@@ -115,7 +115,12 @@ export function DeploymentDialog(change: Change) {
           <>
             <div data-tone="quiet">
               Current revision: {body.revision}
-              {body.changedBy && ` by ${body.changedBy}, `}
+              {body.changedBy && (
+                <>
+                  {' '}
+                  by <UserName name={body.changedBy} />,{' '}
+                </>
+              )}
               <Ago at={body.changedAt} />.
             </div>
             {action === 'scale' && isComplete && desired.replicas === 0 && (
@@ -211,7 +216,7 @@ export function RevisionChanges(props: { readonly name: string; readonly revisio
         ) : (
           <>
             <Note>
-              Requested by {found.createdBy}, <Ago at={found.createdAt} />.
+              Requested by <UserName name={found.createdBy} />, <Ago at={found.createdAt} />.
             </Note>
             <Changes of={found.changes} empty={found.summary} />
           </>

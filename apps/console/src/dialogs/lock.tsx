@@ -27,7 +27,7 @@ export function LockDialog({ scope, lock: { key, holders } }: DialogProps<'lock'
       change={reason.trim() === '' ? null : release}
     >
       {holders.length === 1 ? (
-        <div>Held by {holders[0]?.summary}</div>
+        <div title={holders[0]?.identity ?? undefined}>Held by {holders[0]?.summary}</div>
       ) : (
         <NativeSelect
           label="Holder"

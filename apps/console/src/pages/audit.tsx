@@ -5,7 +5,7 @@ import { type Column, PagedTable } from '../components/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
 import { Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
-import { PageLink, Time } from '../components/text.tsx';
+import { Address, PageLink, Time } from '../components/text.tsx';
 import { getNowMs } from '../data/now.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
@@ -53,7 +53,7 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
   },
   { title: 'Action', widthRem: 13, phone: 'line', cell: (it) => <code>{it.action}</code> },
   { title: 'Revision', widthRem: 5, phone: 'hidden', cell: (it) => it.revision },
-  { title: 'User', widthRem: 11, cell: (it) => it.userId },
+  { title: 'User', widthRem: 12, cell: (it) => it.userId && <Address text={it.userId} /> },
   {
     title: 'Outcome',
     widthRem: 10,

@@ -5,7 +5,7 @@ import { describeSchedule } from '@windlass/kube-model';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Facts, Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';
-import { Age, Ago, Author, RunbookLink, Time } from '../components/text.tsx';
+import { Age, Ago, Author, RunbookLink, Time, UserName } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
 import { capitalize, formatEngine, formatOperation, formatValue } from '../data/format.ts';
 import { getPodState } from '../data/pods.ts';
@@ -181,7 +181,7 @@ export function Settings({ of: it }: Pick<CardProps, 'of'>) {
           'Restored from': restoredFrom?.database && shortName(restoredFrom.database),
           'Read-only login': it.spec.readOnlyLogin && 'On',
           Deletion: it.deletionProtection && 'Protected',
-          [it.team === null ? 'Owner' : 'Team']: it.team ?? it.userId,
+          [it.team === null ? 'Owner' : 'Team']: it.team ?? <UserName name={it.userId} />,
         }}
       />
     </Section>

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import { Copyable, CopyButton } from '../components/copy.tsx';
 import { Facts, Section } from '../components/page.tsx';
 import { Chip, StateBadge } from '../components/state.tsx';
-import { Age, Author, Image, Quiet } from '../components/text.tsx';
+import { Age, Author, Image, Quiet, UserName } from '../components/text.tsx';
 import { usePoll } from '../data/poll.ts';
 import { Usage, usePods } from '../details/cluster.tsx';
 import { DatabaseLink, listContainers, SecretLink } from '../details/environment.tsx';
@@ -135,7 +135,7 @@ export function DeploymentFacts({ of, spec }: Props) {
     Databases: links(databases, DatabaseLink),
     Secrets: links(secrets, SecretLink),
     ...Object.fromEntries(jobs),
-    ...(of.team === null ? { Owner: of.userId } : { Team: of.team }),
+    ...(of.team === null ? { Owner: <UserName name={of.userId} /> } : { Team: of.team }),
   };
   return (
     <>

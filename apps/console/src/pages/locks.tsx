@@ -7,6 +7,7 @@ import { IssueBanner } from '../components/diagnosis.tsx';
 import { TextFilter } from '../components/filters.tsx';
 import { Empty, Loaded, Outdated, Page, Section } from '../components/page.tsx';
 import { Chip } from '../components/state.tsx';
+import { UserName } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
 import { getNowMs } from '../data/now.ts';
@@ -212,7 +213,7 @@ function Holder({ of: { mode, summary, holders } }: { readonly of: Lock }) {
     <div title={holders.map((it) => it.summary).join('\n')}>
       {mode === 'exclusive' && first ? first.clientName || 'Unnamed client' : capitalize(summary)}
       <Text c="dimmed" fz={13}>
-        {identities[0]}
+        {identities[0] && <UserName name={identities[0]} />}
         {identities.length > 1 && ` and ${identities.length - 1} more`}
       </Text>
     </div>

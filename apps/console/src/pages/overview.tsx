@@ -8,7 +8,7 @@ import { ChangeSummary } from '../components/change-summary.tsx';
 import { Problems, Sentence } from '../components/diagnosis.tsx';
 import { Columns, Empty, Loaded, Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
-import { Ago, PageLink } from '../components/text.tsx';
+import { Ago, PageLink, UserName } from '../components/text.tsx';
 import { capitalize } from '../data/format.ts';
 import { useOverview } from '../data/overview.ts';
 import { useScope } from '../data/scope.ts';
@@ -211,7 +211,7 @@ function Changes({ items, state, note }: Overview['changes']) {
                 <Text c="dimmed" fz={13}>
                   {word && <span data-tone={tone}>{word} · </span>}
                   {namespace && `${namespace} · `}
-                  {item.userId} · <Ago at={item.at} />
+                  <UserName name={item.userId} /> · <Ago at={item.at} />
                 </Text>
               </div>
             </li>

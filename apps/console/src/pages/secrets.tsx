@@ -5,7 +5,7 @@ import { shortName } from '@windlass/base';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Empty, Page, Section } from '../components/page.tsx';
 import { Chip } from '../components/state.tsx';
-import { Ago, PageLink, Quiet } from '../components/text.tsx';
+import { Ago, Author, PageLink, Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
@@ -52,8 +52,7 @@ const columns: readonly Column<Secret>[] = [
     widthRem: 12,
     cell: ({ changedAt, changedBy }) => (
       <Quiet>
-        {changedBy && `${changedBy} · `}
-        <Ago at={changedAt} />
+        {changedBy ? <Author name={changedBy} at={changedAt} /> : <Ago at={changedAt} />}
       </Quiet>
     ),
   },

@@ -1,5 +1,5 @@
 /** A lock as the API shows it. Fields are copied one by one, so that no session ID is exposed. */
-import { formatAge, formatCount, formatNumber } from '@windlass/base';
+import { formatAge, formatCount, formatNumber, shortenUserName } from '@windlass/base';
 
 export type Mode = 'exclusive' | 'shared' | 'semaphore';
 
@@ -55,12 +55,12 @@ export function presentLock(lock: LockState, readAtMs: number) {
   };
 }
 
-/** Such as `web-7 (system:serviceaccount:shop:web)`. Only the identity is verified. */
+/** Such as `web-7 (shop/web)`. Only the identity is verified. */
 export function formatClient({
   clientName,
   identity,
 }: Pick<Holder, 'clientName' | 'identity'>): string {
-  return `${clientName || 'unnamed client'}${identity ? ` (${identity})` : ''}`;
+  return `${clientName || 'unnamed client'}${identity ? ` (${shortenUserName(identity)})` : ''}`;
 }
 
 function presentHolder(holder: Holder, mode: Mode, readAtMs: number) {

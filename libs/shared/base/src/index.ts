@@ -50,3 +50,4 @@ export {
   formatTable,
   getErrorMessage,
 } from './text.ts';
+export { shortenUserName } from './user-names.ts';

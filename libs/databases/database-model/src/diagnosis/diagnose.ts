@@ -4,6 +4,7 @@ import {
   databaseOperationRoles,
   formatCount,
   formatIdentifier,
+  shortenUserName,
 } from '@windlass/base';
 import {
   addCause,
@@ -314,6 +315,6 @@ function toSuspect(operation: Operation, nowMs: number): Suspect {
     revision: null,
     userId,
     at: createdAt.toISOString(),
-    text: `Requested by ${userId} ${formatSince(createdAt, nowMs)} ago: ${describeOperation(operation)}`,
+    text: `Requested by ${shortenUserName(userId)} ${formatSince(createdAt, nowMs)} ago: ${describeOperation(operation)}`,
   };
 }

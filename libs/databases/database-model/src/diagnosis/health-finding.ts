@@ -1,5 +1,5 @@
 /** The finding about a database's health: whether it is a problem, and what the user can do. */
-import { shortName, toNameArguments } from '@windlass/base';
+import { shortenUserName, shortName, toNameArguments } from '@windlass/base';
 import {
   capitalize,
   describeDeletedNamespace,
@@ -77,7 +77,7 @@ function describeWithoutNamespace(context: Context): Finding {
 
 function describeRunning(operation: Operation, nowMs: number): string {
   const age = formatSince(operation.startedAt ?? operation.createdAt, nowMs);
-  return `The operation ${describeOperation(operation)}, requested by ${operation.createdBy}, has been running for ${age}`;
+  return `The operation ${describeOperation(operation)}, requested by ${shortenUserName(operation.createdBy)}, has been running for ${age}`;
 }
 
 /**

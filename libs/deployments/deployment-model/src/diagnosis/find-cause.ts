@@ -1,5 +1,5 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
-import { canonicalJson } from '@windlass/base';
+import { canonicalJson, shortenUserName } from '@windlass/base';
 import { formatSince, type NextStep, type Suspect } from '@windlass/diagnosis';
 import { isNodeReason } from '@windlass/kube-model';
 import { pickDependentFields } from '../changes/index.ts';
@@ -139,5 +139,5 @@ export function toSuspect(lead: string, each: Revision, nowMs: number): Suspect 
 /** Such as `revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3)`. */
 export function formatRevision(each: Revision, nowMs: number): string {
   const change = describeRevision(each.operation, each.previousSpec, each.spec, each.restartCause);
-  return `revision ${each.revision} by ${each.createdBy}, ${formatSince(each.createdAt, nowMs)} ago (${change})`;
+  return `revision ${each.revision} by ${shortenUserName(each.createdBy)}, ${formatSince(each.createdAt, nowMs)} ago (${change})`;
 }
