@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apply, createNamespace, kubectl, podTimeout, testLabel } from './cluster.ts';
+import { readDocumentedValues } from './install.ts';
 import { images, root, settings } from './settings.ts';
 
 const namespace = 'add-ons';
@@ -10,7 +11,7 @@ const port = 8080;
 const gatewayApi = 'gateway.networking.k8s.io/v1';
 const read = (file: string) => readFileSync(join(root, 'deploy/observability', file), 'utf8');
 
-/** Call this first. Returns the address of the node on whose port 443 Traefik listens. */
+/** Call this first. Returns the address of the node on whose ports 80 and 443 Traefik listens. */
 export async function installTraefik(): Promise<string> {
   await createNamespace(namespace);
   const apiGroup = 'rbac.authorization.k8s.io';
@@ -36,10 +37,12 @@ export async function installTraefik(): Promise<string> {
   }
   const args = [
     '--global.checknewversion=false',
+    '--entrypoints.web.address=:80',
     '--entrypoints.websecure.address=:443',
     '--entrypoints.websecure.http.tls=true',
     '--providers.kubernetesingress.ingressendpoint.ip=$(NODE)',
     `--providers.kubernetesgateway=${settings.gatewayCrds !== ''}`,
+    ...readDocumentedValues('additionalArguments').additionalArguments,
   ];
   const env = [{ name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } }];
   await startPod('traefik', { image: images.traefik, args, env }, { hostNetwork: true });
@@ -94,6 +97,39 @@ export async function installMetricsServer(): Promise<void> {
       versionPriority: 100,
     },
   });
+}
+
+export const prometheusUrl = `http://prometheus.${namespace}:${port}`;
+
+/** Starts a Prometheus that only scrapes the kubelets, through the API server. */
+export async function installKubeletMetrics(): Promise<void> {
+  const account = '/var/run/secrets/kubernetes.io/serviceaccount';
+  const scrape = (job: string, path: string) => ({
+    job_name: job,
+    scheme: 'https',
+    tls_config: { ca_file: `${account}/ca.crt` },
+    authorization: { credentials_file: `${account}/token` },
+    kubernetes_sd_configs: [{ role: 'node' }],
+    relabel_configs: [
+      { target_label: '__address__', replacement: 'kubernetes.default.svc:443' },
+      {
+        source_labels: ['__meta_kubernetes_node_name'],
+        target_label: '__metrics_path__',
+        replacement: `/api/v1/nodes/$1/proxy${path}`,
+      },
+    ],
+  });
+  const config = {
+    global: { scrape_interval: '15s' },
+    scrape_configs: [scrape('kubelet', '/metrics'), scrape('cadvisor', '/metrics/cadvisor')],
+  };
+  const args = [
+    '--config.file=/config/prometheus.yaml',
+    `--web.listen-address=:${port}`,
+    '--storage.tsdb.path=/data',
+  ];
+  const files = { 'prometheus.yaml': JSON.stringify(config) };
+  await startPod('prometheus', { image: images.prometheus, args }, { files });
 }
 
 /** Loads our rules and our example for Alertmanager. Only the waits and the webhooks' host differ. */
