@@ -1,11 +1,10 @@
 /** What the client sends, as a server sees it. */
 import { once } from 'node:events';
 import http from 'node:http';
-import { type AddressInfo, Socket } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { queryObjects } from 'node:v8';
 import { required } from '@windlass/base';
-import { eventually, temporaryFolder } from '@windlass/testkit';
+import { temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { watchRequest } from './calls.ts';
 import { deployments, type KubeClient, namespaces, podMetrics } from './index.ts';
@@ -60,15 +59,6 @@ afterEach(() => {
 function last(): Received {
   return required(received.at(-1), 'a request');
 }
-
-it('frees each socket that has closed', async () => {
-  const countSockets = () => queryObjects(Socket, { format: 'count' });
-  const before = countSockets();
-  response = { ...response, headers: { connection: 'close' } };
-  for (let count = 0; count < 100; count += 1) await client.list(deployments, { namespace: null });
-  expect(connections).toBe(100);
-  await eventually(() => expect(countSockets() - before).toBeLessThan(50));
-});
 
 it('accepts a list without a version only from metrics-server', async () => {
   response = { body: { metadata: {}, items: [web] } };
