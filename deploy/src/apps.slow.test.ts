@@ -3,8 +3,10 @@
  * images, the variables, files and probes of the rendered pods, and the permissions of their
  * service accounts. Then it runs a deployment through all apps.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { guidePaths } from '@windlass/base';
 import {
   eventually,
   freePorts,
@@ -291,8 +293,9 @@ describe('a release', { timeout: 300_000 }, () => {
     });
   });
 
-  it('serves the runbooks from the image, without a user', async () => {
-    const response = await fetch(`${getApp('api').url}/runbooks/changes-not-applied`);
+  const documents = ['/runbooks/changes-not-applied', ...Object.values(guidePaths)];
+  it.each(documents)('serves %s from the image, without a user', async (path) => {
+    const response = await fetch(`${getApp('api').url}${path}`);
     expect([response.status, await response.text()]).toEqual([200, expect.stringContaining('<h1')]);
   });
 

@@ -10,7 +10,6 @@ import type { CommonOptions, Io } from './io.ts';
 import { readLocalStack } from './local-stack.ts';
 import { assertPrivate } from './login/files.ts';
 import { getLoginFile, readLogin } from './login/saved.ts';
-import { findProxy } from './proxy.ts';
 
 type Login = { readonly user?: string; readonly token?: string; readonly tokenCommand?: string };
 export type Context = Omit<Login, 'token'> & {
@@ -23,7 +22,9 @@ export type Target = Advice & {
   /** Only if `as` has no credentials: the file of `windlass login`, or the audience for GitHub. */
   readonly loginFile?: string;
   readonly jobAudience?: string;
+  /** Added by `withProxy`, so that `--help` can use this module without loading HTTP. */
   readonly proxy?: URL;
+  readonly isLocalStack?: boolean;
   /** The default namespace of the context. */
   readonly namespace?: string | undefined;
 };
@@ -110,13 +111,6 @@ export function getHome(env: Io['env']): string {
   }
 }
 
-export function withProxy(target: Target, env: Io['env']): Target {
-  const proxy = findProxy(new URL(target.url), env);
-  if (proxy === null) return target;
-  const address = `${target.address} The proxy is ${proxy.host}; NO_PROXY lists the exceptions.`;
-  return { ...target, proxy, address };
-}
-
 /** Invariant: a token is only sent to the API with which it was configured. */
 export function chooseTarget(sources: Sources, contextName: string | undefined): Target {
   const { env, file, contexts, localUrl } = sources;
@@ -127,7 +121,7 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   if (url && contextName === undefined) {
     const same = contexts.find((each) => toBase(each.url) === base);
     const address = 'Check WINDLASS_URL.';
-    return withProxy({ url, as: own ?? same ?? {}, address, login }, env);
+    return { url, as: own ?? same ?? {}, address, login };
   }
   const context = contexts.find(({ name }) => name === (contextName ?? name));
   if (token && contextName === undefined) {
@@ -140,19 +134,24 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   if (context !== undefined) {
     const source = `the context ${context.name} in ${file}`;
     const as = ownFor(context.url) ?? context;
-    const target = {
+    return {
       url: context.url,
       namespace: context.namespace,
       as,
       address: `Check the url of ${source}.`,
       login: as === own ? login : `Check the user or tokenCommand of ${source}.`,
     };
-    return withProxy(target, env);
   }
   if (localUrl !== null && (contextName ?? LOCAL) === LOCAL) {
     const local = localUrl();
     const address = 'Start the local stack with `make run`, or check it with `make status`.';
-    return { url: local, as: ownFor(local) ?? { user: 'admin' }, address, login };
+    return {
+      url: local,
+      as: ownFor(local) ?? { user: 'admin' },
+      address,
+      login,
+      isLocalStack: true,
+    };
   }
   if (contextName === undefined) {
     throw new Failure(

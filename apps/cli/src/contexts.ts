@@ -4,6 +4,7 @@ import { listContexts, readTarget } from './config.ts';
 import { Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, protectTerminal } from './output.ts';
+import { withProxy } from './proxy.ts';
 
 export type ContextOptions = CommonOptions & {
   readonly allContexts?: true;
@@ -78,7 +79,7 @@ function selectContexts(env: Io['env'], { allContexts, context, wait }: ContextO
   if (allContexts) throw new Failure('usage', 'Use either --context or --all-contexts.');
   if (!wait) throw new Failure('usage', '--no-wait cannot be used with several contexts.');
   const names = context.split(',').map((name) => name.trim());
-  for (const name of names) readTarget(env, name);
+  for (const name of names) withProxy(readTarget(env, name), env);
   const twice = names.find((name, index) => names.indexOf(name) < index);
   if (twice === undefined) return names;
   throw new Failure('usage', `--context lists "${twice}" twice.`);

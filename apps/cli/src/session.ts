@@ -5,6 +5,7 @@ import { type Api, connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
+import { withProxy } from './proxy.ts';
 import { addContext, type Endpoint } from './text/next-steps.ts';
 import { inTermsOfCommand, type Terms } from './text/terms.ts';
 import { trackChanges } from './unconfirmed.ts';
@@ -49,7 +50,7 @@ export async function withSession<Result>(
       printed.add(line);
     }
   };
-  const target = readTarget(io.env, options.context);
+  const target = withProxy(readTarget(io.env, options.context), io.env);
   let explain: ((failure: Failure) => Failure) | undefined;
   try {
     const namespace = chooseNamespace(options, io.env, target);

@@ -192,10 +192,13 @@ function signInWithProvider(): void {
     await sees(page, /was not started in this tab/);
   });
 
-  it('keeps the prefix in redirects, the runbooks and Swagger UI', async () => {
+  it('keeps the prefix in redirects, the guides, the runbooks and Swagger UI', async () => {
     const page = await open(`${apiUrl}/`, null);
     await link(page, 'Log in').click();
     await button(page, 'admin, account').waitFor();
+    const [guide] = await Promise.all([page.waitForEvent('popup'), link(page, 'Guide').click()]);
+    await link(guide, 'The reference').click();
+    await guide.waitForURL(`${apiUrl}/runbooks/docs/reference/file`);
     await page.goto(`${apiUrl}/runbooks`);
     await link(page, 'quota').click();
     await page.waitForURL(`${apiUrl}/runbooks/quota`);

@@ -273,6 +273,12 @@ function behindProxy(): void {
     expect(await windlass(`exec web -n ${namespace} -- echo hello`)).toMatch(/^0 .*hello\n/s);
   });
 
+  it('serves the guide after the login', async () => {
+    const page = await openConsole('ada');
+    const [guide] = await Promise.all([page.waitForEvent('popup'), link(page, 'Guide').click()]);
+    await guide.getByRole('heading', { name: 'From Compose to a URL' }).waitFor();
+  });
+
   it('keeps a comma in the name of a group', async () => {
     await expectText(
       await openConsole('mallory'),

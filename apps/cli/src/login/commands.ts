@@ -12,12 +12,12 @@ import {
   readContexts,
   type Target,
   toBase,
-  withProxy,
 } from '../config.ts';
 import { assertEncrypted, connect } from '../connect.ts';
 import { Failure, getRootMessage, isProblem, toFailure } from '../failure.ts';
 import type { CommonOptions, Io } from '../io.ts';
 import { createOutput } from '../output.ts';
+import { withProxy } from '../proxy.ts';
 import { confirmToken, createAsk } from './consent.ts';
 import { withLock, writePrivate } from './files.ts';
 import { logInAt } from './flows.ts';

@@ -3,7 +3,7 @@
  * what a command needs is loaded when it runs. Read next: ../session.ts, ../commands.
  */
 
-import { Command, CommanderError } from 'commander';
+import { type AddHelpTextContext, Command, CommanderError } from 'commander';
 import type { ReleaseOptions } from '../commands/locks.ts';
 import type { ContextOptions } from '../contexts.ts';
 import type { CommonOptions, Io } from '../io.ts';
@@ -122,11 +122,19 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
     for (const each of command.registeredArguments) terms.set(each.name(), `<${each.name()}>`);
     for (const each of command.options) terms.set(each.attributeName(), `--${each.name()}`);
   });
+  program.on('afterAllHelp', ({ command }: AddHelpTextContext) => {
+    options = { ...program.opts(), ...command.opts() };
+  });
   try {
     await program.parseAsync(args.length === 0 ? ['--help'] : args, { from: 'user' });
     return exitCode;
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
+    const hasShownHelp = error.exitCode === 0 && error.code.startsWith('commander.help');
+    if (hasShownHelp) {
+      const { formatGuides } = await import('../guides.ts');
+      io.stdout(formatGuides(io.env, options.context));
+    }
     if (error.exitCode === 0) return 0;
     // The options may not have been parsed yet. Those after `--` belong to another program.
     const own = args.slice(0, args.includes('--') ? args.indexOf('--') : undefined);

@@ -1,5 +1,6 @@
 import { Group, NavLink } from '@mantine/core';
 import {
+  IconBook,
   IconBox,
   IconDatabase,
   IconKey,
@@ -13,8 +14,9 @@ import {
   type TablerIcon,
 } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
-import { formatCount, formatNumber } from '@windlass/base';
+import { formatCount, formatNumber, guidePaths } from '@windlass/base';
 import { Link, useLocation } from 'wouter';
+import { apiUrl } from '../data/api-url.ts';
 import { useOverview } from '../data/overview.ts';
 import { mayOpenPage } from '../data/permissions.ts';
 import { useSession } from '../session/session.ts';
@@ -50,7 +52,24 @@ export function Logo() {
   );
 }
 
-export function Navigation({ onChoose }: { readonly onChoose?: () => void }) {
+type NavigationProps = { readonly onChoose?: () => void };
+
+export function Navigation(props: NavigationProps) {
+  return (
+    <>
+      <PageLinks {...props} />
+      <NavLink
+        className="nav-link"
+        href={`${apiUrl}${guidePaths.fromCompose}`}
+        target="_blank"
+        label="Guide"
+        leftSection={<IconBook size={18} stroke={1.75} />}
+      />
+    </>
+  );
+}
+
+function PageLinks({ onChoose }: NavigationProps) {
   const { me } = useSession();
   const [current] = useLocation();
   const parts = useOverview().data?.parts ?? [];

@@ -1,8 +1,10 @@
 /** How to install the command line, log in, and deploy a first file. */
-import { Stack } from '@mantine/core';
+import { Group, Stack } from '@mantine/core';
 import { useQueryClient } from '@tanstack/react-query';
+import { guidePaths } from '@windlass/base';
 import { Command, Copyable } from '../components/copy.tsx';
 import { Page, Section } from '../components/page.tsx';
+import { RunbookLink } from '../components/text.tsx';
 import { apiUrl } from '../data/api-url.ts';
 import { useNamespace } from '../dialogs/namespace-select.tsx';
 import { useSession } from '../session/session.ts';
@@ -30,6 +32,11 @@ export function CliSteps() {
         <Copyable label="file" text={file} />
       </div>
       <Command args={['apply', '-f', 'app.yaml', '-n', namespace]} />
+      For your own application, with its database and domain:
+      <Group>
+        <RunbookLink path={guidePaths.fromCompose}>From Compose to a URL</RunbookLink>
+        <RunbookLink path={guidePaths.fileFormat}>File format</RunbookLink>
+      </Group>
     </Stack>
   );
 }

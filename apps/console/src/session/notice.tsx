@@ -1,7 +1,9 @@
 /** The page before there is a session. */
-import { Card, Stack, Text, Title } from '@mantine/core';
+import { Anchor, Card, Stack, Text, Title } from '@mantine/core';
+import { guidePaths } from '@windlass/base';
 import type { ReactNode } from 'react';
 import { Logo } from '../components/navigation.tsx';
+import { apiUrl } from '../data/api-url.ts';
 
 type NoticeProps = {
   readonly title: string;
@@ -20,6 +22,7 @@ export function Notice({ title, problem, children }: NoticeProps) {
           {children}
         </Stack>
       </Card>
+      <Anchor href={`${apiUrl}${guidePaths.fromCompose}`}>Guide: From Compose to a URL</Anchor>
     </Stack>
   );
 }

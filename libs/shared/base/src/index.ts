@@ -7,6 +7,7 @@ export { type Clock, systemClock } from './clock.ts';
 export { toNumbers, toSafeNumber, tryDecode } from './decode.ts';
 export { decodeText } from './decode-text.ts';
 export { parseEnvFile } from './env-file.ts';
+export { guidePaths } from './guide-paths.ts';
 export {
   formatIdentifier,
   qualifyName,
@@ -38,7 +39,7 @@ export {
   type TeamRole,
   teamRoles,
 } from './team-roles.ts';
-export { escapeControls, keepOnlyColours } from './terminal.ts';
+export { escapeControls, keepOnlyColours, stripControls } from './terminal.ts';
 export {
   compareText,
   formatAge,

@@ -37,6 +37,11 @@ export function keepOnlyColours(text: string): string {
   });
 }
 
+/** Like `keepOnlyColours`, but also removes the colours. */
+export function stripControls(text: string): string {
+  return keepOnlyColours(text).replaceAll(sequences, '');
+}
+
 /**
  * Writes control characters as `\u009b`, except tabs and line breaks. In JSON, this changes no
  * value. `JSON.stringify` itself only escapes the controls U+0000 to U+001F.

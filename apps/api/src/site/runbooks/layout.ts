@@ -1,5 +1,6 @@
 /** The HTML layout of each page. It loads no scripts, fonts or images. */
 import { createHash } from 'node:crypto';
+import { guidePaths } from '@windlass/base';
 import { indexUrl } from './urls.ts';
 
 const style = `
@@ -34,6 +35,13 @@ const styleHash = createHash('sha256').update(style).digest('base64');
 
 export const contentSecurityPolicy = `default-src 'none'; style-src 'sha256-${styleHash}'; frame-ancestors 'none'`;
 
+const navigation = [
+  '<a href="/console/">Windlass console</a>',
+  `<a href="${guidePaths.fromCompose}">Guide</a>`,
+  `<a href="${guidePaths.fileFormat}">File format</a>`,
+  `<a href="${indexUrl}">Runbooks</a>`,
+].join(' · ');
+
 /** Most readers come from an alert, and haven't seen the index. */
 const variablesHint = ` · <a href="${indexUrl}#start-here">set <code>$api</code> and <code>$as</code></a>`;
 
@@ -48,7 +56,7 @@ export function renderLayout(title: string, body: string): string {
 <style>${style}</style>
 </head>
 <body>
-<nav><a href="${indexUrl}">Windlass runbooks</a>${body.includes('$api') ? variablesHint : ''}</nav>
+<nav>${navigation}${body.includes('$api') ? variablesHint : ''}</nav>
 <main>
 ${body}</main>
 </body>

@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { guidePaths } from '@windlass/base';
 import fastify from 'fastify';
 import { afterAll, expect, it } from 'vitest';
 import { renderPage } from './render.ts';
@@ -25,18 +26,21 @@ it('lists every runbook in the index', async () => {
   expect(await linksIn('/runbooks/')).toEqual(expect.arrayContaining(runbooks));
 });
 
-it('serves every page and section that a runbook links to', async () => {
-  const links = await Promise.all(['/runbooks/', ...runbooks].map(linksIn));
+it('serves every page and section that can be reached from a runbook or a guide', async () => {
+  // The loop also visits the links that it adds.
+  const links = new Set(['/runbooks/', ...Object.values(guidePaths)]);
   const broken: string[] = [];
-  for (const link of new Set(links.flat())) {
+  for (const link of links) {
+    if (link === '/console/') continue;
     const [url = '', anchor] = link.split('#');
     expect(url).toMatch(/^\//);
     const { statusCode, body } = await server.inject(url);
     const hasSection = anchor === undefined || body.includes(` id="${anchor}"`);
     if (statusCode !== 200 || !hasSection) broken.push(link);
+    for (const next of await linksIn(url)) links.add(next);
   }
   expect(broken).toEqual([]);
-});
+}, 60_000);
 
 it('omits images', () => {
   expect(renderPage('console.md', '![x](images/a.png)')).not.toContain('<img');

@@ -1,5 +1,5 @@
 /**
- * GET /runbooks/…: the runbooks as web pages, for the links in alerts and in the API's responses.
+ * GET /runbooks/…: the runbooks and guides as web pages, for links in alerts, responses and help.
  * They need no user and no other server, so they also work during an outage.
  */
 import { existsSync } from 'node:fs';
