@@ -43,14 +43,17 @@ export function useSearchHits(text: string): SearchHits {
 /** By cache key. The API searches the long lists, so their keys include the text. */
 function listSources({ api, me }: Session, scope: Scope, text: string) {
   const params = { query: { search: text, limit } };
+  const withPending = { query: { ...params.query, includePending: true } };
   const sources: Record<string, (signal: AbortSignal) => Promise<Hit[]>> = {};
   sources[`deployments ${text}`] = async (signal) =>
-    (await bodyOf(api.GET('/api/v1/deployments', { params, signal }))).items.map((it) => ({
-      label: it.identifier,
-      detail: `Deployment in ${it.namespace}`,
-      path: `/deployments/${it.identifier}`,
-      state: it.health,
-    }));
+    (await bodyOf(api.GET('/api/v1/deployments', { params: withPending, signal }))).items.map(
+      (it) => ({
+        label: it.identifier,
+        detail: `Deployment in ${it.namespace}`,
+        path: `/deployments/${it.identifier}`,
+        state: it.health,
+      }),
+    );
   sources[`databases ${text}`] = async (signal) =>
     (await bodyOf(api.GET('/api/v1/databases', { params, signal }))).items.map((it) => ({
       label: it.name,

@@ -27,6 +27,7 @@ export { periodicChecks } from './periodic-checks.ts';
 export {
   type Alias,
   empty,
+  join,
   type Queryable,
   raw,
   retryRaces,

@@ -24,6 +24,7 @@ import type { DeploymentDeps } from '../dependencies.ts';
 import { requireDeployment, requireRequest } from '../find.ts';
 import { getDeploymentEtag, presentDeployment, presentRevision } from '../schemas/deployment.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
+import { addDatabases } from '../used-databases.ts';
 
 const listQuerySchema = listQuery({
   shortName: Type.Optional(shortNameFilterSchema),
@@ -32,6 +33,13 @@ const listQuerySchema = listQuery({
   search: Type.Optional(searchFilterSchema),
   team: Type.Optional(teamFilterSchema),
   user: Type.Optional(userFilterSchema),
+  includeDatabases: Type.Optional(Type.Boolean({ description: 'Adds `databases` to each item.' })),
+  includePending: Type.Optional(
+    Type.Boolean({
+      description:
+        'Also lists deployments that are not in the cluster yet, with `revision` 0. They are Progressing, or Degraded if their first change or release has failed.',
+    }),
+  ),
 });
 
 export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
@@ -48,8 +56,16 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
         ...problemResponses('invalid-cursor', 'cursor-filter-mismatch', 'forbidden'),
       },
     },
-    handler: (request) =>
-      readPage(request, 'deployments', requests.listDeployments, presentDeployment),
+    handler: async (request) => {
+      const page = await readPage(
+        request,
+        'deployments',
+        requests.listDeployments,
+        presentDeployment,
+      );
+      if (!request.query.includeDatabases) return page;
+      return { ...page, items: await addDatabases(deps, toScope(request.caller), page.items) };
+    },
   });
 
   server.get('/api/v1/deployments/:id', {

@@ -22,6 +22,7 @@ import {
   shownHealth,
   toDeploymentRecord,
 } from './deployment-record.ts';
+import { addPending } from './list-pending.ts';
 import type { DeploymentFilter, DeploymentRecord } from './requests.ts';
 
 export async function getDeployment(
@@ -55,7 +56,8 @@ export async function listDeployments(
     after: page.after?.id ?? null,
     limit: page.limit + 1,
   });
-  return toPage(rows, page, toDeploymentRecord, ({ identifier }) => identifier);
+  const observed = toPage(rows, page, toDeploymentRecord, ({ identifier }) => identifier);
+  return filter.includePending ? addPending(hotPath, { scope, filter, page }, observed) : observed;
 }
 
 const deploymentList: ScopedList = {

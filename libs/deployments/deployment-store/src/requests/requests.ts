@@ -266,6 +266,8 @@ export type RequestFilter = {
 };
 
 export type DeploymentFilter = {
+  /** Also lists the deployments whose first revision isn't applied. See list-pending.ts. */
+  readonly includePending?: boolean;
   /** Matches both forms of an identifier. */
   readonly shortName?: string;
   readonly namespaces?: readonly string[];
