@@ -190,6 +190,7 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest
     ...of('ingresses.networking.k8s.io', 'get', 'create', 'patch', 'delete'),
     ...of('replicasets.apps', 'list'),
     ...of('pods', 'list'),
+    ...of('pods/log', 'get'),
     ...of('events', 'list'),
     ...forApplications,
   ],

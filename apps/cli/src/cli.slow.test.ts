@@ -96,6 +96,13 @@ describe.concurrent('windlass', () => {
     expect(await windlass('why crash --context local')).toMatch(
       /windlass logs crash.* --context local/,
     );
+
+    await windlass('scale crash 0');
+    expect(await windlass('get revisions crash')).toMatch(/^3 +degraded .*exit code 1$/m);
+    expect(await windlass('why crash')).toMatch(/Revision 3 was degraded.*crash --revision 3/s);
+    for (const option of ['--previous', '--revision 3', '--revision 3 --follow'])
+      expect(await windlass(`logs crash ${option}`)).toMatch(/^KWOK/m);
+    expect(await failing('logs crash --revision 1')).toContain('has no saved log');
   });
 
   it('moves init containers and sidecars to the new image, and skips verification without pods', async () => {

@@ -28,6 +28,7 @@ export function startWorker(deps: WorkerDeps): void {
   const activity = createActivityPublisher(bus, prefix);
   lifetime.onStop('activity publisher', activity.stop);
   const context = createWorkerContext(deps, activity.wake);
+  lifetime.onStop('reads of crash logs', context.syncDeps.evidence.drain);
 
   const consumptions = [
     startRevisionConsumer(context),

@@ -6,7 +6,10 @@ import {
   ingressSettings,
   kubeSettings,
   lifecycleSettings,
+  lockAddressSettings,
+  lockTlsSettings,
   natsSettings,
+  ownNamespaceSettings,
   postgresSettings,
   setting,
   telemetrySettings,
@@ -22,6 +25,9 @@ export const settings = defineSettings(
     ...natsSettings,
     ...kubeSettings,
     ...ingressSettings,
+    ...ownNamespaceSettings,
+    ...lockAddressSettings,
+    locksCaFile: lockTlsSettings.locksCaFile,
     ...telemetrySettings,
     ...lifecycleSettings,
     revisionConcurrency: setting.integer({
@@ -68,6 +74,12 @@ export const settings = defineSettings(
       default: false,
       description:
         "For a test cluster without a metrics server: doesn't report autoscalers that can't scale for this reason.",
+    }),
+    keepCrashLogs: setting.boolean({
+      env: 'KEEP_CRASH_LOGS',
+      default: true,
+      description:
+        'Keeps the last log lines of a degraded revision in PostgreSQL for seven days. `false` also deletes those that are stored.',
     }),
     statusSyncIntervalSeconds: setting.integer({
       env: 'STATUS_SYNC_INTERVAL',

@@ -13,6 +13,7 @@ import type { ConsumerDeps } from './databases/consumer.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
 import { createWorkerMetrics } from './metrics.ts';
 import type { SyncDeps } from './sync/handle-sync.ts';
+import { createEvidenceKeeper } from './sync/keep-evidence.ts';
 import { createRecordedVersions } from './sync/recorded-versions.ts';
 
 type Timing = {
@@ -36,6 +37,10 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'ingressClass'
     | 'certificateIssuer'
     | 'ignoreMissingMetrics'
+    | 'keepCrashLogs'
+    | 'ownNamespace'
+    | 'locksAddress'
+    | 'locksCaFile'
   >;
   /** Tests pass shorter times. */
   readonly timing?: Timing;
@@ -81,6 +86,12 @@ export function createWorkerContext(
       log,
       metrics: createWorkerMetrics(deps.metrics),
       recorded: createRecordedVersions(),
+      evidence: createEvidenceKeeper({
+        kube,
+        store: observed,
+        log,
+        keepsLogs: settings.keepCrashLogs,
+      }),
       wakeActivity,
     },
     databaseDeps: {

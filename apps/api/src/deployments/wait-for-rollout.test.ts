@@ -78,6 +78,7 @@ function waitOn(
     patch: null,
     previousSpec: null,
     wasHealthy: false,
+    degraded: null,
     restartCause: null,
     release: null,
     restoredRevision: null,

@@ -8,8 +8,8 @@ import type { KindName } from '../program/kinds.ts';
 import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
-import { aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
-import { addContext } from '../text/next-steps.ts';
+import { ago, aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
+import { addContext, commandLine, type Endpoint } from '../text/next-steps.ts';
 import { restoreTestLines } from '../text/restore-tests.ts';
 import { findLock } from './locks.ts';
 import {
@@ -154,17 +154,18 @@ const readers: Readonly<Record<KindName, Reader>> = {
       return { ...one(tables.deployments, deployment, lines), data: { ...deployment, ingress } };
     }
     const health = parseHealths(deploymentHealths, rest.health);
-    const query = defined({ ...PAGE, namespace, team, user, search, health });
+    const query = defined({ ...PAGE, namespace, team, user, search, health, includePending: true });
     return toListView(tables.deployments, api.list('/api/v1/deployments', { query }), limit);
   },
-  revisions: async ({ api }, { name, revision, limit = HISTORY_LIMIT }) => {
+  revisions: async ({ api, endpoint }, { name, revision, limit = HISTORY_LIMIT }) => {
     const path = { id: name };
     const history = api.list('/api/v1/deployments/{id}/history', { path, query: PAGE });
     if (revision === undefined) return toListView(tables.revisions, history, limit);
     for await (const each of history) {
       if (each.revision !== revision) continue;
       const warnings = each.warnings.map(({ message }) => `warning: ${message}`);
-      return one(tables.revisions, each, [...changeLines(each.changes), ...warnings]);
+      const details = [...changeLines(each.changes), ...warnings];
+      return one(tables.revisions, each, [...details, ...degradedLines(name, each, endpoint)]);
     }
     throw new Failure('not-found', `${formatIdentifier(name)} has no revision ${revision}.`);
   },
@@ -306,6 +307,17 @@ function ingressLines(url: string | null, ingress: Schemas['IngressStatus'] | nu
     ['Certificate', `${state.replaceAll('-', ' ')}${expiry}${message ? `. ${message}` : ''}`],
     ['Issuer', [issuer, issuerNote].filter(Boolean).join('. ') || null],
   ]);
+}
+
+function degradedLines(
+  name: string,
+  { revision, degraded }: Schemas['Revision'],
+  endpoint: Endpoint,
+): string[] {
+  if (degraded === undefined) return [];
+  const cause = `Degraded ${ago(degraded.at, Date.now())} (${degraded.reason}). ${degraded.message}`;
+  const logs = commandLine(endpoint, 'logs', { name }, '--revision', revision);
+  return degraded.hasLog ? [cause, `next: ${logs}`] : [cause];
 }
 
 function driftLines({ outsideChanges }: Schemas['Deployment']): string[] {

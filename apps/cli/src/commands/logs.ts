@@ -14,6 +14,7 @@ export type LogsOptions = {
   readonly timestamps?: true;
   readonly pod?: string;
   readonly run?: string;
+  readonly revision?: number;
   readonly container?: string;
   readonly tail?: number;
   /** In milliseconds before now. */
@@ -23,12 +24,18 @@ export type LogsOptions = {
 type Source = { pods: readonly string[]; podCount: number; notice?: string | undefined };
 
 /** The lines of a log, and where they come from. */
-type Log = Source & { readonly container: string | null; readonly lines: readonly string[] };
+type Log = Source & {
+  readonly container: string | null;
+  /** Only if the lines are the saved ones of a degraded revision. */
+  readonly savedRevision?: number;
+  readonly lines: readonly string[];
+};
 
 function toLogQuery(options: LogsOptions) {
-  const { previous, allPods, timestamps, pod, run, container, tail: tailLines, since } = options;
+  const { previous, allPods, timestamps, pod, run, revision, container, tail, since } = options;
   const sinceSeconds = since === undefined ? undefined : Math.ceil(since / 1_000);
-  return defined({ previous, allPods, timestamps, pod, run, container, tailLines, sinceSeconds });
+  const source = { previous, allPods, pod, run, revision, container };
+  return defined({ ...source, timestamps, tailLines: tail, sinceSeconds });
 }
 
 export async function readLog(
@@ -40,11 +47,13 @@ export async function readLog(
     params: { path: { id: name }, query: toLogQuery(options) },
     parseAs: 'text',
   });
+  const savedRevision = response.headers.get('x-saved-revision');
   return {
     pods: response.headers.get('x-pod')?.split(',') ?? [],
     podCount: Number(response.headers.get('x-pod-count')),
     notice: response.headers.get('x-notice') ?? undefined,
     container: response.headers.get('x-container'),
+    ...(savedRevision !== null && { savedRevision: Number(savedRevision) }),
     lines: data === '' ? [] : data.replace(/\n$/, '').split('\n'),
   };
 }
@@ -72,21 +81,16 @@ async function followLog(session: Session, owner: Owner, options: LogsOptions): 
   if (out.format === 'name') throw new Failure('usage', '--follow cannot be used with -o name.');
   const logOwner =
     owner.kind === 'database' ? { database: owner.name } : { deployment: owner.name };
-  let readablePodCount = 0;
   for await (const event of api.followLogs(logOwner, toLogQuery(options))) {
     switch (event.kind) {
       case 'ready':
         reportPods(session, event, options);
-        readablePodCount = event.pods.length;
         break;
       case 'line':
         printLine(session, event.text);
         break;
       case 'warning':
         out.note(`${event.pod}: ${event.message}`);
-        readablePodCount -= 1;
-        // The logs of all pods have broken off, so this isn't their real end.
-        if (readablePodCount === 0) return ExitCode.TryAgain;
         break;
       case 'end':
         return reportEnd(session, event, options);
@@ -123,7 +127,8 @@ function reportEnd(
     out.note(message);
     return reason === 'access-lost' ? ExitCode.Rejected : ExitCode.TryAgain;
   }
-  const canRestart = !options.previous && options.run === undefined;
+  const canRestart =
+    !options.previous && options.run === undefined && options.revision === undefined;
   if (canRestart) out.note('The log has ended. If the container restarts, run the command again.');
   return 0;
 }

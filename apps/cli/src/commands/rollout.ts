@@ -216,10 +216,12 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
 /** The API selects the failing container, which has no previous log until it restarts. */
 async function fetchLastLogLines(session: Session, name: string): Promise<string[]> {
   const owner = { kind: 'deployment', name } as const;
-  const { pods, container, lines } = await readLog(session, owner, {
-    tail: LAST_LINES,
-    previous: true,
-  }).catch(() => readLog(session, owner, { tail: LAST_LINES }));
+  const readCurrent = () => readLog(session, owner, { tail: LAST_LINES });
+  const log = await readLog(session, owner, { tail: LAST_LINES, previous: true }).catch(
+    readCurrent,
+  );
+  // The failing pods still exist, so saved lines are those of an earlier failure.
+  const { pods, container, lines } = log.savedRevision === undefined ? log : await readCurrent();
   const source = `container ${container} in pod ${pods.join(', ')}`;
   if (lines.length === 0) return [`the log of ${source} is empty`];
   return [`last log lines of ${source}:`, ...lines.map((line) => `| ${line}`)];

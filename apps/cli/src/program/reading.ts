@@ -43,7 +43,8 @@ export function addReadCommands(program: Command, run: Run): void {
     'logs database/orders --follow --all-pods',
   )
     .option('-f, --follow', 'stream new lines, for up to an hour or until your token expires')
-    .option('-p, --previous', 'print the logs from before the last restart')
+    .option('-p, --previous', 'print the logs of the last crash, even after a rollback')
+    .option('--revision <number>', 'print the saved last lines of a degraded revision', parseLimit)
     .option('--all-pods', 'print the logs of all pods (at most 10)')
     .option('--pod <name>', 'print the logs of this pod')
     .option('--run <name>', 'print the logs of this release, one-off command or job run')

@@ -34,7 +34,7 @@ export const deployments: Table<Schemas['Deployment']> = {
     HEALTH: (it) => it.health.toLowerCase(),
     IMAGE: (it) => it.image,
     READY: (it) => `${it.readyReplicas}/${it.replicas}`,
-    REVISION: (it) => it.revision,
+    REVISION: (it) => (it.revision === 0 ? null : it.revision),
     BY: (it) => it.changedBy && shortenUserName(it.changedBy),
     CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
     MESSAGE: ({ health, healthMessage, failedRevision }) => {
@@ -76,19 +76,30 @@ export const secrets: Table<Schemas['Secret']> = {
   },
 };
 
+function describeRevisionStatus(it: Schemas['Revision']): string {
+  if (it.status === 'OPEN') return it.release ? 'releasing' : 'waiting';
+  if (it.status === 'FAILURE') return 'failed';
+  // A revision that has worked is still a good target for a rollback.
+  return it.degraded && !it.healthy ? 'degraded' : 'applied';
+}
+
+function describeRevisionChange({ summary, error, degraded, healthy }: Schemas['Revision']) {
+  if (error !== null) return `${summary}: ${error.message}`;
+  if (degraded === undefined) return summary;
+  const exit = degraded.exitCode === null ? '' : `, exit code ${degraded.exitCode}`;
+  return `${summary}${healthy ? '; was degraded' : ''}: ${degraded.reason}${exit}`;
+}
+
 export const revisions: Table<Schemas['Revision']> = {
   name: (it) => String(it.revision),
-  tone: (it) => getTone(it.status),
+  tone: (it) => getTone(describeRevisionStatus(it)),
   columns: {
     REVISION: (it) => it.revision,
-    STATUS: (it) =>
-      ({ OPEN: it.release ? 'releasing' : 'waiting', SUCCESS: 'applied', FAILURE: 'failed' })[
-        it.status
-      ],
+    STATUS: describeRevisionStatus,
     HEALTHY: (it) => (it.healthy ? 'yes' : '-'),
     BY: (it) => shortenUserName(it.createdBy),
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
-    CHANGE: (it) => (it.error === null ? it.summary : `${it.summary}: ${it.error.message}`),
+    CHANGE: describeRevisionChange,
   },
 };
 

@@ -9,7 +9,7 @@ export type Endpoint = {
   readonly namespace?: string | null;
 };
 
-type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'next'>;
+type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'next' | 'dependency'>;
 /** An object stands for a deployment or database. Its `name` is the identifier. */
 type Word = string | number | undefined | { readonly kind?: string; readonly name: string };
 
@@ -50,11 +50,18 @@ export function addContext(
 export function nextSteps(subject: Subject, endpoint: Endpoint): string[] {
   return subject.next.flatMap((step) => {
     if (step.action === 'runbook') return `${endpoint.url.replace(/\/+$/, '')}${step.path ?? ''}`;
+    if (step.action === 'database') return explainDependency(subject, endpoint);
     const words = toCommandWords(subject, step);
     if (words === null) return [];
     const comment = step.requiredRole ? `  # needs the role ${step.requiredRole}` : '';
     return commandLine(endpoint, ...words) + comment;
   });
+}
+
+function explainDependency({ dependency }: Subject, endpoint: Endpoint): string[] {
+  if (dependency === undefined) return [];
+  const { name, namespace } = dependency;
+  return [commandLine({ ...endpoint, namespace }, 'why', { kind: 'database', name })];
 }
 
 /** Null for an action of a newer API. */
@@ -68,6 +75,7 @@ function toCommandWords(
   const inScope = scope === 'GLOBAL' ? ['--scope', scope] : [];
   switch (step.action) {
     case 'logs':
+      if (step.revision !== undefined) return ['logs', owner, '--revision', step.revision];
       return ['logs', owner, step.previous ? '--previous' : undefined];
     case 'run-logs':
       return ['logs', owner, '--run', step.id];

@@ -2,7 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import type { Dialog } from '../dialogs/dialog.ts';
 
-type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope'>;
+type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'dependency'>;
 
 export type Target =
   | { readonly kind: 'page'; readonly path: string }
@@ -33,6 +33,11 @@ export function getLockPath(key: string, scope: Subject['scope'] = 'REGIONAL'): 
 const page = (path: string): Target => ({ kind: 'page', path });
 const open = (dialog: Dialog): Target => ({ kind: 'dialog', dialog });
 
+function toLogParameter({ revision, previous }: Schemas['NextStep']): string {
+  if (revision !== undefined) return `&revision=${revision}`;
+  return previous ? '&previous=true' : '';
+}
+
 /** Null for an action of a newer API. */
 export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Target | null {
   const { kind, name } = subject;
@@ -41,11 +46,15 @@ export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Targ
     case 'runbook':
       return path?.startsWith('/runbooks/') ? { kind: 'runbook', path } : null;
     case 'logs':
+      return page(`${getPagePath(subject)}?tab=logs${toLogParameter(step)}`);
     case 'events':
     case 'backups':
-      return page(`${getPagePath(subject)}?tab=${action}${step.previous ? '&previous=true' : ''}`);
+      return page(`${getPagePath(subject)}?tab=${action}`);
     case 'run-logs':
       return page(`${getPagePath(subject)}?tab=logs&run=${encodeURIComponent(id ?? '')}`);
+    case 'database':
+      if (subject.dependency === undefined) return null;
+      return page(`/databases/${encodeURIComponent(subject.dependency.name)}`);
     case 'run-job':
       return open({ kind: 'run', name, job: id });
     case 'delete':

@@ -2,7 +2,7 @@
 import { Button, Checkbox, NativeSelect } from '@mantine/core';
 import { bodyOf, type FollowLogsOptions } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
-import { useEffect, useMemo, useState } from 'react';
+import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { Chip } from '../components/state.tsx';
 import { usePoll } from '../data/poll.ts';
 import { useFilters, useParameter } from '../data/url-params.ts';
@@ -19,17 +19,64 @@ const RENDER_INTERVAL_MS = 100;
 const ALL_PODS = '*';
 
 export function Logs({ kind, name }: Subject) {
+  const [run, setRun] = useParameter('run');
+  const [revision, setRevision] = useParameter('revision');
+  if (run) {
+    return (
+      <RunLog name={name} run={run}>
+        <Button onClick={() => setRun('')}>Show the deployment's log</Button>
+      </RunLog>
+    );
+  }
+  if (revision) {
+    return (
+      <SavedLog name={name} revision={Number(revision)}>
+        <Button onClick={() => setRevision('')}>Show the current log</Button>
+      </SavedLog>
+    );
+  }
+  return <PodLogs kind={kind} name={name} />;
+}
+
+type LogProps = { readonly name: string; readonly children?: ReactNode };
+
+export function RunLog({ name, run, children }: LogProps & { readonly run: string }) {
+  const { api } = useSession();
+  const log = useMemo(() => new LogFollower(api, { deployment: name }, { run }), [api, name, run]);
+  useFollowing(log);
+  return (
+    <Viewer log={log} name={run}>
+      <span>
+        Run <Chip>{run}</Chip>
+      </span>
+      <RunResult name={name} run={run} />
+      {children}
+    </Viewer>
+  );
+}
+
+/** The last lines of a revision that has degraded. */
+function SavedLog({ name, revision, children }: LogProps & { readonly revision: number }) {
+  const { api } = useSession();
+  const log = useMemo(
+    () => new LogFollower(api, { deployment: name }, { revision }),
+    [api, name, revision],
+  );
+  useFollowing(log);
+  return (
+    <Viewer log={log} name={name}>
+      <span>Revision {revision}</span>
+      {children}
+    </Viewer>
+  );
+}
+
+function PodLogs({ kind, name }: Subject) {
   const { api } = useSession();
   const { data } = usePoll([kind, name, 'pods'], (signal) =>
     bodyOf(api.GET(`/api/v1/${kind}s/{id}/pods`, { params: { path: { id: name } }, signal })),
   );
-  const { pod, container, previous, lines, run } = useFilters(
-    'pod',
-    'container',
-    'previous',
-    'lines',
-    'run',
-  );
+  const { pod, container, previous, lines } = useFilters('pod', 'container', 'previous', 'lines');
   const tailLines = Number(lines) || TAIL_LINES_DEFAULT;
   const log = useMemo(() => {
     const query: FollowLogsOptions = {
@@ -39,11 +86,10 @@ export function Logs({ kind, name }: Subject) {
       tailLines,
     };
     const owner = kind === 'database' ? { database: name } : { deployment: name };
-    return new LogFollower(api, owner, run ? { run } : query);
-  }, [api, kind, name, pod, container, previous, tailLines, run]);
+    return new LogFollower(api, owner, query);
+  }, [api, kind, name, pod, container, previous, tailLines]);
   useFollowing(log);
   useEffect(() => data && log.observePods(data.items), [log, data]);
-  const [, setRun] = useParameter('run');
   const [, setPrevious] = useParameter('previous');
 
   const pods = data?.items ?? [];
@@ -55,47 +101,35 @@ export function Logs({ kind, name }: Subject) {
   );
   const counts = [100, TAIL_LINES_DEFAULT, 10_000, TAIL_LINES_MAX];
   return (
-    <Viewer log={log} name={run ?? name}>
-      {run ? (
-        <>
-          <span>
-            Run <Chip>{run}</Chip>
-          </span>
-          <RunResult name={name} run={run} />
-          <Button onClick={() => setRun('')}>Show the deployment's log</Button>
-        </>
-      ) : (
-        <>
-          <Choice
-            name="pod"
-            label="Pod"
-            widthRem={23}
-            value={pod ?? log.source?.pods[0]}
-            options={[[ALL_PODS, 'All pods'], ...podLabels]}
-          />
-          <Choice
-            name="container"
-            label="Container"
-            widthRem={9}
-            value={container ?? log.source?.container}
-            options={containers.map((it) => [it, it])}
-          />
-          <Choice
-            name="lines"
-            label="Number of lines"
-            widthRem={10}
-            value={`${tailLines}`}
-            options={counts.map((it) => [`${it}`, `${formatNumber(it)} lines`])}
-          />
-          <Checkbox
-            label="Previous"
-            aria-label="Previous container"
-            title="The log before the last restart"
-            checked={previous === 'true'}
-            onChange={({ target }) => setPrevious(target.checked ? 'true' : '')}
-          />
-        </>
-      )}
+    <Viewer log={log} name={name}>
+      <Choice
+        name="pod"
+        label="Pod"
+        widthRem={23}
+        value={pod ?? log.source?.pods[0]}
+        options={[[ALL_PODS, 'All pods'], ...podLabels]}
+      />
+      <Choice
+        name="container"
+        label="Container"
+        widthRem={9}
+        value={container ?? log.source?.container}
+        options={containers.map((it) => [it, it])}
+      />
+      <Choice
+        name="lines"
+        label="Number of lines"
+        widthRem={10}
+        value={`${tailLines}`}
+        options={counts.map((it) => [`${it}`, `${formatNumber(it)} lines`])}
+      />
+      <Checkbox
+        label="Previous"
+        aria-label="Previous container"
+        title="The log before the last restart"
+        checked={previous === 'true'}
+        onChange={({ target }) => setPrevious(target.checked ? 'true' : '')}
+      />
     </Viewer>
   );
 }

@@ -6,7 +6,7 @@ import { ChangeSummary } from '../components/change-summary.tsx';
 import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
 import { Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge, Tiles } from '../components/state.tsx';
-import { Author, Image, PageLink } from '../components/text.tsx';
+import { Ago, Author, Image, PageLink } from '../components/text.tsx';
 import { toRolloutLines } from '../data/pods.ts';
 import type { PagedList } from '../data/poll.ts';
 import { useParameter } from '../data/url-params.ts';
@@ -87,11 +87,32 @@ function Result({ of, live }: { readonly of: Revision; readonly live: Deployment
   if (of.status === 'FAILURE') return <StateBadge of="failed" />;
   if (of.revision === live?.revision) return <StateBadge of={live.health} />;
   if (of.healthy || of.crashed) return <StateBadge of={of.crashed ? 'crashed' : 'succeeded'} />;
+  if (of.degraded) return <StateBadge of="degraded" />;
   const hadRollout = of.operation !== 'DELETE' && !of.spec.paused && of.spec.replicas !== 0;
   return hadRollout ? (
     <StateBadge of="never healthy" tone="warning" />
   ) : (
     <StateBadge of="applied" />
+  );
+}
+
+function Degraded({ name, of }: { readonly name: string; readonly of: Revision }) {
+  const { revision, degraded } = of;
+  if (degraded === undefined) return null;
+  const { reason, exitCode, message, at, hasLog } = degraded;
+  return (
+    <Text c="dimmed" fz={13} title={message}>
+      {reason}
+      {exitCode !== null && ` with exit code ${exitCode}`}, <Ago at={at} />
+      {hasLog && (
+        <>
+          {' · '}
+          <PageLink to={`/deployments/${name}?tab=logs&revision=${revision}`}>
+            View last lines
+          </PageLink>
+        </>
+      )}
+    </Text>
   );
 }
 
@@ -109,6 +130,7 @@ function Change({ name, of }: { readonly name: string; readonly of: Revision }) 
           <PageLink to={`/deployments/${name}?tab=logs&run=${release.job}`}>View log</PageLink>
         </Text>
       )}
+      <Degraded name={name} of={of} />
       {of.warnings.map(({ message }) => (
         <Text key={message} data-tone="warning" fz={13}>
           {message}

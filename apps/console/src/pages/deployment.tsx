@@ -11,13 +11,14 @@ import { nullIfMissing } from '../data/errors.ts';
 import { seesActions } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
 import { findRevision } from '../data/revisions.ts';
-import { useName } from '../data/url-params.ts';
+import { useName, useParameter } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
 import { Events } from '../details/cluster.tsx';
 import { Details } from '../details/details.tsx';
 import { Environment } from '../details/environment.tsx';
+import { Graphs } from '../details/graphs.tsx';
 import { Jobs } from '../details/jobs.tsx';
-import { Logs } from '../details/logs.tsx';
+import { Logs, RunLog } from '../details/logs.tsx';
 import { ActionItem, ActionMenu } from '../dialogs/action-menu.tsx';
 import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
@@ -62,6 +63,7 @@ function useDeployment(name: string) {
 
 export default function DeploymentPage() {
   const name = useName();
+  const [run] = useParameter('run');
   const { me } = useSession();
   const { result, history } = useDeployment(name);
   const { deployment = null, diagnosis = null, spec } = result.data ?? {};
@@ -97,6 +99,7 @@ export default function DeploymentPage() {
             return (
               <Stack>
                 {banner}
+                {run && <RunLog name={name} run={run} />}
                 {revisions}
               </Stack>
             );
@@ -133,6 +136,7 @@ function Tabs(props: {
       </Stack>
     ),
     Logs: <Logs {...subject} />,
+    Graphs: <Graphs {...subject} />,
     Environment: <Environment of={of} spec={spec} showsActions={showsActions} />,
     Jobs: <Jobs of={of} showsActions={showsActions} />,
     Events: <Events {...subject} />,

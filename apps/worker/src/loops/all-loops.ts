@@ -93,6 +93,13 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       run: createDriftRound(context, syncIntervalMs, driftMs),
     },
     {
+      name: 'crash logs',
+      doneBy: 'every worker',
+      intervalMs: 60_000,
+      backoffMaxMs: longBackoffMaxMs,
+      run: () => pruneCrashLogs(context),
+    },
+    {
       name: 'teams',
       doneBy: 'every worker',
       // The API reads the copy every 2 s, and a change must take effect within 10 s.
@@ -116,6 +123,11 @@ async function sweep(context: WorkerContext, queue: 'revisions' | 'databases'): 
   const due = await context[queue].findDue();
   const count = await context.queues[queue].wakeMissing(due);
   if (count > 0) context.log.debug('due_work_published', { queue, count });
+  return true;
+}
+
+async function pruneCrashLogs({ settings, observed }: WorkerContext): Promise<boolean> {
+  await observed.pruneCrashLogs(settings.keepCrashLogs ? 'expired' : 'all');
   return true;
 }
 
@@ -165,6 +177,7 @@ function createDriftRound(
     ...preflightSources,
     ...syncDeps,
     ignoreMissingMetrics: settings.ignoreMissingMetrics,
+    lockSettings: settings,
     referenceCache: new Map(),
   };
   return async (signal) => {

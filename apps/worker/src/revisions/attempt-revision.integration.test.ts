@@ -1,11 +1,20 @@
 /** Single attempts with a made-up lease, for states that a running worker rarely gets into. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { LeasedRevision } from '@windlass/deployment-store';
-import { type KubeClient, services } from '@windlass/kube';
-import { eventually } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { configMaps, type KubeClient, services } from '@windlass/kube';
+import { eventually, temporaryFolder } from '@windlass/testkit';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { LocksDeps } from '../locks/config-map.ts';
 import { type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 import { attemptRevision } from './attempt-revision.ts';
 import type { AttemptOutcome } from './outcome.ts';
+
+const noLocks: LocksDeps['lockSettings'] = {
+  locksAddress: [],
+  locksCaFile: null,
+  ownNamespace: 'ops',
+};
 
 let fixture: WorkerFixture;
 let installation: string;
@@ -51,6 +60,43 @@ describe('a revision', () => {
     expect(service.metadata.deletionTimestamp).toBeUndefined();
     expect(service['spec']).toMatchObject({ ports: [{ port: 81 }] });
   });
+});
+
+it('keeps the ConfigMap for locks up to date, and only needs it to turn them on', async () => {
+  const { kube, namespace } = fixture;
+  const request = await fixture.create('elected');
+  await fixture.finished(request);
+  const update = buildLease(fixture, request.id, 'elected', request.revision, 'nginx:1.28');
+  const turnOn = { ...update, spec: { ...update.spec, locks: true }, patch: { locks: true } };
+  const later = { ...turnOn, applied: turnOn };
+  const attempt = (lease: LeasedRevision, settings: Partial<typeof noLocks>) =>
+    attemptAs(kube, () => true, lease, { ...noLocks, ...settings });
+  const key = { namespace, name: 'windlass-locks' };
+  const readData = async () => (await kube.get(configMaps, key)).data;
+  const unavailable = { kind: 'permanent', error: { code: 'locks-unavailable' } };
+  const folder = temporaryFolder();
+  onTestFinished(() => folder.remove());
+  const tls = { locksAddress: ['lockmgr:9090'], locksCaFile: join(folder.path, 'ca.pem') };
+
+  expect(await attempt(turnOn, {})).toMatchObject(unavailable);
+  expect(await attempt(turnOn, tls)).toMatchObject(unavailable);
+  const certificate = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+  writeFileSync(
+    tls.locksCaFile,
+    certificate + certificate.replaceAll('CERTIFICATE', 'PRIVATE KEY'),
+  );
+  await kube.create(configMaps, { metadata: key }, { fieldManager: 'other-tool' });
+  expect(await attempt(turnOn, tls)).toMatchObject(unavailable);
+  await kube.delete(configMaps, key);
+
+  expect(await attempt(turnOn, tls)).toMatchObject({ kind: 'done' });
+  expect(await attempt(later, {})).toMatchObject({ kind: 'done' });
+  expect(await readData()).toMatchObject({
+    address: 'lockmgr.ops.svc:9090',
+    'ca.crt': certificate,
+  });
+  await attempt(later, { locksAddress: ['a.east:1', '[::1]:2'] });
+  expect(await readData()).toEqual({ address: 'a.east:1,[::1]:2' });
 });
 
 it('rejects the Secret that encrypts the backups, whatever the API allows', async () => {
@@ -145,6 +191,7 @@ function attemptAs(
   kube: KubeClient,
   holdsLease: () => boolean,
   lease: LeasedRevision,
+  lockSettings = noLocks,
 ): Promise<AttemptOutcome> {
   const signal = AbortSignal.timeout(45_000);
   const deps = {
@@ -152,11 +199,14 @@ function attemptAs(
     signal,
     holdsLease: async () => holdsLease(),
     recordFound: async () => undefined,
+    keepEvidence: async () => undefined,
     findSpec: async () => null,
     catchUp: async () => false,
     isUnknown: async () => false,
     mayBeFromBackup: async () => false,
     saveDrift: async () => undefined,
+    log: { warn: () => undefined },
+    lockSettings,
     ingressSettings: { ingressClass: null, certificateIssuer: null },
     backupSecret: `${lease.namespace}/backups`,
     databases: fixture.databases,

@@ -69,6 +69,7 @@ function toAttemptDeps(
   const { settings, kube, signal, revisions, databases, teams, recovery } = context;
   const { ingressClass, certificateIssuer, ignoreMissingMetrics } = settings;
   const sync = { ...context.syncDeps, signal };
+  let evidenceKept: Promise<void> | undefined;
   return {
     ...context.preflightSources,
     kube,
@@ -76,10 +77,17 @@ function toAttemptDeps(
     revisions,
     databases,
     teams,
+    log: context.log,
+    lockSettings: settings,
     ingressSettings: { ingressClass, certificateIssuer },
     holdsLease: async () => isLeased() || revisions.renewLease(lease, settings.leaseMs),
     findSpec: revisions.findSpec,
     recordFound: (object) => recordFound(sync, lease, object),
+    keepEvidence: (object) => {
+      // Once per attempt. Otherwise, a slow node could make the reads of every pass stale.
+      evidenceKept ??= sync.evidence.keepBeforeChange(lease, object, signal);
+      return evidenceKept;
+    },
     saveDrift: (objects, warnings) =>
       saveDrift({ ...sync, ignoreMissingMetrics }, lease, objects, warnings),
     catchUp: (object) => catchUp(sync, lease, object, lease),

@@ -1,6 +1,6 @@
 /**
  * Everything that precedes the writes of a revision: reads the cluster, plans the calls, checks the
- * plan, and confirms the lease. The only objects that it writes are the Secrets with database URLs.
+ * plan, and confirms the lease. It only writes the Secrets with database URLs, and the ConfigMap for locks.
  */
 
 import {
@@ -19,17 +19,21 @@ import {
 import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube-model';
 import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
+import { type LocksDeps, prepareLocks } from '../locks/config-map.ts';
 import { checkRecords, type RecordChecks } from './check-records.ts';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome, toPermanent } from './outcome.ts';
 import { addUnexpectedSpec, type ReadDeps, readChange, readState } from './read-change.ts';
 
 export type PrepareDeps = ReadDeps &
   RecordChecks &
+  LocksDeps &
   PreflightSources & {
     readonly databases: UrlSecretDeps['databases'];
     readonly revisions: Pick<RevisionQueue, 'addWarnings'>;
     /** Records a version of the Deployment without waiting for the watcher. Never rejects. */
     readonly recordFound: (object: Deployment) => Promise<void>;
+    /** Saves why the pods are failing, before the change removes them. Never rejects. */
+    readonly keepEvidence: (object: Deployment) => Promise<void>;
     /** Confirms that this worker still holds the lease on the revision. */
     readonly holdsLease: () => Promise<boolean>;
   };
@@ -58,7 +62,7 @@ export async function prepareChange(
   isFirstPass: boolean,
 ): Promise<Planned | AttemptOutcome> {
   if (!operationProperties[lease.operation].isRemoval) {
-    const blocked = await writeUrlSecrets(deps, lease);
+    const blocked = (await writeUrlSecrets(deps, lease)) ?? (await prepareLocks(deps, lease));
     if (blocked !== null) return blocked;
   }
 
@@ -78,6 +82,7 @@ export async function prepareChange(
   // version that this change replaces.
   if (lease.operation !== 'ADOPT' && state.deployment !== null) {
     await deps.recordFound(state.deployment);
+    await deps.keepEvidence(state.deployment);
   }
   // This comes last, so that the worker held the lease after all its reads.
   const holdsLease = await deps.holdsLease();

@@ -17,6 +17,7 @@ import { type Deployment, isManaged } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMetrics } from '../metrics.ts';
+import type { EvidenceKeeper } from './keep-evidence.ts';
 import { toObservedDeployment } from './observe.ts';
 import {
   type HealthAssessment,
@@ -34,6 +35,7 @@ export type SyncDeps = {
   readonly signal: AbortSignal;
   /** The versions that this process has recorded, shared by syncs and writes of revisions. */
   readonly recorded: RecordedVersions;
+  readonly evidence: EvidenceKeeper;
   readonly wakeActivity: (identifier: string) => void;
 };
 
@@ -195,6 +197,8 @@ async function recordAssessed(
   assessment: HealthAssessment,
 ): Promise<void> {
   const observed = toObservedDeployment(target, object, assessment);
+  // This comes first, so that whoever sees the health also finds its cause in the history.
+  if (assessment.evidence) await deps.evidence.keep(target, assessment.evidence);
   if (await deps.store.recordObserved(observed)) deps.wakeActivity(observed.identifier);
   deps.recorded.note(observed.namespace, objectName(target), observed.resourceVersion);
 }

@@ -2,6 +2,8 @@
 
 import {
   assessRollout,
+  type Evidence,
+  findEvidence,
   findNewestPods,
   findOwnPods,
   findUnstablePods,
@@ -40,6 +42,8 @@ export type HealthAssessment = {
   readonly recheckInMs: number | undefined;
   /** The node of one of its running pods. */
   readonly node?: string | undefined;
+  /** Only if the pods were read, and the health is Degraded. */
+  readonly evidence?: Evidence | null;
 };
 
 /**
@@ -84,6 +88,19 @@ export async function readHealth(
   signal: AbortSignal,
 ): Promise<HealthAssessment> {
   if (!needsPods(deployment, Date.now())) return assessWithoutPods(deployment);
+  const { input, podsVersion } = await readRollout(kube, deployment, signal);
+  const assessment = assess(input, podsVersion);
+  const running = findOwnPods(deployment, input).find(({ status }) => status?.phase === 'Running');
+  const evidence = findEvidence(input, assessment.health);
+  return { ...assessment, node: running?.spec?.nodeName, evidence };
+}
+
+/** Reads the replica sets, pods and events of a Deployment. */
+export async function readRollout(
+  kube: KubeClient,
+  deployment: Deployment,
+  signal: AbortSignal,
+): Promise<{ readonly input: RolloutInput; readonly podsVersion: string }> {
   const { namespace = '' } = deployment.metadata;
   const labelSelector = formatSelector(deployment.spec?.selector);
   const sets = await kube.list(replicaSets, {
@@ -96,11 +113,7 @@ export async function readHealth(
   const podList = await kube.listAll(pods, { namespace, labelSelector, itemsMax: podsMax, signal });
   const related = { deployment, replicaSets: sets.items, pods: podList.items, events: [] };
   const found = await readEvents(kube, namespace, related, signal);
-  const running = findOwnPods(deployment, related).find(
-    ({ status }) => status?.phase === 'Running',
-  );
-  const node = running?.spec?.nodeName;
-  return { ...assess({ ...related, events: found }, podList.resourceVersion), node };
+  return { input: { ...related, events: found }, podsVersion: podList.resourceVersion };
 }
 
 /** Reads them per object, because a namespace may have thousands of other events. */

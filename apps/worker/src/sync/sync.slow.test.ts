@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createWorkerMetrics } from '../metrics.ts';
 import { type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 import { syncPresent } from './handle-sync.ts';
+import { createEvidenceKeeper } from './keep-evidence.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 
 /** The cluster's controllers and KWOK also handle the pods of other tests. */
@@ -107,11 +108,13 @@ describe('an outdated read', () => {
     const scaled = await fixture.change('overtaken', 'SCALE', (spec) => ({ ...spec, replicas: 2 }));
     const finished = await fixture.finished(scaled);
     const { kube, observed, requests } = fixture;
+    const log = createLog({ app: 'worker-test', level: 'error', format: 'text' });
     await syncPresent(
       {
         kube,
         store: observed,
-        log: createLog({ app: 'worker-test', level: 'error', format: 'text' }),
+        log,
+        evidence: createEvidenceKeeper({ kube, store: observed, log, keepsLogs: false }),
         metrics: createWorkerMetrics(createMetrics('worker-test')),
         signal: AbortSignal.timeout(45_000),
         recorded: createRecordedVersions(),

@@ -28,6 +28,10 @@ rules:
   - apiGroups: [""]
     resources: [pods, events]
     verbs: [list]
+  # To keep the last lines of a crash. With CloudNativePG, also to see whether PostgreSQL has accepted new parameters.
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
   - apiGroups: [autoscaling]
     resources: [horizontalpodautoscalers]
     verbs: [get, list, create, patch, delete]
@@ -81,10 +85,6 @@ rules:
   - apiGroups: [core.kubestash.com]
     resources: [backupsessions]
     verbs: [get, create, delete]
-  # With CloudNativePG, only the log shows whether PostgreSQL has accepted new parameters.
-  - apiGroups: [""]
-    resources: [pods/log]
-    verbs: [get]
   # To delete the data of a database or deployment, if its owner requests that.
   - apiGroups: [""]
     resources: [persistentvolumeclaims, secrets]

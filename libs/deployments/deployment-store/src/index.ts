@@ -2,6 +2,7 @@
 export type * from './dead-letters/dead-letters.ts';
 export * from './dead-letters/replay-dead-letter.ts';
 export type { DriftCandidate } from './observed/drift.ts';
+export type { CrashLog } from './observed/evidence.ts';
 export type * from './observed/observed.ts';
 export {
   addDataDeletion,

@@ -29,6 +29,8 @@ beforeAll(async () => {
     });
     await finish(db.store, identifier, index === 2 || index === 3 ? 'dead' : 'success');
     await db.store.recordObserved(observing(identifier, 1, { namespace }));
+    const log = { revision: 1, pod: identifier, container: 'web', lines: [] };
+    await db.store.saveCrashLog(identifier, log);
   }
   await change(db.store, scaling('read-0', 2));
   // The feed shows nothing newer than an open transaction, even one in another test's database.
@@ -76,6 +78,8 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
   ],
   getDeployment: (store, scope) =>
     Promise.all([0, 1, 2, 3, 4].map((index) => store.getDeployment(scope, `read-${index}`))),
+  findCrashLog: (store, scope) =>
+    Promise.all([0, 1, 2, 3, 4].map((index) => store.findCrashLog(scope, `read-${index}`))),
   listDeployments: async (store, scope) => [
     await store.listDeployments(scope, {}, firstPage),
     await store.listDeployments(scope, { user: 'alice' }, firstPage),
@@ -88,6 +92,12 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
   listReleaseCommands: async (store, scope) => {
     const { items } = await store.listRequests(everything, {}, firstPage);
     return Promise.all(items.map((request) => store.listReleaseCommands(scope, request)));
+  },
+  listAppliedSpecs: async (store, scope) => {
+    const { items } = await store.listRequests(everything, {}, firstPage);
+    const ids = items.map(({ id }) => id);
+    const specs = await store.listAppliedSpecs(scope, ids);
+    return items.filter(({ id }) => specs.some(({ requestId }) => requestId === id));
   },
   listDatabaseUsers: (store, scope) =>
     Promise.all(
@@ -120,9 +130,11 @@ describe('scopes', () => {
     const writes = ['changeRequest', 'replayDeadLetter', 'dropDeadLetter'];
     const taking = Object.keys(reads).sort();
     expect(taking).toEqual([
+      'findCrashLog',
       'getDeadLetter',
       'getDeployment',
       'getRequest',
+      'listAppliedSpecs',
       'listAudit',
       'listDatabaseUsers',
       'listDeadLetters',

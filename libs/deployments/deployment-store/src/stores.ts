@@ -24,6 +24,7 @@ import {
   recordDrift,
 } from './observed/drift.ts';
 import { takeDueRechecks } from './observed/due-rechecks.ts';
+import { findCrashLog, pruneCrashLogs, recordDegraded, saveCrashLog } from './observed/evidence.ts';
 import { compareRevision, findHolder } from './observed/installation.ts';
 import {
   forgetObservedVersions,
@@ -38,6 +39,7 @@ import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findHealthySpec } from './requests/find-rollback-spec.ts';
 import { findRevisionByKey, getAwaited, readWarnings } from './requests/get-awaited.ts';
+import { listAppliedSpecs } from './requests/list-applied-specs.ts';
 import { listDatabaseUsers } from './requests/list-database-users.ts';
 import { listDatabaseReleaseCommands, listReleaseCommands } from './requests/list-releases.ts';
 import { listSpecs } from './requests/lock-specs.ts';
@@ -59,6 +61,7 @@ import { readReleaseCommand, recordReleaseCommand } from './revisions/releases.t
 import { addWarnings, postpone, renewLease, requeueRevision } from './revisions/update-lease.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
 import { listCandidates } from './status/list-candidates.ts';
+import { listMentioning } from './status/list-mentioning.ts';
 import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
 
 export type DeploymentStores = ReturnType<typeof createDeploymentStores>;
@@ -88,7 +91,9 @@ export function createDeploymentStores(postgres: Postgres) {
         listDeployments,
         listRevisions,
         pruneRevisions,
+        findCrashLog,
         listReleaseCommands,
+        listAppliedSpecs,
         listDatabaseUsers,
         listDatabaseReleaseCommands,
         getAwaited,
@@ -129,6 +134,9 @@ export function createDeploymentStores(postgres: Postgres) {
       ...bindAll(postgres, {
         ...periodicChecks,
         recordAbsent,
+        recordDegraded,
+        saveCrashLog,
+        pruneCrashLogs,
         recordReading: recordDeploymentsReading,
         findHolder,
         takeDueRechecks,
@@ -154,6 +162,7 @@ export function createDeploymentStores(postgres: Postgres) {
     status: bindAll(postgres, {
       countDeployments,
       listCandidates,
+      listMentioning,
       readStatuses,
       listRecentRevisions,
       countDeadLetters,

@@ -22,12 +22,12 @@ export type LogEvent =
       readonly pods: readonly string[];
       readonly containers: readonly string[];
       readonly podCount: number;
-      /** For users: which pods were skipped, because their node is not responding. */
+      /** For users: which pods were skipped, or that the lines are saved ones. */
       readonly notice?: string | undefined;
     }
   /** Without a line break. With `allPods`, it is prefixed with the pod name. */
   | { readonly kind: 'line'; readonly text: string }
-  /** The log of this pod could not be read. The other logs continue. */
+  /** The log of this pod has broken off. The other logs continue. */
   | { readonly kind: 'warning'; readonly pod: string; readonly message: string }
   /** The last event. `reason` is `finished` if the logs have ended; see docs/deployments/api.md for the others. */
   | { readonly kind: 'end'; readonly reason: string; readonly message: string };

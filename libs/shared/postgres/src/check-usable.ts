@@ -17,6 +17,7 @@ const changed = [
   'dead_letters',
   'deployments',
   'working_specs',
+  'crash_logs',
   'databases',
   'database_operations',
   'cluster_readings',

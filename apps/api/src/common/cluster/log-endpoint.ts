@@ -49,10 +49,10 @@ export function logQuery(tailLinesDefault?: number) {
     { additionalProperties: false },
   );
 }
-type LogQuery = Static<ReturnType<typeof logQuery>>;
+export type LogQuery = Static<ReturnType<typeof logQuery>>;
 
 export const logDescription =
-  'At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.';
+  'At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.';
 
 export const logResponses = {
   200: {
@@ -61,7 +61,12 @@ export const logResponses = {
       'X-Pod': responseHeader('The pods that were read, separated by commas.'),
       'X-Container': responseHeader('The container that was read in each of them.'),
       'X-Pod-Count': responseHeader('The total number of pods, whether read or not.'),
-      'X-Notice': responseHeader('Only if a node is not responding: which pods were skipped.'),
+      'X-Notice': responseHeader(
+        'For users: which pods were skipped, or that the lines are saved ones.',
+      ),
+      'X-Saved-Revision': responseHeader(
+        'Only for the saved lines of a deployment: their revision.',
+      ),
     },
     content: {
       'text/plain': { schema: { type: 'string' } },
@@ -104,7 +109,7 @@ export async function sendLogs(
     const read = { kube, namespace, targets: chosen, options, prefixWithPod: allPods };
     const { caller } = reply.request;
     if (!follow) return readLogs(read);
-    return streams.open({ caller, read, isVisible, signal: whenClosed(reply) });
+    return streams.open({ caller, namespace, read, isVisible, signal: whenClosed(reply) });
   };
   const { body, targets, notices } = await openOnRespondingNode(query, source, open);
   if (notices.length > 0) reply.header('x-notice', notices.join(' '));
@@ -118,7 +123,7 @@ export async function sendLogs(
     .send(body);
 }
 
-function rejectContradictions(query: LogQuery): void {
+export function rejectContradictions(query: LogQuery): void {
   if (query.pod !== undefined && query.allPods) {
     throw new WindlassError('validation-failed', 'Select either one pod or all pods.', {
       fields: [{ field: 'query.allPods', message: 'cannot be combined with a pod name' }],

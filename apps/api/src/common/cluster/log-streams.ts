@@ -12,6 +12,7 @@ import { toClaimant } from '../http/claimant.ts';
 import { createSlots, describeLimit, type ReachedLimit } from '../http/slots.ts';
 import type { LogTarget } from './choose-logs.ts';
 import { followLog, type LogRead, logFailure } from './logs.ts';
+import { findPodEnd } from './pod-end.ts';
 import {
   type Grant,
   type SuperviseOptions,
@@ -27,10 +28,17 @@ export const followMaxMs = 3_600_000;
 
 const endMessages = {
   finished: 'The log has ended.',
+  'pod-stopped': 'The container has stopped.',
   'time-limit': 'A log can be followed for at most an hour.',
   ...sharedEndMessages,
 } as const;
 type EndReason = keyof typeof endMessages;
+type LogEnd = { readonly reason: EndReason; readonly message: string };
+
+type OpenLog = {
+  readonly target: LogTarget;
+  readonly opened: Promise<AsyncIterable<readonly string[]>>;
+};
 
 export type Follow = Grant & {
   readonly read: LogRead;
@@ -59,22 +67,15 @@ export function createLogStreams(options: SuperviseOptions): LogStreams {
       output.stream.once('close', slot.value);
       const fail = (error: unknown) => {
         options.log.warn('log_stream_failed', { user_id: caller.userId, error });
-        // Such as an outage of PostgreSQL, which the check of the caller's access needs.
-        output.end(
-          'unavailable',
-          error instanceof WindlassError && error.code === 'unavailable' ? error.detail : undefined,
-        );
+        output.end('unavailable');
       };
       scheduleEnd(follow, output, { ...options, durationMsMax: followMaxMs });
       const logs = read.targets.map((target) => ({
         target,
         opened: followLog(read, target, output.ended),
       }));
-      Promise.all(logs.map(({ target, opened }) => copyLog(target, opened, output))).then(
-        () => output.end('finished'),
-        fail,
-      );
-      watchAccess(follow, output).catch(fail);
+      copyLogs(read, logs, output).catch(fail);
+      void watchAccess(follow, output, options);
       await Promise.any(logs.map(({ opened }) => opened)).catch(({ errors }: AggregateError) => {
         output.stream.destroy();
         throw logFailure(required(read.targets[0], 'a log to follow'), errors[0]);
@@ -133,20 +134,57 @@ function createOutput(left: AbortSignal): Output {
   };
 }
 
-/** A log that fails only causes a warning, so that the other logs continue. */
-async function copyLog(
-  target: LogTarget,
-  opened: Promise<AsyncIterable<readonly string[]>>,
-  output: Output,
-): Promise<void> {
+/** The last log to end gives the stream its reason. One that breaks off earlier causes a warning. */
+async function copyLogs(read: LogRead, logs: readonly OpenLog[], output: Output): Promise<void> {
+  let openCount = logs.length;
+  const copies = logs.map(async (log) => {
+    const failure = await copyLines(log, output);
+    const { reason, message } = await explainEnd(read, log.target, failure, output.ended);
+    openCount -= 1;
+    if (openCount === 0) output.end(reason, message);
+    else if (reason !== 'finished') {
+      await output.send(eventFrame('warning', { pod: log.target.pod, message }));
+    }
+  });
+  await Promise.all(copies);
+}
+
+/** Returns why the log could not be read, or null if the cluster has closed it without an error. */
+async function copyLines({ target, opened }: OpenLog, output: Output): Promise<string | null> {
   try {
     for await (const lines of await opened) {
-      await output.send(lines.map((line) => `data: ${line}\n\n`).join(''));
+      await output.send(lineFrames(lines));
     }
+    return null;
   } catch (error) {
-    const message = logFailure(target, error).detail;
-    await output.send(eventFrame('warning', { pod: target.pod, message }));
+    return logFailure(target, error).detail;
   }
+}
+
+/** Kubernetes also closes a log without an error if it loses the kubelet, so this checks the pod. */
+async function explainEnd(
+  { kube, options }: LogRead,
+  { runningIn, container }: LogTarget,
+  failure: string | null,
+  signal: AbortSignal,
+): Promise<LogEnd> {
+  if (failure !== null) return { reason: 'connection-lost', message: failure };
+  const wasLive = runningIn !== undefined && options.hasEnded !== true;
+  if (!wasLive) return { reason: 'finished', message: endMessages.finished };
+  const end = await findPodEnd(kube, { pod: runningIn, container }, signal);
+  if (end === null) return { reason: 'connection-lost', message: endMessages['connection-lost'] };
+  const message = `${endMessages.finished} ${end.message}`;
+  return { reason: end.isComplete ? 'finished' : 'pod-stopped', message };
+}
+
+/** The whole stream for a log that has already ended. The lines must not contain line breaks. */
+export function formatFinishedLog(lines: readonly string[]): string {
+  const end = eventFrame('end', { reason: 'finished', message: endMessages.finished });
+  return lineFrames(lines) + end;
+}
+
+function lineFrames(lines: readonly string[]): string {
+  return lines.map((line) => `data: ${line}\n\n`).join('');
 }
 
 function eventFrame(event: string, data: object): string {

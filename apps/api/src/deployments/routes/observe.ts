@@ -1,36 +1,41 @@
 /** Reads the pods, logs, events and spec of a deployment from the cluster. */
 
-import { getJobContainer } from '@windlass/deployment-model';
-import { WindlassError } from '@windlass/errors';
 import { formatSelector } from '@windlass/kube';
 import { Type } from 'typebox';
-import { auditRead } from '../../audit/audit-read.ts';
 import { clusterRateLimit, requireKube } from '../../common/cluster/connection.ts';
 import { eventsRateLimit } from '../../common/cluster/events.ts';
-import {
-  logDescription,
-  logQuery,
-  logResponses,
-  sendLogs,
-} from '../../common/cluster/log-endpoint.ts';
+import { logDescription, logQuery, logResponses } from '../../common/cluster/log-endpoint.ts';
 import { podsQuery } from '../../common/cluster/schemas.ts';
 import { addUsage } from '../../common/cluster/usage.ts';
+import { graphsQuery } from '../../common/graphs/schemas.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { toScope } from '../../common/http/caller.ts';
+import { findNamedNamespace, toClaimant } from '../../common/http/claimant.ts';
+import { integer } from '../../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { listClusterEvents, presentPods, readDeploymentObjects } from '../cluster.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { exportDeployment } from '../export.ts';
 import { requireDeployment } from '../find.ts';
+import { readGraphSubject } from '../graphs.ts';
 import { readIngressStatus } from '../ingress-status.ts';
-import { findRunContext, requireRun } from '../runs.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
 import { runNameSchema } from '../schemas/run.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
+import { sendDeploymentLogs, sendRunLogs, tailLinesDefault } from './logs.ts';
 
-const tailLinesDefault = 200;
 const logsQuery = Type.Object(
-  { ...logQuery().properties, run: Type.Optional(runNameSchema) },
+  {
+    ...logQuery().properties,
+    run: Type.Optional(runNameSchema),
+    revision: Type.Optional(
+      integer(
+        'Returns the last lines that were saved when this revision degraded.',
+        1,
+        Number.MAX_SAFE_INTEGER,
+      ),
+    ),
+  },
   { additionalProperties: false },
 );
 
@@ -59,6 +64,28 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
     },
   });
 
+  server.get('/api/v1/deployments/:id/graphs', {
+    config: { action: 'deployment.graphs', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'getDeploymentGraphs',
+      summary: 'Get the CPU and memory usage of a deployment over time',
+      description: 'Read from Prometheus. If that is not possible, `note` says why.',
+      params: deploymentParams,
+      querystring: graphsQuery,
+      response: {
+        200: jsonResponse('The graphs, with its revisions as markers.', 'Graphs'),
+        ...problemResponses('not-found'),
+      },
+    },
+    handler: (request) => {
+      const { caller, params, query } = request;
+      const claimant = toClaimant(caller, findNamedNamespace(request));
+      return deps.readGraphs(claimant, query.range ?? 'hour', (fromMs) =>
+        readGraphSubject(deps.requests, toScope(caller), params.id, fromMs),
+      );
+    },
+  });
+
   server.get('/api/v1/deployments/:id/ingress', {
     config: { action: 'deployment.ingress', rateLimit: clusterRateLimit },
     schema: {
@@ -83,46 +110,15 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
     schema: {
       operationId: 'getDeploymentLogs',
       summary: 'Get or follow the logs of a deployment',
-      description: `${logDescription} \`tailLines\` is ${tailLinesDefault} by default, but a run is followed from its first line.`,
+      description: `${logDescription} \`tailLines\` is ${tailLinesDefault} by default, but a run is followed from its first line. If the pod of the latest crash is gone, \`previous\` returns its saved lines.`,
       params: deploymentParams,
       querystring: logsQuery,
       response: logResponses,
     },
-    handler: async (request, reply) => {
-      const { caller } = request;
-      const { run, ...given } = request.query;
-      const query = run && given.follow ? given : { tailLines: tailLinesDefault, ...given };
-      const { id } = request.params;
-      if (run !== undefined) {
-        const context = await findRunContext(deps, caller, id);
-        const { namespace, id: requestId } = context.request;
-        await auditRead(deps, request, 'deployment.logs', id, namespace);
-        const { job, pod, result } = await requireRun(context, run);
-        if (!pod) throw new WindlassError('conflict', `${run} has no pod, so it has no log.`);
-        // Once the command has started, a failing sidecar doesn't matter.
-        const container = result.startedAt && getJobContainer(job);
-        const hasEnded = result.state === 'succeeded' || result.state === 'failed';
-        const choice = { ...(container && { container }), ...query, hasEnded };
-        return sendLogs(deps.logStreams, reply, choice, {
-          kube: requireKube(deps.kube),
-          namespace,
-          pods: [pod],
-          isVisible: async (scope) => (await deps.requests.getRequest(scope, requestId)) !== null,
-        });
-      }
-      const record = await requireDeployment(deps.requests, toScope(caller), id);
-      const kube = requireKube(deps.kube);
-      await auditRead(deps, request, 'deployment.logs', id, record.namespace);
-      const { pods, container } = await readDeploymentObjects(deps, record);
-      return sendLogs(deps.logStreams, reply, query, {
-        kube,
-        namespace: record.namespace,
-        pods,
-        mainContainer: container,
-        isVisible: async (scope) =>
-          (await deps.requests.getDeployment(scope, id))?.requestId === record.requestId,
-      });
-    },
+    handler: ({ params, query: { run, ...query } }, reply) =>
+      run === undefined
+        ? sendDeploymentLogs(deps, reply, params.id, query)
+        : sendRunLogs(deps, reply, params.id, { ...query, run }),
   });
 
   server.get('/api/v1/deployments/:id/events', {

@@ -1,5 +1,6 @@
 /** Deployments as observed in the cluster, and their revisions. */
 import { crc32 } from 'node:zlib';
+import { Engine } from '@windlass/database-model';
 import {
   type DeploymentSpec,
   describeRevision,
@@ -77,6 +78,19 @@ const driftSchema = Type.Object({
   isCritical: Type.Boolean({ description: 'Whether requests or new pods may fail.' }),
 });
 
+const usedDatabaseSchema = Type.Object(
+  {
+    name: Type.String({ description: 'Its identifier.' }),
+    namespace: Type.String(),
+    engine: oneOf('The engine.', Object.values(Engine)),
+    state: Type.String({
+      description: 'Its `healthStatus` while it is present, or else its `status`.',
+    }),
+  },
+  { description: 'A database whose Secret or host is in the spec of a deployment.' },
+);
+export type UsedDatabase = Static<typeof usedDatabaseSchema>;
+
 const deploymentSchema = Type.Object(
   {
     identifier: Type.String({
@@ -94,6 +108,11 @@ const deploymentSchema = Type.Object(
     url: nullableText('The address of its `ingress`; null if it has none.'),
     serviceHost: Type.Optional(
       Type.String({ description: 'The DNS name of its `service` in the cluster. Not in lists.' }),
+    ),
+    databases: Type.Optional(
+      Type.Array(usedDatabaseSchema, {
+        description: 'Only with `includeDatabases`: those that it uses, and that you can see.',
+      }),
     ),
     replicas: Type.Integer({ description: 'The requested number of pods.' }),
     readyReplicas: Type.Integer(),
@@ -140,7 +159,7 @@ const deploymentSchema = Type.Object(
   },
   { $id: 'Deployment', description: 'A deployment, with its state in the cluster.' },
 );
-type Deployment = Static<typeof deploymentSchema>;
+export type Deployment = Static<typeof deploymentSchema>;
 
 const deploymentListSchema = pageSchema<Deployment>('DeploymentList', 'Deployment');
 
@@ -202,6 +221,17 @@ export function presentHealth(
   return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };
 }
 
+const degradedSchema = Type.Object(
+  {
+    reason: Type.String({ description: 'For programs, such as CrashLoopBackOff or OOMKilled.' }),
+    message: Type.String({ description: 'The reason as text. It contains no log lines.' }),
+    exitCode: nullableInteger('Null unless a container has exited.'),
+    at: timestamp('When this was last seen.'),
+    hasLog: Type.Boolean({ description: 'Whether `logs?revision=` has its last lines.' }),
+  },
+  { description: 'Only if its rollout or its pods have failed, even if they recovered later.' },
+);
+
 const revisionSchema = Type.Object(
   {
     revision: Type.Integer(),
@@ -221,6 +251,7 @@ const revisionSchema = Type.Object(
       required: ['code', 'message'],
       properties: { code: { type: 'string' }, message: { type: 'string' } },
     }),
+    degraded: Type.Optional(degradedSchema),
     release: Type.Optional(releaseCommandSchema),
     warnings: warningsSchema('What the preflight check found before it was applied.'),
     acceptedRisk: nullableText('The value of `acceptRisk` with which it was requested.'),
@@ -235,7 +266,7 @@ type Revision = Static<typeof revisionSchema>;
 
 const revisionListSchema = pageSchema<Revision>('RevisionList', 'Revision');
 
-function presentChange(
+export function presentChange(
   record: ListedRevision,
 ): Pick<Revision, 'summary' | 'summaryParts' | 'changes'> {
   if (record.isPreviousPruned) {
@@ -256,6 +287,7 @@ function presentChange(
 }
 
 export function presentRevision(record: ListedRevision): Revision {
+  const { degraded } = record;
   return {
     revision: record.revision,
     requestId: record.requestId,
@@ -266,6 +298,7 @@ export function presentRevision(record: ListedRevision): Revision {
     healthy: record.healthy,
     crashed: record.wasHealthy && !record.healthy,
     error: record.error,
+    ...(degraded && { degraded: { ...degraded, at: new Date(degraded.at).toISOString() } }),
     ...(record.release !== null && { release: record.release }),
     warnings: [...record.warnings],
     acceptedRisk: record.acceptedRisk,

@@ -23,6 +23,7 @@ import { keptSeconds } from '../jobs/index.ts';
 import { getReplayRole } from '../requests/replay-role.ts';
 import { addDataWarning } from './data-warning.ts';
 import { removeDeadEnds } from './dead-ends.ts';
+import { explainEarlierFailure } from './earlier-failure.ts';
 import {
   describeLastChange,
   findCause,
@@ -31,6 +32,7 @@ import {
   showChanges,
   toSuspect,
 } from './find-cause.ts';
+import { followDatabases } from './follow-databases.ts';
 import { describeJob, explainCronJobProblem } from './jobs.ts';
 import {
   type DeploymentFacts,
@@ -59,7 +61,8 @@ type Context = DeploymentDetails & { readonly nowMs: number };
 type Explanation = Omit<Finding, 'severity' | 'state' | 'since'>;
 
 export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): Diagnosis {
-  return addDataWarning(removeDeadEnds(explainState(details, nowMs), details), details, nowMs);
+  const own = removeDeadEnds(explainState(details, nowMs), details);
+  return addDataWarning(followDatabases(own, details, nowMs), details, nowMs);
 }
 
 function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
@@ -145,7 +148,13 @@ const certificateTitles: Partial<Record<CertificateVerdict['state'], string>> = 
 
 function explainWarning({ field, message, certificate, severity, since }: LastingWarning): Finding {
   const title = `${field.replace('/', ' ')} needs attention`;
-  const finding = { severity, since, summary: message.slice(0, -1) };
+  const summary = message.slice(0, -1);
+  const finding = {
+    severity,
+    since,
+    summary,
+    ...(severity === 'warning' && { sharedIssue: summary }),
+  };
   if (certificate === undefined) return { ...finding, state: 'at-risk', title };
   return {
     ...finding,
@@ -255,14 +264,17 @@ function explainLastKnownHealth(
     return { title, summary: observed.healthMessage, next: [runbook('deletion-blocked')] };
   }
   if (isProblem) return explainFailure(observed, context);
+  const earlier = explainEarlierFailure(observed.revision, revisions, nowMs);
   const hasOnlyJobs = health === ShownHealth.Stopped && observed.jobs.length > 0;
   return {
     title: hasOnlyJobs ? 'Only runs jobs' : `${health} for ${age}`,
     summary: observed.healthMessage,
     causes: [
       ...revisions.slice(0, 1).map((each) => describeLastChange(each, nowMs)),
+      ...earlier.causes,
       ...observed.jobs.map((job) => describeJob(job, nowMs)),
     ],
+    next: earlier.next,
   };
 }
 

@@ -1,5 +1,5 @@
 import type { ReleaseCommandRecord } from '../release/index.ts';
-import type { Revision } from './types.ts';
+import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
 export const nowMs = Date.parse('2026-12-26T03:12:00Z');
 export const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
@@ -16,6 +16,7 @@ export const revision = (number: number, minutes: number, fields: Partial<Revisi
   previousSpec: good,
   healthy: false,
   wasHealthy: fields.healthy ?? false,
+  degraded: null,
   restartCause: null,
   error: null,
   release: null,
@@ -56,3 +57,42 @@ export const exited = {
 export const at = (number: number, schemaVersion: string) => released(number, { schemaVersion });
 export const back = (number: number, to: number) =>
   revision(number, 5, { operation: 'ROLLBACK', spec: released(to).spec, restoredRevision: to });
+
+/** By default, a deployment whose new pods crash. */
+export const createDetails = (
+  revisions: readonly Revision[],
+  observed: Partial<Observed> = {},
+  request: Partial<DeploymentDetails['request']> = {},
+): DeploymentDetails => ({
+  request: {
+    identifier: 'web',
+    namespace: 'shop',
+    userId: 'alice',
+    type: 'UPDATE',
+    status: 'SUCCESS',
+    deadLettered: false,
+    error: null,
+    createdAt: ago(9_000),
+    updatedAt: ago(15),
+    ...request,
+  },
+  deployment: {
+    health: 'Degraded',
+    healthSince: ago(14),
+    downSince: null,
+    healthReason: 'CrashLoopBackOff',
+    healthMessage: 'Pod web-7f9: container app keeps exiting',
+    revision: 41,
+    replicas: 3,
+    readyReplicas: 3,
+    unreadSince: null,
+    outsideChanges: [],
+    jobs: [],
+    ...observed,
+  },
+  revisions,
+  deadLetter: null,
+  adopted: null,
+  exitCode: 1,
+  pods: null,
+});

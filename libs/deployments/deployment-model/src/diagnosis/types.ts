@@ -1,3 +1,5 @@
+import type { Outage } from '@windlass/diagnosis';
+import type { DegradedCause } from '../health/index.ts';
 import type { Adopted, DeploymentSpec } from '../spec/index.ts';
 import type { DeploymentFacts } from './problems.ts';
 
@@ -14,6 +16,8 @@ export type Revision = Omit<DeploymentFacts['revisions'][number], 'spec'> & {
   readonly healthy: boolean;
   /** Like `healthy`, but stays true after an early crash. */
   readonly wasHealthy: boolean;
+  /** Null if it was never Degraded. `at` is when that was last seen, in RFC 3339. */
+  readonly degraded: (DegradedCause & { readonly at: string; readonly hasLog: boolean }) | null;
   /** What has changed, if Windlass made this restart for it. Such as `secret shop`. */
   readonly restartCause: string | null;
   readonly error: Failure | null;
@@ -58,6 +62,10 @@ export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
   readonly revisions: readonly Revision[];
   /** Only read for `why`. */
   readonly restoreOptions?: RestoreOptions;
+  /** Of the databases that the caller may see, by the keys of `listDatabaseReferences`. */
+  readonly outages?: ReadonlyMap<string, Outage>;
+  /** When it last stopped being healthy. Only valid while it isn't. */
+  readonly unhealthySince?: Date;
   /** Null if Windlass has created the Deployment. */
   readonly adopted: Adopted | null;
   /** The exit code of the failing container. Null if it hasn't exited, or if that is unknown. */

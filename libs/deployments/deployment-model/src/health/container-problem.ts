@@ -133,14 +133,13 @@ function toExitProblem(container: Container, exit: ContainerStateTerminated): Po
     exitCode === undefined ? [] : `exit code ${exitCode}`,
     restarts,
   ];
-  const detail = exit.message === undefined ? '' : `: ${exit.message}`;
+  // If the program has run, the message is its own output, which is only stored with its log.
+  const detail = reason === 'StartError' && exit.message ? `: ${exit.message}` : '';
   const verb = isBackOff ? 'keeps exiting' : 'exited';
-  const redacted = `container ${name} ${verb} (${facts.flat().join(', ')})`;
   const exitReason = isPlainExit ? 'ContainerExited' : reason;
   return {
     reason: isBackOff && !isPermanent ? 'CrashLoopBackOff' : exitReason,
-    message: redacted + detail,
-    ...(exit.message !== undefined && { redacted }),
+    message: `container ${name} ${verb} (${facts.flat().join(', ')})${detail}`,
     exitCode,
     stuck: isPermanent || isRepeated,
   };

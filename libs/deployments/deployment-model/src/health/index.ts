@@ -1,7 +1,10 @@
 /** The health of a rollout, and the reason for it. Pure. Start with rollout-health.ts. */
 
+export * from './crash-log.ts';
+export * from './evidence.ts';
 export { findNewestPods, findOwnPods } from './newest-pods.ts';
 export { findUnstablePods } from './pod-problem.ts';
+export { isProbeRedirect } from './probe-redirect.ts';
 export { isCrash, mayBeRepaired } from './problem.ts';
-export { assessRollout, isComplete, needsPods } from './rollout-health.ts';
+export { assessOutgoingPods, assessRollout, isComplete, needsPods } from './rollout-health.ts';
 export * from './types.ts';

@@ -38,7 +38,10 @@ export function findPodProblem(
     // Kubernetes replaces a pod on a lost node by itself, but it can't move a volume.
     return { ...nodeProblem, stuck: nodeProblem.reason === NodeReason.VolumeUnreachable };
   }
-  const containers = getContainers(pod, events).map((each) => findContainerProblem(each, nowMs));
+  const containers = getContainers(pod, events).map((each) => {
+    const problem = findContainerProblem(each, nowMs);
+    return problem && { ...problem, container: each.name };
+  });
   if (pod.status?.phase === 'Failed') return toFailedPodProblem(pod.status, findWorst(containers));
   return findWorst([
     ...listConditionProblems(pod),
@@ -76,6 +79,7 @@ export function findWorstPodProblem(
   const ends = alike.flatMap(({ problem }) => problem.untilMs ?? []);
   return {
     ...first.problem,
+    pod: first.name,
     message: `Pod ${first.name}${more}: ${first.problem.message}`,
     untilMs: ends.length === 0 ? undefined : Math.max(...ends),
   };

@@ -4,8 +4,9 @@ export type PodProblem = {
   /** The name that Kubernetes uses, if it has one. */
   readonly reason: string;
   readonly message: string;
-  /** `message` without the container's termination message, which may be the end of its log. */
-  readonly redacted?: string;
+  /** The names of the pod and the container that `message` is about, if any. */
+  readonly pod?: string | undefined;
+  readonly container?: string | undefined;
   readonly exitCode?: number | undefined;
   /**
    * Probably needs action, so the rollout becomes Degraded after a grace period, before its

@@ -43,7 +43,7 @@ import {
   mentionNodeLoss,
 } from './node-loss.ts';
 import { findEvictionLoop, findRecheckMs, findWorstPodProblem } from './pod-problem.ts';
-import { getGracePeriodEndMs, type PodProblem } from './problem.ts';
+import { getGracePeriodEndMs, isCrash, type PodProblem } from './problem.ts';
 import { getReplicaCounts } from './replica-counts.ts';
 import { Health, type RolloutHealth, type RolloutInput, stoppedMessage } from './types.ts';
 
@@ -72,6 +72,18 @@ export function assessRollout(input: RolloutInput, nowMs: number): RolloutHealth
   const newest = findNewestPods(deployment, input);
   if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
   return incompleteHealth(deployment, newest, input, nowMs);
+}
+
+/**
+ * The last health of pods that are about to be replaced. They get no further chance, so a crash
+ * counts as Degraded even in its grace period, or while the rollout is paused.
+ */
+export function assessOutgoingPods(input: RolloutInput, nowMs: number): RolloutHealth {
+  if (input.deployment === null) return missing;
+  const { pods } = findNewestPods(input.deployment, input);
+  const problem = findWorstPodProblem(pods, input.events, nowMs);
+  const hasCrashed = problem !== null && isCrash(problem.reason);
+  return hasCrashed ? toHealth(problem, true, nowMs) : assessRollout(input, nowMs);
 }
 
 /** The health of a Deployment whose replicas are not all new and available. */
@@ -196,6 +208,8 @@ function toHealth(problem: PodProblem, isPastDeadline: boolean, nowMs: number): 
     reason: problem.reason,
     message: truncate(problem.message),
     exitCode: problem.exitCode,
+    pod: problem.pod,
+    container: problem.container,
     recheckAtMs: isWaiting ? gracePeriodEndMs : problem.untilMs,
   };
 }

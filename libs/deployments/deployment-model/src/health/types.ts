@@ -79,6 +79,9 @@ export type RolloutHealth = {
   readonly message: string;
   /** Exit code of the container that the reason refers to, if it has exited. */
   readonly exitCode?: number | undefined;
+  /** The names of the pod and the container that the reason refers to, if any. */
+  readonly pod?: string | undefined;
+  readonly container?: string | undefined;
   /** When the result may change although the Deployment doesn't, on the wall clock. Always in the future. */
   readonly recheckAtMs?: number | undefined;
 };

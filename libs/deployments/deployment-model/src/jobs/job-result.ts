@@ -232,7 +232,7 @@ function findStartProblem(
   const found = pod ? findPodProblem(pod, events, nowMs) : warning && { ...warning, stuck: true };
   if (found === null) return null;
   const problem: PodProblem = { since: (pod ?? job).metadata.creationTimestamp, ...found };
-  const { reason, message, redacted: text = message, stuck } = problem;
-  const cause = { reason, message: `${stuck ? 'could not start' : 'has not started'}: ${text}` };
+  const { reason, message, stuck } = problem;
+  const cause = { reason, message: `${stuck ? 'could not start' : 'has not started'}: ${message}` };
   return { cause, isStuck: nowMs >= getGracePeriodEndMs(problem) };
 }

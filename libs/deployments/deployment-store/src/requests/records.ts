@@ -9,6 +9,7 @@ import {
 } from '@windlass/deployment-model';
 import type { Failure } from '@windlass/postgres';
 import { fromJson, type Model, oneOf, sql } from '@windlass/postgres/sql';
+import { degradedColumn } from '../observed/evidence.ts';
 import { hasCrashed } from '../observed/working-specs.ts';
 import type { ListedRevision, RequestRecord } from './requests.ts';
 
@@ -54,7 +55,7 @@ export const listedRevisionColumns = sql`
   r.healthy AS "wasHealthy", CASE WHEN r.operation = 'RESTART' THEN r.patch END AS "restartPatch",
   r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts, r.release,
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt",
-  ${restoredRevisionColumn}, r.warnings, r.accepted_risk AS "acceptedRisk",
+  ${restoredRevisionColumn}, r.warnings, r.accepted_risk AS "acceptedRisk", ${degradedColumn},
   (SELECT p.spec FROM revisions p
     WHERE p.identifier = r.identifier AND p.request_id = r.request_id AND p.revision < r.revision
       AND p.status <> 'FAILURE'
@@ -71,6 +72,7 @@ export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
     status: oneOf(RevisionStatus, row.status),
     spec: fromJson(row.spec),
     release: fromJson(row.release),
+    degraded: fromJson(row.degraded),
     warnings: fromJson(row.warnings),
     error: toFailure(errorCode, errorMessage),
   };

@@ -104,7 +104,8 @@ type FinishedRow = { readonly ordinal: number; readonly more: boolean };
  * 2. `completed` locks the request and gives it the revision's status, if the revision is the
  *    newest one. If a change holds the request's lock, PostgreSQL waits, and then compares the
  *    revision numbers again. So a request with a new open revision never looks finished.
- * 3. `released` frees the identifier if `completed` has a successful deletion.
+ * 3. `released` frees the identifier if `completed` has a successful deletion. `logs_deleted` then
+ *    removes its saved log lines.
  * 4. `users_used` subtracts the released identifiers from the usage of their users.
  * 5. `gone` makes their rows in `deployments` tombstones. `first_revision` is normally the first
  *    revision of the row's owner. Here it becomes the next owner's first revision, so that late
@@ -148,6 +149,8 @@ WITH input AS MATERIALIZED (
      AND x.identifier = f.identifier AND x.request_id = f.id
   RETURNING x.identifier, x.namespace, x.user_id, x.request_id, x.last_revision, x.replicas,
             x.quota_holder
+), logs_deleted AS (
+  DELETE FROM crash_logs c USING released x WHERE c.identifier = x.identifier
 ), taken_over AS (
   UPDATE identifiers x SET adopted = NULL
     FROM finished e

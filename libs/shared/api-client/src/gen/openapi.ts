@@ -309,6 +309,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/deployments/{id}/graphs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get the CPU and memory usage of a deployment over time
+         * @description Read from Prometheus. If that is not possible, `note` says why.
+         *
+         *     Lowest role in a team's namespace: reader.
+         */
+        get: operations["getDeploymentGraphs"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/deployments/{id}/ingress": {
         parameters: {
             query?: never;
@@ -340,7 +362,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a deployment
-         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line.
+         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line. If the pod of the latest crash is gone, `previous` returns its saved lines.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -1037,6 +1059,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/databases/{id}/graphs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get the CPU, memory and disk usage of a database over time
+         * @description Read from Prometheus. If that is not possible, `note` says why.
+         *
+         *     Lowest role in a team's namespace: reader.
+         */
+        get: operations["getDatabaseGraphs"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/databases/{id}/events": {
         parameters: {
             query?: never;
@@ -1068,7 +1112,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a database
-         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -1294,7 +1338,7 @@ export interface paths {
         };
         /**
          * Open a TCP connection to a database
-         * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.
+         * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. A killed container can look like `finished`: send `{explain: true}` to end the connection, and to get `pod-stopped` or `no-cause` within 5 seconds. Requests with an Origin are denied.
          *
          *     Lowest role in a team's namespace: owner.
          */
@@ -1316,7 +1360,7 @@ export interface paths {
         };
         /**
          * Open a TCP connection for the read-only login of a database
-         * @description Only open while the database has `readOnlyLogin`. It doesn't check which login the client uses. A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.
+         * @description Only open while the database has `readOnlyLogin`. It doesn't check which login the client uses. A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. A killed container can look like `finished`: send `{explain: true}` to end the connection, and to get `pod-stopped` or `no-cause` within 5 seconds. Requests with an Origin are denied.
          *
          *     Lowest role in a team's namespace: deployer.
          */
@@ -1338,7 +1382,7 @@ export interface paths {
         };
         /**
          * Open a TCP connection to a pod of a deployment
-         * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.
+         * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. A killed container can look like `finished`: send `{explain: true}` to end the connection, and to get `pod-stopped` or `no-cause` within 5 seconds. Requests with an Origin are denied.
          *
          *     Lowest role in a team's namespace: owner.
          */
@@ -1360,7 +1404,7 @@ export interface paths {
         };
         /**
          * Run a command in the main container of a running pod
-         * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.
+         * @description A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. A killed container can look like `finished`: send `{explain: true}` to end the connection, and to get `pod-stopped` or `no-cause` within 5 seconds. Requests with an Origin are denied.
          *
          *     Lowest role in a team's namespace: owner.
          */
@@ -1702,6 +1746,8 @@ export interface components {
                 /** @description The text of the file. */
                 content: string;
             }[];
+            /** @description Connects the main container to the lock manager, also in releases, jobs and runs. Sets LOCKS_ADDRESS, LOCKS_TOKEN_FILE, LOCKS_TENANT, and with TLS, LOCKS_CA_FILE. Keys must start with the namespace and a slash. */
+            locks?: boolean;
             /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
             createServiceAccount?: boolean;
             /** @description A command that must succeed before pods with a new image start. */
@@ -2079,6 +2125,8 @@ export interface components {
                 /** @description The text of the file. */
                 content: string;
             }[];
+            /** @description Connects the main container to the lock manager, also in releases, jobs and runs. Sets LOCKS_ADDRESS, LOCKS_TOKEN_FILE, LOCKS_TENANT, and with TLS, LOCKS_CA_FILE. Keys must start with the namespace and a slash. */
+            locks?: boolean;
             /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
             createServiceAccount?: boolean;
             /** @description A command that must succeed before pods with a new image start. */
@@ -2401,6 +2449,8 @@ export interface components {
                 /** @description The text of the file. */
                 content: string;
             }[];
+            /** @description Connects the main container to the lock manager, also in releases, jobs and runs. Sets LOCKS_ADDRESS, LOCKS_TOKEN_FILE, LOCKS_TENANT, and with TLS, LOCKS_CA_FILE. Keys must start with the namespace and a slash. */
+            locks?: boolean;
             /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
             createServiceAccount?: boolean;
             /** @description A command that must succeed before pods with a new image start. */
@@ -2831,6 +2881,7 @@ export interface components {
                 /** @description The text of the file. */
                 content: string;
             }[] | null;
+            locks?: boolean | null;
             createServiceAccount?: boolean | null;
             release?: {
                 command?: string[] | null;
@@ -3107,6 +3158,19 @@ export interface components {
             url: string | null;
             /** @description The DNS name of its `service` in the cluster. Not in lists. */
             serviceHost?: string;
+            /** @description Only with `includeDatabases`: those that it uses, and that you can see. */
+            databases?: {
+                /** @description Its identifier. */
+                name: string;
+                namespace: string;
+                /**
+                 * @description The engine.
+                 * @enum {string}
+                 */
+                engine: "postgres" | "mysql" | "redis";
+                /** @description Its `healthStatus` while it is present, or else its `status`. */
+                state: string;
+            }[];
             /** @description The requested number of pods. */
             replicas: number;
             readyReplicas: number;
@@ -3284,6 +3348,22 @@ export interface components {
                 code: string;
                 message: string;
             } | null;
+            /** @description Only if its rollout or its pods have failed, even if they recovered later. */
+            degraded?: {
+                /** @description For programs, such as CrashLoopBackOff or OOMKilled. */
+                reason: string;
+                /** @description The reason as text. It contains no log lines. */
+                message: string;
+                /** @description Null unless a container has exited. */
+                exitCode: number | null;
+                /**
+                 * Format: date-time
+                 * @description When this was last seen.
+                 */
+                at: string;
+                /** @description Whether `logs?revision=` has its last lines. */
+                hasLog: boolean;
+            };
             release?: {
                 /** @description The name of its Job. `logs?run=` returns its log. */
                 job: string;
@@ -5812,6 +5892,59 @@ export interface components {
                 reason: string;
             }[];
         };
+        /** @description The usage of a deployment or database over time. */
+        Graphs: {
+            /**
+             * Format: date-time
+             * @description The start of the range, or the creation of the resource if that is later.
+             */
+            from: string;
+            /**
+             * Format: date-time
+             * @description The time of the request.
+             */
+            to: string;
+            stepSeconds: number;
+            /** @description Those of the main container come first. */
+            graphs: {
+                /**
+                 * @description CPU is in millicores. The others are in bytes.
+                 * @enum {string}
+                 */
+                metric: "cpu" | "memory" | "disk";
+                container: string;
+                /** @description One for each step, oldest first. */
+                points: {
+                    /**
+                     * Format: date-time
+                     * @description The end of the step.
+                     */
+                    at: string;
+                    /** @description The peak of the busiest pod or fullest volume. Null: no data. */
+                    used: number | null;
+                    /** @description From the spec of that time. Null: none, or unknown. */
+                    request: number | null;
+                    /** @description Like `request`. For a disk, its size. */
+                    limit: number | null;
+                }[];
+            }[];
+            /** @description Why `graphs` is empty. Otherwise null. */
+            note: string | null;
+            /** @description Revisions or operations, newest first. */
+            markers: {
+                /**
+                 * Format: date-time
+                 * @description When a revision was applied or failed, or when an operation started.
+                 */
+                at: string;
+                /** @description Such as `#12` for a revision, or `resize`. */
+                label: string;
+                summary: string;
+                createdBy: string;
+            }[];
+            /** @description The range may have older changes than these. */
+            markersOmitted: boolean;
+        };
         /** @description A secret, without its values. */
         Secret: {
             name: string;
@@ -6049,10 +6182,10 @@ export interface components {
              * @description What to do with the resource. Clients should ignore unknown actions.
              * @enum {string}
              */
-            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "run-job" | "resume" | "recreate" | "retry" | "backups" | "backup" | "schedule-backups" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
+            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "run-job" | "resume" | "recreate" | "retry" | "database" | "backups" | "backup" | "schedule-backups" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
             /** @description A label for a link or button, such as `Roll back to revision 40`. */
             label: string;
-            /** @description For `compare` and `rollback`. A rollback without it only restores the pods. */
+            /** @description For `compare`, `logs` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
             /** @description For `logs`: read the logs of the crashed container. */
             previous?: boolean;
@@ -6106,6 +6239,8 @@ export interface components {
             summary: string;
             /** @description Causes and further notes, one line each. */
             causes: string[];
+            /** @description The line of `causes` that says what to do. */
+            advice?: string;
             /** @description The change that has probably caused this state. */
             suspect?: {
                 /** @description Such as `This started with revision 41`. */
@@ -6139,6 +6274,28 @@ export interface components {
                 /** @description The line of `causes` that says the same in words. */
                 text: string;
             };
+            /** @description The database whose outage has probably made this deployment fail. The action `database` leads to it. */
+            dependency?: {
+                /** @description The identifier. */
+                name: string;
+                namespace: string;
+                /** @description The line of `causes` that says the same in words. */
+                text: string;
+            };
+            /** @description Only from /why, for a database that is down: up to 50 deployments that use it. */
+            dependants?: {
+                /** @description The line of `causes` that says the same in words. */
+                text: string;
+                deployments: {
+                    /** @description The identifier. */
+                    name: string;
+                    namespace: string;
+                    /** @description Whether its pods fail, for whatever reason. */
+                    isFailing: boolean;
+                }[];
+            };
+            /** @description Such as `No backups are scheduled`. Problems with the same text, kind and severity can be shown as one line. */
+            sharedIssue?: string;
             /** @description What is not affected, such as `3 pods are serving traffic`. */
             stillWorks: string | null;
             /** @description In the recommended order. */
@@ -8110,6 +8267,10 @@ export interface operations {
                 team?: string;
                 /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
                 user?: string;
+                /** @description Adds `databases` to each item. */
+                includeDatabases?: boolean;
+                /** @description Also lists deployments that are not in the cluster yet, with `revision` 0. They are Progressing, or Degraded if their first change or release has failed. */
+                includePending?: boolean;
                 /** @description Maximum items per page. A page also ends at about 1 MiB. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
@@ -8359,6 +8520,87 @@ export interface operations {
             504: components["responses"]["deadline"];
         };
     };
+    getDeploymentGraphs: {
+        parameters: {
+            query?: {
+                /** @description How far back to go. Default: hour. */
+                range?: "hour" | "day" | "week";
+            };
+            header?: never;
+            path: {
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The graphs, with its revisions as markers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Graphs"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
     getDeploymentIngress: {
         parameters: {
             query?: never;
@@ -8460,6 +8702,8 @@ export interface operations {
                 follow?: boolean;
                 /** @description Name of a release, a run or a run of a job. */
                 run?: string;
+                /** @description Returns the last lines that were saved when this revision degraded. */
+                revision?: number;
             };
             header?: never;
             path: {
@@ -8479,8 +8723,10 @@ export interface operations {
                     "X-Container"?: string;
                     /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
-                    /** @description Only if a node is not responding: which pods were skipped. */
+                    /** @description For users: which pods were skipped, or that the lines are saved ones. */
                     "X-Notice"?: string;
+                    /** @description Only for the saved lines of a deployment: their revision. */
+                    "X-Saved-Revision"?: string;
                     [name: string]: unknown;
                 };
                 content: {
@@ -12801,6 +13047,96 @@ export interface operations {
             504: components["responses"]["deadline"];
         };
     };
+    getDatabaseGraphs: {
+        parameters: {
+            query?: {
+                /** @description How far back to go. Default: hour. */
+                range?: "hour" | "day" | "week";
+            };
+            header?: never;
+            path: {
+                /** @description Name or ID of the database. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The graphs, with its operations as markers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Graphs"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            /** @description conflict: The request conflicts with the current state. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
     listDatabaseEvents: {
         parameters: {
             query?: never;
@@ -12928,8 +13264,10 @@ export interface operations {
                     "X-Container"?: string;
                     /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
-                    /** @description Only if a node is not responding: which pods were skipped. */
+                    /** @description For users: which pods were skipped, or that the lines are saved ones. */
                     "X-Notice"?: string;
+                    /** @description Only for the saved lines of a deployment: their revision. */
+                    "X-Saved-Revision"?: string;
                     [name: string]: unknown;
                 };
                 content: {

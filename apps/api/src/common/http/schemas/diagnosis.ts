@@ -31,6 +31,7 @@ const stepSchema = schemaFor<NextStep>()(
         'resume',
         'recreate',
         'retry',
+        'database',
         'backups',
         'backup',
         'schedule-backups',
@@ -49,7 +50,7 @@ const stepSchema = schemaFor<NextStep>()(
       revision: Type.Optional(
         Type.Integer({
           description:
-            'For `compare` and `rollback`. A rollback without it only restores the pods.',
+            'For `compare`, `logs` and `rollback`. A rollback without it only restores the pods.',
         }),
       ),
       previous: Type.Optional(
@@ -98,6 +99,35 @@ const suspectSchema = Type.Object(
   { description: 'The change that has probably caused this state.' },
 );
 
+const resource = {
+  name: Type.String({ description: 'The identifier.' }),
+  namespace: Type.String(),
+};
+const sameInWords = Type.String({
+  description: 'The line of `causes` that says the same in words.',
+});
+
+const dependencySchema = Type.Object(
+  { ...resource, text: sameInWords },
+  {
+    description:
+      'The database whose outage has probably made this deployment fail. The action `database` leads to it.',
+  },
+);
+
+const dependantsSchema = Type.Object(
+  {
+    text: sameInWords,
+    deployments: Type.Array(
+      Type.Object({
+        ...resource,
+        isFailing: Type.Boolean({ description: 'Whether its pods fail, for whatever reason.' }),
+      }),
+    ),
+  },
+  { description: 'Only from /why, for a database that is down: up to 50 deployments that use it.' },
+);
+
 const diagnosisSchema = schemaFor<Diagnosis>()(
   Type.Object(
     {
@@ -134,7 +164,18 @@ const diagnosisSchema = schemaFor<Diagnosis>()(
       causes: Type.Array(Type.String(), {
         description: 'Causes and further notes, one line each.',
       }),
+      advice: Type.Optional(
+        Type.String({ description: 'The line of `causes` that says what to do.' }),
+      ),
       suspect: Type.Optional(suspectSchema),
+      dependency: Type.Optional(dependencySchema),
+      dependants: Type.Optional(dependantsSchema),
+      sharedIssue: Type.Optional(
+        Type.String({
+          description:
+            'Such as `No backups are scheduled`. Problems with the same text, kind and severity can be shown as one line.',
+        }),
+      ),
       stillWorks: nullableText('What is not affected, such as `3 pods are serving traffic`.'),
       next: Type.Array(Type.Unsafe<NextStep>({ $ref: 'NextStep#' }), {
         description: 'In the recommended order.',

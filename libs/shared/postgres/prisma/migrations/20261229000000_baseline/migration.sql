@@ -78,6 +78,7 @@ CREATE TABLE revisions (
   ended_at      timestamptz(3),
   patch         jsonb,
   healthy       boolean        NOT NULL DEFAULT false,
+  degraded      jsonb,
   release       jsonb,
   accepted_risk text,
   warnings      jsonb          NOT NULL DEFAULT '[]',
@@ -144,6 +145,8 @@ CREATE TABLE deployments (
   drift                jsonb          NOT NULL DEFAULT '[]',
   -- Since when it has no ready pod, although it should. NULL during its first rollout.
   down_since           timestamptz(3),
+  -- When it last stopped being healthy. Unlike health_since, it stays when Progressing becomes Degraded.
+  unhealthy_since      timestamptz(3) NOT NULL DEFAULT now(),
   -- The node that one of its pods last ran on. It outlives the pod, and tells where a local volume is.
   last_node            text,
   scaled_at            timestamptz(3) NOT NULL DEFAULT now()
@@ -250,6 +253,9 @@ CREATE TABLE databases (
   updated_at            timestamptz(3) NOT NULL DEFAULT now(),
   read_at               timestamptz(3),
   health_since          timestamptz(3) NOT NULL DEFAULT now(),
+  -- Its current or last outage. down_until is NULL while that lasts.
+  down_since            timestamptz(3),
+  down_until            timestamptz(3),
   last_backup_at        timestamptz(3),
   backups_read_at       timestamptz(3),
   backup_schedule_since timestamptz(3),
@@ -343,6 +349,21 @@ CREATE TABLE installation (
 );
 INSERT INTO installation DEFAULT VALUES;
 
+-- The last log lines of a revision that degraded.
+CREATE TABLE crash_logs (
+  identifier     text           NOT NULL,
+  revision       bigint         NOT NULL,
+  -- The lines are only shown while this Deployment exists, and its namespace has this team.
+  deployment_uid text           NOT NULL,
+  team           text,
+  pod            text           NOT NULL,
+  container      text           NOT NULL,
+  lines          jsonb          NOT NULL,
+  saved_at       timestamptz(3) NOT NULL DEFAULT now(),
+  PRIMARY KEY (identifier, revision),
+  FOREIGN KEY (identifier, revision) REFERENCES revisions (identifier, revision) ON DELETE CASCADE
+);
+
 -- What a rollback can restore.
 CREATE TABLE working_specs (
   request_id  uuid           NOT NULL,
@@ -432,6 +453,36 @@ CREATE TRIGGER databases_health_since BEFORE UPDATE ON databases
 CREATE TRIGGER deployments_health_since BEFORE UPDATE ON deployments
   FOR EACH ROW WHEN (OLD.health <> NEW.health OR OLD.tombstone <> NEW.tombstone)
   EXECUTE FUNCTION set_health_since();
+
+CREATE FUNCTION set_unhealthy_since() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  NEW.unhealthy_since := now();
+  RETURN NEW;
+END $$;
+-- A paused deployment counts as healthy while all its pods are ready.
+CREATE TRIGGER deployments_unhealthy_since BEFORE UPDATE ON deployments
+  FOR EACH ROW WHEN (NEW.health <> 'Healthy' AND (
+    OLD.health = 'Healthy' OR OLD.tombstone
+    OR (OLD.health = 'Suspended' AND OLD.ready_replicas >= OLD.replicas)))
+  EXECUTE FUNCTION set_unhealthy_since();
+
+-- An outage can have several healths. `provisioning` and `unknown` neither start nor end one.
+CREATE FUNCTION set_downtime() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+  was_down boolean := OLD.down_since IS NOT NULL AND OLD.down_until IS NULL;
+  is_down  boolean := NEW.status <> 'present' OR NEW.health IN ('unhealthy', 'halted', 'missing');
+BEGIN
+  IF is_down AND NOT was_down THEN
+    NEW.down_since := now();
+    NEW.down_until := NULL;
+  ELSIF was_down AND NOT is_down AND NEW.health IN ('healthy', 'degraded') THEN
+    NEW.down_until := now();
+  END IF;
+  RETURN NEW;
+END $$;
+CREATE TRIGGER databases_downtime BEFORE UPDATE ON databases
+  FOR EACH ROW WHEN (OLD.health <> NEW.health OR OLD.status <> NEW.status)
+  EXECUTE FUNCTION set_downtime();
 
 CREATE FUNCTION set_backup_schedule_since() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

@@ -1,0 +1,141 @@
+/**
+ * Saves why a revision has degraded, and the last lines of the failing container. That happens when
+ * a sync finds it Degraded, and again before a change replaces its pods, so that a quick rollback
+ * can't outrun it.
+ */
+import {
+  assessOutgoingPods,
+  crashLogLimits,
+  type Evidence,
+  type FailedRun,
+  findEvidence,
+  hasSamePodFields,
+  isComplete,
+  type LogLine,
+  mayBeLaterRun,
+  operationProperties,
+  parseLog,
+  toCrashLog,
+} from '@windlass/deployment-model';
+import type { DeploymentName, LeasedRevision, ObservedStore } from '@windlass/deployment-store';
+import { type KubeClient, KubeError } from '@windlass/kube';
+import type { Deployment } from '@windlass/kube-model';
+import type { Log } from '@windlass/telemetry';
+import { readRollout } from './read-health.ts';
+
+/** The longest time for which an unresponsive node can delay a rollback. */
+const readDeadlineMs = 5_000;
+/** The limit cuts off the end, so it must fit all lines. The runtime splits them at 16 KiB. */
+const readBytesMax = 2 * 1_024 * 1_024;
+/** Limits the memory. A read that is skipped follows with a later recheck. */
+const backgroundReadsMax = 16;
+
+type Deps = {
+  readonly kube: KubeClient;
+  readonly store: Pick<ObservedStore, 'recordDegraded' | 'saveCrashLog'>;
+  readonly log: Log;
+  readonly keepsLogs: boolean;
+};
+
+type Target = Pick<DeploymentName, 'namespace' | 'identifier'>;
+type DueLog = Target & { readonly revision: number; readonly run: FailedRun };
+
+export type EvidenceKeeper = {
+  /** Saves the cause. The log follows in the background, so a slow node doesn't delay the health. */
+  readonly keep: (target: Target, evidence: Evidence) => Promise<void>;
+  /** Also waits for the log. Never rejects, because the change matters more. */
+  readonly keepBeforeChange: (
+    lease: LeasedRevision,
+    live: Deployment,
+    signal: AbortSignal,
+  ) => Promise<void>;
+  /** Waits for the reads in the background. */
+  readonly drain: () => Promise<void>;
+};
+
+export function createEvidenceKeeper(deps: Deps): EvidenceKeeper {
+  const reads = new Map<string, Promise<void>>();
+  const warn = ({ identifier }: Target, error: unknown) =>
+    deps.log.warn('evidence_not_saved', { identifier, error });
+  return {
+    keep: async (target, evidence) => {
+      const due = await saveCause(deps, target, evidence);
+      if (due === null || reads.has(target.identifier) || reads.size >= backgroundReadsMax) return;
+      const read = saveLog(deps, due)
+        .catch((error: unknown) => warn(target, error))
+        .finally(() => reads.delete(target.identifier));
+      reads.set(target.identifier, read);
+    },
+    keepBeforeChange: async (lease, live, signal) => {
+      if (!mayRemoveFailingPods(lease, live)) return;
+      await saveOutgoing(deps, lease, live, signal).catch((error: unknown) => warn(lease, error));
+    },
+    drain: async () => {
+      await Promise.all(reads.values());
+    },
+  };
+}
+
+/** False for most changes, which then need no further read. */
+function mayRemoveFailingPods({ operation, spec, applied }: LeasedRevision, live: Deployment) {
+  if (applied === null || !operationProperties[operation].appliesSpec) return false;
+  // Without a readiness probe, a rollout looks complete between two crashes.
+  if (operation === 'ROLLBACK') return true;
+  const hasPods = (live.status?.replicas ?? 0) > 0;
+  if (!hasPods || isComplete(live)) return false;
+  if (operation === 'RESTART' || operation === 'RESUME' || spec.replicas === 0) return true;
+  return !hasSamePodFields(spec, applied.spec);
+}
+
+async function saveOutgoing(
+  deps: Deps,
+  target: Target,
+  live: Deployment,
+  signal: AbortSignal,
+): Promise<void> {
+  const { input } = await readRollout(deps.kube, live, signal);
+  const evidence = findEvidence(input, assessOutgoingPods(input, Date.now()));
+  if (evidence === null) return;
+  const due = await saveCause(deps, target, evidence);
+  if (due !== null) await saveLog(deps, due);
+}
+
+/** @returns the log that should be saved now, if any */
+async function saveCause(
+  { store, keepsLogs }: Deps,
+  { namespace, identifier }: Target,
+  { run, ...evidence }: Evidence,
+): Promise<DueLog | null> {
+  const recorded = await store.recordDegraded(identifier, evidence);
+  if (!keepsLogs || run === null || recorded === null || recorded.hasRecentLog) return null;
+  return { namespace, identifier, revision: recorded.revision, run };
+}
+
+async function saveLog({ kube, store }: Deps, due: DueLog): Promise<void> {
+  const { identifier, revision, run } = due;
+  const lines = toCrashLog(await readRun(kube, due, AbortSignal.timeout(readDeadlineMs)), run);
+  // The node may have lost the log. That must not replace the lines of an earlier read.
+  if (lines.length === 0) return;
+  await store.saveCrashLog(identifier, { revision, pod: run.pod, container: run.container, lines });
+}
+
+async function readRun(
+  kube: KubeClient,
+  { namespace, run }: DueLog,
+  signal: AbortSignal,
+): Promise<LogLine[]> {
+  const source = { namespace, name: run.pod, container: run.container, timestamps: true };
+  const limits = { tailLines: crashLogLimits.linesMax, limitBytes: readBytesMax, signal };
+  const read = async (previous: boolean) =>
+    parseLog(await kube.podLogs({ ...source, ...limits, previous }));
+  const lines = await read(run.previous);
+  if (!mayBeLaterRun(lines, run)) return lines;
+  try {
+    const earlier = await read(true);
+    return earlier.length > 0 ? earlier : lines;
+  } catch (error) {
+    const hasNotRestarted = error instanceof KubeError && error.status === 400;
+    if (hasNotRestarted) return lines;
+    throw error;
+  }
+}

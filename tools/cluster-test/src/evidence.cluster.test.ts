@@ -1,0 +1,100 @@
+/** A crash is still explained after a rollback has removed its pods. */
+import { afterAll, beforeAll, describe, it } from 'vitest';
+import { installApplicationTeam, shopImage } from './application-team.test-support.ts';
+import { kubectl } from './cluster.ts';
+import { connectAccount, type Windlass } from './windlass.ts';
+
+const namespace = 'evidence';
+const inTeam = ['-n', namespace];
+const slowly = { timeout: 120_000, interval: 3_000 };
+const resources = { requests: { cpu: '20m', memory: '32Mi' }, limits: { memory: '32Mi' } };
+
+let ada: Windlass;
+let ken: Windlass;
+
+installApplicationTeam(namespace);
+
+beforeAll(async () => {
+  [ada, ken] = await Promise.all([connectAccount('ada'), connectAccount('ken')]);
+});
+
+afterAll(async () => {
+  const names = ['web', 'quick', 'hungry', 'first'];
+  await Promise.all(names.map((name) => ada.run('delete', name, '--yes', ...inTeam)));
+});
+
+const shell = (script: string) => ({ command: ['sh', '-c', script] });
+const read = (...args: string[]) => ken.succeed(...args, ...inTeam);
+
+function apply(deployment: string, fields: object, ...args: string[]) {
+  const idle = { image: shopImage, resources, ...shell('exec sleep 3600') };
+  const timing = { terminationGracePeriodSeconds: 1, minReadySeconds: 5 };
+  return ada.apply({ deployment, ...idle, ...timing, ...fields }, ...inTeam, ...args);
+}
+
+async function listPods(name: string): Promise<string[]> {
+  const table = await kubectl(...inTeam, 'get', 'pods');
+  return table.split('\n').filter((row) => row.startsWith(`${name}-`));
+}
+
+async function isInDump(text: string, ...options: string[]): Promise<boolean> {
+  const dump = ['pg_dump', '-Uwindlass', '--data-only', ...options, 'windlass'];
+  return (await kubectl('-n', 'windlass', 'exec', 'postgres-0', '--', ...dump)).includes(text);
+}
+
+describe('the evidence', { concurrent: true, timeout: 400_000 }, () => {
+  it('survives --rollback-on-failure, but not the deletion', async ({ expect }) => {
+    expect(await apply('web', {})).toMatchObject({ exitCode: 0 });
+    // The shell computes the password, so that it isn't in the spec.
+    const script = String.raw`echo starting; printf '\033[31mwrong\000 hunter%s\n' $((40 + 2)); exit 3`;
+    const broken = { ...shell(script), terminationMessagePolicy: 'FallbackToLogsOnError' };
+    const { stderr } = await apply('web', broken, '--rollback-on-failure');
+    expect(stderr).toContain('was rolled back');
+    await expect.poll(() => listPods('web'), slowly).toHaveLength(1);
+
+    expect(await read('logs', 'web', '-p')).toBe('starting\nwrong hunter42\n');
+    const why = await read('why', 'web');
+    expect(why).toMatch(/Healthy.*was degraded.*exit code 3.*logs web --revision \d/s);
+    const revision = /--revision (\d+)/.exec(why)?.[1] ?? '';
+    expect(await read('get', 'revision', 'web', revision)).toMatch(/ degraded .*exit code 3/);
+    expect(await read('logs', 'web', '--revision', revision, '--tail=1')).toBe('wrong hunter42\n');
+    expect(await isInDump('hunter42')).toBe(true);
+    expect(await isInDump('hunter42', '--exclude-table-data=crash_logs')).toBe(false);
+
+    await ada.succeed('delete', 'web', '--yes', ...inTeam);
+    expect(await isInDump('hunter42')).toBe(false);
+  });
+
+  it('survives a rollback at the first exit of an init container', async ({ expect }) => {
+    expect(await apply('quick', {})).toMatchObject({ exitCode: 0 });
+    const script = 'echo checking; echo no licence > /dev/termination-log; exit 2';
+    const initContainers = [{ name: 'check', image: shopImage, resources, ...shell(script) }];
+    await apply('quick', { initContainers }, '--no-wait');
+    await expect
+      .poll(async () => (await listPods('quick')).join(), slowly)
+      .toMatch(/Init:(Error|CrashLoopBackOff)/);
+    await ken.succeed('rollback', 'quick', '--yes', ...inTeam);
+    await expect.poll(() => listPods('quick'), slowly).toHaveLength(1);
+
+    expect(await read('why', 'quick')).toMatch(/container check .*exit code 2/);
+    expect(await read('logs', 'quick', '-p')).toBe('checking\nno licence\n');
+  });
+
+  it('names a sidecar that ran out of memory', async ({ expect }) => {
+    expect(await apply('hungry', {})).toMatchObject({ exitCode: 0 });
+    const script = 'echo filling; exec tail /dev/zero';
+    const containers = [{ name: 'cache', image: shopImage, resources, ...shell(script) }];
+    await apply('hungry', { containers }, '--rollback-on-failure');
+    await expect.poll(() => listPods('hungry'), slowly).toHaveLength(1);
+
+    expect(await read('why', 'hungry')).toMatch(/container cache .*exit code 137/);
+    expect(await read('logs', 'hungry', '-p')).toBe('filling\n');
+  });
+
+  it('includes a row for a first release that runs, and then fails', async ({ expect }) => {
+    await apply('first', { release: shell('sleep 30; exit 4') }, '--no-wait');
+    const list = () => read('get', 'deployments');
+    await expect.poll(list, slowly).toMatch(/^first .* progressing .*first release is running/m);
+    await expect.poll(list, slowly).toMatch(/^first .* degraded .*exited with code 4/m);
+  });
+});
