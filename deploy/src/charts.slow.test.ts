@@ -94,6 +94,16 @@ it('the API and the single pod know their own namespace', async () => {
   }
 });
 
+it.each([
+  ['http://prometheus.monitoring:8481/prefix', 8481],
+  ['http://prometheus.monitoring', 80],
+])("the API's NetworkPolicy allows the port of %s", async (url, port) => {
+  const set = ['networkPolicy.enabled=true', `settings.PROMETHEUS_URL=${url}`];
+  const { spec } = only(await render('api', { set }), 'NetworkPolicy');
+  const ports = expect.arrayContaining([{ port, protocol: 'TCP' }]);
+  expect(spec).toMatchObject({ egress: [{ ports }] });
+});
+
 describe('a pod', () => {
   const both = 'settings.LOCKS_ADDRESS=locks:9090,settings.LOCKMGR_ADDRESS=locks:9090';
   it.each([

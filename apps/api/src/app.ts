@@ -42,14 +42,21 @@ import { startHousekeeping } from './common/background/housekeeping.ts';
 import { type Messaging, startMessaging } from './common/background/messaging.ts';
 import { pingCluster } from './common/cluster/connection.ts';
 import { createLogStreams } from './common/cluster/log-streams.ts';
+import { createGraphReader } from './common/graphs/reader.ts';
 import { createSlots } from './common/http/slots.ts';
 import { createWaitSlots } from './common/use-cases/wait-slots.ts';
 import type { ApiSettings } from './config.ts';
-import { readObjectOwners, readRestoreOptions } from './databases/for-deployments.ts';
+import {
+  readObjectOwners,
+  readOutages,
+  readRestoreOptions,
+  readUsedDatabases,
+} from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
 import { startRestoreTests } from './databases/verify-schedule.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
+import { type OutageDeps, readDependants } from './deployments/outages.ts';
 import { createAdmission } from './deployments/policy.ts';
 import { createDeploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
@@ -178,7 +185,8 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   server.addHook('preClose', async () => events.stop());
   const supervision = { heartbeatMs, stopping: lifetime.signal, nowMs, log };
   const logStreams = createLogStreams(supervision);
-  const routeDeps = buildRouteDeps(deps, { waits, logStreams, onCommitted });
+  const readGraphs = createGraphReader({ settings, nowMs, log });
+  const routeDeps = buildRouteDeps(deps, { waits, logStreams, readGraphs, onCommitted });
   const restoreTests = startRestoreTests({
     ...routeDeps.databases,
     getTeams: () => teams.getTeams({ userId: '', groups: [] }),
@@ -247,7 +255,8 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
 /** Deployment and database routes are linked only by the two `readDatabase…` functions. */
 function buildRouteDeps(
   deps: ApiDeps,
-  running: Pick<DeploymentDeps, 'waits' | 'logStreams'> & Pick<Messaging, 'onCommitted'>,
+  running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'readGraphs'> &
+    Pick<Messaging, 'onCommitted'>,
 ): Pick<ApiServerOptions, 'deployments' | 'databases' | 'secrets'> {
   const { settings, requests, secretUsers, deadLetters, installation } = deps;
   const { databases, journal, recovery, kube } = deps;
@@ -267,9 +276,10 @@ function buildRouteDeps(
       installation,
       dryRuns: createSlots(dryRunLimits),
       ingressSettings: { ingressClass, certificateIssuer },
-      admission: createAdmission(policy),
+      admission: createAdmission(policy, { hasLockManager: settings.locksAddress.length > 0 }),
       policy,
       readDatabaseOwners,
+      readUsedDatabases: readUsedDatabases.bind(null, databases),
       findDatabase: databases.findDatabaseBySource,
       backupSecret: settings.backupEncryptionSecret,
       readDatabaseConnections: readConnections.bind(null, databases),
@@ -318,17 +328,21 @@ function buildOverviewReader(
     'locks' | 'streams' | 'inspectNats' | 'bundledServers' | 'readBoundaries'
   >,
 ): OverviewReader {
+  const outages: OutageDeps = {
+    status,
+    nowMs,
+    readOutages: (scope, references) => readOutages(databases, scope, references, nowMs()),
+  };
   return createOverviewReader({
     ...running,
     pingKubernetes: () => pingCluster(kube),
     deployments: createDeploymentReports({
+      ...outages,
       requests,
-      status,
       kube,
-      nowMs,
       readRestoreOptions: readRestoreOptions.bind(null, databases, kube),
     }),
-    databases: createDatabaseReports(databases, kube, nowMs),
+    databases: createDatabaseReports(databases, kube, nowMs, readDependants.bind(null, outages)),
     recovery: { ...recovery, installation },
     stores: { ...journal, ...status, ...databases },
     nowMs,

@@ -12,6 +12,7 @@ import {
   kubeSettings,
   lifecycleSettings,
   natsSettings,
+  ownNamespaceSettings,
   postgresSettings,
   type SettingProblem,
   setting,
@@ -131,12 +132,7 @@ const safetySettings = {
     description:
       'Shared namespaces, in which all users can create deployments and databases; empty: only DEFAULT_NAMESPACE. Never those of a team, Kubernetes or Windlass, even with `*`.',
   }),
-  ownNamespace: setting.string({
-    env: 'POD_NAMESPACE',
-    optional: true,
-    description:
-      'Namespace of this pod. It has the Secrets of Windlass, so users can never deploy there.',
-  }),
+  ...ownNamespaceSettings,
   bundledServers: setting.list({
     env: 'BUNDLED_SERVERS',
     default: [],
@@ -270,6 +266,22 @@ const safetySettings = {
   }),
 };
 
+const graphSettings = {
+  prometheusUrl: setting.url({
+    env: 'PROMETHEUS_URL',
+    protocols: ['http:', 'https:'],
+    optional: true,
+    description:
+      'A Prometheus that scrapes the kubelets of this cluster, such as `http://prometheus-operated.monitoring:9090`. It can have a path prefix. Unset: the console shows no graphs.',
+  }),
+  prometheusAuthorization: setting.secret({
+    env: 'PROMETHEUS_AUTHORIZATION',
+    needs: ['PROMETHEUS_URL'],
+    optional: true,
+    description: 'The Authorization header for Prometheus, starting with `Bearer` or `Basic`.',
+  }),
+};
+
 export const settings = defineSettings(
   'api',
   'REST API of the deployment manager: accepts requests, stores them, and passes them to the worker.',
@@ -279,6 +291,7 @@ export const settings = defineSettings(
     ...consoleSettings,
     ...safetySettings,
     ...lockSettings,
+    ...graphSettings,
     ...postgresSettings,
     ...natsSettings,
     ...kubeSettings,

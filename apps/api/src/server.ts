@@ -3,6 +3,7 @@
 import rateLimit from '@fastify/rate-limit';
 import swagger from '@fastify/swagger';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
+import { guidePaths } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Journal } from '@windlass/postgres';
 import type { FastifyInstance } from 'fastify';
@@ -15,6 +16,7 @@ import { auditSchemas, listAuditRoute } from './audit/route.ts';
 import type { Access } from './common/auth/authenticate.ts';
 import { guardRoutes } from './common/auth/guard.ts';
 import { loginRoute } from './common/auth/login-route.ts';
+import { graphsSchema } from './common/graphs/schemas.ts';
 import type { ApiServer } from './common/http/api-server.ts';
 import { limitRequestsInFlight } from './common/http/in-flight.ts';
 import { pingRoute } from './common/http/ping.ts';
@@ -84,6 +86,7 @@ const namedSchemas = new Set([
   ...schemasOfDeployments,
   ...auditSchemas,
   ...schemasOfDatabases,
+  graphsSchema,
   ...secretSchemas,
   ...lockSchemas,
   ...streamSchemas,
@@ -96,7 +99,9 @@ const startPage = `Windlass API
 Paths relative to this URL:
 Console:           console/
 Command line:      cli.tgz
-Documentation:     swagger/index.html
+Guide:             ${guidePaths.fromCompose.slice(1)}
+File format:       ${guidePaths.fileFormat.slice(1)}
+API reference:     swagger/index.html
 OpenAPI document:  openapi.json
 Schema of files:   schema.json
 Runbooks:          runbooks/

@@ -234,6 +234,10 @@ spec:
         {{- range .Values.networkPolicy.egressPorts }}
         - {port: {{ . }}, protocol: TCP}
         {{- end }}
+        {{- with (.Values.settings).PROMETHEUS_URL }}
+        {{- $port := regexFind ":[0-9]+$" (urlParse .).host | trimPrefix ":" }}
+        - {port: {{ default (hasPrefix "https:" . | ternary 443 80) $port }}, protocol: TCP}
+        {{- end }}
 {{- end -}}
 {{- end -}}
 

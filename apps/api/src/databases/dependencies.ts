@@ -5,6 +5,7 @@ import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
 import type { AdoptionAdmission, NamespaceAdmission } from '../common/auth/namespaces.ts';
 import type { LogStreams } from '../common/cluster/log-streams.ts';
+import type { GraphReader } from '../common/graphs/reader.ts';
 import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
 
 export type DatabaseDeps = {
@@ -19,6 +20,7 @@ export type DatabaseDeps = {
   readonly kube: KubeClient | null;
   readonly waits: WaitSlots;
   readonly logStreams: LogStreams;
+  readonly readGraphs: GraphReader;
   /** Call after a commit. Wakes a worker, and all clients that wait for changes. */
   readonly onCommitted: (
     database: Pick<DatabaseRecord, 'name' | 'namespace' | 'resourceName'>,

@@ -14,8 +14,10 @@ import type { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore, Scope, Transaction } from '@windlass/postgres';
 import type { LogStreams } from '../common/cluster/log-streams.ts';
+import type { GraphReader } from '../common/graphs/reader.ts';
 import type { Slots } from '../common/http/slots.ts';
 import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
+import type { UsedDatabase } from './schemas/deployment.ts';
 
 export type DeploymentDeps = {
   readonly requests: RequestStore;
@@ -30,6 +32,7 @@ export type DeploymentDeps = {
   readonly dryRuns: Slots;
   readonly ingressSettings: IngressSettings;
   readonly logStreams: LogStreams;
+  readonly readGraphs: GraphReader;
   /** Call after a commit. Wakes a worker, and all clients that wait for changes. */
   readonly onCommitted: (changed: Readonly<Record<'identifier' | 'namespace', string>>) => void;
   readonly admission: (
@@ -57,6 +60,11 @@ export type DeploymentDeps = {
     deploymentNamespace: string,
     tx?: Transaction,
   ) => Promise<DatabaseConnections>;
+  /** The databases in the scope that these Secrets and Services, as `NAME.NAMESPACE`, belong to. */
+  readonly readUsedDatabases: (
+    scope: Scope,
+    references: readonly string[],
+  ) => Promise<ReadonlyMap<string, UsedDatabase>>;
   readonly findDatabase: PreflightSources['findDatabase'];
   readonly backupSecret: PreflightSources['backupSecret'];
   /** How these databases can be restored, if they are in the scope. */

@@ -1,9 +1,10 @@
-/** The pods, events and logs of deployments and databases, on a real API server with KWOK nodes. */
+/** The pods, events, logs and graphs of deployments and databases, on a real API server with KWOK nodes. */
 import { once } from 'node:events';
 import { required } from '@windlass/base';
 import { deployments, events, pods } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { readGraphSubject } from '../../deployments/graphs.ts';
 import { createDeploymentCalls } from '../../testing/deployment-calls.ts';
 import { startTestApi, type TestApi } from '../../testing/test-api.ts';
 import {
@@ -25,7 +26,7 @@ beforeAll(async () => {
 });
 afterAll(() => api.stop());
 
-const { runningInCluster } = createDeploymentCalls(() => api);
+const { applied, created, put, runningInCluster } = createDeploymentCalls(() => api);
 
 describe('the cluster endpoints of a deployment', () => {
   it('list its pods, with readiness and node', async () => {
@@ -240,5 +241,38 @@ describe('without a cluster', () => {
     expect(parts).toContainEqual(expect.objectContaining({ summary: '1 in total, 1 unknown' }));
     expect(during.headers.get('etag')).not.toBe(before.headers.get('etag'));
     await own.stop();
+  });
+});
+
+describe('the graphs', () => {
+  const listLabels = async (user: string, path: string) => {
+    const { body } = await api.call(user, 'GET', `/api/v1/${path}/graphs`);
+    expect(body).toMatchObject({ graphs: [], note: expect.stringContaining('PROMETHEUS_URL') });
+    return body.markers.map(({ label }: { label: string }) => label);
+  };
+
+  it('mark each revision, but only take limits from those that were applied', async () => {
+    const toSpec = (memory: string) => ({ image: 'nginx:1.27', resources: { limits: { memory } } });
+    for (let size = 101; size <= 126; size++) await applied('graphed', toSpec(`${size}Mi`));
+    await put('graphed', toSpec('1Gi'));
+    await finishOldestRevision(api, 'graphed', { kind: 'failure' });
+    expect(await listLabels('alice', 'deployments/graphed')).toHaveLength(27);
+    const subject = await readGraphSubject(api.requests, { userId: 'alice' }, 'graphed', 0);
+    const limits = subject.markers.map(
+      ({ at }) => subject.getBounds('memory', 'graphed', Date.parse(at)).limit,
+    );
+    expect([limits[0], limits.at(-1)]).toEqual(['126Mi', '101Mi']);
+  });
+
+  it("have none of a predecessor's revisions", async () => {
+    await applied('reused');
+    await api.call('alice', 'DELETE', `${deploymentsPath}/reused`);
+    await finishOldestRevision(api, 'reused');
+    await hideDeployment(api, api.namespace, 'reused');
+    const request = await created('bob', 'reused');
+    await finishOldestRevision(api, 'reused');
+    await showDeployment(api, request);
+    expect(await listLabels('root', 'deployments/reused')).toEqual(['#3']);
+    expect((await api.call('alice', 'GET', `${deploymentsPath}/reused/graphs`)).status).toBe(404);
   });
 });

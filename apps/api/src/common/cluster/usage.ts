@@ -6,7 +6,7 @@ import type { Pod } from './schemas.ts';
 
 /** The pods matter more than their usage, so they don't wait long for it. */
 const deadlineMs = 1_000;
-const nanosPerUnit = { cpu: 1e6, memory: 1e9 };
+const nanosPerUnit = { cpu: 1e6, memory: 1e9, disk: 1e9 };
 const causes: Readonly<Record<number, string>> = {
   403: "Windlass isn't allowed to list pods.metrics.k8s.io",
   404: 'the cluster has no metrics-server',
@@ -37,9 +37,9 @@ export async function addUsage(
       const isSame = ({ name }: { name: string }) => name === container.name;
       const { requests, limits } = [...containers, ...initContainers].find(isSame)?.resources ?? {};
       const read = (resource: 'cpu' | 'memory') => ({
-        used: toAmount(resource, measured.get(pod.name)?.find(isSame)?.usage),
-        request: toAmount(resource, requests),
-        limit: toAmount(resource, limits),
+        used: toAmount(resource, measured.get(pod.name)?.find(isSame)?.usage?.[resource]),
+        request: toAmount(resource, requests?.[resource]),
+        limit: toAmount(resource, limits?.[resource]),
       });
       return { ...container, cpu: read('cpu'), memory: read('memory') };
     };
@@ -54,7 +54,8 @@ function explain(error: unknown) {
   return { items: [], note: `CPU and memory usage is unknown, because ${cause}.` };
 }
 
-function toAmount(resource: 'cpu' | 'memory', quantities?: Readonly<Record<string, string>>) {
-  const nanos = parseQuantityNanos(quantities?.[resource] ?? '');
+/** Millicores or bytes. Null if it isn't a quantity. */
+export function toAmount(resource: keyof typeof nanosPerUnit, quantity = ''): number | null {
+  const nanos = parseQuantityNanos(quantity);
   return nanos === null ? null : Math.ceil(Number(nanos) / nanosPerUnit[resource]);
 }

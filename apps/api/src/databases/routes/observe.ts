@@ -35,12 +35,15 @@ import {
 import { listPods, presentPod } from '../../common/cluster/pods.ts';
 import { podsQuery } from '../../common/cluster/schemas.ts';
 import { addUsage } from '../../common/cluster/usage.ts';
+import { graphsQuery } from '../../common/graphs/schemas.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { toScope } from '../../common/http/caller.ts';
+import { findNamedNamespace, toClaimant } from '../../common/http/claimant.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { readBackups } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireNoCopy, requireRunning, requireSource, toPodSelector } from '../find.ts';
+import { readGraphSubject } from '../graphs.ts';
 import { requireReadOnlyLogin } from '../read-only-login.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
@@ -174,6 +177,24 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       if (!request.query.usage) return reply.send({ items, nextCursor: null });
       const list = await addUsage(requireKube(deps.kube), toPodSelector(database), pods, items);
       return reply.send({ ...list, nextCursor: null });
+    },
+  });
+
+  server.get(`${databasesPath}/:id/graphs`, {
+    config: { action: 'database.graphs', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'getDatabaseGraphs',
+      summary: 'Get the CPU, memory and disk usage of a database over time',
+      description: 'Read from Prometheus. If that is not possible, `note` says why.',
+      querystring: graphsQuery,
+      ...describeRead('The graphs, with its operations as markers.', 'Graphs'),
+    },
+    handler: (request) => {
+      const { caller, params, query } = request;
+      const claimant = toClaimant(caller, findNamedNamespace(request));
+      return deps.readGraphs(claimant, query.range ?? 'hour', () =>
+        readGraphSubject(deps, caller, params.id),
+      );
     },
   });
 

@@ -102,7 +102,12 @@ export const cloudNativePgDriver: Driver = {
   replicasProblem: () => null,
   toResource,
   read,
-  instances: { selector: 'cnpg.io/podRole=instance', nameLabel: 'cnpg.io/cluster' },
+  instances: {
+    selector: 'cnpg.io/podRole=instance',
+    nameLabel: 'cnpg.io/cluster',
+    container,
+    claimPrefix: '',
+  },
   offers,
   getMethod: (type) => {
     if (type === OperationType.Backup) return 'request';

@@ -40,8 +40,15 @@ export type Driver = {
     recreatedAt?: Date,
   ) => Manifest;
   readonly read: (resource: ClusterObject) => Reading;
-  /** Selects the pods of all its databases. Their label `nameLabel` has the name of the resource. */
-  readonly instances: { readonly selector: string; readonly nameLabel: string };
+  /** The pods that run the engine. Their names are `<resource>-<number>`. */
+  readonly instances: {
+    /** Selects those of all its databases. Their label `nameLabel` has the name of the resource. */
+    readonly selector: string;
+    readonly nameLabel: string;
+    readonly container: string;
+    /** The volume claim with a pod's data has the pod's name after this prefix. */
+    readonly claimPrefix: string;
+  };
   /** The versions that new databases may have. */
   readonly offers: (catalogue: readonly ClusterObject[]) => readonly Offer[];
 

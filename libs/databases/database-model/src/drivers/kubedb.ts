@@ -78,6 +78,8 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
     instances: {
       selector: `app.kubernetes.io/name=${plural}.${resource.group}`,
       nameLabel: 'app.kubernetes.io/instance',
+      container: engine.container,
+      claimPrefix: 'data-',
     },
     offers,
     getMethod,
