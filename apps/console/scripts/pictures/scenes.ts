@@ -3,9 +3,10 @@
 import { changeScenes } from './changes.ts';
 import { databaseScenes } from './database-scenes.ts';
 import { checkout as degraded, deployments, pods, riskyRollback, rollback } from './deployments.ts';
+import { graphScenes } from './graphs.ts';
 import { globalCluster, largeStreams, leaderless, sharedLock } from './locks-and-streams.ts';
 import { logScenes } from './logs.ts';
-import { calmOverview } from './overview.ts';
+import { calmOverview, groupedOverview } from './overview.ts';
 import {
   empty,
   healthy,
@@ -43,6 +44,7 @@ const deploymentScenes: Record<string, Scene> = {
     responses: { '/deployments': list(deployments.slice(0, 3), 'next') },
   },
   deployment: { path: checkout },
+  'deployment-unfolded': { path: checkout, steps: ['1 more detail'], shows: 'outside of Windlass' },
   'deployment-responder': {
     path: checkout,
     responses: responder,
@@ -111,6 +113,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   ...createScenes('deployments', '/deployments'),
   ...deploymentScenes,
   ...databaseScenes,
+  ...graphScenes,
   ...logScenes,
   'dead-letters': { path: '/dead-letters' },
   'dead-letters-empty': { path: '/dead-letters', responses: empty },
@@ -140,6 +143,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
     responses: { ...empty, '/streams': { ...largeStreams, applications: [] } },
   },
   audit: { path: '/audit' },
+  'overview-grouped': { path: '/', responses: { '/overview': groupedOverview } },
   'overview-calm': { path: '/', responses: { '/overview': calmOverview } },
   search: { path: '/', steps: ['Search', ['Search', 'ch']], shows: 'results' },
   account: { path: '/', steps: ['ada, account'], shows: 'ada (admin)' },

@@ -13,6 +13,7 @@ type Placement = { readonly left: number; readonly width: number };
 export function placeLabels<Label extends { readonly text: string; readonly share: number }>(
   labels: readonly Label[],
   linePx: number,
+  { allowsRepeats = false } = {},
 ): (Label & Placement)[] {
   const placed: (Label & Placement)[] = [];
   for (const label of labels) {
@@ -20,7 +21,7 @@ export function placeLabels<Label extends { readonly text: string; readonly shar
     const left = Math.max(0, Math.min(label.share * linePx - width / 2, linePx - width));
     const isFree = placed.every(
       (other) =>
-        other.text !== label.text &&
+        (allowsRepeats || other.text !== label.text) &&
         (left >= other.left + other.width + GAP_PX || other.left >= left + width + GAP_PX),
     );
     if (isFree) placed.push({ ...label, left, width });

@@ -45,23 +45,24 @@ function useQueryResult<Data>(
   return { data: isRejection(error) ? undefined : query.data, error };
 }
 
-function getIntervalAfter(error: Error | null): number {
+function getIntervalAfter(error: Error | null, intervalMs: number): number {
+  if (error === null) return intervalMs;
   return isRejection(error) ? REJECTED_INTERVAL_MS : POLL_INTERVAL_MS;
 }
 
-function usePolledQuery<Data>(key: Key, read: Read<Data>) {
+function usePolledQuery<Data>(key: Key, read: Read<Data>, intervalMs = POLL_INTERVAL_MS) {
   return useQuery({
     queryKey: ['poll', ...key],
     queryFn: ({ signal }) => read(signal),
-    refetchInterval: ({ state }) => getIntervalAfter(state.error),
+    refetchInterval: ({ state }) => getIntervalAfter(state.error, intervalMs),
     // Otherwise, a page that is opened again would first show stale data as current.
     gcTime: 0,
   });
 }
 
 /** Polls while the page is visible. */
-export function usePoll<Data>(key: Key, read: Read<Data>): QueryResult<Data> {
-  return useQueryResult(usePolledQuery(key, read));
+export function usePoll<Data>(key: Key, read: Read<Data>, intervalMs?: number): QueryResult<Data> {
+  return useQueryResult(usePolledQuery(key, read, intervalMs));
 }
 
 /** For audited reads, and data that must stay as the user saw it. Only a new key refetches. */

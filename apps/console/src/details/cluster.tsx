@@ -1,4 +1,4 @@
-/** The tabs for the pods, logs and events of a deployment or database. */
+/** The tabs for the pods, logs, graphs and events of a deployment or database. */
 import { Progress, Text } from '@mantine/core';
 import { bodyOf, type PodUsage, type Schemas, sumUsage } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
@@ -10,6 +10,7 @@ import { getPodState } from '../data/pods.ts';
 import { type QueryResult, usePoll } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import type { Subject, Tab } from './details.tsx';
+import { Graphs } from './graphs.tsx';
 import { Logs } from './logs.tsx';
 
 export function createClusterTabs(subject: Subject): Tab[] {
@@ -24,6 +25,7 @@ export function createClusterTabs(subject: Subject): Tab[] {
       ),
     },
     { id: 'logs', label: 'Logs', content: <Logs {...subject} /> },
+    { id: 'graphs', label: 'Graphs', content: <Graphs {...subject} /> },
     { id: 'events', label: 'Events', content: <Events {...subject} /> },
   ];
 }

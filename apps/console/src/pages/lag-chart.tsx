@@ -1,8 +1,7 @@
 /** The chart library is large, so import this file lazily. */
-import '@mantine/charts/styles.css';
-import { AreaChart } from '@mantine/charts';
 import type { Schemas } from '@windlass/api-client';
 import { formatAge } from '@windlass/base';
+import { TimeChart } from '../components/time-chart.tsx';
 import { formatClock, type Tone } from '../data/format.ts';
 
 /** Round distances between grid lines. The smallest keeps a few seconds of lag from looking bad. */
@@ -21,31 +20,20 @@ export default function LagChart(props: {
   const grid =
     GRID_SECONDS.find((seconds) => 3 * seconds >= peak) ??
     DAY_SECONDS * Math.ceil(peak / DAY_SECONDS / 3);
-  const data = lagSeconds.map((lag, step) => {
+  const tickSteps = [0, Math.floor(lagSeconds.length / 2), lagSeconds.length - 1];
+  const steps = lagSeconds.map((lag, step) => {
     const time = new Date(Date.parse(startsAt) + 1_000 * stepSeconds * step);
-    return { lag, time: formatClock(time, time, true) };
+    const tick = tickSteps.includes(step) ? formatClock(time, time) : null;
+    return { title: formatClock(time, time, true), tick, values: { lag } };
   });
-  const ticks = [0, data.length / 2, -1].flatMap((step) => data.at(step)?.time ?? []);
-  const label = { 'aria-label': `Highest lag of any shard in the last hour. ${summary}` };
   return (
-    <AreaChart
-      h={props.heightPx}
-      data={data}
-      dataKey="time"
-      series={[{ name: 'lag', label: 'Highest lag', color: `var(--${props.tone}-fill)` }]}
-      curveType="linear"
-      connectNulls={false}
-      // A value between two gaps has no line.
-      dotProps={{ r: 1.1, strokeWidth: 0 }}
-      withGradient={false}
-      tickLine="none"
-      strokeDasharray="0"
-      gridColor="var(--line)"
-      textColor="var(--mantine-color-dimmed)"
-      valueFormatter={formatLag}
-      areaChartProps={{ ...label, margin: { top: 12, right: 16 } }}
-      xAxisProps={{ ticks, tickFormatter: (time: string) => time.slice(0, 'hh:mm'.length) }}
-      yAxisProps={{ domain: [0, 3 * grid], ticks: [0, grid, 2 * grid, 3 * grid] }}
+    <TimeChart
+      label={`Highest lag of any shard in the last hour. ${summary}`}
+      steps={steps}
+      area={{ name: 'lag', label: 'Highest lag', color: `var(--${props.tone}-fill)` }}
+      grid={[0, grid, 2 * grid, 3 * grid]}
+      format={formatLag}
+      heightPx={props.heightPx}
     />
   );
 }
