@@ -2,12 +2,15 @@
  * Who is denied a shell or a tunnel. The command line's access.slow.test.ts tests the connections
  * that are allowed.
  */
+import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { required } from '@windlass/base';
 import { deployments, fieldManager, pods, services } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
+import type { Pod } from '../common/cluster/schemas.ts';
 import { createDeploymentCalls } from '../testing/deployment-calls.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import { finishOldestOperation } from '../testing/worker-stand-in.ts';
@@ -19,12 +22,14 @@ let api: TestApi;
 const { runningInCluster } = createDeploymentCalls(() => api);
 
 beforeAll(async () => {
-  api = await startTestApi({ kubernetes: true, kubedb: true, nats: null });
+  const env = { IMAGE_ALLOW_LIST: 'docker.io/library/**' };
+  api = await startTestApi({ env, kubernetes: true, kubedb: true, nats: null });
   await api.setTeams([
     { namespace: api.namespace, team: 'shop', users: ['alice'], roles: { dan: 'deployer' } },
   ]);
   await runningInCluster('web');
   await runningInCluster('host');
+  await runningInCluster('mirrored');
   await startDatabase('orders');
   await waitForPod('deployments/web');
   await waitForPod('databases/orders');
@@ -53,12 +58,12 @@ async function waitForPod(path: string): Promise<void> {
 }
 
 /** The status of the handshake. */
-function knock(path: string, user: string, more = {}): Promise<unknown> {
+function knock(path: string, user: string, more = {}): Promise<number> {
   const headers = { 'x-user-id': user, ...more };
   const socket = new WebSocket(`${api.url}/api/v1/${path}`, { headers });
-  const { promise, resolve, reject } = Promise.withResolvers();
+  const { promise, resolve, reject } = Promise.withResolvers<number>();
   socket.on('open', () => resolve(101));
-  socket.on('unexpected-response', (_, { statusCode }) => resolve(statusCode));
+  socket.on('unexpected-response', (_, { statusCode = 0 }) => resolve(statusCode));
   socket.on('error', reject);
   return promise.finally(() => socket.terminate());
 }
@@ -82,6 +87,42 @@ describe('access to pods', () => {
       await eventually(async () => {
         expect(await knock(`deployments/host/${path}`, 'root')).toBe(422);
       }, patience);
+  });
+
+  it('judges the image that was requested, and not what a webhook made of it', async () => {
+    const { namespace } = api;
+    const path = '/api/v1/deployments/mirrored';
+    const knockAt = (image: string) =>
+      eventually(async () => {
+        const listed: Pod[] = (await api.call('alice', 'GET', `${path}/pods`)).body.items;
+        const pod = listed.find((each) => each.ready && each.image === image);
+        return knock(`deployments/mirrored/exec?pod=${required(pod, image).name}`, 'alice');
+      }, patience);
+    const run = async () => {
+      const options = { body: { command: ['true'] }, headers: { 'x-request-id': randomUUID() } };
+      return (await api.call('alice', 'POST', `${path}/runs`, options)).status;
+    };
+    await waitForPod('deployments/mirrored');
+    const [{ name }] = (await api.call('alice', 'GET', `${path}/pods`)).body.items;
+    const { spec } = await api.kube().get(pods, { namespace, name });
+    const containers = spec?.containers.map((each) => ({ ...each, image: 'mirror.test/a:1' }));
+    await api
+      .kube()
+      .mergePatch(pods, { namespace, name }, { spec: { containers } }, { fieldManager });
+    expect(await knockAt('mirror.test/a:1')).toBe(101);
+
+    // Kubernetes attributes a webhook's change to the writer whose request it has changed.
+    const setImage = (image: string, writer: string) => {
+      const template = { spec: { containers: [{ name: spec?.containers[0]?.name, image }] } };
+      const key = { namespace, name: 'mirrored' };
+      return api
+        .kube()
+        .mergePatch(deployments, key, { spec: { template } }, { fieldManager: writer });
+    };
+    await setImage('mirror.test/b:1', fieldManager);
+    expect([await knockAt('mirror.test/b:1'), await run()]).toEqual([101, 202]);
+    await setImage('forbidden.test/c:1', 'kubectl');
+    expect([await knockAt('forbidden.test/c:1'), await run()]).toEqual([422, 422]);
   });
 
   it('ignores other upgrades, and closes the connection after a rejected one', async () => {

@@ -2,26 +2,28 @@
  * Decides which pod a caller may reach. The caller gains no new rights by this: they could already
  * start a run in the deployment, or read the credentials of the database.
  */
+import { listPodOrigins, readOwnership } from '@windlass/deployment-model';
+import type { RequestRecord } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { formatSelector, type KubeClient, services } from '@windlass/kube';
-import type { Pod } from '@windlass/kube-model';
+import type { Pod, PodTemplate } from '@windlass/kube-model';
 import { clusterDeadlineMs, orNull, requireKube } from '../common/cluster/connection.ts';
+import type { Peer } from '../common/cluster/pod-end.ts';
 import { isReady, listPods } from '../common/cluster/pods.ts';
 import type { Grant } from '../common/cluster/supervise.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
 import type { DatabaseDeps } from '../databases/dependencies.ts';
 import { requireNoCopy, requireRunning, toPodSelector } from '../databases/find.ts';
 import { requireReadOnlyLogin } from '../databases/read-only-login.ts';
-import { readDeploymentObjects } from '../deployments/cluster.ts';
+import { type DeploymentObjects, readDeploymentObjects } from '../deployments/cluster.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';
 import { requireDeployment } from '../deployments/find.ts';
 import { admitPod } from '../deployments/runs.ts';
 
-export type Target = {
+export type Target = Peer & {
   /** Of the deployment or database, for the audit trail. */
   readonly identifier: string;
   readonly namespace: string;
-  readonly podName: string;
   /** Also false if the identifier now belongs to another deployment or database. */
   readonly isVisible: Grant['isVisible'];
 };
@@ -32,25 +34,43 @@ export async function findDeploymentPod(
   caller: Caller,
   identifier: string,
   podName?: string,
-): Promise<Target & { readonly container: string }> {
+): Promise<Target> {
   const record = await requireDeployment(deps.requests, toScope(caller), identifier);
   const { namespace, requestId } = record;
-  const { pods, container } = await readDeploymentObjects(deps, record);
+  const objects = await readDeploymentObjects(deps, record);
+  const { pods, container } = objects;
   const pod =
     podName === undefined ? choosePod(pods, container) : requireNamedPod(pods, container, podName);
+  const request = await deps.requests.getRequest(toScope(caller), requestId);
+  const origins = request === null ? [] : await readOrigins(deps, request, objects, pod);
   // The policy checks the live pod, because kubectl or a webhook may have given it privileges that
   // the deployment's spec lacks.
-  await admitPod(deps, { caller, namespace, main: container }, pod);
+  await admitPod(deps, { caller, namespace, main: container }, pod, origins);
   return {
     identifier,
     namespace,
-    podName: pod.metadata.name ?? '',
+    pod,
     container,
     isVisible: async (scope) => {
       const current = await deps.requests.getDeployment(scope, identifier);
       return current?.requestId === requestId;
     },
   };
+}
+
+/** The pod as it was requested, before webhooks changed it. */
+async function readOrigins(
+  { requests }: DeploymentDeps,
+  request: RequestRecord,
+  { deployment, replicaSets, container }: DeploymentObjects,
+  pod: Pod,
+): Promise<readonly PodTemplate[]> {
+  const owners = pod.metadata.ownerReferences ?? [];
+  const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
+  const template = set?.spec?.template;
+  if (deployment === null || template === undefined) return [];
+  const applied = await requests.getAwaited(request, readOwnership(deployment.metadata).revision);
+  return listPodOrigins(template, deployment, container, applied?.spec?.image);
 }
 
 /** Prefers a ready pod, but accepts any that is running. @param pods newest first */
@@ -86,8 +106,9 @@ export async function findDatabasePod(
   const { namespace } = database;
   const { host, port } = driver.connection(database);
   const kube = requireKube(deps.kube);
-  const serviceSelector = await readServiceSelector(kube, namespace, host);
-  if (serviceSelector === null) throw noReadyPod();
+  const primaryLabels = await readServiceSelector(kube, namespace, host);
+  if (primaryLabels === null) throw noReadyPod();
+  const serviceSelector = formatSelector({ matchLabels: primaryLabels });
   // Both selectors must match, so that another Service of that name can't lead to other pods.
   const pods = await listPods(kube, namespace, `${toPodSelector(database)},${serviceSelector}`);
   const pod = pods.find(isReady);
@@ -95,7 +116,9 @@ export async function findDatabasePod(
   return {
     identifier: database.name,
     namespace,
-    podName: pod.metadata.name ?? '',
+    pod,
+    container: pod.spec?.containers[0]?.name ?? '',
+    primaryLabels,
     port,
     isVisible: async (scope) => {
       const current = await deps.databases.getDatabase(scope, database.name);
@@ -109,12 +132,11 @@ async function readServiceSelector(
   kube: KubeClient,
   namespace: string,
   host: string,
-): Promise<string | null> {
+): Promise<Readonly<Record<string, string>> | null> {
   const [name = ''] = host.split('.');
   const key = { namespace, name, deadlineMs: clusterDeadlineMs };
   const service = await orNull(kube.get(services, key));
-  const matchLabels = service?.spec?.selector;
-  return matchLabels === undefined ? null : formatSelector({ matchLabels });
+  return service?.spec?.selector ?? null;
 }
 
 function noReadyPod(): WindlassError {

@@ -9,7 +9,7 @@ import {
   readReservedUses,
 } from '@windlass/deployment-cluster';
 import {
-  checkPod,
+  checkLivePod,
   containerName,
   type DeploymentSpec,
   describeReservedUse,
@@ -18,6 +18,7 @@ import {
   type JobCommand,
   jobLabelNames,
   keepRunResult,
+  listPodOrigins,
   type ObservedJob,
   readJobResult,
   readOwnership,
@@ -31,6 +32,7 @@ import {
 import type { RequestRecord } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs } from '@windlass/kube';
+import type { PodTemplate } from '@windlass/kube-model';
 import { type AuditData } from '@windlass/postgres';
 import { buildNamespaceContext } from '../common/auth/namespaces.ts';
 import {
@@ -146,17 +148,21 @@ export function describeProgram(command?: readonly string[]): string {
   return /^[\w./-]{1,100}$/.exec(command?.[0] ?? '')?.[0] ?? 'a command';
 }
 
-/** @throws `policy-violation` unless the caller could change the pod `present` into `pod` */
+/**
+ * @param origins from `listPodOrigins`
+ * @throws `policy-violation` unless the caller could change the pod `present` into `pod`
+ */
 export async function admitPod(
   { policy, kube, findDatabase }: DeploymentDeps,
   { caller, namespace, main }: { caller: Caller; namespace: string; main: string },
-  pod: Parameters<typeof checkPod>[0],
+  pod: PodTemplate,
+  origins: readonly PodTemplate[],
   present = pod,
 ): Promise<void> {
   const isTeam = buildNamespaceContext(caller, namespace).team?.isOpen === true;
   // A command names no further Secrets or volume claims, so their owners don't matter.
   const access = { namespace, isTeam, databaseOwners: new Map(), present: [present] };
-  const found = checkPod(pod, { ...access, main, isSpec: true }, policy);
+  const found = checkLivePod(pod, origins, { ...access, main, isSpec: true }, policy);
   const problems = found.map((each) => violationProblem({ ...each, field: formatPath(each.path) }));
   if (problems.length > 0) throw toPolicyError(problems);
 
@@ -205,7 +211,8 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   // Judged as the same change of the Deployment's pod, so a run grants no more than a PATCH.
   const resources = chosen.resources && { resources: chosen.resources };
   const fields = { ...readPod(template, main), command: chosen.command, ...resources };
-  await admitPod(deps, { caller, namespace, main }, toPod(fields, main), template);
+  const origins = listPodOrigins(template, live, main, declared?.image);
+  await admitPod(deps, { caller, namespace, main }, toPod(fields, main), origins, template);
   const job = {
     ...chosen,
     requestId,

@@ -3,6 +3,7 @@ export { checkMetadata } from './allow-lists.ts';
 export { checkPod } from './check-pod.ts';
 export { checkPolicy, type PolicyContext } from './check-policy.ts';
 export { checkImagePattern } from './image-pattern.ts';
+export { checkLivePod, listPodOrigins } from './live-pod.ts';
 export { checkNamespace, isReservedNamespace, type NamespaceContext } from './namespaces.ts';
 export { formatPath } from './paths.ts';
 export { type PodPolicy, PodSecurityLevel, type SafetyPolicy, type Violation } from './policy.ts';
