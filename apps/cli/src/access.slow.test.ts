@@ -33,7 +33,7 @@ let kube: kit.KubeRequester;
 /** The API's own database, and the server behind port 5432 of the pods. */
 let [storeUrl, targetUrl] = ['', ''];
 
-const issue = (sub: string, claims = {}) => issuer.issue('', { sub, ...claims });
+const issue = (sub: string, claims = {}) => issuer.issue('', { sub, aud: 'windlass', ...claims });
 
 async function run(line: string, io: Partial<Io> = {}, env = {}) {
   const login = {
@@ -104,7 +104,7 @@ async function setUp(): Promise<void> {
   pod = await startPod(store, nats, {
     KUBECONFIG: kubeconfigPath,
     AUTH_MODE: 'jwt',
-    JWT_ISSUERS: JSON.stringify([{ url, audience: 'lockmgr', allowAllUsers: true }]),
+    JWT_ISSUERS: JSON.stringify([{ url, audience: 'windlass', allowAllUsers: true }]),
     VIEWER_USERS: 'viewer',
     RATE_LIMIT_MAX: '0',
   });
@@ -315,7 +315,7 @@ describe.skipIf(kit.isMissing('postgresql-15'))('access to pods', () => {
     await pod.stop();
     expect(await result).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('may still be running'),
+      stderr: expect.stringMatching(/API is restarting.*may still be running/),
     });
   });
 });

@@ -116,10 +116,10 @@ it("doesn't take a log that has broken off for one that has ended", async () => 
     if (request.headers.accept !== 'text/event-stream') return withLog('')(request, response);
     response.writeHead(200, { 'content-type': 'text/event-stream', 'x-pod': 'web-1' });
     response.write('event: warning\ndata: {"pod":"web-1","message":"connection lost"}\n\n');
-    response.end('event: end\ndata: {"reason":"finished"}\n\n');
+    response.end('event: end\ndata: {"reason":"pod-stopped","message":"evicted"}\n\n');
   });
   const result = await runWindlass('logs deployment/web --follow', env);
-  expect(result).toMatchObject({ code: 4, stderr: 'web-1: connection lost\n' });
+  expect(result).toMatchObject({ code: 4, stderr: 'web-1: connection lost\nevicted\n' });
 });
 
 it('needs no config file if the environment has the address and the login', async () => {

@@ -1,11 +1,12 @@
 /**
  * A WebSocket to a pod, through the API. Binary messages are exchanged with the pod: see
- * channels.ts. Text is exchanged with the API, which takes `{token}`, and finally sends
- * `{reason, message}`.
+ * channels.ts. Text is exchanged with the API, which takes `{token}` and `{explain}`, and finally
+ * sends `{reason, message}`.
  */
 import { on, once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { readProblem } from '@windlass/api-client';
+import { raceDeadline } from '@windlass/base';
 import { WebSocket } from 'ws';
 import { type ChannelMessage, decodeMessage, encodeMessage } from './channels.ts';
 import type { Api } from './connect.ts';
@@ -21,12 +22,15 @@ const TOKEN_CHECK_MS = 5_000;
 const MESSAGE_BYTES_MAX = 128 * 1024;
 /** With more unread messages than this, the socket is paused, which slows down the pod. */
 const UNREAD_MESSAGES_MAX = 4;
+/** The API watches the pod for 5 seconds. */
+const EXPLANATION_MS_MAX = 10_000;
 
 export type PodSocket = {
+  /** The caller must close it. */
   readonly socket: WebSocket;
   /**
-   * Iterate over these right away: the iteration keeps the socket alive, and finally closes it. It
-   * ends when the pod has closed the connection, and throws a Failure after any other end.
+   * Iterate over these right away: the iteration keeps the socket alive. It ends when the pod has
+   * closed the connection in the normal way, and throws a Failure after any other end.
    */
   readonly messages: AsyncIterable<ChannelMessage>;
 };
@@ -101,8 +105,28 @@ async function* readMessages(
   } finally {
     clearInterval(renewalTimer);
     clearInterval(silenceTimer);
-    socket.terminate();
+    // Unread messages may have paused the socket, which then couldn't complete its close.
+    socket.resume();
   }
+}
+
+/**
+ * Ends the connection to the pod, and asks the API whether its container was stopped, or the
+ * connection has broken off. Returns the API's sentences, or null if it knows of no such cause.
+ */
+export function requestExplanation(socket: WebSocket): Promise<string | null> {
+  if (socket.readyState !== WebSocket.OPEN) return Promise.resolve(null);
+  const { promise, resolve } = Promise.withResolvers<string | null>();
+  socket.once('close', () => resolve(null));
+  socket.on('message', (data: Buffer, isBinary) => {
+    if (isBinary) return;
+    const { reason, message } = JSON.parse(String(data));
+    // `finished` may have been on its way already.
+    if (reason === 'finished') return;
+    resolve(['pod-stopped', 'connection-lost'].includes(reason) ? message : null);
+  });
+  socket.send(JSON.stringify({ explain: true }));
+  return raceDeadline(promise, EXPLANATION_MS_MAX, () => null);
 }
 
 /** Sends each new token to the API, which ends the connection when the last one expires. */

@@ -1,6 +1,8 @@
 import { EventEmitter } from 'node:events';
+import { WindlassError } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { testCaller } from '../testing/teams.ts';
 import { createRelay, type Relay } from './relay.ts';
 
 /** Sends nothing until the test calls `flush`. */
@@ -36,15 +38,23 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-async function open(expiresAtMs: number | null = null) {
+type Access = Parameters<Relay>[1];
+
+const ada = testCaller('ada');
+/** In these tests, a token is the time at which it expires. */
+const renew: Access['renew'] = async (token) => ({ ...ada, expiresAtMs: Number(token) });
+
+async function open(expiresAtMs: number | null = null, more: Partial<Access> = {}) {
   const [client, pod] = [new Socket(), new Socket()];
-  const caller = { userId: 'ada', expiresAtMs, teams: { roles: new Map(), latest: () => ({}) } };
   relay(client as never, {
-    caller: caller as never,
+    caller: { ...ada, expiresAtMs },
     namespace: 'default',
+    isCommand: false,
     isVisible: async () => true,
     connect: async () => pod as never,
-    renew: async (token) => ({ ...caller, expiresAtMs: Number(token) }) as never,
+    findPodEnd: async () => null,
+    renew,
+    ...more,
   });
   await vi.advanceTimersByTimeAsync(0);
   return { client, pod };
@@ -93,4 +103,85 @@ it('allows a user 30 connections, and frees those that are closed', async () => 
   first.client.emit('close');
   expect(first.pod.close).toHaveBeenCalled();
   expect((await open()).client.reasons).toEqual([]);
+});
+
+it('follows the expiry of the newest token, even if that is earlier', async () => {
+  const { client } = await open(3_600_000);
+  client.emit('message', '{"token":"10000"}', false);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(client.reasons).toEqual(['token-expired']);
+});
+
+describe('the end of the socket to the pod', () => {
+  const deleted = { message: 'Pod a was deleted.', isComplete: false };
+
+  it.each([
+    { isCommand: false, last: '\0data', code: 1000, end: null, reason: 'finished' },
+    { isCommand: false, last: '\0data', code: 1006, end: null, reason: 'connection-lost' },
+    { isCommand: false, last: '\0data', code: 1006, end: deleted, reason: 'pod-stopped' },
+    { isCommand: true, last: '\x03{}', code: 1006, end: null, reason: 'finished' },
+    { isCommand: true, last: '\x03', code: 1000, end: null, reason: 'connection-lost' },
+  ])('is reported: %j', async ({ isCommand, last, code, end, reason }) => {
+    const { client, pod } = await open(null, { isCommand, findPodEnd: async () => end });
+    pod.emit('message', Buffer.from(last), true);
+    pod.emit('close', code);
+    await vi.advanceTimersByTimeAsync(0);
+    expect(client.reasons).toEqual([reason]);
+    expect(client.close).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    [deleted, 'pod-stopped'],
+    [null, 'no-cause'],
+  ])('is explained on request, but only once: %j', async (end, reason) => {
+    const { client, pod } = await open(null, { findPodEnd: async () => end });
+    client.emit('message', '{"explain":true}', false);
+    client.emit('message', '{"explain":true}', false);
+    expect(pod.close).toHaveBeenCalledOnce();
+    pod.emit('close', 1006);
+    await vi.advanceTimersByTimeAsync(0);
+    expect(client.reasons).toEqual([reason]);
+  });
+});
+
+describe.each<[string, () => Promise<never>]>([
+  ['fails', () => Promise.reject(new WindlassError('unavailable', 'It is down.'))],
+  ['hangs', () => new Promise(() => undefined)],
+])('while a server %s, a connection', (_, fail) => {
+  it.each([1, 5_000])('outlasts each outage of 60 seconds, from %i ms on', async (startMs) => {
+    const isDown = () => (Date.now() - startMs) % 100_000 < 60_000;
+    const { client } = await open(null, { isVisible: async () => (isDown() ? fail() : true) });
+    await vi.advanceTimersByTimeAsync(300_000);
+    expect(client.reasons).toEqual([]);
+  });
+
+  it('ends in a longer outage', async () => {
+    const { client, pod } = await open(null, { isVisible: fail });
+    await vi.advanceTimersByTimeAsync(70_000);
+    expect(client.reasons).toEqual(['unavailable']);
+    expect(pod.terminate).toHaveBeenCalled();
+  });
+
+  it('ends with its token, if the next one cannot be verified', async () => {
+    const { client } = await open(20_000, { isVisible: fail, renew: fail });
+    client.emit('message', '{"token":"90000"}', false);
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(client.reasons).toEqual(['token-expired']);
+  });
+
+  it('gets its renewed token after the outage', async () => {
+    const { client } = await open(30_000, {
+      renew: (token) => (Date.now() < 15_000 ? fail() : renew(token)),
+    });
+    client.emit('message', '{"token":"90000"}', false);
+    await vi.advanceTimersByTimeAsync(89_000);
+    expect(client.reasons).toEqual([]);
+  });
+
+  it('ends at once if the caller is known to have left the team', async () => {
+    const caller = testCaller('ada', () => [{ namespace: 'shop', team: 'shop' }]);
+    const { client } = await open(null, { caller, namespace: 'shop', isVisible: fail });
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(client.reasons).toEqual(['access-lost']);
+  });
 });

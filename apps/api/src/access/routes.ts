@@ -22,6 +22,7 @@ import {
   fromCluster,
   requireKube,
 } from '../common/cluster/connection.ts';
+import { findPodEnd } from '../common/cluster/pod-end.ts';
 import type { ApiServer } from '../common/http/api-server.ts';
 import { type Caller, toActor } from '../common/http/caller.ts';
 import { integer, subdomain } from '../common/http/schemas/primitives.ts';
@@ -57,7 +58,7 @@ const noOtherParameters = { additionalProperties: false };
 const podParameter = Type.Optional(subdomain('Name of the pod. Default: the newest ready one.'));
 const socketSchema = {
   description:
-    "A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. Requests with an Origin are denied.",
+    "A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. A killed container can look like `finished`: send `{explain: true}` to end the connection, and to get `pod-stopped` or `no-cause` within 5 seconds. Requests with an Origin are denied.",
   response: {
     [switchingProtocols]: emptyResponse('The WebSocket is open.'),
     ...problemResponses('not-found', 'forbidden', 'conflict', 'policy-violation'),
@@ -179,6 +180,8 @@ function buildSocketRoute(deps: Deps, action: string) {
         caller,
         namespace: plan.target.namespace,
         isVisible: plan.target.isVisible,
+        isCommand: plan.activity.subresource === 'exec',
+        findPodEnd: (signal) => findPodEnd(requireKube(deps.deployments.kube), plan.target, signal),
         connect: (signal) => auditAndConnect(deps.deployments, caller, action, plan, signal),
         renew: (token) => renewCaller(deps, request, token),
       });
@@ -201,7 +204,8 @@ async function auditAndConnect(
   { target, activity }: Plan,
   signal: AbortSignal,
 ): Promise<WebSocket> {
-  const { identifier, namespace, podName } = target;
+  const { identifier, namespace, pod } = target;
+  const { name: podName = '' } = pod.metadata;
   const { description, ...request } = activity;
   await journal.audit({
     ...toActor(caller),

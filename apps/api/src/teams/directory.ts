@@ -17,7 +17,7 @@ export type TeamDirectory = {
   readonly getTeams: (
     identity: Pick<Identity, 'userId' | 'groups'>,
   ) => CallerTeams | Promise<CallerTeams>;
-  /** May be stale. Not for access decisions. */
+  /** May be stale. Never grant new access with these. */
   readonly getLastKnownTeams: (identity: Pick<Identity, 'userId' | 'groups'>) => CallerTeams;
   /** For readiness: fails if requests would fail. */
   readonly ping: () => Promise<void>;

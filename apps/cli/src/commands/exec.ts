@@ -8,7 +8,13 @@ import { type ChannelMessage, ExecChannel, encodeMessage } from '../channels.ts'
 import { Failure } from '../failure.ts';
 import type { Io } from '../io.ts';
 import type { Session } from '../session.ts';
-import { openSocket, type PodSocket, sendInput, toPodFailure } from '../socket.ts';
+import {
+  openSocket,
+  type PodSocket,
+  requestExplanation,
+  sendInput,
+  toPodFailure,
+} from '../socket.ts';
 import { resolveName } from './names.ts';
 
 export type ExecOptions = { readonly pod?: string; readonly stdin?: true };
@@ -20,6 +26,10 @@ type Mode = {
   readonly hasInput: boolean;
 };
 
+/** SIGKILL and SIGTERM. A command ends like this if its container stops, but can also do so itself. */
+const KILLED_EXIT_CODES = [137, 143];
+const UNKNOWN_OUTCOME = 'The command may have finished, or may still be running.';
+
 /** Returns the command's exit code. @param words empty for a shell */
 export async function exec(
   session: Session,
@@ -30,12 +40,17 @@ export async function exec(
   const id = await resolveName(session, 'deployment', name, routeRoles.execInDeployment);
   const mode = chooseMode(session.io, words, options);
   const pod = await openSocket(session, toPath(id, mode, options), toHeaders(words));
-  const exitCode = await attach(session.io, pod, mode);
-  if (exitCode !== null) return exitCode;
-  throw new Failure(
-    'outcome-unknown',
-    'The connection ended without an exit code. The command may have finished, or may still be running.',
-  );
+  try {
+    const exitCode = toExitCode(await attach(session.io, pod, mode));
+    const cause = KILLED_EXIT_CODES.includes(exitCode)
+      ? await requestExplanation(pod.socket)
+      : null;
+    if (cause !== null)
+      session.out.note(`error: The command ended with code ${exitCode}. ${cause}`);
+    return exitCode;
+  } finally {
+    pod.socket.terminate();
+  }
 }
 
 function chooseMode(io: Io, words: readonly string[], options: ExecOptions): Mode {
@@ -58,8 +73,8 @@ function toHeaders(words: readonly string[]): Record<string, string> {
   return { 'x-command': encodeURIComponent(JSON.stringify(words)) };
 }
 
-/** Passes on input and output. Returns the exit code, or null if the connection ended without one. */
-async function attach(io: Io, { socket, messages }: PodSocket, mode: Mode): Promise<number | null> {
+/** Passes on input and output. Returns the result for `toExitCode`. @throws Failure without one */
+async function attach(io: Io, { socket, messages }: PodSocket, mode: Mode): Promise<string> {
   const input = createInput(io, socket, mode);
   const print = createPrinter(io, mode);
   let hasStarted = false;
@@ -69,15 +84,15 @@ async function attach(io: Io, { socket, messages }: PodSocket, mode: Mode): Prom
       hasStarted = true;
       // Kubernetes may open a channel with an empty message.
       const isResult = message.channel === ExecChannel.Status && message.data.length > 0;
-      if (isResult) return toExitCode(String(message.data));
+      if (isResult) return String(message.data);
       await print(message);
     }
-    return null;
+    throw new Failure('outcome-unknown', 'The connection ended without an exit code.');
   } catch (error) {
-    const invitesRetry = error instanceof Failure && error.exitCode === ExitCode.TryAgain;
+    if (!hasStarted || !(error instanceof Failure)) throw error;
     // A pipeline that retries would run the command twice.
-    if (hasStarted && invitesRetry) return null;
-    throw error;
+    const code = error.exitCode === ExitCode.TryAgain ? 'outcome-unknown' : error.code;
+    throw new Failure(code, `${error.message} ${UNKNOWN_OUTCOME}`);
   } finally {
     input.stop();
   }

@@ -1,6 +1,6 @@
 /** Follows the log of a run or a release. The result is polled, so a broken log can't lose it. */
 import { ApiUnreachable, bodyOf, type Schemas } from '@windlass/api-client';
-import { pause } from '@windlass/base';
+import { pause, raceDeadline } from '@windlass/base';
 import { isProblem, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 
@@ -8,6 +8,8 @@ const pollMs = 500;
 const reconnectMs = 2_000;
 /** A node reports an exit a few seconds after it has closed the log. */
 const exitDelayMs = 10_000;
+/** The API confirms the end of a log up to half a second after the run's result is known. */
+const confirmationMs = 750;
 /** Outlasts a restart of the API, or of the cluster's control plane. */
 const outageMsMax = 300_000;
 
@@ -25,10 +27,15 @@ export async function followRun(
 ): Promise<Schemas['Run'] | null> {
   const copyLog = createLogCopier(session, id, name, print);
   const finished = new AbortController();
+  const abandoned = new AbortController();
   let following: Promise<string | null> | undefined;
   const run = await waitForRun(session, id, name, signal, () => {
-    following ??= keepCopying(copyLog, finished.signal);
-  }).finally(() => finished.abort());
+    following ??= keepCopying(() => copyLog(abandoned.signal), finished.signal);
+  }).finally(async () => {
+    finished.abort();
+    if (following !== undefined)
+      await raceDeadline(following, confirmationMs, () => abandoned.abort());
+  });
   const isComplete = (await following) === null;
   if (run === null || isComplete) return run;
   const problem = await copyLog(signal);
@@ -64,9 +71,9 @@ async function waitForRun(
 type CopyLog = (signal: AbortSignal) => Promise<string | null>;
 
 /** Reconnects until the signal aborts, and returns the last result. */
-async function keepCopying(copyLog: CopyLog, signal: AbortSignal) {
+async function keepCopying(copyLog: () => Promise<string | null>, signal: AbortSignal) {
   for (;;) {
-    const problem = await copyLog(signal);
+    const problem = await copyLog();
     await pause(problem === null ? exitDelayMs : reconnectMs, signal);
     if (signal.aborted) return problem;
   }
@@ -84,7 +91,8 @@ function createLogCopier(
     try {
       for await (const event of api.followLogs({ deployment }, { run, signal })) {
         if (event.kind === 'ready') continue;
-        if (event.kind === 'end' && event.reason === 'finished') return null;
+        // If the pod was stopped, the log is complete too, and the run's result says why.
+        if (event.kind === 'end' && ['finished', 'pod-stopped'].includes(event.reason)) return null;
         if (event.kind !== 'line') return event.message;
         count += 1;
         // If the first line differs, the node has rotated the log.

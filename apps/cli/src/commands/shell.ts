@@ -8,12 +8,12 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
 import { bodyOf } from '@windlass/api-client';
-import { formatIdentifier, routeRoles } from '@windlass/base';
+import { formatIdentifier, raceDeadline, routeRoles } from '@windlass/base';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine, quote } from '../text/next-steps.ts';
 import { resolveName, withId } from './names.ts';
-import { ANY_FREE_PORT, keepOpen, startTunnel } from './tunnel.ts';
+import { ANY_FREE_PORT, keepOpen, startTunnel, type Tunnel } from './tunnel.ts';
 
 export type LoginOptions = { readonly readOnly?: true };
 
@@ -69,6 +69,8 @@ const clientsByEngine = {
 
 /** Behind a firewall, connecting hangs. In this time, TCP sends its first packet three times. */
 const CONNECT_DEADLINE_MS = 4_000;
+/** Each failed client waits this long, also after a mistake in its SQL. Most causes show sooner. */
+const CAUSE_WAIT_MS = 3_000;
 /** A tunnel to port 5432 listens on 15432, because a PostgreSQL on this machine may use 5432. */
 const LOCAL_PORT_OFFSET = 10_000;
 /** As in a shell, a program that was killed has this exit code plus the number of the signal. */
@@ -82,7 +84,7 @@ export async function shell(
   options: ShellOptions,
 ): Promise<number> {
   const database = await findDatabase(session, nameOrId, options);
-  const { address, close } = await openRoute(session, database);
+  const { address, tunnel } = await openRoute(session, database);
   try {
     const { args, password } = await readLogin(session, database, address);
     const env = {
@@ -93,9 +95,13 @@ export async function shell(
       [database.client.passwordVariable]: password,
     };
     const program = options.client ?? database.client.program;
-    return await runClient(program, [...args, ...extraArgs], env);
+    const exitCode = await runClient(program, [...args, ...extraArgs], env);
+    if (exitCode !== 0 && tunnel !== null) {
+      await raceDeadline(tunnel.waitForCauses(), CAUSE_WAIT_MS, () => undefined);
+    }
+    return exitCode;
   } finally {
-    close();
+    tunnel?.stop();
   }
 }
 
@@ -167,12 +173,12 @@ function isPlainWord(text: string): boolean {
 async function openRoute(
   session: Session,
   { external, tunnelPath }: Database,
-): Promise<{ readonly address: Address; readonly close: () => void }> {
+): Promise<{ readonly address: Address; readonly tunnel: Tunnel | null }> {
   if (external !== null && (await isReachable(external))) {
-    return { address: external, close: () => undefined };
+    return { address: external, tunnel: null };
   }
   const tunnel = await startTunnel(session, tunnelPath, ANY_FREE_PORT);
-  return { address: tunnel, close: tunnel.stop };
+  return { address: tunnel, tunnel };
 }
 
 async function isReachable(address: Address): Promise<boolean> {

@@ -6,11 +6,18 @@ import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { assert, formatIdentifier, routeRoles } from '@windlass/base';
+import type { WebSocket } from 'ws';
 import { type ChannelMessage, PORT_PREFIX_BYTES, TunnelChannel } from '../channels.ts';
 import { Failure, getRootMessage, isProblem, toFailure } from '../failure.ts';
 import { INTERRUPTED } from '../interrupt.ts';
 import type { Session } from '../session.ts';
-import { openSocket, type PodSocket, sendInput, toPodFailure } from '../socket.ts';
+import {
+  openSocket,
+  type PodSocket,
+  requestExplanation,
+  sendInput,
+  toPodFailure,
+} from '../socket.ts';
 import { resolveName } from './names.ts';
 
 /** `port` is that of the pod. */
@@ -19,6 +26,8 @@ export type Ports = { readonly local: number; readonly port: number };
 export type Tunnel = {
   readonly host: string;
   readonly port: number;
+  /** Resolves when the current connections have ended, and any cause has been printed. */
+  readonly waitForCauses: () => Promise<unknown>;
   /** Stops listening, and drops all connections. */
   readonly stop: () => void;
 };
@@ -73,26 +82,63 @@ export async function startTunnel(
 ): Promise<Tunnel> {
   await checkAccess(session, path);
   const connections = new Set<Socket>();
+  const serving = new Set<Promise<void>>();
+  const explainer = createExplainer(session);
   const server = createServer({ noDelay: true }, (local) => {
     connections.add(local);
     // Each error is followed by `close`, which is all that matters here.
     local.on('error', () => undefined);
     local.once('close', () => connections.delete(local));
-    void serveConnection(session, path, local);
+    const served = serveConnection(session, path, local, explainer);
+    serving.add(served);
+    void served.finally(() => serving.delete(served));
   });
   const port = await listen(server, localPort);
   const stop = () => {
     server.close();
+    explainer.stop();
     for (const local of connections) local.destroy();
   };
-  return { host: LOOPBACK, port, stop };
+  return { host: LOOPBACK, port, stop, waitForCauses: () => Promise.all(serving) };
+}
+
+type Explainer = {
+  /** Prints a warning if the pod has caused the end of this connection. Then closes the socket. */
+  readonly explain: (socket: WebSocket) => Promise<void>;
+  readonly stop: () => void;
+};
+
+/**
+ * A server that is killed closes its connections like any other, so only the API can tell. That
+ * takes seconds, during which the socket counts as a connection. So only the latest one waits.
+ */
+function createExplainer({ out }: Session): Explainer {
+  let latest: WebSocket | null = null;
+  let isStopped = false;
+  return {
+    explain: async (socket) => {
+      latest?.close();
+      latest = socket;
+      const cause = isStopped ? null : await requestExplanation(socket);
+      socket.close();
+      if (cause !== null && !isStopped) out.note(`warning: ${cause}`);
+    },
+    stop: () => {
+      isStopped = true;
+      latest?.close();
+    },
+  };
 }
 
 /** Connects once, so that missing rights fail this command instead of the tunnel's clients. */
 async function checkAccess(session: Session, path: string): Promise<void> {
-  const { messages } = await openSocket(session, path);
-  // The first message shows that the API has reached the pod. Leaving the loop closes the socket.
-  for await (const _message of messages) break;
+  const { socket, messages } = await openSocket(session, path);
+  try {
+    // The first message shows that the API has reached the pod.
+    for await (const _message of messages) break;
+  } finally {
+    socket.terminate();
+  }
 }
 
 /** Returns the port on which the server listens. */
@@ -106,20 +152,34 @@ async function listen(server: Server, port: number): Promise<number> {
 }
 
 /** Carries one local connection to its end. A failure is only a warning: the tunnel stays open. */
-async function serveConnection(session: Session, path: string, local: Socket): Promise<void> {
+async function serveConnection(
+  session: Session,
+  path: string,
+  local: Socket,
+  explainer: Explainer,
+): Promise<void> {
+  const clientLeft = new Promise((resolve) => local.once('close', resolve));
+  let pod: PodSocket | undefined;
   try {
-    const { socket, messages } = await openWithRetry(session, path);
-    // The client may have left while the WebSocket was opening.
-    if (local.destroyed) socket.close();
-    local.once('close', () => socket.close());
-    sendInput(socket, TunnelChannel.Data, local);
-    await copyOutput(messages, local);
+    pod = await openWithRetry(session, path);
+    sendInput(pod.socket, TunnelChannel.Data, local);
+    await Promise.race([copyOutput(pod.messages, local), clientLeft]);
   } catch (error) {
-    // If the client has left, the end of the WebSocket is expected.
     if (local.writable) session.out.note(`warning: ${toFailure(error, session.advice).message}`);
+    pod?.socket.terminate();
+    return;
+  } finally {
+    endLocal(local);
   }
-  // The client still gets the rest of the output. Its further input is read and discarded, because
-  // a paused socket would never notice that the client has closed.
+  // Also if the client has left first: psql does that when the server announces its shutdown.
+  await explainer.explain(pod.socket);
+}
+
+/**
+ * The client still gets the rest of the output. Its further input is read and discarded, because a
+ * paused socket would never notice that the client has closed.
+ */
+function endLocal(local: Socket): void {
   local.removeAllListeners('data');
   local.end();
   local.resume();

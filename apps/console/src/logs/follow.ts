@@ -154,12 +154,10 @@ export class LogFollower {
   /** Reads one stream to its end. */
   async #read(signal: AbortSignal): Promise<void> {
     const options = { ...this.#getNextQuery(), timestamps: true, signal };
-    let warningCount = 0;
     let yieldedAtMs = performance.now();
     for await (const event of this.#api.followLogs(this.#owner, options)) {
       if (signal.aborted) return;
-      if (event.kind === 'warning') warningCount += 1;
-      this.#takeEvent(event, warningCount);
+      this.#takeEvent(event);
       if (shouldYield(yieldedAtMs)) {
         await pause(0);
         yieldedAtMs = performance.now();
@@ -167,8 +165,7 @@ export class LogFollower {
     }
   }
 
-  /** @param warningCount how many pods' logs have broken off in this stream */
-  #takeEvent(event: LogEvent, warningCount: number): void {
+  #takeEvent(event: LogEvent): void {
     switch (event.kind) {
       case 'ready':
         return this.#takeReady(event);
@@ -177,7 +174,7 @@ export class LogFollower {
       case 'warning':
         return this.#takeWarning(event);
       case 'end':
-        return this.#takeEnd(event, warningCount);
+        return this.#takeEnd(event);
       default:
         return event satisfies never;
     }
@@ -214,14 +211,9 @@ export class LogFollower {
     this.#report('live', this.#query.allPods ? `${pod}: ${message}` : message);
   }
 
-  #takeEnd({ reason, message }: EventOf<'end'>, warningCount: number): void {
-    if (reason !== 'finished') {
-      this.#report(statesByEndReason[reason] ?? 'reconnecting', message);
-      return;
-    }
-    // A stream also finishes when the API has lost its connections to the cluster.
-    const haveAllBrokenOff = warningCount === this.source?.pods.length;
-    this.#report(haveAllBrokenOff ? 'reconnecting' : 'ended', this.message);
+  #takeEnd({ reason, message }: EventOf<'end'>): void {
+    if (reason === 'finished') this.#report('ended', this.message);
+    else this.#report(statesByEndReason[reason] ?? 'reconnecting', message);
   }
 
   #note(text: string): void {
@@ -234,6 +226,7 @@ const statesByEndReason: Record<string, LogState> = {
   // The limit is an hour, after which the tab is probably forgotten.
   'time-limit': 'paused',
   'access-lost': 'failed',
+  'pod-stopped': 'ended',
 };
 
 function toError(caught: unknown): Error {

@@ -130,7 +130,7 @@ describe('following', () => {
     const { log, queries, getTexts } = follow(
       {},
       [ready('a'), line(at(1, 'one')), finished],
-      [ready('a'), line(at(3, 'two')), finished],
+      [ready('a'), line(at(3, 'two')), { ...finished, reason: 'pod-stopped' }],
       [ready('b'), line(at(2, 'three')), finished],
     );
     for (const pods of [[pod('a'), pod('b')], [pod('a'), pod('b', 1)], [pod('a', 1)], [pod('b')]]) {
@@ -145,11 +145,11 @@ describe('following', () => {
 
   it('continues all pods from the oldest position, after each kind of outage', async () => {
     const [a, b] = [line(`a ${at(1, 'one')}`), line(`b ${at(2, 'two')}`)];
-    const lost = ['a', 'b'].map((name): LogEvent => ({ kind: 'warning', pod: name, message: '' }));
+    const lost: LogEvent = { kind: 'end', reason: 'connection-lost', message: '' };
     const { queries, getTexts } = follow(
       { allPods: true },
       [ready('a', 'b'), a, b, new ApiUnreachable('network', 1, null)],
-      [ready('a', 'b'), ...lost, finished],
+      [ready('a', 'b'), lost],
       [ready('a', 'b'), b, a, line(`a ${at(2, 'three')}`), finished],
     );
     await vi.runAllTimersAsync();

@@ -77,7 +77,10 @@ function toCaller(request: FastifyRequest, identity: Identity, found: CallerTeam
   return { ...(lacksTeam && { denial: notInTeam(identity) }), ...identity, teams };
 }
 
-/** The caller of an open connection, as if its request had carried this token. */
+/**
+ * The caller of an open connection, as if its request had carried this token. It uses the last known
+ * teams, so that it works during a PostgreSQL outage. `watchAccess` limits how long that may last.
+ */
 export async function renewCaller(
   { access, teams }: { readonly access: Access; readonly teams: TeamDirectory },
   request: FastifyRequest,
@@ -87,7 +90,7 @@ export async function renewCaller(
   const headers = { value: { ...request.headers, authorization: `Bearer ${token}` } };
   const identity = await access.authenticate(Object.create(request, { headers }));
   const role = getRole(identity, request);
-  const caller = toCaller(request, { ...identity, role }, await teams.getTeams(identity));
+  const caller = toCaller(request, { ...identity, role }, teams.getLastKnownTeams(identity));
   if (caller.userId === request.caller.userId && caller.denial === undefined) return caller;
   throw new WindlassError('forbidden', caller.denial ?? 'The token belongs to another user.');
 }

@@ -23,6 +23,8 @@ export type LogTarget = {
   readonly container: string;
   /** What to request from the kubelet. */
   readonly previous: boolean;
+  /** The pod, if the container that writes this log was running when it was chosen. */
+  readonly runningIn?: Pod;
   /** Why there is no such log; null if there is one. */
   readonly absence: WindlassError | null;
 };
@@ -66,7 +68,14 @@ function toTarget(pod: Pod, container: string, previousRequested: boolean): LogT
   const { running, terminated, waiting } = status?.state ?? {};
   // Until the container restarts, its crashed run is the current log, not the previous one.
   const previous = previousRequested && terminated === undefined;
-  const target = { pod: name, container, previous, absence: null };
+  const isLive = running !== undefined && !previous;
+  const target = {
+    pod: name,
+    container,
+    previous,
+    absence: null,
+    ...(isLive && { runningIn: pod }),
+  };
   if (terminated !== undefined || status?.lastState?.terminated !== undefined) return target;
   const subject = `Container ${container} in pod ${name}`;
   if (running !== undefined) {

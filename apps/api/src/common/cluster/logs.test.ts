@@ -17,8 +17,9 @@ import {
   logStreamLimits,
 } from './log-streams.ts';
 import { type LogRead, lineLengthMax, readLogs } from './logs.ts';
+import { podEndWaitMs } from './pod-end.ts';
 import { presentPod } from './pods.ts';
-import { accessCheckMs } from './supervise.ts';
+import { accessCheckMs, outageMsMax } from './supervise.ts';
 
 const image = { image: 'web:1', imageID: '' };
 const waiting = (name: string, reason: string, restartCount = 0) => {
@@ -216,7 +217,8 @@ describe('a followed log', () => {
   beforeEach(
     () =>
       void vi.useFakeTimers({
-        toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'],
+        now: 0,
+        toFake: ['Date', 'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'],
       }),
   );
   afterEach(() => void vi.useRealTimers());
@@ -224,7 +226,7 @@ describe('a followed log', () => {
   function setUp() {
     const stopping = new AbortController();
     const log = { warn: () => undefined } as unknown as Log;
-    const options = { heartbeatMs: 15_000, stopping: stopping.signal, nowMs: () => 0, log };
+    const options = { heartbeatMs: 15_000, stopping: stopping.signal, nowMs: Date.now, log };
     const streams = createLogStreams(options);
     const state = { signals: [] as AbortSignal[], piecesRead: 0 };
     const logs: Record<string, (signal: AbortSignal) => AsyncGenerator<string>> = {
@@ -254,9 +256,16 @@ describe('a followed log', () => {
       const caller = { ...testCaller('ada'), ...who };
       const { signal } = new AbortController();
       const read = createLogRead(names, { followPodLogs });
-      return streams.open({ caller, read, isVisible: async () => true, signal, ...more });
+      return streams.open({
+        caller,
+        namespace: 'shop',
+        read,
+        isVisible: async () => true,
+        signal,
+        ...more,
+      });
     };
-    return { open, stopping, state };
+    return { open, stopping, state, followPodLogs };
   }
 
   const readText = async (stream: PassThrough) => (await stream.toArray()).join('');
@@ -279,7 +288,6 @@ describe('a followed log', () => {
   it.each([
     ['time-limit', followMaxMs, {}, {}],
     ['token-expired', 60_000, {}, { expiresAtMs: 60_000 }],
-    ['unavailable', accessCheckMs, { isVisible: () => Promise.reject(new Error('down')) }, {}],
   ])('ends with %s', async (reason, afterMs, more, who) => {
     const { open, state } = setUp();
     const text = readText(await open(['idle'], more, who));
@@ -294,8 +302,26 @@ describe('a followed log', () => {
   it('names the server whose outage has ended it', async () => {
     const isVisible = () => Promise.reject(new WindlassError('unavailable', 'PostgreSQL is down.'));
     const text = readText(await setUp().open(['idle'], { isVisible }));
-    await vi.advanceTimersByTimeAsync(accessCheckMs);
-    expect(await text).toContain('PostgreSQL is down.');
+    await vi.advanceTimersByTimeAsync(accessCheckMs + outageMsMax);
+    expect(await text).toMatch(/"unavailable".*for 60 seconds. PostgreSQL is down./);
+    expect(vi.getTimerCount()).toBe(0);
+  });
+
+  it.each([
+    ['short', 'gone', 'pod-stopped'],
+    ['short', 'running', 'connection-lost'],
+    ['broken', 'running', 'connection-lost'],
+  ])('is not finished if it is %s, and its pod is %s', async (name, state, reason) => {
+    const { open, followPodLogs } = setUp();
+    const containerStatuses = [{ ...waiting('web', ''), state: { running: {} } }];
+    const running = { ...createPod(name, true), status: { containerStatuses } };
+    const listAll = async () => ({ items: state === 'gone' ? [] : [running] }) as never;
+    const targets = chooseLogs([running], {});
+    const read = { ...createLogRead([], { followPodLogs, listAll }), targets };
+    const text = readText(await open([], { read }));
+    await vi.advanceTimersByTimeAsync(0);
+    await vi.advanceTimersByTimeAsync(2 * podEndWaitMs);
+    expect(parseEndReason(await text)).toBe(reason);
   });
 
   it('ends when the caller leaves the team', async () => {
