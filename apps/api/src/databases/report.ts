@@ -3,9 +3,11 @@
 import { findConflict, OperationType, operationRules } from '@windlass/database-model';
 import {
   addUsage,
+  type DatabaseFacts,
   describeLastRestore,
   describeOperation,
   diagnoseDatabase,
+  findOutage,
   summarizeDatabases,
   summarizeOperation,
 } from '@windlass/database-model/diagnosis';
@@ -16,7 +18,13 @@ import {
   type DatabaseWithOperations,
   toQueue,
 } from '@windlass/database-store';
-import { problemsShownMax, problemThresholds } from '@windlass/diagnosis';
+import {
+  addDependants,
+  type Dependants,
+  type Outage,
+  problemsShownMax,
+  problemThresholds,
+} from '@windlass/diagnosis';
 import type { KubeClient } from '@windlass/kube';
 import type { Scope } from '@windlass/postgres';
 import { readDetail, type SystemReports } from '../common/use-cases/reports.ts';
@@ -35,11 +43,20 @@ const changeStates = {
   superseded: 'cancelled',
 } as const;
 
+type ReadDependants = (scope: Scope, database: Outage) => Promise<Dependants>;
+
 export function createDatabaseReports(
   store: DatabaseStore,
   kube: KubeClient | null,
   nowMs: () => number,
+  readDependants: ReadDependants,
 ): SystemReports {
+  const readAffected = async (scope: Scope, database: DatabaseRecord): Promise<Dependants> => {
+    const [facts] = await store.readByResources(scope, [database], problemThresholds.failureMs);
+    const outage = facts === undefined ? null : findOutage(facts, nowMs());
+    const isDown = outage?.state === 'down' || outage?.state === 'exhausted';
+    return isDown ? readDependants(scope, outage) : { deployments: [], isComplete: true };
+  };
   return {
     report: (scope) => report(store, scope, nowMs()),
     listProblems: async (scope) =>
@@ -50,13 +67,16 @@ export function createDatabaseReports(
     diagnose: async (scope, name) => {
       const database = await store.getDatabase(scope, name);
       if (database === null) return [];
-      const [found, backupObstacle] = await Promise.all([
+      const [found, backupObstacle, dependants] = await Promise.all([
         store.withOperations([database], problemThresholds.failureMs),
         readBackupObstacle(kube, database),
+        readAffected(scope, database),
       ]);
       const atMs = nowMs();
+      const isNeeded = dependants.deployments.length > 0;
       return found
-        .map((each) => diagnose({ ...each, backupObstacle }, atMs))
+        .map((each) => diagnose({ ...each, backupObstacle, isNeeded }, atMs))
+        .map((diagnosis) => addDependants(diagnosis, dependants))
         .map((diagnosis) => addUsage(diagnosis, database, atMs));
     },
     changes: async (scope, ageMs, limit) =>
@@ -100,7 +120,7 @@ function readBackupObstacle(kube: KubeClient | null, database: DatabaseRecord) {
 }
 
 function diagnose(
-  facts: DatabaseWithOperations & { readonly backupObstacle?: string | null },
+  facts: DatabaseWithOperations & Pick<DatabaseFacts, 'backupObstacle' | 'isNeeded'>,
   nowMs: number,
 ) {
   const { database, operations } = facts;

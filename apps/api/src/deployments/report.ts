@@ -1,22 +1,23 @@
 /** Reads what deployments contribute to /overview and /why. The model diagnoses it. */
 import { describeRevision, summarizeRevision } from '@windlass/deployment-model';
 import {
+  adviseOnVolume,
   diagnoseDeployment,
   getSeverity,
   selectUnhealthy,
   summarizeDeployments,
 } from '@windlass/deployment-model/diagnosis';
-import type { DeploymentRecord, StatusStore } from '@windlass/deployment-store';
+import type { DeploymentRecord } from '@windlass/deployment-store';
 import { problemsShownMax } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { Pod } from '../common/cluster/schemas.ts';
-import { readDetail, type SystemReports } from '../common/use-cases/reports.ts';
-import { readPods } from './cluster.ts';
+import { type Problem, readDetail, type SystemReports } from '../common/use-cases/reports.ts';
+import { presentPods, readDeploymentObjects } from './cluster.ts';
+import { readDeniedMount, type Subject } from './denied-mount.ts';
 import type { DeploymentDeps } from './dependencies.ts';
+import { type OutageDeps, readCauses, readWithOutages } from './outages.ts';
 
-type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions' | 'nowMs'> & {
-  readonly status: StatusStore;
-};
+type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions'> & OutageDeps;
 
 const changeStates = { OPEN: 'pending', SUCCESS: 'applied', FAILURE: 'failed' } as const;
 
@@ -24,21 +25,17 @@ export function createDeploymentReports(deps: Deps): SystemReports {
   const { status, nowMs } = deps;
   return {
     report: (scope) => report(deps, scope),
-    listProblems: async (scope) =>
-      (await status.listCandidates(scope)).flatMap((facts) => {
-        const { identifier: name, namespace } = facts.request;
-        const severity = getSeverity(facts, nowMs());
-        return severity === 'none' ? [] : { kind: 'deployment', name, namespace, severity };
-      }),
+    listProblems: (scope) => listProblems(deps, scope),
     diagnose: async (scope, name) => {
-      const [found] = await status.readStatuses(scope, [name]);
+      const [found] = await readWithOutages(deps, scope, [name]);
       if (found === undefined) return [];
       const names = found.revisions.flatMap(({ release }) => release?.databases ?? []);
-      const [pods, restoreOptions] = await Promise.all([
-        tryReadPods(deps, found.deployment),
+      const [{ pods, deniedMount }, restoreOptions] = await Promise.all([
+        tryReadPods(deps, found),
         deps.readRestoreOptions(scope, names, found.request.namespace),
       ]);
-      return [diagnoseDeployment({ ...found, pods, restoreOptions }, nowMs())];
+      const diagnosis = diagnoseDeployment({ ...found, pods, restoreOptions }, nowMs());
+      return [adviseOnVolume(diagnosis, deniedMount)];
     },
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {
@@ -63,18 +60,31 @@ export function createDeploymentReports(deps: Deps): SystemReports {
   };
 }
 
-async function report({ status, nowMs }: Deps, scope: Scope) {
+async function listProblems(deps: Deps, scope: Scope): Promise<Problem[]> {
+  const candidates = await deps.status.listCandidates(scope);
+  const nowMs = deps.nowMs();
+  const causes = await readCauses(deps, scope, selectUnhealthy(candidates, nowMs));
+  return candidates.flatMap((facts) => {
+    const { identifier: name, namespace } = facts.request;
+    const severity = getSeverity(facts, nowMs);
+    if (severity === 'none') return [];
+    return { kind: 'deployment', name, namespace, severity, cause: causes.get(name) };
+  });
+}
+
+async function report(deps: Deps, scope: Scope) {
+  const { status, nowMs } = deps;
   const readAtMs = nowMs();
   const [{ byHealth, unreadSince }, candidates] = await Promise.all([
     status.countDeployments(scope),
     status.listCandidates(scope),
   ]);
   const unhealthy = selectUnhealthy(candidates, nowMs());
-  const statuses = await status.readStatuses(scope, unhealthy.slice(0, problemsShownMax));
+  const statuses = await readWithOutages(deps, scope, unhealthy.slice(0, problemsShownMax));
   return {
     ...summarizeDeployments(byHealth, candidates, nowMs()),
     problems: statuses
-      .map((each) => diagnoseDeployment({ ...each, pods: null }, nowMs()))
+      .map((each) => diagnoseDeployment(each, nowMs()))
       // It may have recovered between the two reads.
       .filter(({ severity }) => severity !== 'none'),
     problemsOmitted: unhealthy.length - statuses.length,
@@ -82,11 +92,26 @@ async function report({ status, nowMs }: Deps, scope: Scope) {
   };
 }
 
-/** Null if the cluster doesn't respond in time. The diagnosis then uses the stored replica count. */
+/**
+ * Each is null if the cluster doesn't respond in time. Without the pods, the diagnosis uses the
+ * stored replica count.
+ */
 async function tryReadPods(
   deps: Deps,
-  deployment: DeploymentRecord | null,
-): Promise<readonly Pod[] | null> {
-  if (deployment === null) return null;
-  return readDetail((signal) => readPods(deps, deployment, signal), 'reading the pods');
+  found: Subject & { readonly deployment: DeploymentRecord | null },
+): Promise<{ pods: readonly Pod[] | null; deniedMount: string | null }> {
+  const { deployment } = found;
+  const reading =
+    deployment &&
+    readDetail((signal) => readDeploymentObjects(deps, deployment, signal), 'reading the pods');
+  // Both deadlines start now, so the log only gets the time that the pods leave.
+  const [objects, deniedMount] = await Promise.all([
+    reading,
+    readDetail(
+      async (signal) => readDeniedMount(deps, found, await reading, signal),
+      'reading a log',
+    ),
+  ]);
+  if (deployment === null || objects === null) return { pods: null, deniedMount };
+  return { pods: presentPods(objects, deployment.requestId), deniedMount };
 }

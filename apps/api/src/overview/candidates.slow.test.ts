@@ -175,7 +175,11 @@ it('misses no deployment with a problem', async () => {
   expect(selected.toSorted()).toEqual(expected.toSorted());
 
   const deps = { status, requests, kube: null, readRestoreOptions: async () => new Map() };
-  const listed = await createDeploymentReports({ ...deps, nowMs: () => nowMs }).listProblems(scope);
+  const listed = await createDeploymentReports({
+    ...deps,
+    readOutages: async () => new Map(),
+    nowMs: () => nowMs,
+  }).listProblems(scope);
   const diagnoses = all
     .filter(({ request }) => expected.includes(request.identifier))
     .map((each) => diagnoseDeployment({ ...each, pods: null }, nowMs));
@@ -306,7 +310,12 @@ it('misses no database with a problem', async () => {
   expect(expected.length).toBeGreaterThan(100);
   expect(listUnhealthy(candidates).toSorted()).toEqual(expected.toSorted());
 
-  const { listProblems } = createDatabaseReports(store, null, () => nowMs);
+  const { listProblems } = createDatabaseReports(
+    store,
+    null,
+    () => nowMs,
+    () => expect.unreachable(),
+  );
   const severities = toSeverities(await listProblems(scope));
   expect(Object.keys(severities).toSorted()).toEqual(expected.toSorted());
   // The problems remain while the cluster can't be read.

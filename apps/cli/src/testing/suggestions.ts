@@ -10,11 +10,12 @@ const anyWord = '000';
 function listStepCommands(): string[] {
   const { components } = JSON.parse(readFileSync(join(root, 'apps/api/openapi.json'), 'utf8'));
   const actions: 'logs'[] = components.schemas.NextStep.properties.action.enum;
+  const dependency = { name: anyWord, namespace: anyWord, text: '' };
   return actions
     .flatMap((action) => {
       const next = [{ action, label: '', id: anyWord }];
       const commands = (['deployment', 'database'] as const).flatMap((kind) =>
-        nextSteps({ kind, name: anyWord, next }, { url: '', context: null }),
+        nextSteps({ kind, name: anyWord, next, dependency }, { url: '', context: null }),
       );
       // An action of the API that the CLI doesn't know is reported by its name.
       return commands.map((command) => command.replace('windlass ', '')).join('|') || action;

@@ -1,10 +1,14 @@
 /** The overview and diagnoses as text. The API provides the wording, and this file the layout. */
 import type { Schemas } from '@windlass/api-client';
-import { formatIdentifier, formatNumber, shortenUserName } from '@windlass/base';
+import { formatIdentifier, formatNames, formatNumber, shortenUserName } from '@windlass/base';
+import { formatGroupSize, groupProblems, type ProblemGroup } from '@windlass/diagnosis';
 import { ago, aligned, type Line, toned } from './lines.ts';
-import { addContext, type Endpoint, nextSteps } from './next-steps.ts';
+import { addContext, commandLine, type Endpoint, nextSteps } from './next-steps.ts';
 
 type Diagnosis = Schemas['Diagnosis'];
+
+/** More wouldn't fit a line. `status -o name` has them all. */
+const sharedNamesMax = 5;
 
 const marks = { critical: '!!', warning: '! ', none: '  ' };
 
@@ -39,6 +43,32 @@ export function diagnosisLines(diagnosis: Diagnosis, region: Endpoint, prefix = 
   ];
 }
 
+/** A problem, with its dependants indented below it. Or one line for an issue of several resources. */
+function groupLines(
+  group: ProblemGroup<Diagnosis>,
+  endpoint: Endpoint,
+  isComplete: boolean,
+): Line[] {
+  const { problem, dependants, repeats } = group;
+  const { kind, name, namespace, severity, sharedIssue } = problem;
+  if (repeats.length > 0) {
+    const names = [problem, ...repeats].map((each) => formatIdentifier(each.name));
+    const subject = `${formatGroupSize(group, isComplete)} (${formatNames(names, sharedNamesMax)})`;
+    return [
+      toned(`${marks[severity]} ${subject}: ${sharedIssue}`, severity),
+      `     next: ${commandLine({ ...endpoint, namespace }, 'why', { kind, name })}`,
+    ];
+  }
+  return [
+    ...diagnosisLines(problem, endpoint, `${marks[severity]} `),
+    ...dependants.flatMap((each) => {
+      // The database's own steps are just above.
+      const next = each.next.filter(({ action }) => action !== 'database');
+      return diagnosisLines({ ...each, next }, endpoint, `     ${marks[each.severity]} `);
+    }),
+  ];
+}
+
 export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint): Line[] {
   const { problems, problemCount, parts, changes } = overview;
   const nowMs = Date.parse(overview.at);
@@ -51,9 +81,9 @@ export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint)
   ]);
   return [
     toned(overview.summary, 'heading'),
-    ...problems.flatMap((problem) => [
+    ...groupProblems(problems).flatMap((group) => [
       '',
-      ...diagnosisLines(problem, endpoint, `${marks[problem.severity]} `),
+      ...groupLines(group, endpoint, hidden === 0),
     ]),
     ...(hidden > 0 ? ['', `   ... and ${formatNumber(hidden)} more`] : []),
     '',

@@ -112,6 +112,50 @@ export const overview: Overview = {
   },
 };
 
+const outageText =
+  "checkout is failing, and its database orders has been down since ada's resize 4 min ago. A rollback of checkout is unlikely to help.";
+const down = {
+  namespace: 'shop',
+  severity: 'critical',
+  since: ago(4),
+  stillWorks: null,
+} as const;
+
+/** A database with its dependant, and one warning of several databases. */
+export const groupedOverview: Overview = {
+  ...overview,
+  summary: '5 issues need attention',
+  problemCount: 5,
+  problems: [
+    {
+      ...down,
+      kind: 'deployment',
+      name: 'checkout',
+      state: 'progressing',
+      title: 'Pods are not ready',
+      summary: 'Progressing for 4 min, with no pods serving traffic (NotReady)',
+      causes: [outageText],
+      dependency: { name: 'orders', namespace: 'shop', text: outageText },
+      next: [{ action: 'database', label: 'View database orders', primary: true }],
+    },
+    {
+      ...down,
+      kind: 'database',
+      name: 'orders',
+      state: 'unhealthy',
+      title: 'Unhealthy for 4 min',
+      summary: 'No primary is ready',
+      causes: [],
+      next: [{ action: 'events', label: 'View events' }],
+    },
+    ...['carts.shop', 'sessions.shop', 'posts.blog'].map((name) => ({
+      ...ordersDiagnosis,
+      name,
+      sharedIssue: 'The backup store is missing (ObjectStore windlass-backups)',
+    })),
+  ],
+};
+
 export const calmOverview: Overview = {
   ...overview,
   summary: 'No issues found',

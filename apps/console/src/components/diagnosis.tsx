@@ -1,11 +1,14 @@
 /** What is wrong, why, and what to do. The API provides the wording, and this file the layout. */
 import './diagnosis.css';
-import { Box, Button, Card, Group, Text, Title } from '@mantine/core';
-import { IconCheck } from '@tabler/icons-react';
+import { Anchor, Box, Button, Card, Group, Text, Title } from '@mantine/core';
+import { IconCheck, IconChevronDown, IconChevronUp } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
-import { splitIdentifier } from '@windlass/base';
+import { formatCount, splitIdentifier } from '@windlass/base';
+import { groupProblems } from '@windlass/diagnosis';
+import { useMemo, useState } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
+import { arrangeLines } from '../data/issue-lines.ts';
 import { seesActions } from '../data/permissions.ts';
 import { useReturnToRow } from '../data/scroll-restoration.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
@@ -13,6 +16,8 @@ import { getPagePath, getStepTarget, type Target } from '../data/steps.ts';
 import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 import { ChangeSummary } from './change-summary.tsx';
+import { LastLogLine } from './last-log-line.tsx';
+import { SharedIssue } from './shared-issue.tsx';
 import { Chip, StateBadge } from './state.tsx';
 import { Age, Ago, PageLink, RunbookLink, UserName } from './text.tsx';
 
@@ -34,6 +39,9 @@ const kinds: Readonly<Record<Diagnosis['kind'], string>> = {
   windlass: 'Control plane',
 };
 
+/** Each last line costs an audited read of a log. */
+const logReadsMax = 3;
+
 const detail = { c: 'dimmed', fz: 13 };
 
 /** Leads the page of a resource that has a problem. */
@@ -51,82 +59,129 @@ export function IssueBanner({ diagnosis, here }: IssueProps) {
             <StateBadge of={severity} />
           </Box>
         </Group>
-        <Explanation diagnosis={diagnosis} here={here} />
+        <Explanation diagnosis={diagnosis} here={here} readsLog />
       </div>
     </Card>
   );
 }
 
 /** A list for a card, below its title. */
-export function Problems(props: { readonly of: Diagnosis[] }) {
-  const { rows, listProps } = useSteadyRows(props.of, ({ kind, name }) => `${kind}/${name}`);
+export function Problems(props: { readonly of: Diagnosis[]; readonly isComplete: boolean }) {
+  const groups = useMemo(() => groupProblems(props.of), [props.of]);
+  const { rows, listProps } = useSteadyRows(
+    groups,
+    ({ problem }) => `${problem.kind}/${problem.name}`,
+  );
   const returnProps = useReturnToRow<HTMLUListElement>('Problems', rows);
   if (rows.length === 0) return null;
   return (
     <ul className="issues" aria-label="Problems" {...listProps} {...returnProps}>
-      {rows.map(({ key, item, isGone }) => (
+      {rows.map(({ key, item, isGone }, index) => (
         <li key={key} data-gone={isGone || undefined}>
-          <Group gap="sm" wrap="nowrap" align="start">
-            <StateBadge of={item.severity} />
-            <Group gap="0 0.5rem" miw={0}>
-              <b className="subject">
-                <PageLink to={getPagePath(item)}>
-                  {item.namespace ? splitIdentifier(item.name).name : item.name}
-                </PageLink>
-              </b>
-              <Text c="dimmed">
-                {kinds[item.kind]}
-                {item.namespace && ` in ${item.namespace}`}
-              </Text>
-            </Group>
-            <Text c="dimmed" fz={13} ml="auto">
-              {item.since && <Age at={item.since} />}
-            </Text>
-          </Group>
-          <Text fz={15} fw={600} mt="sm" mb="xs">
-            {item.title}
-          </Text>
-          <Explanation diagnosis={item} />
+          {item.repeats.length > 0 ? (
+            <SharedIssue of={item} isComplete={props.isComplete} />
+          ) : (
+            <Problem item={item.problem} readsLog={index < logReadsMax} />
+          )}
+          {item.dependants.map((each) => (
+            <div key={each.name} className="dependant">
+              {/* Only the database's steps help. */}
+              <Problem item={{ ...each, next: [] }} readsLog={false} />
+            </div>
+          ))}
         </li>
       ))}
     </ul>
   );
 }
 
-function Explanation({ diagnosis, here }: IssueProps) {
-  const { title, summary, causes, suspect, stillWorks } = diagnosis;
-  const lines = [summary, ...causes].filter(
-    (line) => line && ![title, suspect?.text].includes(line),
+function Problem({ item, readsLog }: { readonly item: Diagnosis; readonly readsLog: boolean }) {
+  return (
+    <>
+      <Group gap="sm" wrap="nowrap" align="start">
+        <StateBadge of={item.severity} />
+        <Group gap="0 0.5rem" miw={0}>
+          <b className="subject">
+            <PageLink to={getPagePath(item)}>
+              {item.namespace ? splitIdentifier(item.name).name : item.name}
+            </PageLink>
+          </b>
+          <Text c="dimmed">
+            {kinds[item.kind]}
+            {item.namespace && ` in ${item.namespace}`}
+          </Text>
+        </Group>
+        <Text c="dimmed" fz={13} ml="auto">
+          {item.since && <Age at={item.since} />}
+        </Text>
+      </Group>
+      <Text fz={15} fw={600} mt="sm" mb="xs">
+        {item.title}
+      </Text>
+      <Explanation diagnosis={item} readsLog={readsLog} />
+    </>
   );
-  // The cause is never grey: it is the fields that were changed, or else the summary.
-  const isChange = (suspect?.fields.length ?? 0) > 0;
-  const [lead, ...details] = isChange ? [undefined, ...lines] : lines;
+}
+
+/** The cause and the next steps. The other lines unfold below them, so no button moves. */
+function Explanation({ diagnosis, here, readsLog }: IssueProps & { readonly readsLog: boolean }) {
+  const [isOpen, setOpen] = useState(false);
+  const { lead, notes, folded } = arrangeLines(diagnosis);
+  const Chevron = isOpen ? IconChevronUp : IconChevronDown;
   return (
     <>
       <div className="explanation">
-        {lead && (
-          <Text>
-            <Sentence text={lead} />
+        {lead.map((line, index) => (
+          <Text key={line} {...(index > 0 && detail)}>
+            <Line text={line} of={diagnosis} />
           </Text>
-        )}
-        {suspect && (
-          <Text className="suspect" {...(lead && detail)}>
-            {suspect.label} by <UserName name={suspect.userId} />, <Ago at={suspect.at} />:{' '}
-            <ChangeSummary of={suspect} />
-          </Text>
-        )}
-        {details.map((line = '') => (
-          <Text key={line} {...detail}>
+        ))}
+        {readsLog && <LastLogLine of={diagnosis} />}
+        {notes.map((line) => (
+          <Text key={line}>
             <Sentence text={line} />
           </Text>
         ))}
-        {stillWorks && (
+        {diagnosis.stillWorks && (
           <Text {...detail}>
-            <IconCheck size={14} stroke={2.5} data-tone="healthy" /> {stillWorks}
+            <IconCheck size={14} stroke={2.5} data-tone="healthy" /> {diagnosis.stillWorks}
           </Text>
         )}
       </div>
-      <Steps diagnosis={diagnosis} here={here} />
+      <div className="next-steps">
+        <Steps diagnosis={diagnosis} here={here} />
+        {folded.length > 0 && (
+          <Anchor
+            component="button"
+            className="fold"
+            aria-expanded={isOpen}
+            onClick={() => setOpen(!isOpen)}
+            {...detail}
+          >
+            {formatCount(folded.length, 'more detail')} <Chevron size={14} aria-hidden />
+          </Anchor>
+        )}
+      </div>
+      {isOpen && folded.length > 0 && (
+        <ul className="folded">
+          {folded.map((line) => (
+            <li key={line}>
+              <Line text={line} of={diagnosis} />
+            </li>
+          ))}
+        </ul>
+      )}
+    </>
+  );
+}
+
+/** The suspected change is shown from its data, with its values as chips. */
+function Line({ text, of: { suspect } }: { readonly text: string; readonly of: Diagnosis }) {
+  if (text !== suspect?.text) return <Sentence text={text} />;
+  return (
+    <>
+      {suspect.label} by <UserName name={suspect.userId} />, <Ago at={suspect.at} />:{' '}
+      <ChangeSummary of={suspect} />
     </>
   );
 }
@@ -150,14 +205,14 @@ function Steps({ diagnosis, here }: IssueProps) {
   const first = steps.find(({ primary }) => primary) ?? steps[0];
   if (first === undefined) return null;
   return (
-    <Group className="next-steps" gap="0.5rem 1rem">
+    <>
       <StepButton {...first} variant={diagnosis.severity === 'critical' ? 'filled' : 'default'} />
       {steps.length > 1 && (
         <div className="steps">
           {steps.map((step) => step !== first && <StepLink key={step.label} {...step} />)}
         </div>
       )}
-    </Group>
+    </>
   );
 }
 

@@ -131,7 +131,7 @@ function Issues({ summary, problems, problemCount, parts, changes }: Overview) {
     <>
       {problemCount > 0 && (
         <Section title={summary}>
-          <Problems of={problems} />
+          <Problems of={problems} isComplete={problemCount === problems.length} />
           {problemCount > problems.length && (
             <Text c="dimmed" mt="md">
               {formatNumber(problemCount - problems.length)} more are not shown. Filter by team or

@@ -1,9 +1,9 @@
 /** The queries that the API uses to diagnose databases. Copies of restore tests don't count. */
 
 import { backupGraceMs, failureStatuses, Operator } from '@windlass/database-model';
-import { archivingGraceMs } from '@windlass/database-model/diagnosis';
-import type { FilteredScope, Postgres } from '@windlass/postgres';
-import { inFilter, sql, toInterval } from '@windlass/postgres/sql';
+import { archivingGraceMs, type Downtime } from '@windlass/database-model/diagnosis';
+import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
+import { inFilter, inScope, sql, toInterval } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
 import {
   type DatabaseRow,
@@ -91,12 +91,33 @@ export async function listCandidates(
   return { candidates, omitted: Math.max(0, (rows[0]?.unscheduled ?? 0) - unscheduledMax) };
 }
 
-/** Only call this for databases that the caller has found in its scope. */
-export async function withOperations(
-  { hotPath }: Postgres,
-  databases: readonly DatabaseRecord[],
+/** The databases with these resources, also those that were deleted with their data. */
+export async function readByResources(
+  postgres: Postgres,
+  scope: Scope,
+  resources: readonly Pick<DatabaseRecord, 'resourceName' | 'namespace'>[],
   recentMs: number,
-): Promise<readonly DatabaseWithOperations[]> {
+): Promise<readonly WithOperations<DatabaseRecord & Downtime>[]> {
+  if (resources.length === 0) return [];
+  const names = resources.map(({ resourceName }) => resourceName);
+  const namespaces = resources.map(({ namespace }) => namespace);
+  const rows = await postgres.hotPath.$queryRaw<(DatabaseRow & Downtime)[]>`
+    SELECT ${databaseColumns}, d.down_since AS "downSince", d.down_until AS "downUntil"
+      FROM databases d
+     WHERE (d.resource_name, d.namespace) IN (SELECT * FROM unnest(${names}::text[], ${namespaces}::text[]))
+       AND d.test_of IS NULL AND ${inScope('d', scope)}`;
+  const databases = rows.map((row) => ({ ...row, ...toDatabaseRecord(row) }));
+  return withOperations(postgres, databases, recentMs);
+}
+
+type WithOperations<Each> = DatabaseWithOperations & { readonly database: Each };
+
+/** Only call this for databases that the caller has found in its scope. */
+export async function withOperations<Each extends DatabaseRecord>(
+  { hotPath }: Postgres,
+  databases: readonly Each[],
+  recentMs: number,
+): Promise<readonly WithOperations<Each>[]> {
   if (databases.length === 0) return [];
   const rows = await hotPath.$queryRaw<OperationRow[]>`
     SELECT ${operationColumns}

@@ -19,7 +19,14 @@ import {
 
 export type DatabaseRow = Omit<
   Model.Database,
-  'storageBytes' | 'resourceVersion' | 'readAt' | 'leases' | 'leasedUntil' | 'checkAt'
+  | 'storageBytes'
+  | 'resourceVersion'
+  | 'readAt'
+  | 'leases'
+  | 'leasedUntil'
+  | 'checkAt'
+  | 'downSince'
+  | 'downUntil'
 > &
   Pick<DatabaseRecord, 'unreadSince'>;
 

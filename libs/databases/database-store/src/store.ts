@@ -35,6 +35,7 @@ import {
   countDatabases,
   listCandidates,
   listRecentOperations,
+  readByResources,
   withOperations,
 } from './read-statuses.ts';
 import { recordAndRelease } from './record-and-release.ts';
@@ -60,6 +61,7 @@ export function createDatabaseStore(postgres: Postgres) {
       listOperations,
       countDatabases,
       listCandidates,
+      readByResources,
       withOperations,
       listRecentOperations,
       readLeader,

@@ -14,7 +14,15 @@ import {
 import type { DiagnosisState } from './states.ts';
 import type { Tile } from './tile.ts';
 
-const readActions = ['logs', 'run-logs', 'events', 'compare', 'backups', 'runbook'] as const;
+const readActions = [
+  'logs',
+  'run-logs',
+  'events',
+  'compare',
+  'backups',
+  'database',
+  'runbook',
+] as const;
 
 /** These fix a problem, and lose nothing. */
 const remedies = ['rollback', 'restart', 'resume', 'recreate', 'retry', 'backup', 'replay'];
@@ -68,6 +76,12 @@ export type Suspect = ChangeSummary & {
   readonly text: string;
 };
 
+/** A deployment or database. `name` is the identifier. */
+export type Resource = { readonly name: string; readonly namespace: string };
+
+/** A deployment that uses a database. */
+export type Dependant = Resource & { readonly isFailing: boolean };
+
 /** The API's schema documents the public fields. */
 export type Diagnosis = {
   readonly kind: 'deployment' | 'database' | 'dead-letters' | 'locks' | 'stream' | 'windlass';
@@ -83,9 +97,13 @@ export type Diagnosis = {
   readonly summary: string;
   readonly causes: readonly string[];
   readonly suspect?: Suspect;
+  readonly dependency?: Resource & { readonly text: string };
+  readonly dependants?: { readonly text: string; readonly deployments: readonly Dependant[] };
+  /** For a warning whose cause can affect many resources. It must tell different causes apart. */
+  readonly sharedIssue?: string;
   readonly stillWorks: string | null;
   readonly next: readonly NextStep[];
-  /** Not public. Instructions for the resource's team or creator: see `restrictToAccess`. */
+  /** Instructions for the resource's team or creator: see `restrictToAccess`. */
   readonly advice?: string;
   /** Not public. Replaces `advice` in a shared namespace, where some commands don't work. */
   readonly adviceWithoutTeam?: string;
@@ -96,7 +114,7 @@ export type Diagnosis = {
 /** One observation about a resource. A resource can have several. */
 export type Finding = Pick<
   Diagnosis,
-  'severity' | 'title' | 'advice' | 'adviceWithoutTeam' | 'isLosingData'
+  'severity' | 'title' | 'advice' | 'adviceWithoutTeam' | 'isLosingData' | 'sharedIssue'
 > &
   Partial<Pick<Diagnosis, 'summary' | 'causes' | 'suspect' | 'next'>> & {
     readonly state: DiagnosisState;
@@ -119,11 +137,16 @@ export function toDiagnosis(
   const runbooks = steps.filter(({ action }) => action === 'runbook');
   const remedy = main.next?.find(({ action }) => remedies.includes(action));
   if (remedy) actions.set(remedy.label, { ...remedy, primary: true });
+  const { sharedIssue, ...finding } = main;
+  // One line for many resources must not hide a finding that only this one has.
+  const issues = [sharedIssue, ...others.map((each) => each.sharedIssue)];
+  const isShared = !issues.includes(undefined);
   return {
     namespace: null,
     stillWorks: null,
     ...subject,
-    ...main,
+    ...finding,
+    ...(isShared && { sharedIssue: issues.join('. ') }),
     since: main.since?.toISOString() ?? null,
     summary: main.summary ?? main.title,
     causes: [...(main.causes ?? []), ...others.map(describeOther)],
@@ -150,7 +173,7 @@ export function restrictToAccess(
   }
   const marked = { ...diagnosis, next: diagnosis.next.map((step) => markIfDenied(step, role)) };
   const text = diagnosis.team === null ? adviceWithoutTeam : advice;
-  return text === undefined ? marked : addCause(marked, text);
+  return text === undefined ? marked : { ...addCause(marked, text), advice: text };
 }
 
 function markIfDenied({ requiredRole, ...step }: NextStep, role: TeamRole): NextStep {
@@ -197,12 +220,13 @@ export function describeDeletedNamespace(
   namespace: string,
   since: Date,
   nowMs: number,
-): Required<Pick<Finding, 'state' | 'since' | 'title' | 'summary' | 'next'>> {
+): Required<Pick<Finding, 'state' | 'since' | 'title' | 'summary' | 'sharedIssue' | 'next'>> {
   return {
     state: namespaceDeletedState,
     since,
     title: 'Namespace was deleted',
     summary: `The namespace ${namespace} was deleted ${formatSince(since, nowMs)} ago`,
+    sharedIssue: `The namespace ${namespace} was deleted`,
     next: [{ action: 'delete', label: 'Delete it from Windlass to free its name' }],
   } as const;
 }

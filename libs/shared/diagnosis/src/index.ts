@@ -1,7 +1,9 @@
 /** Diagnoses, and the overview of all systems. Pure. Read next: diagnosis.ts, overview.ts. */
 export { diagnoseBoundaries } from './boundaries.ts';
 export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
+export * from './dependencies.ts';
 export * from './diagnosis.ts';
+export { formatGroupSize, groupProblems, type ProblemGroup } from './groups.ts';
 export * from './overview.ts';
 export { diagnoseRestore, diagnoseUnknownObjects, restoreShownMs } from './recovery.ts';
 export * from './states.ts';

@@ -109,7 +109,10 @@ it('offers commands and changes only to members and creators', () => {
   const diagnosis = critical('deployment', 'web', { advice: 'Adopt it again', next });
   expect(restrictToAccess(diagnosis, 'owner')).toMatchObject({ causes: ['Adopt it again'], next });
   const shared = { ...diagnosis, team: null, adviceWithoutTeam: 'Use kubectl' };
-  expect(restrictToAccess(shared, 'owner').causes).toEqual(['Use kubectl']);
+  expect(restrictToAccess(shared, 'owner')).toMatchObject({
+    causes: ['Use kubectl'],
+    advice: 'Use kubectl',
+  });
   expect(restrictToAccess(diagnosis, null)).toEqual(
     critical('deployment', 'web', { next: [showLogs] }),
   );

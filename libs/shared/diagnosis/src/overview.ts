@@ -10,6 +10,7 @@ import {
   type PartReport,
   type ReadFailure,
 } from './diagnosis.ts';
+import { limitProblems } from './groups.ts';
 import type { Tile } from './tile.ts';
 
 export type PartName = 'deployments' | 'databases' | 'locks' | 'streams' | 'windlass';
@@ -77,7 +78,7 @@ export function assembleOverview(readings: Readings, nowMs: number) {
         ? headline
         : `${headline} so far (still checking ${slow.map(([name]) => name).join(', ')})`,
     problemCount,
-    problems: problems.slice(0, problemsShownMax),
+    problems: limitProblems(problems, problemsShownMax),
     parts: [...parts].map(([name, reading]) => ({
       name,
       summary: summarizePart(name, reading, problems) + noteBundledServers(name, readings),

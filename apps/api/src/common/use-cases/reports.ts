@@ -1,9 +1,12 @@
-import type { Change, Diagnosis, PartReport } from '@windlass/diagnosis';
+import type { Change, Diagnosis, PartReport, Resource } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { FilteredScope, Scope } from '@windlass/postgres';
 
-export type Problem = Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'severity'>;
+export type Problem = Pick<Diagnosis, 'kind' | 'name' | 'namespace' | 'severity'> & {
+  /** The database that explains it. Unset if another problem of the resource is as severe. */
+  readonly cause?: Resource | undefined;
+};
 
 /** The reports that deployments and databases provide, limited to the caller's scope. */
 export type SystemReports = {

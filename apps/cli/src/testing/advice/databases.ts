@@ -1,4 +1,5 @@
 /** The cases of advice.slow.test.ts for databases. */
+import type { Schemas } from '@windlass/api-client';
 import { eventually } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import {
@@ -118,7 +119,9 @@ export function testDatabaseAdvice(): void {
     await sql(toUpdate('bare', `operator = 'cloudnative-pg'`, 1));
     const output = await why('ada', 'bare', /Barman Cloud plugin|ObjectStore/);
     const status = await eventually(async () => {
-      const text = await run('ada', 'status');
+      // The text has one line for all databases without backups.
+      const overview: Schemas['Overview'] = JSON.parse(await run('ada', 'status -o json'));
+      const text = overview.problems.flatMap(({ causes }) => causes).join('\n');
       expect(text).toContain('why database/bare');
       return text;
     }, waitOptions);
@@ -142,6 +145,19 @@ export function testDatabaseAdvice(): void {
     const output = await run('ada', `secret set ${secret} password -n ${shop}`, 'new');
     expect(output).toContain('belongs to a database');
     await follow('ada', output.replace(`locked -n ${shop}`, '$& --no-wait'));
+  });
+
+  it('leads from a failing deployment to its halted database', async () => {
+    await createDatabase('asleep');
+    const env = [{ name: 'DB', database: { name: 'asleep', key: 'host' } }];
+    const file = { deployment: 'client', namespace: shop, image: 'a:1', env };
+    await succeed('ada', 'apply -f -', JSON.stringify(file));
+    await succeed('ada', 'db halt asleep');
+    const setUp = `UPDATE deployments SET health = 'Degraded', health_reason = 'NotReady'
+                    WHERE identifier = 'client.${shop}'`;
+    await followWhy('client', /its database asleep.*next: windlass why/s, { setUp, only: /^why/ });
+    const commands = await followWhy('asleep', /This affects client/);
+    expect(commands).toContain(`db resume asleep -n ${shop}`);
   });
 
   it('keeps the data of a deleted database', async () => {

@@ -19,6 +19,7 @@ export function checkBackupStore(database: Database): Finding | null {
     state: 'backup-store-missing',
     since: null,
     title: 'The backup store is missing',
+    sharedIssue: `The backup store is missing (ObjectStore ${backupStore})`,
     summary: `The ObjectStore ${backupStore} does not exist in the namespace ${namespace}`,
     causes: [
       'Until an admin creates it again, nothing is backed up, and lost pods are not replaced',
@@ -40,6 +41,7 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
     since,
     title: 'Changes are not being backed up',
     summary: `Uploads to the backup store have been failing for ${formatSince(since, nowMs)}`,
+    ...(!spec.halted && { sharedIssue: `Uploads to the backup store of ${namespace} are failing` }),
     causes: spec.halted
       ? ['Its last changes are only on its volume. To upload them, resume the database.']
       : ['The changes pile up on its volume, which will fill up', `For the error, run \`${logs}\``],
@@ -60,11 +62,15 @@ export function checkSchedule(facts: DatabaseFacts): Finding | null {
   );
   if (isBeingSet) return null;
   const canTurnOn = backupObstacle === null && canSuggest('schedule-backups', facts);
+  const title = isScheduled
+    ? 'Backups were turned off outside Windlass'
+    : 'No backups are scheduled';
   return {
     severity: 'warning',
     state: 'no-backups',
     since: null,
-    title: isScheduled ? 'Backups were turned off outside Windlass' : 'No backups are scheduled',
+    title,
+    sharedIssue: title,
     summary: 'If its volumes are lost, so is all data that was not backed up by hand',
     causes: isScheduled
       ? [

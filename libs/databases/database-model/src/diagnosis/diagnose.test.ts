@@ -6,68 +6,9 @@ import { stopDependents } from '../operations/queue.ts';
 import { defaultSpec } from '../spec/index.ts';
 import { read, toUsage, unread } from '../usage/readings.test-support.ts';
 import { describeLastRestore, diagnoseDatabase } from './diagnose.ts';
+import { ago, nowMs, operation, toDatabase } from './facts.test-support.ts';
 import type { Database, DatabaseFacts, Operation } from './types.ts';
 import { addUsage } from './usage-findings.ts';
-
-const nowMs = Date.parse('2026-12-26T03:12:00Z');
-const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
-
-/** Builds an operation, by default a failed one. */
-const operation = (fields: Partial<Operation> = {}): Operation => ({
-  id: '1',
-  type: 'scale',
-  change: { replicas: 3 },
-  origin: 'user',
-  status: 'failed',
-  reason: 'no space',
-  step: 'ended',
-  removesData: false,
-  isCancelled: false,
-  isSettled: true,
-  canRetry: true,
-  createdBy: 'alice',
-  createdAt: ago(10),
-  startedAt: ago(10),
-  deadline: ago(-50),
-  endedAt: ago(9),
-  ...fields,
-});
-
-function toDatabase(fields: Partial<Database>): Database {
-  return {
-    name: 'orders',
-    namespace: 'shop',
-    resourceName: 'orders-x7k2p',
-    adopted: null,
-    userId: 'alice',
-    engine: 'postgres',
-    operator: 'kubedb',
-    spec: { ...defaultSpec, backupsDeclined: true },
-    status: 'present',
-    deletionProtection: false,
-    health: 'healthy',
-    healthReason: '',
-    healthMessage: '',
-    healthSince: ago(5),
-    lastBackupAt: null,
-    backupStore: null,
-    backupStoreMissing: false,
-    archivingFailsSince: null,
-    usage: null,
-    lastRestoredAt: null,
-    restoreFailedAt: null,
-    restoreFailure: '',
-    verifyEveryDays: null,
-    verifySince: null,
-    verifyAt: null,
-    restoreTest: null,
-    testOf: null,
-    backupsReadAt: null,
-    backupScheduleSince: null,
-    unreadSince: null,
-    ...fields,
-  };
-}
 
 function diagnose(
   operations: readonly Operation[],

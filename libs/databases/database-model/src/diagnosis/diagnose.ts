@@ -35,7 +35,7 @@ import {
 } from './backup-findings.ts';
 import { canSuggestBackup, needsRepairFirst } from './can-suggest.ts';
 import { describeOperation, summarizeOperation } from './describe-operation.ts';
-import { checkHealth, suggestEvents } from './health-finding.ts';
+import { checkHealth, suggestEvents, suggestResume } from './health-finding.ts';
 import { checkRestore, checkRestoreOverdue, toCopyFinding } from './restore-findings.ts';
 import { type Context, type Database, type DatabaseFacts, type Operation } from './types.ts';
 import { checkConnections, checkDiskFilling } from './usage-findings.ts';
@@ -79,7 +79,8 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
   const needsSpace = main.state === 'disk-full' || main.state === 'disk-filling';
   // Whatever else would help has to wait behind a stuck operation, except for more space.
   const wayOut = !needsSpace && stuck?.advice !== undefined && { advice: stuck.advice };
-  const diagnosis = toDiagnosis(subject, { ...main, ...wayOut }, others);
+  const next = [...suggestResume(context), ...(main.next ?? [])];
+  const diagnosis = toDiagnosis(subject, { ...main, ...wayOut, next }, others);
   if (lastRestoredAt === null || database.restoreFailedAt !== null) return diagnosis;
   return addCause(diagnosis, `Last proven restore: ${formatSince(lastRestoredAt, nowMs)} ago`);
 }
@@ -276,12 +277,15 @@ function checkBackups(context: Context): Finding | null {
     lastAt === null
       ? 'No backup has succeeded yet'
       : `The last successful backup was ${formatSince(lastAt, nowMs)} ago`;
+  // Otherwise, the cause is unknown, and may differ between databases.
+  const hasStoreProblem = database.backupStoreMissing || database.archivingFailsSince !== null;
   const count = missed === missedBackupsMax ? `${missed} or more` : missed;
   return {
     severity: 'warning',
     state: 'backups-missing',
     since,
     title: 'Scheduled backups are missing',
+    ...(hasStoreProblem && { sharedIssue: 'Scheduled backups are missing' }),
     summary: `${last} (scheduled ${describeSchedule(schedule)})`,
     causes: [
       `${missed < missedBackupsMin ? 'The first backup' : `${count} backups in a row`} failed or did not start`,

@@ -189,3 +189,9 @@ export function adviseRecreate({ name, adopted }: Pick<Database, 'name' | 'adopt
 export function suggestEvents({ operator }: Database): readonly NextStep[] {
   return operator === null ? [] : [showEvents];
 }
+
+/** A halt is intended, so it only needs a remedy if a deployment still uses the database. */
+export function suggestResume(context: Context): readonly NextStep[] {
+  const isMissed = context.database.health === 'halted' && context.isNeeded === true;
+  return isMissed && canSuggest('resume', context) ? [{ action: 'resume', label: 'Resume' }] : [];
+}

@@ -3,6 +3,7 @@ export { archivingGraceMs } from './backup-findings.ts';
 export { describeOperation, summarizeOperation } from './describe-operation.ts';
 export { describeLastRestore, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';
 export { adviseCreateAgain, adviseRecreate } from './health-finding.ts';
+export { type Downtime, findOutage } from './outage.ts';
 export { findRestoreWarning, hasScheduledTests } from './restore-findings.ts';
-export type { Database, Operation } from './types.ts';
+export type { Database, DatabaseFacts, Operation } from './types.ts';
 export { addUsage } from './usage-findings.ts';

@@ -105,6 +105,8 @@ export type DatabaseFacts = {
   readonly accepts: (type: OperationType) => boolean;
   /** What the cluster lacks for backups, as a sentence. Null: nothing known. Only read for `why`. */
   readonly backupObstacle?: string | null;
+  /** It is down, and a deployment uses it. Only read for `why`. */
+  readonly isNeeded?: boolean;
 };
 
 /** What each check of a diagnosis gets. */

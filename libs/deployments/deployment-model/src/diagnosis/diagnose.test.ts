@@ -8,6 +8,7 @@ import {
   back,
   bad,
   broke,
+  createDetails,
   exited,
   good,
   nowMs,
@@ -16,45 +17,6 @@ import {
   worked,
 } from './revisions.test-support.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
-
-/** By default, a deployment whose new pods crash. */
-const createDetails = (
-  revisions: readonly Revision[],
-  observed: Partial<Observed> = {},
-  request: Partial<DeploymentDetails['request']> = {},
-): DeploymentDetails => ({
-  request: {
-    identifier: 'web',
-    namespace: 'shop',
-    userId: 'alice',
-    type: 'UPDATE',
-    status: 'SUCCESS',
-    deadLettered: false,
-    error: null,
-    createdAt: ago(9_000),
-    updatedAt: ago(15),
-    ...request,
-  },
-  deployment: {
-    health: 'Degraded',
-    healthSince: ago(14),
-    downSince: null,
-    healthReason: 'CrashLoopBackOff',
-    healthMessage: 'Pod web-7f9: container app keeps exiting',
-    revision: 41,
-    replicas: 3,
-    readyReplicas: 3,
-    unreadSince: null,
-    outsideChanges: [],
-    jobs: [],
-    ...observed,
-  },
-  revisions,
-  deadLetter: null,
-  adopted: null,
-  exitCode: 1,
-  pods: null,
-});
 
 const diagnose = (details: DeploymentDetails) => diagnoseDeployment(details, nowMs);
 

@@ -17,6 +17,8 @@ type Cause = {
 /** Removed from paths for readability. Label keys contain dots, so the last segment isn't enough. */
 const podPathPrefix = /^spec\.template\.(?:spec\.|metadata\.)?(?:containers\[[^\]]*\]\.)?/;
 
+export const noHealthyRevision = 'No earlier revision is known to be healthy';
+
 const noCause: Cause = { causes: [], next: [] };
 
 const rollBackPods: NextStep = { action: 'rollback', label: 'Roll back the pods' };
@@ -68,7 +70,7 @@ export function findCause(
   }
   const suspect = blame(first);
   return target === undefined
-    ? { causes: [suspect.text, 'No earlier revision is known to be healthy'], suspect, next: [] }
+    ? { causes: [suspect.text, noHealthyRevision], suspect, next: [] }
     : {
         causes: [suspect.text],
         suspect,

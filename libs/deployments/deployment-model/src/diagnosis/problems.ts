@@ -223,6 +223,17 @@ type Priority = { readonly rank: number; readonly since: Date };
 
 /** That of the most urgent problem, so that a warning never hides a critical one. */
 function getPriority(facts: DeploymentFacts, nowMs: number): Priority | null {
+  return listPriorities(facts, nowMs)[0] ?? null;
+}
+
+/** Whether exactly one of its problems has the severity of its alert. */
+export function hasOneWorstProblem(facts: DeploymentFacts, nowMs: number): boolean {
+  const all = listPriorities(facts, nowMs);
+  return all.length === 1 || all.filter(({ rank }) => rank <= ranks.critical).length === 1;
+}
+
+/** Most urgent first. */
+function listPriorities(facts: DeploymentFacts, nowMs: number): Priority[] {
   const change = findChangeProblem(facts, nowMs);
   // The overview shows all dead letters together, as one problem.
   const changes = change === null || change.kind === 'dead-lettered' ? [] : [change];
@@ -237,7 +248,7 @@ function getPriority(facts: DeploymentFacts, nowMs: number): Priority | null {
     since,
   }));
   const all = [getHealthPriority(facts, nowMs), ...priorities].filter((each) => each !== null);
-  return all.toSorted((left, right) => left.rank - right.rank)[0] ?? null;
+  return all.toSorted((left, right) => left.rank - right.rank);
 }
 
 function getHealthPriority(facts: DeploymentFacts, nowMs: number): Priority | null {

@@ -28,6 +28,7 @@ export type DeploymentRow = Omit<
   | 'runningBeforeEdits'
   | 'podHash'
   | 'exitCode'
+  | 'unhealthySince'
   | 'recheckAt'
   | 'rechecks'
   | Version

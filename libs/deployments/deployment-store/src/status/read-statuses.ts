@@ -54,9 +54,10 @@ export async function readStatuses(
   const requests = dropOverflow<Row>(await hotPath.$queryRaw<Row[]>(limitBytes(selected)));
   const names = requests.map(({ identifier }) => identifier);
   const ids = requests.map(({ id }) => id);
-  type ObservedRow = DeploymentRow & Pick<DeploymentStatus, 'exitCode'>;
+  type ObservedRow = DeploymentRow & Pick<Model.Deployment, 'exitCode' | 'unhealthySince'>;
   const deployments = await hotPath.$queryRaw<ObservedRow[]>`
-    SELECT ${deploymentColumns}, d.exit_code AS "exitCode" FROM ${deploymentTables}
+    SELECT ${deploymentColumns}, d.exit_code AS "exitCode", d.unhealthy_since AS "unhealthySince"
+      FROM ${deploymentTables}
      WHERE d.identifier = ANY(${names}) AND d.request_id = ANY(${ids}) AND NOT d.tombstone`;
   const history = sql`
     SELECT ${listedRevisionColumns} FROM revisions r
@@ -74,7 +75,11 @@ export async function readStatuses(
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
     const observed = deployments
       .filter(isOwn)
-      .map(({ exitCode, ...row }) => ({ exitCode, deployment: toDeploymentRecord(row) }));
+      .map(({ exitCode, unhealthySince, ...row }) => ({
+        exitCode,
+        unhealthySince,
+        deployment: toDeploymentRecord(row),
+      }));
     return {
       request: toRequestRecord(request),
       revisions: revisions.filter(isOwn).map(toListedRevision),

@@ -10,7 +10,10 @@ export type DeploymentCounts = {
   readonly unreadSince: Date | null;
 };
 
-export type DeploymentStatus = Pick<DeploymentDetails, 'adopted' | 'exitCode'> & {
+export type DeploymentStatus = Pick<
+  DeploymentDetails,
+  'adopted' | 'exitCode' | 'unhealthySince'
+> & {
   readonly request: RequestRecord;
   /** Null until it is observed in the cluster. */
   readonly deployment: DeploymentRecord | null;
