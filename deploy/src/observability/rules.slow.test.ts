@@ -8,8 +8,10 @@ import { type Incident, incidents } from '../testing/incidents.ts';
 import {
   buildSeries,
   endSeconds,
+  type Faults,
   lasting,
   problem,
+  problemCause,
   scrapeSeconds,
   startSeconds,
 } from '../testing/time-series.ts';
@@ -151,6 +153,35 @@ it('a resource has one alert with a link, which only resolves once it is known t
     })),
   });
   const tests = [withOutage('api-0', 180 + 300), withOutage('api', 840 + 300)];
+  expect(await runRuleTests(tests)).toBe('');
+});
+
+it("a deployment's alert is only folded while its database's critical alert fires", async () => {
+  const firing = `timestamp(ALERTS{kind="deployment"})[${endSeconds}s:${interval}]`;
+  const toTest = (name: string, faults: Faults, firesAtSeconds: number | null) => ({
+    name,
+    interval,
+    input_series: buildSeries({
+      [`api ${problem('critical')}`]: 1,
+      [`api ${problemCause}`]: 1,
+      ...faults,
+    }),
+    promql_expr_test: [
+      {
+        expr: `min(min_over_time(${firing})) - ${startSeconds}`,
+        eval_time: `${endSeconds}s`,
+        exp_samples: firesAtSeconds === null ? [] : [{ labels: '{}', value: firesAtSeconds }],
+      },
+    ],
+  });
+  const outage = `api ${problem('critical', 'database')}`;
+  const tests = [
+    toTest('the database is down', { [outage]: 1 }, null),
+    toTest('it is not the cause', { [outage]: 1, [`api ${problemCause}`]: null }, 120),
+    toTest('it is halted, with a warning', { [`api ${problem('warning', 'database')}`]: 1 }, 120),
+    toTest('its outage is too short for an alert', { [outage]: lasting(90, 1) }, 120),
+    toTest('its alert resolves', { [outage]: lasting(180, 1) }, 180 + 300 + scrapeSeconds),
+  ];
   expect(await runRuleTests(tests)).toBe('');
 });
 

@@ -36,6 +36,9 @@ export function problem(severity: string, kind = 'deployment') {
   return `windlass_problem{kind="${kind}",name="web.shop",namespace="shop",team="sales",severity="${severity}"}`;
 }
 
+/** The database of `problem` explains the deployment's problem. */
+export const problemCause = problem('critical').replace('{', '_cause{database="web.shop",');
+
 /** Each job has two instances. A pair has a value for each of them. */
 const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly [Value, Value]>>>> =
   {
@@ -44,6 +47,8 @@ const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly 
       [problem('critical')]: null,
       [problem('warning')]: null,
       [problem('warning', 'database')]: null,
+      [problem('critical', 'database')]: null,
+      [problemCause]: null,
       windlass_dead_letters_open: 0,
       windlass_database_operations_overdue: 0,
       windlass_database_archives_failing: 0,

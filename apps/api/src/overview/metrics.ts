@@ -2,6 +2,7 @@
 import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance } from 'fastify';
 import { matchesSecret } from '../common/auth/trusted-proxies.ts';
+import type { Problem } from '../common/use-cases/reports.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
 import type { OverviewReader } from './sources.ts';
 
@@ -25,17 +26,31 @@ export function serveProblemMetrics(server: FastifyInstance, deps: Deps): void {
     const { value, failure } = await deps.overview.listProblems(readDeadlineMs);
     // A partial list would resolve alerts, and an old one would contradict the other replicas.
     if (failure !== null) throw new WindlassError('unavailable', failure.reason);
-    // Kubernetes allows no character in these names that would need escaping.
-    const samples = (value ?? []).map(
-      ({ kind, name, namespace, severity }) =>
-        `windlass_problem{kind="${kind}",name="${name}",namespace="${namespace}",team="${findTeam(namespace ?? '') ?? ''}",severity="${severity}"} 1\n`,
-    );
+    const problems = (value ?? []).map((each) => ({
+      ...each,
+      team: findTeam(each.namespace ?? ''),
+    }));
+    const samples = problems.map((each) => `windlass_problem{${formatLabels(each)}} 1\n`);
+    const causes = problems.flatMap(({ cause, ...each }) => {
+      // Nothing says that the alert of any other database reaches the same people.
+      if (cause === undefined || each.team === null || findTeam(cause.namespace) !== each.team)
+        return [];
+      return `windlass_problem_cause{${formatLabels(each)},database="${cause.name}"} 1\n`;
+    });
     reply.type('text/plain; version=0.0.4; charset=utf-8');
     return `# HELP windlass_problems Deployments and databases with a problem.
 # TYPE windlass_problems gauge
 windlass_problems ${samples.length}
 # HELP windlass_problem A deployment or database with a problem; always 1.
 # TYPE windlass_problem gauge
-${samples.join('')}`;
+${samples.join('')}# HELP windlass_problem_cause The database of the same team that explains a problem; always 1.
+# TYPE windlass_problem_cause gauge
+${causes.join('')}`;
   });
+}
+
+/** Kubernetes allows no character in these names that would need escaping. */
+function formatLabels(problem: Problem & { readonly team: string | null }): string {
+  const { kind, name, namespace, team, severity } = problem;
+  return `kind="${kind}",name="${name}",namespace="${namespace}",team="${team ?? ''}",severity="${severity}"`;
 }
