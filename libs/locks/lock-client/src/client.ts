@@ -9,6 +9,7 @@ import {
   type WatchOptions,
   watchLocks,
 } from './changes.ts';
+import { type ResolvedOptions, resolveOptions } from './config.ts';
 import type { HeldLock } from './held-lock.ts';
 import { campaign, type Leadership } from './leadership.ts';
 import { LockError } from './lock-error.ts';
@@ -119,18 +120,20 @@ export type LockClient = {
 
 /**
  * The client has one session. It is opened with the first request for a lock, and kept until the
- * client is closed, even if connections break or the leader changes.
+ * client is closed, even if connections break or the leader changes. In a deployment with
+ * `locks: true`, it needs no options.
  *
  * @throws LockError Invalid, with the name of the option. So do all methods of the client.
  */
-export function createLockClient(options: LockClientOptions): LockClient {
+export function createLockClient(options: LockClientOptions = {}): LockClient {
   checkClientOptions(options);
-  return assembleClient(options, createTransport(options), systemRuntime);
+  const resolved = resolveOptions(options);
+  return assembleClient(resolved, createTransport(resolved), systemRuntime);
 }
 
 /** Like createLockClient(), with an injected transport and clock, for tests. */
 export function assembleClient(
-  options: LockClientOptions,
+  options: ResolvedOptions,
   transport: Transport,
   runtime: Runtime,
 ): LockClient {

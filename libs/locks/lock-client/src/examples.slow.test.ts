@@ -85,8 +85,8 @@ describe('the examples', () => {
     it('works while the leader dies, and as a tenant', { skip }, async () => {
       const program = await build();
       expect(await runOverFailover(program, key)).toMatch(success);
-      const env = { ...program.env, ...secure.env, LOCKS_TENANT: 'shop' };
-      expect(await run({ ...program, env }, secure.address)).toMatch(success);
+      const pod = { ...secure.env, LOCKS_ADDRESS: `${secure.address},b:1`, LOCKS_TENANT: 'shop' };
+      expect(await run({ ...program, env: { ...program.env, ...pod } })).toMatch(success);
     });
 
     it('leaves the queue when it is cancelled', { skip }, async () => {

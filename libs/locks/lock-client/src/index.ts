@@ -30,5 +30,5 @@ export type {
   LockReading,
   Validity,
 } from './reads.ts';
-export type { TlsOptions } from './transport.ts';
+export type { TlsOptions } from './tls.ts';
 export type { HolderView, LockEvent, LockModeName, LockView, WaiterView } from './views.ts';

@@ -5,7 +5,7 @@ import type { ObserveOptions, WatchOptions } from './changes.ts';
 import { LockError } from './lock-error.ts';
 import type { AcquireOptions, ElectOptions, LockClientOptions, PermitOptions } from './options.ts';
 import type { ForceReleaseOptions, ListOptions } from './reads.ts';
-import type { TlsOptions } from './transport.ts';
+import type { TlsOptions } from './tls.ts';
 
 const { integer, object, optional } = option;
 const { keyBytesMax, metadataBytesMax, permitsMax } = operationBounds;
@@ -34,9 +34,11 @@ const lockRequest = {
 };
 const permitRequest = { ...request, permits: optional(integer(1, permitsMax)) };
 
+/** grpc-js only throws when it first uses an address, which may be in a timer. */
+const addresses = option.list(option.that('host:port', isAddress));
+
 const clientRule = object<LockClientOptions>({
-  // grpc-js only throws when it first uses an address, which may be in a timer.
-  addresses: option.list(option.that('host:port', isAddress)),
+  addresses: optional(addresses),
   scope: optional(option.oneOf('regional', 'global')),
   ttlMs: durationMs,
   preferredTtlMs: durationMs,
@@ -45,13 +47,16 @@ const clientRule = object<LockClientOptions>({
   callDeadlineMs: durationMs,
   token: optional(option.secret('a string', (value) => typeof value === 'string')),
   tokenFile: optional(option.string),
-  tls: optional(object<TlsOptions>({ ca: pem, certificate: pem, key: pem })),
+  tls: optional(
+    object<TlsOptions>({ ca: pem, caFile: optional(option.string), certificate: pem, key: pem }),
+  ),
   ownConnections: optional(option.boolean),
   proxy: optional(option.secret('an http:// URL', isHttpUrl)),
 });
 
 /** For single values, and for the options of each method. */
 export const rules = {
+  addresses,
   key: text(1, keyBytesMax),
   token: integer(0),
   limit: integer(1, permitsMax),
@@ -83,6 +88,9 @@ export function checkClientOptions(options: LockClientOptions): void {
   const { preferredTtlMs, tls, ttlMs } = options;
   if (ttlMs !== undefined && preferredTtlMs !== undefined) {
     throw new LockError('Invalid', 'Set options.ttlMs or options.preferredTtlMs, not both.');
+  }
+  if (tls?.ca !== undefined && tls.caFile !== undefined) {
+    throw new LockError('Invalid', 'Set options.tls.ca or options.tls.caFile, not both.');
   }
   const hasCertificate = tls?.certificate !== undefined;
   const hasKey = tls?.key !== undefined;

@@ -34,6 +34,8 @@ it.each([
   [{ tls: false }, 'options.tls must be an object'],
   [{ tls: { cert: 'x' } }, 'options.tls.cert is unknown'],
   [{ tls: { ca: 'ca.crt' } }, 'options.tls.ca must be the content of a PEM file'],
+  [{ tls: { ca: '-----BEGIN ', caFile: 'ca.crt' } }, 'not both'],
+  [{ tls: { caFile: import.meta.filename } }, 'must be a PEM file'],
   [{ tls: { key: '-----BEGIN ' } }, 'options.tls.certificate'],
   [{ proxy: 'user:secret@proxy' }, 'options.proxy must be an http:// URL.'],
 ])('rejects a client with %j', async (options, text) => {

@@ -6,8 +6,12 @@ import { responseMarginMs, waitMsDefault } from './session/limits.ts';
 import type { TransportOptions } from './transport.ts';
 
 export type LockClientOptions = TransportOptions & {
-  /** host:port of nodes of the lock manager, or of a name that resolves to any of them. */
-  readonly addresses: readonly string[];
+  /**
+   * host:port of nodes of the lock manager, or of a name that resolves to any of them. Default:
+   * LOCKS_ADDRESS. Only then, `tokenFile` defaults to LOCKS_TOKEN_FILE, and `tls` to LOCKS_CA_FILE,
+   * LOCKS_CERT_FILE and LOCKS_KEY_FILE.
+   */
+  readonly addresses?: readonly string[];
   /**
    * `global`: the locks apply to all regions, and survive the loss of one. Each operation needs a
    * round trip to another region. Default: `regional`.

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  eventually,
   type LockmgrCluster,
   runTypescript,
   startLockmgr,
@@ -10,7 +11,8 @@ import {
 } from '@windlass/testkit';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createLockClient, type LockClient } from './client.ts';
-import type { TlsOptions } from './transport.ts';
+import { fileCacheMs } from './session/limits.ts';
+import type { TlsOptions } from './tls.ts';
 
 /** On a busy machine, nodes take this long to start, and calls to finish. */
 vi.setConfig({ testTimeout: 240_000 });
@@ -47,6 +49,7 @@ beforeAll(async () => {
   });
 });
 afterEach(async () => {
+  vi.unstubAllEnvs();
   await Promise.all(clients.splice(0).map((client) => client.close()));
 });
 afterAll(async () => {
@@ -90,6 +93,29 @@ describe('a client with mutual TLS', () => {
       ${example.replace(/addresses: \[.*\]/, `addresses: ['${cluster.addresses.join("', '")}']`)}
       await locks.withLock('documented', async ({ key }) => console.log(key));`;
     expect(await runTypescript('libs/locks/lock-client/README.md', complete)).toBe('documented\n');
+  });
+
+  it('needs no options in a pod, and keeps its lock while it follows the CA file', async () => {
+    const save = (variable: string, text: string) => {
+      writeFileSync(join(folder.path, variable), text);
+      vi.stubEnv(variable, join(folder.path, variable));
+    };
+    vi.stubEnv('LOCKS_ADDRESS', cluster.addresses.join(','));
+    save('LOCKS_CERT_FILE', app.certificate);
+    save('LOCKS_KEY_FILE', app.key);
+    save('LOCKS_CA_FILE', other.certificate);
+    await using client = createLockClient();
+    await expect(client.get('rotated')).rejects.toMatchObject({ code: 'Untrusted' });
+
+    save('LOCKS_CA_FILE', `${other.certificate}\n${authority.certificate}`);
+    await eventually(async () => expect((await client.get('rotated')).lock.holders).toEqual([]));
+    const lock = await client.acquire('rotated');
+
+    save('LOCKS_CA_FILE', authority.certificate);
+    const reloadedAtMs = performance.now() + fileCacheMs;
+    await eventually(() => performance.now() > reloadedAtMs);
+    expect(await client.validate('rotated', lock.token)).toMatchObject({ valid: true });
+    expect(await lock.release()).toEqual({ lost: false });
   });
 
   it('keeps its lock when the leader stops', async () => {

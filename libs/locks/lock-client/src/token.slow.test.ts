@@ -10,7 +10,7 @@ import {
 } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createLockClient, type LockClientOptions } from './index.ts';
-import { tokenFileCacheMs } from './session/limits.ts';
+import { fileCacheMs } from './session/limits.ts';
 import { skipOutages } from './testing/skip-outages.ts';
 
 const issuer = await startTokenIssuer();
@@ -111,8 +111,7 @@ it.each([
   if (text === null) rmSync(tokenFile);
   else writeFileSync(tokenFile, text);
   expect(() => connect({ tokenFile })).toThrow(tokenFile);
-  for (const endMs = Date.now() + 2 * tokenFileCacheMs; Date.now() < endMs; )
-    await client.get('shop/a');
+  for (const endMs = Date.now() + 2 * fileCacheMs; Date.now() < endMs; ) await client.get('shop/a');
   await client.get('shop/a');
 });
 

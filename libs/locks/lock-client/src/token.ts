@@ -1,8 +1,6 @@
 /** The token that the client sends with each call and stream. */
-import { readFileSync } from 'node:fs';
-import { fail, getErrorMessage, ok, type Result } from '@windlass/base';
+import { followFile } from './follow-file.ts';
 import { LockError } from './lock-error.ts';
-import { tokenFileCacheMs } from './session/limits.ts';
 
 export type TokenOptions = {
   /** Sent as `authorization: Bearer …`. */
@@ -26,26 +24,5 @@ export function followToken({ token, tokenFile }: TokenOptions): () => string | 
     return () => token;
   }
   if (token !== undefined) throw new LockError('Invalid', 'tokenFile: not allowed with token');
-  const first = readToken(tokenFile);
-  if (!first.ok) throw new LockError('Invalid', `tokenFile: ${first.error}`);
-  let current = first.value;
-  let readMs = performance.now();
-  return () => {
-    if (performance.now() - readMs < tokenFileCacheMs) return current;
-    readMs = performance.now();
-    const next = readToken(tokenFile);
-    // The file may be in the middle of an update. The nodes decide if the old token still works.
-    if (next.ok) current = next.value;
-    return current;
-  };
-}
-
-function readToken(path: string): Result<string, string> {
-  try {
-    const token = readFileSync(path, 'utf8').trim();
-    if (token === '') return fail(`${path} is empty`);
-    return printable.test(token) ? ok(token) : fail(`${path} ${notPrintable}`);
-  } catch (error) {
-    return fail(`cannot read ${path}: ${getErrorMessage(error)}`);
-  }
+  return followFile('tokenFile', tokenFile, (text) => (printable.test(text) ? null : notPrintable));
 }

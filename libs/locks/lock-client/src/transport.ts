@@ -4,22 +4,17 @@
  *
  * lock-wire encodes and decodes the frames. grpc-js only gets and returns bytes.
  */
-import { isIP } from 'node:net';
 import { unescape as decode } from 'node:querystring';
-import { checkServerIdentity } from 'node:tls';
 import { fromBinary } from '@bufbuild/protobuf';
 import { anyUnpack } from '@bufbuild/protobuf/wkt';
 import {
   Client,
   type ClientReadableStream,
   connectivityState,
-  credentials as grpcCredentials,
   Metadata,
   type ServiceError,
   status,
-  type VerifyOptions,
 } from '@grpc/grpc-js';
-import { limitHandshake } from '@windlass/grpc-handshake';
 import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire';
 import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
@@ -32,15 +27,8 @@ import {
   watchConnectTimeoutMs,
 } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
+import { createCredentials, credentialsForIp, followTls, parseIp, type TlsOptions } from './tls.ts';
 import { followToken, type TokenOptions } from './token.ts';
-
-export type TlsOptions = {
-  /** Trusted certificate authorities, as PEM. Default: those of Node. */
-  readonly ca?: string | Buffer;
-  /** This client's certificate and its key, as PEM, for mutual TLS. */
-  readonly certificate?: string | Buffer;
-  readonly key?: string | Buffer;
-};
 
 export type TransportOptions = TokenOptions & {
   /** Without it, connections aren't encrypted. */
@@ -122,22 +110,37 @@ function getTunnelOptions({ username, password }: URL, address: string) {
 }
 
 export function createTransport(options: TransportOptions): Transport {
-  const { ownConnections = false, tls } = options;
+  const { ownConnections = false } = options;
   const getToken = followToken(options);
-  const credentials = createCredentials(tls);
+  const getTls = followTls(options.tls);
+  let tls = getTls();
+  let credentials = createCredentials(tls);
   const proxy = options.proxy === undefined ? null : new URL(options.proxy);
   const clients = new Map<string, Client>();
   const failingSinceMs = new WeakMap<Client, number>();
   let isClosed = false;
 
+  /** Calls and streams that have started continue. */
+  function closeClients(): void {
+    for (const client of clients.values()) client.close();
+    clients.clear();
+  }
+
+  /** A client of grpc-js would reconnect with the CA that it was created with. */
+  function reloadCa(): void {
+    const current = getTls();
+    if (current?.ca === tls?.ca) return;
+    tls = current;
+    credentials = createCredentials(tls);
+    closeClients();
+  }
+
   function getClient(address: string): Client {
+    reloadCa();
     const known = clients.get(address);
     if (known !== undefined) return known;
     // Pods get new addresses when they are replaced, so old connections are useless.
-    if (clients.size >= cachedConnectionsMax) {
-      for (const client of clients.values()) client.close();
-      clients.clear();
-    }
+    if (clients.size >= cachedConnectionsMax) closeClients();
     return connect(address, ownConnections);
   }
 
@@ -252,8 +255,7 @@ export function createTransport(options: TransportOptions): Transport {
     },
     close: () => {
       isClosed = true;
-      for (const client of clients.values()) client.close();
-      clients.clear();
+      closeClients();
     },
   };
 }
@@ -370,29 +372,6 @@ function findLockErrorDetail(metadata: Metadata | undefined) {
 
 function isServiceError(error: unknown): error is ServiceError {
   return error instanceof Error && 'code' in error && typeof error.code === 'number';
-}
-
-function createCredentials(tls: TlsOptions | undefined, verify: VerifyOptions = {}) {
-  if (tls === undefined) return limitHandshake(grpcCredentials.createInsecure());
-  const { ca, certificate, key } = tls;
-  return limitHandshake(grpcCredentials.createSsl(pem(ca), pem(key), pem(certificate), verify));
-}
-
-function credentialsForIp(tls: TlsOptions | undefined, ip: string) {
-  return createCredentials(tls, {
-    checkServerIdentity: (_name, certificate) => checkServerIdentity(ip, certificate),
-  });
-}
-
-/** Null if the host is a name. */
-function parseIp(address: string): string | null {
-  const [, host = ''] = /^(?:dns:\/\/\/)?\[?(.*?)\]?:\d+$/.exec(address) ?? [];
-  return isIP(host) === 0 ? null : host;
-}
-
-function pem(text: string | Buffer | undefined): Buffer | null {
-  if (text === undefined) return null;
-  return typeof text === 'string' ? Buffer.from(text) : text;
 }
 
 /** Most frames are so small that a copy costs less than a view. */

@@ -25,7 +25,8 @@ import (
 var key = cmp.Or(os.Getenv("LOCKS_TENANT"), "example") + "/from-go"
 
 func main() {
-	address := "127.0.0.1:9090"
+	// LOCKS_ADDRESS can be a list. Each node accepts all calls.
+	address, _, _ := strings.Cut(cmp.Or(os.Getenv("LOCKS_ADDRESS"), "127.0.0.1:9090"), ",")
 	if len(os.Args) > 1 {
 		address = os.Args[1]
 	}

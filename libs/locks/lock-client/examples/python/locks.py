@@ -14,6 +14,8 @@ from pathlib import Path
 import grpc
 from windlass.lock.v1 import lock_pb2, lock_pb2_grpc
 
+# LOCKS_ADDRESS can be a list. Each node accepts all calls.
+ADDRESS = (os.environ.get("LOCKS_ADDRESS") or "127.0.0.1:9090").split(",")[0]
 # A tenant may only use keys that start with its name.
 KEY = (os.environ.get("LOCKS_TENANT") or "example") + "/from-python"
 PREFERRED_TTL_MS = 10_000
@@ -31,7 +33,7 @@ CHANNEL_OPTIONS = [
 RETRYABLE_CODES = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED)
 
 
-def connect(address):
+def connect(address=ADDRESS):
     ca_file = os.environ.get("LOCKS_CA_FILE")
     if not ca_file:
         return grpc.insecure_channel(address, CHANNEL_OPTIONS)
@@ -113,4 +115,4 @@ def main(address):
 
 
 if __name__ == "__main__":
-    main(sys.argv[1] if len(sys.argv) > 1 else "127.0.0.1:9090")
+    main(sys.argv[1] if len(sys.argv) > 1 else ADDRESS)

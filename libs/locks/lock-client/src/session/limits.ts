@@ -76,8 +76,8 @@ export const closeDeadlineMs = 1_000;
 /** Number of nodes with open connections. Replaced pods have new addresses. */
 export const cachedConnectionsMax = 16;
 
-/** A busy client reads its token file this often. Short, because a renewal may be late. */
-export const tokenFileCacheMs = 250;
+/** A busy client reads its token and CA files this often. Short, because a renewal may be late. */
+export const fileCacheMs = 250;
 
 /** Timeout for one attempt of a read. After that, the node may be frozen. */
 export const attemptTimeoutMs = 2_000;

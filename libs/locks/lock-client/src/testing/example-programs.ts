@@ -41,13 +41,13 @@ export type ExampleProgram = {
   readonly env?: Readonly<Record<string, string>>;
 };
 
-export function start({ args, command, env }: ExampleProgram, address: string) {
+export function start({ args, command, env }: ExampleProgram, ...more: readonly string[]) {
   const options = { env: { ...process.env, ...env }, timeout: runDeadlineMs };
-  return promisify(execFile)(command, [...args, address], options);
+  return promisify(execFile)(command, [...args, ...more], options);
 }
 
-export async function run(program: ExampleProgram, address: string): Promise<string> {
-  return (await start(program, address)).stdout;
+export async function run(program: ExampleProgram, ...more: readonly string[]): Promise<string> {
+  return (await start(program, ...more)).stdout;
 }
 
 export function typescriptExample(): ExampleProgram {

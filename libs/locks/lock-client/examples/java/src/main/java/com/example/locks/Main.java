@@ -19,7 +19,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) throws IOException, TimeoutException {
-    String address = args.length > 0 ? args[0] : "127.0.0.1:9090";
+    // LOCKS_ADDRESS can be a list. Each node accepts all calls.
+    String defaultAddress = readEnv("LOCKS_ADDRESS").orElse("127.0.0.1:9090").split(",")[0];
+    String address = args.length > 0 ? args[0] : defaultAddress;
     // A tenant may only use keys that start with its name.
     String key = readEnv("LOCKS_TENANT").orElse("example") + "/from-java";
     int workSeconds = readEnv("WORK_SECONDS").map(Integer::parseInt).orElse(0);
