@@ -122,7 +122,11 @@ it('has neither servers nor an account for the admin in `make deploy`', async ()
 it('connects the optional parts, and gives all pods the pull secrets', async () => {
   const objects = await renderWith(everything, 'global.imagePullSecrets[0].name=login');
   expect(listNames(objects, 'Service')).toContain('lockmgr');
-  expect(getApiSettings(objects)['LOCKS_ADDRESS']).toBe('lockmgr:9090');
+  const address = getApiSettings(objects)['LOCKS_ADDRESS'];
+  expect(address).toMatch(/^lockmgr\.[\w-]+\.svc:9090$/);
+  const worker = getEnvironment(getContainer(findWorkload(objects, 'worker')));
+  expect(worker).toMatchObject({ LOCKS_ADDRESS: address, POD_NAMESPACE: '' });
+  expect(worker).not.toHaveProperty('LOCKS_TOKEN_FILE');
   expect(JSON.stringify(findWorkload(objects, 'consumer'))).toContain('windlass-bundled-nats');
   for (const workload of objects.filter(({ spec }) => spec?.template))
     expect(getPodSpec(workload).imagePullSecrets).toEqual([{ name: 'login' }]);
@@ -139,6 +143,16 @@ it('gives each namespace only its own locks, and the API all of them', async () 
   expect(listNames(objects, 'Secret')).toContain(secret);
   const set = [everything, 'lockmgr.secrets.ADMIN_TOKEN.secret=mine'];
   expect((await tryRender('platform', { set })).stderr).toContain('set api.secrets.LOCKS_TOKEN');
+});
+
+it.each([
+  ['api.settings.LOCKS_ADDRESS=locks:9090', 'worker.settings.LOCKS_ADDRESS'],
+  [
+    'api.files.LOCKS_CA_FILE.secret=tls,api.files.LOCKS_CA_FILE.key=ca',
+    'worker.files.LOCKS_CA_FILE',
+  ],
+])('rejects %s if pods with locks would not get it', async (value, missing) => {
+  expect((await tryRender('platform', { set: [everything, value] })).stderr).toContain(missing);
 });
 
 it('rejects an unknown value of a part', async () => {

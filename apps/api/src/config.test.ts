@@ -84,6 +84,7 @@ const google = { ...issuer, url: 'https://accounts.google.com' };
 it.each([
   [issuer, 'must be array'],
   [[{ url: issuer.url }], '/0/audience is required'],
+  [[{ url: 'kubernetes', audience: 'lockmgr' }], '/0/audience is reserved for the lock manager'],
   [[{ ...issuer, requiredClaim: {} }], '/0/requiredClaim is not a known field'],
   [[{ ...issuer, url: 'http://id.example.com' }], '/0/url must be an https URL'],
   [[issuer, { ...issuer, prefix: 'a:' }], '/1/url is listed twice'],

@@ -32,6 +32,7 @@ import {
   type KubeRequester,
   kubeRequester,
   queryOnce,
+  startLockmgr,
   testKubernetes,
   testNats,
   testPostgres,
@@ -101,8 +102,10 @@ beforeAll(async () => {
     const metadata = { labels: { 'windlass.dev/team': source }, annotations };
     await kube.send('PATCH', `/api/v1/namespaces/${namespace}`, { metadata });
   }
+  const lockmgr = cleanups.adopt(await startLockmgr({ nodes: 1 }), (each) => each.stop());
   const { url, stop } = await startPod(database, nats, {
     KUBECONFIG: kubeconfigPath,
+    LOCKS_ADDRESS: lockmgr.addresses.join(','),
     RATE_LIMIT_MAX: '0',
     STATUS_SYNC_INTERVAL: '1',
   });

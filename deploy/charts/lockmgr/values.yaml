@@ -152,7 +152,7 @@ podDisruptionBudget:
 networkPolicy:
   enabled: false
   # Peers that can use locks, in the format of `from` in a NetworkPolicy. Empty: all. The pods can always connect to
-  # each other. If the API shows locks (LOCKS_ADDRESS), include its namespace.
+  # each other. If the API shows locks (LOCKS_ADDRESS), include its namespace. Also include those with `locks: true`.
   clientsFrom: []
   # Peers that can connect to regionPort. Empty: all.
   regionsFrom: []

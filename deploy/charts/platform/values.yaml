@@ -16,7 +16,7 @@ global:
   natsSecret: ""
   # Replicas of each stream in your own NATS, for all parts. Use 3 for a cluster.
   natsStreamReplicas: 1
-  # Also install the lock manager, for one region, and connect the API to it. Each namespace can only use its own locks.
+  # Also install the lock manager, for one region, for the API and for `locks: true`. Each namespace can only use its own locks.
   locks: false
   # Also install lease consumers. Set lease-consumer.consumer.stream.name.
   streams: false

@@ -151,12 +151,16 @@ labels:
 {{/*
 The names of the lock manager's tokens that the pod gets from the kubelet, separated by spaces: those that an app needs,
 unless the user has set them. So nothing has to change here when the lock manager's `clientAuth` is enabled.
+The worker needs none, because it only passes the address on.
 */}}
 {{- define "windlass.lockTokens" -}}
 {{- $values := include "windlass.podValues" . | fromJson -}}
 {{- $given := merge (dict) $values.settings $values.secrets .Values.files -}}
 {{- range .Values.extraEnv -}}
 {{- $_ := set $given .name true -}}
+{{- end -}}
+{{- if hasSuffix "worker" .Chart.Name -}}
+{{- $_ := unset $given "LOCKS_ADDRESS" -}}
 {{- end -}}
 {{- range $address, $token := dict "LOCKS_ADDRESS" "LOCKS_TOKEN" "LOCKMGR_ADDRESS" "LOCKMGR_TOKEN" -}}
 {{- if and (get $given $address) (not (or (get $given $token) (get $given (print $token "_FILE")))) }} {{ $token }}{{ end -}}

@@ -1,8 +1,8 @@
-import type { DeploymentSpec } from '@windlass/deployment-model';
+import type { DeploymentSpec, SafetyPolicy } from '@windlass/deployment-model';
 import { describe, expect, it } from 'vitest';
 import { createAdmission } from './policy.ts';
 
-const admit = createAdmission({
+const policy: SafetyPolicy = {
   podSecurity: 'baseline',
   imagesAllowed: ['nginx'],
   imageVersionRequired: false,
@@ -13,7 +13,8 @@ const admit = createAdmission({
   metadataAllowed: [],
   ingressAnnotationsAllowed: [],
   serviceTypesAllowed: [],
-});
+};
+const admit = createAdmission(policy, { hasLockManager: true });
 const createIn = (namespace: string) => ({
   namespace,
   team: null,
@@ -25,6 +26,20 @@ const spec: DeploymentSpec = { image: 'nginx:1.27', replicas: 1 };
 describe('the admission', () => {
   it('accepts a spec that breaks no rule', () => {
     expect(admit(spec, { identifier: 'web' }, createIn('team-a'))).toBeNull();
+  });
+
+  it('rejects locks without a lock manager, unless the deployment already has them', () => {
+    const open = { ...policy, podFieldsAllowed: ['locks'] };
+    const withLocks = { ...spec, locks: true };
+    const check = (hasLockManager: boolean, present: DeploymentSpec[]) => {
+      const context = { ...createIn('default'), present };
+      return createAdmission(open, { hasLockManager })(withLocks, { identifier: 'web' }, context);
+    };
+    const problems = [{ field: 'locks', message: expect.stringContaining('needs a lock manager') }];
+    expect(check(false, [])?.fields).toEqual(problems);
+    expect(check(false, [spec])?.fields).toEqual(problems);
+    expect(check(false, [withLocks])).toBeNull();
+    expect(check(true, [])).toBeNull();
   });
 
   it('lists all violations in one response', () => {

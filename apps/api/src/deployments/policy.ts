@@ -40,12 +40,16 @@ export function checkSize(spec: object, before: object = {}): WindlassError | nu
 }
 
 /** Null if accepted, `policy-violation` if only the policy is broken, else `validation-failed`. */
-export function createAdmission(policy: SafetyPolicy): DeploymentDeps['admission'] {
+export function createAdmission(
+  policy: SafetyPolicy,
+  { hasLockManager }: { readonly hasLockManager: boolean },
+): DeploymentDeps['admission'] {
   return (spec, names, context) => {
     const problems: readonly FieldProblem[] = [
       ...checkIdentifier(names.identifier, spec, containerName(names)),
       ...checkSpec(spec),
       ...strategyProblems(spec),
+      ...(hasLockManager ? [] : missingLockManagerProblems(spec, context)),
       // Running pods can have containers that others have added.
       ...(context.present.length === 0 ? checkContainerReferences(spec, containerName(names)) : []),
     ];
@@ -130,6 +134,18 @@ export function classifyOwners(
       users.every((each) => each.userId === userId) ? 'self' : 'other',
     ]),
   );
+}
+
+/** A deployment that already has the field can still be changed. */
+function missingLockManagerProblems(
+  spec: DeploymentSpec,
+  { present }: PolicyContext,
+): readonly FieldProblem[] {
+  const addsLocks = spec.locks === true && !present.some(({ locks }) => locks === true);
+  if (!addsLocks) return [];
+  const message =
+    'needs a lock manager, but this installation has none. Ask an admin to set global.locks in the platform chart, or LOCKS_ADDRESS for the API and the worker';
+  return [{ field: 'locks', message }];
 }
 
 /** One schema describes both strategies, so fields that only one of them has are checked here. */

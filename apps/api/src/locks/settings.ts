@@ -1,5 +1,6 @@
 /** The settings for the lock manager, as a part of ../config.ts. */
 import {
+  lockAddressSettings,
   lockTlsSettings,
   type SettingProblem,
   type SettingValues,
@@ -7,14 +8,7 @@ import {
 } from '@windlass/config';
 
 export const lockSettings = {
-  locksAddress: setting.list({
-    env: 'LOCKS_ADDRESS',
-    default: [],
-    itemPattern: /^(?:[\w.-]+|\[[\da-f:]+\]):\d{1,5}$/i,
-    itemForm: 'addresses with a port, such as lockmgr.lockmgr-us-east:9090',
-    description:
-      'The lock manager of this region: its Service, or some of its nodes. Unset: the API shows no locks.',
-  }),
+  ...lockAddressSettings,
   locksToken: setting.secret({
     env: 'LOCKS_TOKEN',
     needs: ['LOCKS_ADDRESS'],

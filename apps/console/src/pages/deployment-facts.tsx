@@ -134,6 +134,7 @@ export function DeploymentFacts({ of, spec }: Props) {
     Requests: [cpu && `${cpu} CPU`, memory && `${memory} memory`].filter(Boolean).join(', '),
     Databases: links(databases, DatabaseLink),
     Secrets: links(secrets, SecretLink),
+    Locks: spec?.locks && `Keys start with ${of.namespace}/`,
     ...Object.fromEntries(jobs),
     ...(of.team === null ? { Owner: <UserName name={of.userId} /> } : { Team: of.team }),
   };

@@ -38,6 +38,8 @@ export const FailureCode = {
   EarlierChangeFailed: 'earlier-change-failed',
   /** It needs the URL of a database whose operator hasn't created the credentials. */
   DatabaseNotReady: 'database-not-ready',
+  /** It turns `locks` on, but the worker can't give the pods the address or the CA. */
+  LocksUnavailable: 'locks-unavailable',
   /** It waits for the release of an earlier revision. */
   ReleaseRunning: 'release-running',
   /** Kubernetes rejected it: invalid, forbidden, or not possible. */

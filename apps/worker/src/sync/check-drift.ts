@@ -1,7 +1,8 @@
 /**
  * Finds drift: objects of a deployment, such as its Service, that differ from the spec that was
  * applied last. The check only reports drift, and `windlass apply` repairs it. See ADR 0074.
- * The same check updates the warnings of each deployment, and the results of its cron jobs.
+ * The same check updates the warnings of each deployment, the results of its cron jobs, and the
+ * ConfigMap for locks.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -23,6 +24,7 @@ import {
 } from '@windlass/deployment-model';
 import type { DriftCandidate, LeasedRevision } from '@windlass/deployment-store';
 import { KubeError } from '@windlass/kube';
+import { type LocksDeps, refreshLocks } from '../locks/config-map.ts';
 import { finalizeExpiredRuns } from '../revisions/finalize-runs.ts';
 import { checkCronJobs, listRuns } from './check-jobs.ts';
 import type { SyncDeps } from './handle-sync.ts';
@@ -30,6 +32,7 @@ import type { SyncDeps } from './handle-sync.ts';
 type SaveDriftDeps = SyncDeps & { readonly ignoreMissingMetrics: boolean };
 
 type CheckDriftDeps = SaveDriftDeps &
+  LocksDeps &
   PreflightSources & {
     /** The objects that specs refer to, by UID and resource version. It outlives a check. */
     readonly referenceCache: Map<string, Referenced | null>;
@@ -72,6 +75,7 @@ async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<
 
   const scope = { namespace, signal: deps.signal };
   const specs = candidates.map(({ spec }) => spec);
+  if (specs.some((spec) => spec.locks === true)) await refreshLocks(deps, namespace);
   const findObjects = await listNamespace(deps.kube, specs, scope);
   const hasCronJobs = specs.some((spec) => spec.jobs !== undefined);
   const runsByRequest = hasCronJobs ? await listRuns(deps, namespace) : null;

@@ -24,6 +24,9 @@
 {{- $_ := set $values "waitForHost" "postgres" -}}
 {{- $_ := set $values.secrets "APPS_DATABASE_URL" (dict "secret" "windlass-bundled-postgres-apps" "key" "url") -}}
 {{- end -}}
+{{- if and $global.locks (has .Chart.Name (list "api" "worker")) -}}
+{{- $_ := set $settings "LOCKS_ADDRESS" (default (printf "lockmgr.%s.svc:9090" .Release.Namespace) $settings.LOCKS_ADDRESS) -}}
+{{- end -}}
 {{- if eq .Chart.Name "api" -}}
 {{- with include "windlass-platform.bundledServers" . -}}
 {{- $_ := set $settings "BUNDLED_SERVERS" . -}}
@@ -39,7 +42,6 @@
 {{- $_ := set $settings "ADMIN_USERS" (compact (list $admin $others)) -}}
 {{- end -}}
 {{- if $global.locks -}}
-{{- $_ := set $settings "LOCKS_ADDRESS" (default "lockmgr:9090" $settings.LOCKS_ADDRESS) -}}
 {{- $_ := set $values.secrets "LOCKS_TOKEN" (default (dict "secret" "windlass-lock-admin" "key" "token") $values.secrets.LOCKS_TOKEN) -}}
 {{- end -}}
 {{- end -}}

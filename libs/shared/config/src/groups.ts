@@ -64,6 +64,27 @@ export const postgresSettings = {
   }),
 };
 
+export const ownNamespaceSettings = {
+  ownNamespace: setting.string({
+    env: 'POD_NAMESPACE',
+    optional: true,
+    description:
+      'Namespace of this pod. It has the Secrets of Windlass, so users can never deploy there.',
+  }),
+};
+
+/** The API connects to the lock manager, and the worker passes its address on to pods. */
+export const lockAddressSettings = {
+  locksAddress: setting.list({
+    env: 'LOCKS_ADDRESS',
+    default: [],
+    itemPattern: /^(?:[\w.-]+|\[[\da-f:]+\]):\d{1,5}$/i,
+    itemForm: 'addresses with a port, such as lockmgr.lockmgr-us-east:9090',
+    description:
+      'The lock manager of this region: its Service, or some of its nodes. Unset: the API shows no locks, and `locks: true` is rejected.',
+  }),
+};
+
 /** For the API and the reconciler, which are clients of the lock manager. */
 export const lockTlsSettings = {
   locksCaFile: setting.string({

@@ -12,8 +12,10 @@ export {
   ingressSettings,
   kubeSettings,
   lifecycleSettings,
+  lockAddressSettings,
   lockTlsSettings,
   natsSettings,
+  ownNamespaceSettings,
   postgresSettings,
   telemetrySettings,
 } from './groups.ts';

@@ -60,6 +60,8 @@ export function appEnvironment(input: EnvironmentInput): Record<string, string> 
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
     // The local cluster has no metrics server.
     ...(connections.kubeconfig !== null && { IGNORE_MISSING_METRICS: 'true' }),
+    // Its pods are simulated, so they can't take each other's locks.
+    ...(connections.kubeconfig !== null && { POD_FIELDS_ALLOWED: 'locks' }),
     ...(acceptsAnyUser(base) ? { ADMIN_USERS: localAdmin, GROUPS_HEADER: 'X-User-Groups' } : {}),
   };
   for (const [name, value] of Object.entries(base)) {

@@ -3,6 +3,7 @@
  * docs/operations/authentication.md explains its fields. Read next: jwt-mode.ts.
  */
 import { fail, ok, type Result } from '@windlass/base';
+import { locksAudience } from '@windlass/deployment-model';
 import { isSecureUrl } from '@windlass/proxy';
 import { type Static, Type } from 'typebox';
 import { Check, Errors } from 'typebox/schema';
@@ -66,6 +67,7 @@ function findProblem(issuer: TrustedIssuer, earlier: readonly TrustedIssuer[]): 
   if (earlier.some((each) => each.url === url)) return 'url is listed twice';
   if (issuer.audience === undefined) return 'audience is required';
   if (url === clusterUrl) {
+    if (issuer.audience === locksAudience) return 'audience is reserved for the lock manager';
     const field = Object.keys(issuer).find(
       (name) => !['url', 'audience', 'podAccounts'].includes(name),
     );

@@ -242,6 +242,10 @@ export const specProperties: Readonly<Record<string, object>> = {
   }),
   volumeClaims,
   files,
+  locks: Type.Boolean({
+    description:
+      'Connects the main container to the lock manager, also in releases, jobs and runs. Sets LOCKS_ADDRESS, LOCKS_TOKEN_FILE, LOCKS_TENANT, and with TLS, LOCKS_CA_FILE. Keys must start with the namespace and a slash.',
+  }),
   createServiceAccount: Type.Boolean({
     description:
       "Creates the account `serviceAccountName` if it is missing. Only in a team's namespace.",

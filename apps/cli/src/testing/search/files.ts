@@ -55,6 +55,7 @@ export const anyFields = fc.record(
     ),
     createServiceAccount: optional(true),
     hasVolumeClaim: optional(true),
+    locks: optional(true, false),
     // Rare, because each run takes seconds.
     release: fc.constantFrom<Command | undefined>(undefined, undefined, undefined, {
       command: ['migrate'],
@@ -89,6 +90,7 @@ export function toFacts(file: File, name: string) {
     env,
     labels,
     files,
+    locks: file.locks === true,
     preStop: service && 5,
     service: service && {
       selectsPods: true,

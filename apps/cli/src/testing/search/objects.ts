@@ -104,12 +104,23 @@ export async function readComparable(target: Target): Promise<unknown> {
   const text = JSON.stringify(await readObjects(target))
     .replaceAll(target.name, 'NAME')
     .replaceAll(/(?<=NAME(?:-\w)?)-\w{8}\b/g, '');
-  return JSON.parse(text, (key, value) =>
-    individual.test(key) || JSON.stringify(value) === '{}' ? undefined : value,
-  );
+  return JSON.parse(text, (key, value) => {
+    // Volumes keep the order in which they were added, and it has no meaning.
+    if (key === 'volumes') return Object.groupBy(value, ({ name }: Named) => name);
+    return individual.test(key) || JSON.stringify(value) === '{}' ? undefined : value;
+  });
 }
 
 const getCommand = ({ spec }: kube.CronJob) => spec?.jobTemplate.spec?.template.spec?.containers[0];
+
+type Named = { readonly name: string };
+
+const isForLocks = ({ name }: Named) => name.startsWith('LOCKS_') || name === 'windlass-locks';
+
+function withoutLocks<Item extends Named>(items: readonly Item[] = []): Item[] | undefined {
+  const others = items.filter((item) => !isForLocks(item));
+  return others.length === 0 ? undefined : others;
+}
 
 /** What the cluster has for each field of a file. */
 export async function readFacts(target: Target): Promise<Record<Fact, unknown>> {
@@ -123,16 +134,16 @@ export async function readFacts(target: Target): Promise<Record<Fact, unknown>> 
   const { image, env, volumeMounts, lifecycle } = pod?.containers[0] ?? {};
   const selects = (selector: object = { nothing: '' }) =>
     Object.entries(selector).every(([key, value]) => labels[key] === value);
-  const files = configMaps.find(
-    ({ metadata }) => metadata.name === pod?.volumes?.[0]?.configMap?.name,
-  );
+  const [filesVolume] = withoutLocks(pod?.volumes) ?? [];
+  const files = configMaps.find(({ metadata }) => metadata.name === filesVolume?.configMap?.name);
   const [rule] = ingress?.spec?.rules ?? [];
   const jobs = cronJobs.length === 0 ? undefined : cronJobs;
   return {
     image,
-    env: env?.map((variable) => ({ value: '', ...variable })),
+    env: withoutLocks(env)?.map((variable) => ({ value: '', ...variable })),
     labels: (labels['tier'] ?? labels['zone']) && { tier: labels['tier'], zone: labels['zone'] },
-    files: volumeMounts?.map(({ mountPath: path, subPath = '' }) => ({
+    locks: [env, volumeMounts, pod?.volumes].every((items) => items?.some(isForLocks)),
+    files: withoutLocks(volumeMounts)?.map(({ mountPath: path, subPath = '' }) => ({
       path,
       content: files?.data?.[subPath],
     })),

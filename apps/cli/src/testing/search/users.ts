@@ -88,6 +88,7 @@ const patched = [
   'env',
   'labels',
   'files',
+  'locks',
   'service',
   'ingress',
   'autoscale',

@@ -4,6 +4,7 @@
  */
 export { listOtherContainers } from './containers.ts';
 export { podSchema } from './gen/schema.ts';
+export { locksAudience, locksName, toLocksData } from './locks.ts';
 export { readPod } from './read-pod.ts';
 export { toPod } from './to-pod.ts';
 export * from './types.ts';

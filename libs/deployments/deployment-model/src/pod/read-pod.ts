@@ -4,6 +4,7 @@ import type { PodTemplate } from '@windlass/kube-model';
 import { withoutDefaults } from './defaults.ts';
 import { podSecurityNames } from './field-names.ts';
 import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './fields.ts';
+import { collapseLocks } from './locks.ts';
 import { toPod } from './to-pod.ts';
 import type { PodFields } from './types.ts';
 import { isUserName } from './user-names.ts';
@@ -21,12 +22,24 @@ export function readPod({ metadata, spec }: PodTemplate, main: string): object {
   const ours = containers.find(({ name }) => name === main) ?? containers[0] ?? {};
   const { name: _name, restartPolicy, securityContext, volumeMounts, ...flat } = ours;
   const [own, plain] = split(securityContext, podSecurityNames);
+  const sidecars = containers.filter((each) => each !== ours);
+  const initContainers = toItems(pod['initContainers']).map(readContainer);
+  const lists = collapseLocks(
+    {
+      env: toItems(flat['env']),
+      volumes: toItems(pod['volumes']),
+      volumeMounts: toItems(volumeMounts),
+    },
+    [...sidecars, ...initContainers],
+  );
   return compact({
     ...flat,
     ...pod,
-    ...readVolumes(toItems(pod['volumes']), toItems(volumeMounts)),
-    containers: containers.filter((each) => each !== ours),
-    initContainers: toItems(pod['initContainers']).map(readContainer),
+    ...readVolumes(lists.volumes, lists.volumeMounts),
+    env: lists.env,
+    locks: lists.locks,
+    containers: sidecars,
+    initContainers,
     imagePullSecrets: toItems(pod['imagePullSecrets']).map(({ name }) => name),
     securityContext: unlessEmpty({ ...toFields(pod['securityContext']), ...plain }),
     containerSecurityContext: unlessEmpty(plain) ? unlessEmpty(own) : securityContext,

@@ -11,6 +11,7 @@ import {
   toItems,
   unlessEmpty,
 } from './fields.ts';
+import { expandLocks } from './locks.ts';
 import type { PodFields } from './types.ts';
 
 /**
@@ -21,7 +22,8 @@ import type { PodFields } from './types.ts';
  */
 export function toPod(fields: PodFields, main: string): WithFields<PodTemplate, 'spec'>;
 export function toPod(fields: Fields, main: string): Fields;
-export function toPod(fields: Fields, main: string): object {
+export function toPod(given: Fields, main: string): object {
+  const fields = expandLocks(given);
   const {
     containerSecurityContext: containerContext,
     imagePullSecrets,

@@ -24,6 +24,8 @@ export type PodFields = Omit<ContainerFields, 'name' | 'restartPolicy' | 'securi
     readonly containerRestartPolicy?: string;
     /** Pod-level resources. `resources` applies to the main container. */
     readonly podResources?: Resources;
+    /** Connects the main container to the lock manager: see locks.ts. */
+    readonly locks?: boolean;
   };
 
 type Reshaped =

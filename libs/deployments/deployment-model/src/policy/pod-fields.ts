@@ -3,6 +3,8 @@
  * field is rejected until it is added here. Other rules check the values: Pod Security checks
  * `hostPath`, for example.
  */
+import { toFields } from '../pod/fields.ts';
+import { isLocksVolume } from '../pod/locks.ts';
 import { type Found, getName, listChildren } from './paths.ts';
 import type { Finding, Pod } from './pod.ts';
 import { matchesAny } from './wildcard.ts';
@@ -103,6 +105,11 @@ export function checkFields(
 ): readonly Finding[] {
   const check = (parent: Found, table: string): readonly Finding[] => {
     if (!allowedForAll.has(table)) return [];
+    if (table === 'volumes' && isLocksVolume(toFields(parent.value))) {
+      // All pods of a namespace can take each other's locks.
+      const mayUseLocks = isTeam || matchesAny(allowed, 'locks');
+      return mayUseLocks ? [] : [toFinding(parent, 'locks', true)];
+    }
     return listChildren(parent).flatMap((found) => {
       if (Array.isArray(parent.value)) return check(found, table);
       const name = getName(found);
@@ -110,12 +117,16 @@ export function checkFields(
       const isListed = allowedForAll.get(table)?.has(name) || (isTeam && isForTeams);
       if (isListed || matchesAny(allowed, name)) return check(found, name);
       if (isHarmless(found, namespace)) return [];
-      const where = isForTeams ? "in a team's namespace, or " : '';
-      const message = `can only be set ${where}if POD_FIELDS_ALLOWED lists ${name}`;
-      return [{ ...found, kind: 'access', rule: 'Pod Fields', message }];
+      return [toFinding(found, name, isForTeams)];
     });
   };
   return check(spec, 'pod');
+}
+
+function toFinding(found: Found, name: string, isForTeams: boolean): Finding {
+  const where = isForTeams ? "in a team's namespace, or " : '';
+  const message = `can only be set ${where}if POD_FIELDS_ALLOWED lists ${name}`;
+  return { ...found, kind: 'access', rule: 'Pod Fields', message };
 }
 
 /** Whether a value grants nothing beyond the field's default. */

@@ -1,5 +1,6 @@
 /** Translates a path in the rendered pod back to the field that the user wrote. It mirrors `toPod`. */
 import { type Fields, getMember, toItems } from '../pod/fields.ts';
+import { locksVariables } from '../pod/locks.ts';
 import { formatPath, type Path } from './paths.ts';
 
 export function toSpecField(spec: Fields, [root, ...path]: Path): string {
@@ -18,7 +19,9 @@ export function toSpecField(spec: Fields, [root, ...path]: Path): string {
       return formatPath(inList(field, at));
     case 'volumes': {
       const names = toItems(spec[field]).map(({ name }) => name);
-      const place = names.indexOf([...new Set(names)][at]);
+      const rendered = [...new Set(names)];
+      if (spec['locks'] === true && at === rendered.length) return 'locks';
+      const place = names.indexOf(rendered[at]);
       // Volumes that other tools added come after those in the spec.
       return formatPath([field, place < 0 ? Math.max(at, names.length) : place, ...rest]);
     }
@@ -31,6 +34,10 @@ export function toSpecField(spec: Fields, [root, ...path]: Path): string {
 
 function inMainContainer(spec: Fields, path: Path): Path {
   const [field, member = ''] = path;
+  if (field === 'env' && spec['locks'] === true) {
+    const index = Math.max(Number(member) - locksVariables.length, 0);
+    return toContainerPath(spec, path.with(1, index));
+  }
   const isOwn = getMember(spec['containerSecurityContext'], String(member)) !== undefined;
   return field === 'securityContext' && isOwn
     ? path.with(0, 'containerSecurityContext')

@@ -11,6 +11,7 @@ import { environmentProblems, pullSecretProblems } from './checks/environment.ts
 import { fileProblems } from './checks/files.ts';
 import { ingressProblems } from './checks/ingress.ts';
 import { jobProblems } from './checks/jobs.ts';
+import { lockProblems } from './checks/locks.ts';
 import { metadataProblems } from './checks/metadata.ts';
 import { portProblems } from './checks/ports.ts';
 import { probeProblems } from './checks/probes.ts';
@@ -34,6 +35,7 @@ const checks = [
   volumeProblems,
   volumeClaimProblems,
   fileProblems,
+  lockProblems,
   securityProblems,
   containerProblems,
   schedulingProblems,

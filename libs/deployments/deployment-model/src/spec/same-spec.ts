@@ -26,6 +26,7 @@ const implied: Readonly<Record<string, readonly unknown[]>> = {
   hostNetwork: [false],
   hostPID: [false],
   initialDelaySeconds: [0],
+  locks: [false],
   maxSurge: ['25%'],
   maxUnavailable: ['25%'],
   medium: [''],

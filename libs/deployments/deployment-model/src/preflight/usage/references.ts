@@ -2,6 +2,7 @@
 import { compareText, shortName } from '@windlass/base';
 import type { Deployment, Volume } from '@windlass/kube-model';
 import { toFields } from '../../pod/fields.ts';
+import { locksName } from '../../pod/locks.ts';
 import { type Found, find } from '../../policy/paths.ts';
 import { type Pod, parsePod } from '../../policy/pod.ts';
 import { listSecrets } from '../../policy/references.ts';
@@ -61,9 +62,10 @@ export function listReferences(spec: DeploymentSpec, deployment: Deployment): Re
   const accounts = findTexts(pod.spec, 'serviceAccountName').filter((name) => name !== 'default');
   const pullSecrets = findTexts(pod.spec, 'imagePullSecrets.*.name');
   const certificates = spec.ingress?.tlsSecret ? [spec.ingress.tlsSecret] : [];
+  const writtenByWorker = new Set([findFilesName(template), spec.locks ? locksName : undefined]);
   return [
     ...listRequiredSecrets(pod),
-    ...listRequiredConfigMaps(pod).filter(({ name }) => name !== findFilesName(template)),
+    ...listRequiredConfigMaps(pod).filter(({ name }) => !writtenByWorker.has(name)),
     ...toReferences('PersistentVolumeClaim', claims, 'start'),
     ...toReferences('ServiceAccount', accounts, 'start'),
     ...toReferences('Secret', pullSecrets, 'pull'),

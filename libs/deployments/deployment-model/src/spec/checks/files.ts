@@ -35,7 +35,7 @@ function checkPath(path: string): string | undefined {
     : undefined;
 }
 
-function isWithin(inner: string, outer: string): boolean {
+export function isWithin(inner: string, outer: string): boolean {
   const endsAtSegment = inner.length === outer.length || inner[outer.length] === '/';
   return endsAtSegment && inner.startsWith(outer);
 }
@@ -48,7 +48,7 @@ type Mount = {
   readonly isReadOnly: boolean;
 };
 
-function listMounts({ volumes = [], volumeMounts = [] }: DeploymentSpec): readonly Mount[] {
+export function listMounts({ volumes = [], volumeMounts = [] }: DeploymentSpec): readonly Mount[] {
   const byName = indexItems(volumes, 'name');
   return [...volumes, ...volumeMounts].flatMap(({ name, mountPath, readOnly }) => {
     if (mountPath === undefined) return [];
