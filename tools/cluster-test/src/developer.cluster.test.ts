@@ -57,6 +57,11 @@ it('installs the command line from the API, and logs in', async () => {
   expect(await laptop.succeed('realpath "$(command -v windlass)"')).toContain(laptop.home);
 });
 
+it('finds this guide and the file format in the help', async () => {
+  const pages = await laptop.succeed(`curl $(windlass --help | grep -o 'https://${apiHost}/.*')`);
+  expect(pages).toMatch(/From Compose to a URL<\/h1>.*File format<\/h1>/s);
+});
+
 it('imports a dump', async () => {
   // In place of Compose's database, which is one migration behind.
   const old = ['-n', 'windlass', 'exec', 'postgres-0', '--', 'env', 'PGDATABASE=postgres'];
@@ -94,6 +99,30 @@ it('serves the shop at its domain, over HTTPS', async () => {
     `curl -fX POST -H 'Authorization: Bearer sesame' https://${shopHost}/orders`,
   );
   await expect.poll(() => follow('curl'), slowly).toContain('4 orders, 4 shipped');
+});
+
+it('redirects plain HTTP to HTTPS', async () => {
+  const output = await curlDirectly(shopHost, '/cart?a=1', "-w '%{http_code} %{redirect_url}'");
+  expect(output).toContain(`301 https://${shopHost}/cart?a=1`);
+});
+
+it('lets an HTTP-01 challenge through the redirect, before the host has a certificate', async () => {
+  const [host, path] = [`new.${shopHost}`, '/.well-known/acme-challenge/token'];
+  const backend = { service: { name: 'web', port: { number: 8080 } } };
+  // Like the Ingress of cert-manager's solver, it has no `tls`.
+  await apply({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { namespace: 'shop', name: 'solver' },
+    spec: {
+      ingressClassName: 'traefik',
+      rules: [{ host, http: { paths: [{ path, pathType: 'Exact', backend }] } }],
+    },
+  });
+  const validate = () => curlDirectly(host, path, '--location --insecure');
+  // The shop stands in for the solver. Traefik's own response would be "404 page not found".
+  await expect.poll(validate, slowly).toBe('Not found\n');
+  await kubectl('-n', 'shop', 'delete', 'ingress', 'solver');
 });
 
 it('deploys a change from the pipeline', async () => {
@@ -249,6 +278,12 @@ function findBlock(text: string): string {
 
 function follow(text: string): Promise<string> {
   return laptop.succeed(findBlock(text));
+}
+
+/** Starts with plain HTTP, which the laptop's proxy doesn't forward. */
+function curlDirectly(host: string, path: string, options: string): Promise<string> {
+  const route = `--noproxy '*' --connect-to ::${dns.get(apiHost)}:`;
+  return laptop.succeed(`curl ${route} ${options} 'http://${host}${path}'`);
 }
 
 /** Returns its local port. */
