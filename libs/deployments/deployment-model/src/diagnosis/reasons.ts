@@ -2,7 +2,7 @@
 import { shortName } from '@windlass/base';
 import { type Finding, type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
 import { isNodeReason, NodeReason } from '@windlass/kube-model';
-import { isCrash } from '../health/index.ts';
+import { isCrash, isProbeRedirect } from '../health/index.ts';
 import { listVariables } from '../spec/index.ts';
 import { normalProgressReasons } from './problems.ts';
 import type { DeploymentDetails, Observed } from './types.ts';
@@ -52,6 +52,7 @@ export function getTitle(observed: Observed, exitCode: number | null, hasWorked:
   const { healthReason, healthMessage, downSince } = observed;
   const nodeTitle = nodeTitles[healthReason];
   if (nodeTitle !== undefined) return nodeTitle;
+  if (isProbeRedirect(healthMessage)) return 'A probe is redirected to HTTPS';
   if (downSince !== null && normalProgressReasons.has(healthReason)) return 'No pods are ready';
   if (healthReason === 'CrashLoopBackOff' || healthReason === 'ContainerExited') {
     const title = hasWorked ? 'Pods keep crashing' : 'New pods crash on startup';

@@ -6,6 +6,7 @@ import type {
   KubeEvent,
   Pod,
 } from '@windlass/kube-model';
+import { explainProbeRedirect } from './probe-redirect.ts';
 
 export type Container = {
   readonly name: string;
@@ -47,16 +48,18 @@ export function getContainers(pod: Pod, events: readonly KubeEvent[]): readonly 
     .map(({ time }) => Date.parse(time ?? '') || 0);
   return [...initContainerStatuses, ...containerStatuses].map((status) => {
     const { name } = status;
+    const spec = [...initContainers, ...containers].find((each) => each.name === name) ?? { name };
+    const ownEvents = events.filter(
+      ({ involvedObject: about }) =>
+        about?.uid === pod.metadata.uid && about?.fieldPath?.endsWith(`{${name}}`),
+    );
     return {
       name,
       isInit: initContainerStatuses.includes(status),
-      spec: [...initContainers, ...containers].find((spec) => spec.name === name) ?? { name },
+      spec,
       status,
       reportedAtMs: Math.max(0, ...reports),
-      events: events.filter(
-        ({ involvedObject: about }) =>
-          about?.uid === pod.metadata.uid && about?.fieldPath?.endsWith(`{${name}}`),
-      ),
+      events: ownEvents.map((event) => explainProbeRedirect(event, spec)),
     };
   });
 }
