@@ -203,6 +203,38 @@ it.each(['POST', 'PUT'] as const)('applies the same rules to retained data: %s',
   expect(plannedSpec).toMatchObject({ ...changed, backupsDeclined: true, version: '17.2' });
 });
 
+it('lists deployments with the databases that they use, and that the caller can see', async () => {
+  const createDatabase = async (user: string, name: string): Promise<string> => {
+    const body = { engine: 'postgres' };
+    const created = await api.call(user, 'PUT', `/api/v1/databases/${name}`, { body });
+    return created.body.database.resourceName;
+  };
+  await createDatabase('lena', 'invoices');
+  const foreignHost = `${await createDatabase('omar', 'payroll')}.${api.namespace}.svc`;
+  const invoices = (key: string) => ({ name: key, database: { name: 'invoices', key } });
+  for (const [name, env] of Object.entries({
+    'books-docs': [],
+    'books-web': [invoices('url'), invoices('host')],
+    'books-worker': [invoices('password'), { name: 'OTHER', value: foreignHost }],
+  })) {
+    const body = { image: 'books:1', env };
+    await api.call('lena', 'PUT', `/api/v1/deployments/${name}`, { body });
+  }
+  const list = async (user: string, option: string) => {
+    const url = `/api/v1/deployments?search=books&includePending=true${option}`;
+    const items: { databases?: { name: string }[] }[] = (await api.call(user, 'GET', url)).body
+      .items;
+    return items.map(({ databases }) => databases?.map(({ name }) => name).join());
+  };
+  expect(await list('lena', '&includeDatabases=true')).toEqual(['', 'invoices', 'invoices']);
+  expect(await list('root', '&includeDatabases=true')).toEqual([
+    '',
+    'invoices',
+    'invoices,payroll',
+  ]);
+  expect(await list('lena', '')).toEqual([undefined, undefined, undefined]);
+});
+
 it('shows who uses a database, and what is possible after its queue', async () => {
   const { id } = (await api.call('dora', 'PUT', `${path}/used`, { body: { engine: 'postgres' } }))
     .body.database;

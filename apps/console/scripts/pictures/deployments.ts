@@ -14,6 +14,8 @@ export function runbook(page: string): Schemas['NextStep'] {
 const names = 'search payments gateway mailer thumbs billing stock reviews login feed'.split(' ');
 const users = ['alice', 'ada', 'bob', 'ci'];
 
+const orders = { name: 'orders', namespace: 'shop', engine: 'postgres', state: 'healthy' } as const;
+
 export function deployment(
   index: number,
   fields: Partial<Schemas['Deployment']> = {},
@@ -33,7 +35,8 @@ export function deployment(
     changedAt: ago(32 + index * 211),
     failedRevision: index === 3 ? 25 : null,
     image: `shop/${name}:2.${index % 12}.0`,
-    url: null,
+    url: index % 2 === 0 ? `https://${name}.example.com` : null,
+    databases: index === 1 ? [orders] : [],
     jobs: [],
     replicas,
     readyReplicas: replicas,
@@ -67,6 +70,7 @@ export const checkout = deployment(1, {
   changedAt: ago(15),
   updatedReplicas: 1,
   url: 'https://shop.example.com/pay',
+  databases: [orders, { ...orders, name: 'sessions', engine: 'redis' }],
   serviceHost: 'checkout.shop.svc',
   jobs: [
     {
@@ -88,6 +92,7 @@ export const deployments = [
   checkout,
   deployment(2, {
     identifier: 'cart',
+    url: 'https://shop.example.com/cart',
     image: 'shop/cart:2.0.0',
     changedAt: ago(0.4),
     replicas: 10,
@@ -119,7 +124,7 @@ export const checkoutDiagnosis: Schemas['Diagnosis'] = {
   since: ago(14),
   title: 'New pods crash on startup (exit code 1)',
   summary: `Degraded for 14 min (CrashLoopBackOff). ${crash}`,
-  causes: [cause],
+  causes: [cause, 'kubectl-edit changed spec.minReadySeconds outside of Windlass 23 min ago'],
   suspect: {
     ...imageChange,
     label: 'This started with revision 41',
@@ -327,9 +332,9 @@ export const events: Schemas['ClusterEvent'][] = [
 
 export const log = `INFO  checkout 1.9.3 is starting
 INFO  listening on :8080
+INFO  reading /etc/checkout.toml
+INFO  connecting to the database
 FATAL DB_URL is not set
-    at loadConfig (/app/src/config.js:18:11)
-    at main (/app/src/main.js:7:18)
 `;
 
 function deadLetter(

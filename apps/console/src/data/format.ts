@@ -10,7 +10,8 @@ const states: readonly (readonly [Tone, readonly string[]])[] = [
   ],
   ['critical', ['expired', 'not-yet-valid', 'wrong-host']],
   ['warning', ['warning', 'unknown', 'behind', 'silent', 'unable', 'overdue', 'expiring']],
-  ['progress', ['progressing', 'provisioning', 'pending', 'running', 'deleting']],
+  ['warning', ['change-failed']],
+  ['progress', ['progressing', 'provisioning', 'pending', 'releasing', 'running', 'deleting']],
   ['healthy', ['healthy', 'ready', 'succeeded', 'done', 'ok', 'valid']],
 ];
 
@@ -31,6 +32,11 @@ export function formatOperation({ type, change }: Schemas['DatabaseOperation']):
 
 export function getDatabaseState({ status, healthStatus }: Schemas['Database']): string {
   return status === 'present' ? healthStatus : status;
+}
+
+/** As in a browser's address bar, such as `shop.example.com`. */
+export function formatUrl(url: string): string {
+  return url.replace(/^https:\/\//, '').replace(/\/$/, '');
 }
 
 export function capitalize(text: string): string {

@@ -6,6 +6,7 @@ import { Copyable, CopyButton } from '../components/copy.tsx';
 import { Facts, Section } from '../components/page.tsx';
 import { Chip, StateBadge } from '../components/state.tsx';
 import { Age, Author, Image, Quiet, UserName } from '../components/text.tsx';
+import { formatUrl } from '../data/format.ts';
 import { usePoll } from '../data/poll.ts';
 import { Usage, usePods } from '../details/cluster.tsx';
 import { DatabaseLink, listContainers, SecretLink } from '../details/environment.tsx';
@@ -79,7 +80,7 @@ function Network({ of: { identifier, url, serviceHost }, spec }: Props) {
     URL: url && (
       <Group gap="xs" wrap="nowrap" justify="space-between" align="start">
         <Anchor href={url} target="_blank" rel="noreferrer" miw={0}>
-          {url.replace(/^https:\/\//, '')}
+          {formatUrl(url)}
         </Anchor>
         <CopyButton label="URL" text={url} />
       </Group>

@@ -1,11 +1,14 @@
-import { Group, Text } from '@mantine/core';
+/** The list of deployments, each with its URL and its databases. */
+import './deployments.css';
+import { Anchor, Group, Text } from '@mantine/core';
+import { IconArrowUpRight, IconDatabase } from '@tabler/icons-react';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
-import type { ReactNode } from 'react';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';
 import { StateBadge } from '../components/state.tsx';
-import { Author, Image, PageLink } from '../components/text.tsx';
+import { Ago, Image, PageLink, UserName } from '../components/text.tsx';
+import { engineNames, formatUrl } from '../data/format.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 import { CliSteps } from './cli.tsx';
@@ -21,59 +24,116 @@ const healths = [
   'Healthy',
 ] as const;
 
-/** A value, with a detail below it. */
-const stack = (value: ReactNode, detail: ReactNode) => (
-  <>
-    {value}
-    <Text c="dimmed" fz={13} lineClamp={2}>
-      {detail}
-    </Text>
-  </>
-);
+type Deployment = Schemas['Deployment'];
+type Props = { readonly of: Deployment };
 
-const columns: readonly Column<Schemas['Deployment']>[] = [
+const detail = { c: 'dimmed', fz: 13 };
+
+function Application({ of }: Props) {
+  const { identifier, failedRevision, url, health, healthMessage } = of;
+  return (
+    <>
+      <Group gap="0 0.5rem" fw={600} fz={15}>
+        <PageLink to={`/deployments/${identifier}`}>{shortName(identifier)}</PageLink>
+        {failedRevision && <StateBadge of="warning">Revision {failedRevision} failed</StateBadge>}
+      </Group>
+      {url && <SiteLink url={url} />}
+      {health !== 'Healthy' && (
+        <Text {...detail} lineClamp={2} title={healthMessage}>
+          {healthMessage}
+        </Text>
+      )}
+      <Databases of={of} />
+    </>
+  );
+}
+
+function SiteLink({ url }: { readonly url: string }) {
+  return (
+    <Anchor
+      className="site-link"
+      href={url}
+      title={url}
+      target="_blank"
+      rel="noreferrer"
+      {...detail}
+    >
+      <Text span inherit truncate>
+        {formatUrl(url)}
+      </Text>
+      <IconArrowUpRight size={14} aria-hidden />
+    </Anchor>
+  );
+}
+
+/** A shared database is below each of its deployments, so no filter or page can separate them. */
+function Databases({ of: { identifier, namespace, databases = [] } }: Props) {
+  if (databases.length === 0) return null;
+  return (
+    <ul className="used-databases" aria-label={`Databases of ${shortName(identifier)}`}>
+      {databases.map((each) => (
+        <li key={each.name}>
+          <IconDatabase size={14} data-tone="quiet" aria-hidden />
+          <Group gap="0 0.5rem" miw={0}>
+            <PageLink to={`/databases/${each.name}`}>{shortName(each.name)}</PageLink>
+            <Text span {...detail} visibleFrom="sm">
+              {engineNames[each.engine]}
+              {each.namespace !== namespace && ` in ${each.namespace}`}
+            </Text>
+            <StateBadge of={each.state} />
+          </Group>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** Old pods count as ready, so the count alone would hide a stuck rollout. */
+function Status({ of: { health, healthReason, replicas, readyReplicas, updatedReplicas } }: Props) {
+  const hasOldPods = readyReplicas > 0 && updatedReplicas < replicas;
+  return (
+    <>
+      <StateBadge of={health} />
+      {health === 'Degraded' && (
+        <Text c="var(--critical-text)" fz={13}>
+          {/* A long reason wraps between its words. */}
+          {healthReason.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '\u200B')}
+        </Text>
+      )}
+      <Text {...detail} className="digits">{`${readyReplicas}/${replicas} ready`}</Text>
+      {hasOldPods && <Text {...detail}>{updatedReplicas} up to date</Text>}
+    </>
+  );
+}
+
+const columns: readonly Column<Deployment>[] = [
+  { title: 'Name', phone: 'name', cell: (it) => <Application of={it} /> },
+  { title: 'Status', widthRem: 9.5, phone: 'state', cell: (it) => <Status of={it} /> },
   {
-    title: 'Name',
-    phone: 'name',
-    cell: (it) =>
-      stack(
-        <Group gap="0 0.5rem" fw={600}>
-          <PageLink to={`/deployments/${it.identifier}`}>{shortName(it.identifier)}</PageLink>
-          {it.failedRevision && (
-            <StateBadge of="warning">Revision {it.failedRevision} failed</StateBadge>
-          )}
-        </Group>,
-        it.health !== 'Healthy' && it.healthMessage,
-      ),
-  },
-  { title: 'Status', widthRem: 7.5, phone: 'state', cell: (it) => <StateBadge of={it.health} /> },
-  { title: 'Namespace', widthRem: 8, cell: (it) => it.namespace },
-  { title: 'Team', widthRem: 6, phone: 'hidden', cell: (it) => it.team },
-  {
-    title: 'Pods',
-    widthRem: 9,
-    // Old pods count as ready, which would hide a stuck rollout.
-    cell: (it) => (
+    title: 'Namespace',
+    widthRem: 8.5,
+    cell: ({ namespace, team }) => (
       <>
-        <span className="digits">{`${it.readyReplicas}/${it.replicas} ready`}</span>{' '}
-        {it.health === 'Degraded' && (
-          <Text c="var(--critical-text)" fz={13} display={{ base: 'inline', md: 'block' }}>
-            {/* A long reason wraps between its words. */}
-            {it.healthReason.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '\u200B')}{' '}
+        {namespace}
+        {team !== null && team !== namespace && (
+          <Text {...detail} visibleFrom="md">
+            Team {team}
           </Text>
         )}
-        <Text c="dimmed" fz={13} display={{ base: 'inline', md: 'block' }}>
-          {it.updatedReplicas < it.replicas && `${it.updatedReplicas} up to date`}
-        </Text>
       </>
     ),
   },
-  { title: 'Image', widthRem: 12, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
+  { title: 'Image', widthRem: 11.5, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
   {
     title: 'Last change',
-    widthRem: 10,
+    widthRem: 8,
     phone: 'hidden',
-    cell: (it) => <Author name={it.changedBy} at={it.changedAt} />,
+    cell: ({ changedAt, changedBy }) => (
+      <>
+        <Ago at={changedAt} />
+        <Text {...detail}>{changedBy && <UserName name={changedBy} />}</Text>
+      </>
+    ),
   },
 ];
 
@@ -83,9 +143,10 @@ export default function DeploymentsPage() {
     <ResourceList
       kind="deployment"
       healths={healths}
-      read={(query, signal) =>
-        bodyOf(api.GET('/api/v1/deployments', { params: { query }, signal }))
-      }
+      read={(filters, signal) => {
+        const query = { ...filters, includePending: true, includeDatabases: true };
+        return bodyOf(api.GET('/api/v1/deployments', { params: { query }, signal }));
+      }}
       columns={columns}
       getKey={(it) => it.identifier}
       firstStep={<CliSteps />}

@@ -244,6 +244,17 @@ export function getDatabaseEtag(record: DatabaseRecord, details?: object): strin
   return entityTag(record.version, crc32(JSON.stringify([observed, presentUsage(record)])));
 }
 
+export type DatabaseSummary = Pick<Database, 'name' | 'namespace' | 'engine'> & {
+  readonly state: string;
+};
+
+/** For the list of deployments. */
+export function summarizeDatabase(record: DatabaseRecord): DatabaseSummary {
+  const { name, namespace, engine, status } = record;
+  const state = status === 'present' ? presentHealth(record).healthStatus : status;
+  return { name, namespace, engine, state };
+}
+
 function presentHealth(record: DatabaseRecord) {
   const { health, healthReason, healthMessage, healthSince, unreadSince } = record;
   const since = { healthSince: healthSince.toISOString() };
