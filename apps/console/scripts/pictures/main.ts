@@ -52,7 +52,10 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
     report(`${scene.path}: responses.ts has no response for ${key}`);
     return route.abort();
   }
-  if (typeof response === 'string') return route.fulfill(toLogStream(response));
+  if (typeof response === 'string') {
+    const isStream = route.request().headers()['accept'] === 'text/event-stream';
+    return route.fulfill(isStream ? toLogStream(response) : { body: response });
+  }
   const status =
     'status' in response && typeof response.status === 'number' ? response.status : 200;
   return route.fulfill({ status, json: response, headers: { etag: '"1"' } });

@@ -18,19 +18,22 @@ export function untilState(stack: Stack, name: string, state: string): Promise<v
   return eventually(async () => expect(await fetchState(stack, name)).toBe(state), waitOptions);
 }
 
+/** Without a probe, the pod would be ready between its crashes. */
+const readinessProbe = { tcpSocket: { port: 80 } };
+
+/** The fields of a spec whose pods crash. */
+export const crashing = {
+  readinessProbe,
+  labels: { 'pod-crash-loop.stage.kwok.x-k8s.io': 'true' },
+  // The simulated pod is ready for a moment before it crashes.
+  minReadySeconds: 300,
+};
+
 /** Revision 1 works, and revision 2 crashes. It takes 30 s until that counts as degraded. */
 export async function crash(stack: Stack, name: string): Promise<void> {
-  // Without a probe, the pod would be ready between its crashes.
-  const readinessProbe = { tcpSocket: { port: 80 } };
   await stack.client.putDeployment(name, { image: 'shop/co:1.9.2', readinessProbe });
   await untilState(stack, name, 'healthy');
-  await stack.client.putDeployment(name, {
-    image: 'shop/co:1.9.3',
-    readinessProbe,
-    labels: { 'pod-crash-loop.stage.kwok.x-k8s.io': 'true' },
-    // The simulated pod is ready for a moment before it crashes.
-    minReadySeconds: 300,
-  });
+  await stack.client.putDeployment(name, { image: 'shop/co:1.9.3', ...crashing });
   await untilState(stack, name, 'degraded');
 }
 
