@@ -27,10 +27,13 @@ function getTargetPath({ action, target, outcome }: Schemas['AuditEntry']): stri
   return `/${list}/${encodeURIComponent(target)}`;
 }
 
+/** Below a value, because more columns would leave no room for the target at 1,200 px. */
+const detail = { c: 'dimmed', fz: 13, visibleFrom: 'md' };
+
 const columns: readonly Column<Schemas['AuditEntry']>[] = [
   {
     title: `Time (${Intl.DateTimeFormat().resolvedOptions().timeZone})`,
-    widthRem: 11,
+    widthRem: 11.5,
     cell: (it) => (
       <Text span c="dimmed">
         <Time at={it.at} seconds dated />
@@ -43,7 +46,9 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
     cell: (it) => (
       <>
         <b>
-          <PageLink to={getTargetPath(it)}>{it.target}</PageLink>
+          <PageLink to={getTargetPath(it)}>
+            <Address text={it.target} />
+          </PageLink>
         </b>
         <Text c="dimmed" fz={13}>
           {it.detail}
@@ -51,9 +56,29 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
       </>
     ),
   },
-  { title: 'Action', widthRem: 13, phone: 'line', cell: (it) => <code>{it.action}</code> },
-  { title: 'Revision', widthRem: 5, phone: 'hidden', cell: (it) => it.revision },
-  { title: 'User', widthRem: 12, cell: (it) => it.userId && <Address text={it.userId} /> },
+  {
+    title: 'Action',
+    widthRem: 12,
+    phone: 'line',
+    cell: ({ action, revision }) => (
+      <>
+        <code>
+          <Address text={action} />
+        </code>
+        {revision !== null && <Text {...detail}>Revision {revision}</Text>}
+      </>
+    ),
+  },
+  {
+    title: 'User',
+    widthRem: 12,
+    cell: ({ userId, remoteAddress }) => (
+      <>
+        {userId && <Address text={userId} />}
+        {remoteAddress && <Text {...detail}>from {remoteAddress}</Text>}
+      </>
+    ),
+  },
   {
     title: 'Outcome',
     widthRem: 10,
@@ -64,12 +89,6 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
         tone={outcome === 'accepted' || outcome === 'proven' ? 'quiet' : 'warning'}
       />
     ),
-  },
-  {
-    title: 'IP address',
-    widthRem: 7,
-    phone: 'hidden',
-    cell: (it) => <code>{it.remoteAddress}</code>,
   },
 ];
 
