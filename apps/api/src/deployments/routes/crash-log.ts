@@ -27,7 +27,7 @@ function isSelected(saved: CrashLog, query: LogQuery): boolean {
 }
 
 export function noCrashLog(revision: number): WindlassError {
-  const detail = `Revision ${revision} has no saved log. If a revision degrades, its last lines are kept for ${crashLogLimits.keptDays} days, unless an admin has turned that off.`;
+  const detail = `This deployment has no saved log for revision ${revision}. The last lines are only saved if a revision degrades, and if an admin hasn't turned saving off. They are deleted after ${crashLogLimits.keptDays} days, or with the deployment.`;
   return new WindlassError('not-found', detail);
 }
 

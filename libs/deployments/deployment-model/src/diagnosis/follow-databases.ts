@@ -210,7 +210,7 @@ function blameDatabase(outage: Outage, context: Context): Diagnosis {
 }
 
 function adviseOnPods({ state }: Outage, name: string, isChangeCleared: boolean): string {
-  if (state === 'recovered') return 'Pods can take 5 minutes to recover, so wait before a rollback';
+  if (state === 'recovered') return 'The pods may need a few minutes, or a restart, to reconnect';
   if (state === 'exhausted') return `The pods of ${name} may be holding them`;
   return isChangeCleared
     ? `A rollback of ${name} is unlikely to help`
