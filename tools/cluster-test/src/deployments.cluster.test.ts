@@ -1,7 +1,9 @@
 /** What `apply`, `status`, `why` and `logs` report about healthy and failing pods. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { required } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { parse } from 'yaml';
 import { createClientPod } from './client-pod.ts';
 import { apply, createNamespace, kubectl } from './cluster.ts';
 import { installSinglePod, installTables } from './install.ts';
@@ -85,6 +87,16 @@ async function expectProblem(name: string, text: RegExp): Promise<void> {
   const line = new RegExp(`deployment ${name}: .*\\n.*(?:${text.source})`);
   await poll(async () => expect(await print('status')).toMatch(line));
   await poll(async () => expect(await print('why', name)).toMatch(line));
+}
+
+/** Waits until `why` shows a line to add to the file. */
+async function readSuggestedFields(name: string): Promise<object> {
+  await poll(async () => expect(await get(`why/${name}`)).toContain('add `'));
+  const read = async (): Promise<object> => {
+    const output = await print('why', name);
+    return parse(required(/add `(.+?)`/.exec(output)?.[1], `a suggestion in:\n${output}`));
+  };
+  return eventually(() => sleep(pollMs).then(read), { deadlineMs });
 }
 
 /** Through the Service, from the pod `browser`. */
@@ -208,6 +220,51 @@ describe.concurrent('a deployment', () => {
     await expectProblem('replicas', /exit code 3/);
     await remove('replicas');
   });
+
+  it.each([
+    ['readiness', ':8080'],
+    ['liveness', ''],
+    ['startup', ':8080'],
+  ])('recovers with the advice on a %s probe that is redirected to HTTPS', async (kind, port) => {
+    const server = `http.createServer(({ headers }, response) => {
+      const location = 'https://' + headers.host.replace(':8080', '${port}');
+      response.writeHead(headers['x-forwarded-proto'] === 'https' ? 200 : 301, { location }).end();
+    }).listen(8080)`;
+    const toSpec = (fields: object) => ({
+      ...small,
+      image: images.node,
+      command: ['node', '--eval', server],
+      [`${kind}Probe`]: { httpGet: { port: 8080, ...fields }, periodSeconds: 5 },
+    });
+    const name = `redirected-${kind}`;
+    await windlass.apply({ deployment: name, ...toSpec({}) }, '--no-wait');
+    await expectProblem(name, new RegExp(`redirects the probe to HTTPS. In ${kind}Probe.httpGet`));
+    await deploy(name, toSpec(await readSuggestedFields(name)), 0);
+    await remove(name);
+  });
+
+  it.for([
+    ['uploads', shell('touch /data/file && sleep 3600')],
+    ['fixtures', { ...idle, release: { command: ['touch', '/data/file'] } }],
+  ] as const)(
+    'recovers with the advice on an unwritable volume: %s',
+    async ([name, program], { skip }) => {
+      const spec = {
+        ...program,
+        namespace: 'shop',
+        containerSecurityContext: { runAsUser: 1234 },
+        strategy: { type: 'Recreate' },
+        volumeClaims: [{ name, size: '1Gi' }],
+        volumes: [{ name, mountPath: '/data', persistentVolumeClaim: { claimName: name } }],
+      };
+      await poll(async () => expect(await get('me')).toContain('"shop"'));
+      const { exitCode } = await windlass.apply({ deployment: name, ...spec });
+      skip(exitCode === 0, 'Anybody can write to the volumes of this cluster.');
+      await deploy(name, { ...spec, ...(await readSuggestedFields(name)) }, 0);
+      expect(await print('why', name)).not.toContain('was denied');
+      await remove(name);
+    },
+  );
 
   const migrate = {
     name: 'migrate',

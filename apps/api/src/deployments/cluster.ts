@@ -25,7 +25,7 @@ import type { DeploymentDeps } from './dependencies.ts';
 /** Replica sets whose events are read. Each one costs Kubernetes a full scan of its events. */
 const replicaSetsMax = 4;
 
-type DeploymentObjects = {
+export type DeploymentObjects = {
   /** Name of the container that the spec describes. */
   readonly container: string;
   readonly deployment: Deployment | null;
@@ -81,19 +81,7 @@ export async function readDeploymentObjects(
   return { container, deployment, replicaSets, pods };
 }
 
-/**
- * The pods with their revisions, newest first. The caller must have found the record in its scope.
- *
- * @throws WindlassError `unavailable` if the cluster is unreachable, or the signal aborts
- */
-export async function readPods(
-  deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
-  record: DeploymentRecord,
-  signal?: AbortSignal,
-): Promise<readonly ShownPod[]> {
-  return presentPods(await readDeploymentObjects(deps, record, signal), record.requestId);
-}
-
+/** The pods with their revisions, newest first. */
 export function presentPods(
   { pods, replicaSets, container }: DeploymentObjects,
   request: string,

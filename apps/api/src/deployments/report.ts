@@ -26,12 +26,12 @@ export function createDeploymentReports(deps: Deps): SystemReports {
   return {
     report: (scope) => report(deps, scope),
     listProblems: (scope) => listProblems(deps, scope),
-    diagnose: async (scope, name) => {
+    diagnose: async (scope, name, waitMs) => {
       const [found] = await readWithOutages(deps, scope, [name]);
       if (found === undefined) return [];
       const names = found.revisions.flatMap(({ release }) => release?.databases ?? []);
       const [{ pods, deniedMount }, restoreOptions] = await Promise.all([
-        tryReadPods(deps, found),
+        tryReadPods(deps, found, waitMs / 2),
         deps.readRestoreOptions(scope, names, found.request.namespace),
       ]);
       const diagnosis = diagnoseDeployment({ ...found, pods, restoreOptions }, nowMs());
@@ -99,17 +99,23 @@ async function report(deps: Deps, scope: Scope) {
 async function tryReadPods(
   deps: Deps,
   found: Subject & { readonly deployment: DeploymentRecord | null },
+  deadlineMs: number,
 ): Promise<{ pods: readonly Pod[] | null; deniedMount: string | null }> {
   const { deployment } = found;
   const reading =
     deployment &&
-    readDetail((signal) => readDeploymentObjects(deps, deployment, signal), 'reading the pods');
+    readDetail(
+      (signal) => readDeploymentObjects(deps, deployment, signal),
+      'reading the pods',
+      deadlineMs,
+    );
   // Both deadlines start now, so the log only gets the time that the pods leave.
   const [objects, deniedMount] = await Promise.all([
     reading,
     readDetail(
       async (signal) => readDeniedMount(deps, found, await reading, signal),
       'reading a log',
+      deadlineMs,
     ),
   ]);
   if (deployment === null || objects === null) return { pods: null, deniedMount };

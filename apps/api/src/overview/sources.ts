@@ -194,12 +194,15 @@ async function why(
   name: string,
   waitMs: number,
 ) {
-  const diagnoses = Promise.all([deployments, databases].map((job) => job.diagnose(scope, name)));
-  const stored = await readWithin(diagnoses, Math.max(waitMs, diagnoseDeadlineMs));
+  const deadlineMs = Math.max(waitMs, diagnoseDeadlineMs);
+  const diagnoses = Promise.all(
+    [deployments, databases].map((job) => job.diagnose(scope, name, deadlineMs)),
+  );
+  const stored = await readWithin(diagnoses, deadlineMs);
   const seesAll = scope.userId === null;
   const named = [...(stored ?? []).flat(), ...(seesAll ? streams.diagnose(name) : [])];
   // An outage of the lock manager must not delay the diagnosis of another resource.
-  const lockWaitMs = named.length > 0 ? waitMsDefault : Math.max(waitMs, diagnoseDeadlineMs);
+  const lockWaitMs = named.length > 0 ? waitMsDefault : deadlineMs;
   const seesLock = seesAll || findNamespace(name, scope.teams?.own ?? []) !== null;
   const reading = seesLock ? locks.diagnose(name, !seesAll) : Promise.resolve([]);
   const held = await readWithin(reading, lockWaitMs);

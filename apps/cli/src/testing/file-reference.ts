@@ -46,6 +46,7 @@ readinessProbe: {httpGet: {path: /health, port: 8080}}
 service: {ports: [{port: 8080}]}
 ingress: {host: shop.example.com}
 strategy: {type: Recreate}
+securityContext: {fsGroup: 1000} # makes the volume writable without root
 volumeClaims: [{name: data, size: 1Gi}]
 volumes: [{name: data, mountPath: /data, persistentVolumeClaim: {claimName: data}}]`;
 

@@ -67,17 +67,20 @@ function toVariable(name: string, value: string) {
   return isSecret ? { name, secretKeyRef: { name: 'your-secret', key: name } } : { name, value };
 }
 
-function toVolumes(value: unknown) {
+function toVolumes(value: unknown, body: Fields) {
   const mounts = [value].flat().map((each) => toText(each).split(':'));
   const local = mounts.filter(([from = '']) => /^\..*\.\w+$/.test(from));
   const files = local.length > 0 && { files: local.map(([from, path]) => ({ path, from })) };
   const stored = mounts.filter((each) => !local.includes(each));
+  if (stored.length === 0) return { ...files };
   const volumes = stored.map(([source = '', mountPath = source]) => {
     const name = (source.toLowerCase().match(/[a-z\d]+/g) ?? ['data']).join('-');
     return { name, mountPath, persistentVolumeClaim: { claimName: name } };
   });
   const volumeClaims = volumes.map(({ name }) => ({ name, size: '1Gi' }));
-  return { ...files, ...(stored[0] && { strategy: { type: 'Recreate' }, volumeClaims, volumes }) };
+  // Docker gives a new volume the owner of the image's folder. In Kubernetes, it belongs to root.
+  const securityContext = { fsGroup: 1000, ...toFields(body['securityContext']) };
+  return { ...files, strategy: { type: 'Recreate' }, securityContext, volumeClaims, volumes };
 }
 
 function toLimits(_value: unknown, body: Fields) {

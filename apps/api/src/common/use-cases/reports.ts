@@ -13,8 +13,8 @@ export type SystemReports = {
   readonly report: (scope: FilteredScope) => Promise<PartReport>;
   /** All problems, without their explanations. If the cluster can't be read, the last known ones. */
   readonly listProblems: (scope: Scope) => Promise<readonly Problem[]>;
-  /** Empty if there is nothing with this name. */
-  readonly diagnose: (scope: Scope, name: string) => Promise<readonly Diagnosis[]>;
+  /** Empty if there is nothing with this name. The caller gives up after `waitMs`. */
+  readonly diagnose: (scope: Scope, name: string, waitMs: number) => Promise<readonly Diagnosis[]>;
   /** Newest first. */
   readonly changes: (
     scope: FilteredScope,
@@ -23,15 +23,16 @@ export type SystemReports = {
   ) => Promise<readonly Change[]>;
 };
 
-/** Half of the time that /why has. */
+/** Half of the time that /why has by default. */
 const detailDeadlineMs = 1_000;
 
 /** Reads a detail for an explanation. Null if the cluster fails, or doesn't respond in time. */
 export function readDetail<Value>(
   read: (signal: AbortSignal) => Promise<Value>,
   what: string,
+  deadlineMs = detailDeadlineMs,
 ): Promise<Value | null> {
-  return withDeadline(read, detailDeadlineMs, what).catch((error: unknown) => {
+  return withDeadline(read, deadlineMs, what).catch((error: unknown) => {
     if (error instanceof WindlassError) return null;
     throw error;
   });
