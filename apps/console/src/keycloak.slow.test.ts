@@ -276,7 +276,7 @@ function behindProxy(): void {
   it('serves the guide after the login', async () => {
     const page = await openConsole('ada');
     const [guide] = await Promise.all([page.waitForEvent('popup'), link(page, 'Guide').click()]);
-    await guide.getByRole('heading', { name: 'From Compose to a URL' }).waitFor();
+    await expectText(guide, /From Compose to a URL/);
   });
 
   it('keeps a comma in the name of a group', async () => {
