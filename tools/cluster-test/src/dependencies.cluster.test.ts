@@ -1,0 +1,105 @@
+/** The shop's database is halted, and then broken by a resize. The tests build on each other. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '@windlass/testkit';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { installApplicationTeam, shopImage } from './application-team.test-support.ts';
+import { root } from './settings.ts';
+import { connectAccount, type Windlass } from './windlass.ts';
+
+const namespace = 'dependencies';
+const inNamespace = ['-n', namespace];
+const slowly = { timeout: 300_000, interval: 8_000 };
+
+let ada: Windlass;
+
+installApplicationTeam(namespace);
+
+/** examples/shop/shop.yaml, with fewer and smaller pods. */
+function readShop(): string {
+  const folder = join(root, 'examples/shop');
+  return readFileSync(join(folder, 'shop.yaml'), 'utf8')
+    .replace(/image: .*/, `image: ${shopImage}`)
+    .replace(
+      'from: ./shop.toml',
+      `content: ${JSON.stringify(readFileSync(join(folder, 'shop.toml'), 'utf8'))}`,
+    )
+    .replace('cpu: 250m', 'cpu: 20m')
+    .replace('engine: postgres', '$&\n    cpu: 200m\n    memory: 256Mi\n    storage: 1Gi')
+    .replaceAll(/^ +(?:autoscale|ingress): .*\n/gm, '');
+}
+
+const apply = (file: string) => ada.pipe(file, 'apply', '-f', '-', ...inNamespace);
+/** On a busy node, the API can miss its deadline. */
+const why = (name: string) =>
+  eventually(() => ada.succeed('why', name, ...inNamespace), { deadlineMs: 60_000 });
+const readStatus = async () => (await ada.run('status', ...inNamespace)).stdout;
+
+beforeAll(async () => {
+  ada = await connectAccount('ada');
+  await ada.pipe('sesame', 'secret', 'set', 'shop', 'API_KEY', ...inNamespace);
+  await apply(readShop());
+});
+
+afterAll(() => ada.pipe(readShop(), 'delete', '-f', '-', '--delete-data', '--yes', ...inNamespace));
+
+it('names the halted database, and who has halted it', async () => {
+  await ada.succeed('db', 'halt', 'orders', ...inNamespace);
+  await expect
+    .poll(() => why('web'), slowly)
+    .toMatch(
+      /web is failing, and its database orders has been down since ada's halt .+ ago\. A rollback of web is unlikely to help\./,
+    );
+  // The worker only logs its errors.
+  expect(await why('worker')).toMatch(/Healthy for.*Its database orders has been down/s);
+  expect(await why('orders')).toMatch(/This affects web \(failing\), worker\n.*db resume orders/s);
+});
+
+it('explains a job that has failed during the halt', async () => {
+  expect(await ada.run('run', 'worker', '--job=nightly', ...inNamespace)).toMatchObject({
+    exitCode: 1,
+  });
+  await expect
+    .poll(readStatus, slowly)
+    .toContain('The job nightly failed, and its database orders has been down');
+});
+
+it('says nothing about the database once both have recovered', async () => {
+  await ada.succeed('db', 'resume', 'orders', ...inNamespace);
+  await expect.poll(() => why('web'), slowly).toContain('Healthy for');
+  expect(await why('web')).not.toMatch(/its database/i);
+});
+
+it('names the resize that has broken the database', async () => {
+  // Within the team's quota, but too large for a node.
+  await ada.succeed(
+    'db',
+    'resize',
+    'orders',
+    '--cpu=31',
+    '--memory=60Gi',
+    '--no-wait',
+    ...inNamespace,
+  );
+  await expect
+    .poll(() => why('web'), slowly)
+    .toContain("web is failing, and its database orders has been down since ada's resize");
+});
+
+it('leads from a failed change to the database, and not to a rollback', async () => {
+  // Without the database, whose size the file would restore.
+  const file = readShop()
+    .replace(/ {2}- database:.*?(?= {2}- deployment)/s, '')
+    .replace('[bin/migrate]', '[bin/migrate, again]');
+  const output = await apply(file).catch(String);
+  expect(output).toMatch(
+    /and its database orders has been down.*next: windlass why database\/orders/s,
+  );
+  expect(output).not.toContain('windlass rollback');
+});
+
+it('lists web below its database', async () => {
+  await expect
+    .poll(readStatus, slowly)
+    .toMatch(/^!! database orders .*\n(?: .*\n)* +!! deployment web /m);
+});
