@@ -5,28 +5,21 @@
  */
 import {
   assessOutgoingPods,
-  crashLogLimits,
   type Evidence,
   type FailedRun,
   findEvidence,
   hasSamePodFields,
   isComplete,
-  type LogLine,
-  mayBeLaterRun,
   operationProperties,
-  parseLog,
   toCrashLog,
 } from '@windlass/deployment-model';
 import type { DeploymentName, LeasedRevision, ObservedStore } from '@windlass/deployment-store';
-import { type KubeClient, KubeError } from '@windlass/kube';
+import type { KubeClient } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
+import { readCrashLog } from './read-crash-log.ts';
 import { readRollout } from './read-health.ts';
 
-/** The longest time for which an unresponsive node can delay a rollback. */
-const readDeadlineMs = 5_000;
-/** The limit cuts off the end, so it must fit all lines. The runtime splits them at 16 KiB. */
-const readBytesMax = 2 * 1_024 * 1_024;
 /** Limits the memory. A read that is skipped follows with a later recheck. */
 const backgroundReadsMax = 16;
 
@@ -112,30 +105,8 @@ async function saveCause(
 }
 
 async function saveLog({ kube, store }: Deps, due: DueLog): Promise<void> {
-  const { identifier, revision, run } = due;
-  const lines = toCrashLog(await readRun(kube, due, AbortSignal.timeout(readDeadlineMs)), run);
-  // The node may have lost the log. That must not replace the lines of an earlier read.
+  const { namespace, identifier, revision, run } = due;
+  const lines = toCrashLog(await readCrashLog(kube, namespace, run), run);
   if (lines.length === 0) return;
   await store.saveCrashLog(identifier, { revision, pod: run.pod, container: run.container, lines });
-}
-
-async function readRun(
-  kube: KubeClient,
-  { namespace, run }: DueLog,
-  signal: AbortSignal,
-): Promise<LogLine[]> {
-  const source = { namespace, name: run.pod, container: run.container, timestamps: true };
-  const limits = { tailLines: crashLogLimits.linesMax, limitBytes: readBytesMax, signal };
-  const read = async (previous: boolean) =>
-    parseLog(await kube.podLogs({ ...source, ...limits, previous }));
-  const lines = await read(run.previous);
-  if (!mayBeLaterRun(lines, run)) return lines;
-  try {
-    const earlier = await read(true);
-    return earlier.length > 0 ? earlier : lines;
-  } catch (error) {
-    const hasNotRestarted = error instanceof KubeError && error.status === 400;
-    if (hasNotRestarted) return lines;
-    throw error;
-  }
 }
