@@ -51,7 +51,7 @@ export function Graphs({ kind, name }: Subject) {
         )}
         {result.data?.note === null && (
           <Text c="dimmed" fz={13}>
-            Since <Time at={result.data.from} />. Each point is the peak of the busiest pod in{' '}
+            Since <Time at={result.data.from} />. Peak of the busiest pod, with a point every{' '}
             {formatAge(result.data.stepSeconds * 1_000)}.
           </Text>
         )}
