@@ -24,9 +24,14 @@ export function connectWindlass(service = 'windlass', user = 'admin'): Promise<W
 
 /** Logs in to the platform chart's API with one of the `accounts` in its values. */
 export async function connectAccount(account: string): Promise<Windlass> {
+  const token = await createAccountToken(account);
+  return connect('windlass-api', { WINDLASS_USER: undefined, WINDLASS_TOKEN: token });
+}
+
+export async function createAccountToken(account: string): Promise<string> {
   const audience = '--audience=windlass/windlass/windlass';
   const token = await kubectl('-n', 'windlass', 'create', 'token', account, audience);
-  return connect('windlass-api', { WINDLASS_USER: undefined, WINDLASS_TOKEN: token.trim() });
+  return token.trim();
 }
 
 async function connect(service: string, login: NodeJS.ProcessEnv): Promise<Windlass> {
