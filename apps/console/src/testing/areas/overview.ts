@@ -79,7 +79,7 @@ function frame(): void {
     const drawer = page.getByRole('dialog');
     await drawer.locator(':focus').waitFor();
     await page.keyboard.press('Shift+Tab');
-    expect(await drawer.locator(':focus').innerText()).toBe('Command line');
+    expect(await drawer.locator(':focus').innerText()).toBe('Guide');
     await page.keyboard.press('Escape');
     await page.locator('[aria-label=Menu]:focus').waitFor();
   });
