@@ -46,8 +46,11 @@ const detail = { c: 'dimmed', fz: 13 };
 
 /** Leads the page of a resource that has a problem. */
 export function IssueBanner({ diagnosis, here }: IssueProps) {
-  const { severity, title } = diagnosis;
-  if (severity === 'none') return null;
+  const { title, dependants } = diagnosis;
+  // A halted database is no problem in itself, but the issues of its deployments lead here.
+  const hasFailingDependants = dependants?.deployments.some(({ isFailing }) => isFailing) === true;
+  if (diagnosis.severity === 'none' && !hasFailingDependants) return null;
+  const severity = diagnosis.severity === 'none' ? 'warning' : diagnosis.severity;
   return (
     <Card component="section" aria-label="Issue" bd={`1px solid var(--${severity}-fill)`}>
       <div className="banner">
