@@ -25,7 +25,7 @@ const replayOptions = {
 const columns: readonly Column<Letter>[] = [
   {
     title: 'Deployment',
-    widthRem: 14,
+    widthRem: 12,
     phone: 'name',
     cell: ({ identifier }) => (
       <Text fw={600}>
@@ -33,7 +33,7 @@ const columns: readonly Column<Letter>[] = [
       </Text>
     ),
   },
-  { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
+  { title: 'Revision', widthRem: 5, phone: 'hidden', cell: (it) => it.revision },
   {
     title: 'Reason',
     phone: 'line',
@@ -46,10 +46,10 @@ const columns: readonly Column<Letter>[] = [
       </>
     ),
   },
-  { title: 'Failed', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
+  { title: 'Failed', widthRem: 7, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
   {
     title: 'Replay',
-    widthRem: 14,
+    widthRem: 11,
     phone: 'line',
     cell: (it) =>
       it.replayable ? (
