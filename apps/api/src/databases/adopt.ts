@@ -1,6 +1,6 @@
 /** Adopts a resource that already runs: its current state becomes the spec of a new database. */
 
-import { shortName } from '@windlass/base';
+import { citeGuide, shortName } from '@windlass/base';
 import {
   type ClusterObject,
   checkChange,
@@ -140,7 +140,7 @@ async function findManager(
   const label = isManaged(metadata) ? undefined : labels[labelNames.managedBy];
   const title = tool === null ? label : toolTitles[tool];
   if (title)
-    return `is managed by ${title}, which would undo changes. Release it from there without deleting it, and remove that tool's labels and annotations (see docs/databases/adopt.md)`;
+    return `is managed by ${title}, which would undo changes. Release it from there without deleting it, and remove that tool's labels and annotations (see ${citeGuide('adoptDatabase')})`;
   if (!isManaged(metadata) || caller.role === 'admin') return null;
   // The store rejects it with a better message.
   if ((await databases.readResourceOwners(namespace, [name])).has(name)) return null;

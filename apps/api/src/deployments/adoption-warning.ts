@@ -1,5 +1,6 @@
 /** With `from`, the user states that a tool no longer manages a Deployment. This verifies it. */
 
+import { citeGuide } from '@windlass/base';
 import { findManagingTool, Tool, toolTitles } from '@windlass/deployment-model';
 import { type KubeClient, KubeError, secrets } from '@windlass/kube';
 import { type Deployment, isManaged, labelNames } from '@windlass/kube-model';
@@ -21,12 +22,12 @@ export async function findAdoptionWarning(
   const release = tool === Tool.Helm ? await findRelease(kube, live) : 'unknown';
   if (release === 'gone') return null;
   if (release === 'unknown') {
-    return `Windlass can't check whether ${title} still manages this Deployment. If it does, it can fail, undo your changes, or delete the Deployment. See docs/deployments/adopt.md.`;
+    return `Windlass can't check whether ${title} still manages this Deployment. If it does, it can fail, undo your changes, or delete the Deployment. See ${citeGuide('adoptDeployment')}.`;
   }
   const exists = `The Helm release ${release.name} still exists`;
   return annotations['helm.sh/resource-policy'] === 'keep'
     ? `${exists}. If its chart still has this Deployment, the next helm upgrade fails or undoes your changes.`
-    : `${exists}. The next helm upgrade fails or undoes your changes, and helm uninstall deletes the Deployment. See docs/deployments/adopt.md to remove the release.`;
+    : `${exists}. The next helm upgrade fails or undoes your changes, and helm uninstall deletes the Deployment. To remove the release, see ${citeGuide('adoptDeployment')}.`;
 }
 
 async function findRelease(kube: KubeClient, { metadata }: Deployment) {

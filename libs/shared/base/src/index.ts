@@ -7,7 +7,7 @@ export { type Clock, systemClock } from './clock.ts';
 export { toNumbers, toSafeNumber, tryDecode } from './decode.ts';
 export { decodeText } from './decode-text.ts';
 export { parseEnvFile } from './env-file.ts';
-export { guidePaths } from './guide-paths.ts';
+export { citedPaths, citeGuide, guidePaths } from './guide-paths.ts';
 export {
   formatIdentifier,
   qualifyName,

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { guidePaths } from '@windlass/base';
+import { citedPaths, guidePaths } from '@windlass/base';
 import fastify from 'fastify';
 import { afterAll, expect, it } from 'vitest';
 import { renderPage } from './render.ts';
@@ -28,7 +28,7 @@ it('lists every runbook in the index', async () => {
 
 it('serves every page and section that can be reached from a runbook or a guide', async () => {
   // The loop also visits the links that it adds.
-  const links = new Set(['/runbooks/', ...Object.values(guidePaths)]);
+  const links = new Set(['/runbooks/', ...Object.values(guidePaths), ...Object.values(citedPaths)]);
   const broken: string[] = [];
   for (const link of links) {
     if (link === '/console/') continue;

@@ -5,6 +5,7 @@
  * An archive has no gaps, and only one major version. So a Cluster begins a new one whenever either would
  * no longer hold. See docs/design-decisions/0069-backups-with-the-barman-cloud-plugin.md.
  */
+import { citeGuide } from '@windlass/base';
 import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import { parseVersion } from '../spec/choose-version.ts';
 import { isCreation, OperationType, operationRules } from '../spec/operations.ts';
@@ -58,7 +59,7 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
     const { writesSchedule } = operationRules[type];
     if (!writesSchedule || { ...spec, ...change }.backupSchedule === null) return [];
     const name = (resource && findArchive(resource))?.store ?? defaultStoreName;
-    const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see docs/databases/backups.md).`;
+    const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see ${citeGuide('backups')}).`;
     const noPlugin =
       'Backups require the Barman Cloud plugin, which is not installed in the cluster.';
     return [

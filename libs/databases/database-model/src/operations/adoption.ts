@@ -1,5 +1,5 @@
 /** Adopts a resource that already runs, and gives it back. Both only change its metadata. */
-import { fail, ok, type Result } from '@windlass/base';
+import { citeGuide, fail, ok, type Result } from '@windlass/base';
 import { isManaged, labelNames } from '@windlass/kube-model';
 import type { Driver } from '../drivers/index.ts';
 import {
@@ -35,9 +35,7 @@ export function readAdoption(
   const { spec, health, isPaused } = driver.read(resource);
   if (metadata.deletionTimestamp !== undefined) return fail('is being deleted');
   if (metadata.labels?.[restoreTestLabel] !== undefined)
-    return fail(
-      'is the temporary copy of a restore test (see docs/runbooks/backup-and-restore.md)',
-    );
+    return fail(`is the temporary copy of a restore test (see ${citeGuide('backupAndRestore')})`);
   if (owner !== undefined)
     return fail(`belongs to the ${owner.kind} ${owner.name}, which would undo changes`);
   if (parseResourceName(name) !== name) return fail('has a name that is reserved for operations');

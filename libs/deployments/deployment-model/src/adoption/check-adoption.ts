@@ -1,6 +1,14 @@
 /** Checks whether a running Deployment can be adopted. The caller then validates its spec. */
 
-import { canonicalJson, fail, ok, type Result, type SpecProblem, shortName } from '@windlass/base';
+import {
+  canonicalJson,
+  citeGuide,
+  fail,
+  ok,
+  type Result,
+  type SpecProblem,
+  shortName,
+} from '@windlass/base';
 import { type Deployment, isManaged, labelNames } from '@windlass/kube-model';
 import {
   checkPod,
@@ -126,6 +134,6 @@ function findConflict(
   if (tool === null || tool === from) return null;
   return (
     `is managed by ${toolTitles[tool]}, which would undo changes. ` +
-    `Release it from there without deleting it (see docs/deployments/adopt.md), then add --from ${tool} (in the API, "from": "${tool}").`
+    `Release it from there without deleting it (see ${citeGuide('adoptDeployment')}), then add --from ${tool} (in the API, "from": "${tool}").`
   );
 }
