@@ -34,7 +34,7 @@ const candidates = sql`
                  LIMIT 1) a
     ON d.drift <> '[]' OR d.warnings <> '[]' OR d.cron_job_results IS NOT NULL OR q.status = 'FAILURE'
        OR a.spec ?| ${dependentRows.map(({ field }) => field)}
-       OR a.spec::text ~ '(Ref|database|volumes|imagePullSecrets|serviceAccountName)":'
+       OR a.spec::text ~ '(Ref|database|locks|volumes|imagePullSecrets|serviceAccountName)":'
   WHERE NOT d.tombstone AND d.health <> ALL(${goneHealths})`;
 
 export async function listDriftNamespaces({ prisma }: Postgres): Promise<readonly string[]> {
