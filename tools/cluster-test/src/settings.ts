@@ -47,5 +47,7 @@ export const images = {
   metricsServer: env.METRICS_SERVER_IMAGE || 'registry.k8s.io/metrics-server/metrics-server:v0.9.0',
   /** With the tag 1.0. Undefined: podman builds examples/shop. */
   shop: env.SHOP_IMAGE || undefined,
+  /** Undefined: podman builds examples/leader-election. */
+  scheduler: env.SCHEDULER_IMAGE || undefined,
   cnpgCatalog: env.CNPG_CATALOG_IMAGE || 'ghcr.io/cloudnative-pg/postgresql:18-system-trixie',
 };
