@@ -87,7 +87,7 @@ it("takes a namespace from an open shell's scope after a demotion, also with a r
   const readCaller = () => testCaller('ada', () => [{ namespace: 'shop', team: 'shop', roles }]);
   const deps = {
     access: { challenge: 'Bearer', authenticate: () => ({ ...readCaller(), needsTeam: true }) },
-    teams: { getTeams: () => readCaller().teams },
+    teams: { getLastKnownTeams: () => readCaller().teams },
   };
   const renew = (operationId: string) => {
     const request = { caller: readCaller(), routeOptions: { schema: { operationId } } };
