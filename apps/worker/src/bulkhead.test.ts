@@ -15,7 +15,8 @@ function setUp() {
   });
   const wake = (name: string) =>
     new Promise((resolve) => {
-      const run = bulkhead({ key: name, namespace: toNamespace(name) }, async (attempting) => {
+      const namespace = toNamespace(name);
+      const run = bulkhead({ key: name, namespace, share: namespace }, async (attempting) => {
         attempting();
         resolve('started');
         await hanging.promise;

@@ -3,10 +3,10 @@
  * is grouped, and these groups share half of the handlers. The rest is postponed.
  *
  * Objects whose last attempt was slow form one group. The remaining objects of each affected
- * namespace form another. So a healthy object doesn't compete with the retries of its neighbours.
+ * share form another. So a healthy object doesn't compete with the retries of its neighbours.
  */
-import { type Clock, getShare, systemRandom } from '@windlass/base';
-import type { Work } from '@windlass/nats';
+import { type Clock, systemRandom } from '@windlass/base';
+import type { Turn } from '@windlass/nats';
 
 /** An attempt usually takes milliseconds. */
 export const slowAfterMs = 2_000;
@@ -14,7 +14,7 @@ export const slowAfterMs = 2_000;
 const rememberMs = 300_000;
 /** Random up to this time, so that postponed objects don't all return together. */
 const postponeMsMax = 5_000;
-/** The group of objects whose last attempt was slow. It can't collide with a namespace name. */
+/** The group of objects whose last attempt was slow. It can't collide with a share's name. */
 const retries = '(retries)';
 
 type BulkheadOptions = {
@@ -25,7 +25,7 @@ type BulkheadOptions = {
 };
 
 /** @param handle must call `attempting` before each attempt that calls the cluster */
-type Bulkhead = (work: Work, handle: (attempting: () => void) => Promise<void>) => Promise<void>;
+type Bulkhead = (work: Turn, handle: (attempting: () => void) => Promise<void>) => Promise<void>;
 
 /** `attemptSinceMs` is null until the handler calls the cluster. */
 type Running = { readonly group: string; attemptSinceMs: number | null };
@@ -70,8 +70,7 @@ export function createBulkhead(options: BulkheadOptions): Bulkhead {
     slowShares.set(share, monotonicMs());
   }
 
-  return async ({ key: name, namespace }, handle) => {
-    const share = getShare(namespace);
+  return async ({ key: name, share }, handle) => {
     const slowGroups = findSlowGroups();
     const work: Running = { group: slowObjects.has(name) ? retries : share, attemptSinceMs: null };
     if (isFull(work.group, slowGroups)) {

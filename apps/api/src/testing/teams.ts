@@ -26,7 +26,7 @@ export function teamNamespace({
     ...groups.map((name) => ({ kind: 'group', name, role: 'owner' }) as const),
     ...Object.entries(roles).map(([name, role]) => ({ kind: 'user', name, role }) as const),
   ];
-  return { members, hosts: [], ...given };
+  return { members, hosts: [], pool: null, ...given };
 }
 
 /** A user without groups. `teams` is called again for each `caller.teams.latest()`. */

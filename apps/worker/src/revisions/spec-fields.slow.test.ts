@@ -175,7 +175,7 @@ it('rejects an Ingress host that the team has lost since the change was accepted
     [{ op: 'replace', path: '/spec/rules/0/host', value: 'b.example.com' }],
     { fieldManager: 'kubectl-patch' },
   );
-  const team = { namespace: fixture.namespace, team: 'shop', members: [], hosts: [] };
+  const team = { namespace: fixture.namespace, team: 'shop', members: [], hosts: [], pool: null };
   await eventually(async () => {
     await fixture.teams.saveList(await fixture.teams.listVersion(), [team]);
     expect(await fixture.teams.listNamespaces()).toContainEqual(

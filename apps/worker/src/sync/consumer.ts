@@ -35,7 +35,7 @@ export function getSyncConcurrency(settings: WorkerContext['settings']): number 
 }
 
 /** The caller stops this consumer, together with the worker's other consumers. */
-export function startSyncConsumer({ settings, bus, syncDeps }: WorkerContext): Consumption {
+export function startSyncConsumer({ settings, bus, shares, syncDeps }: WorkerContext): Consumption {
   const prefix = settings.natsSubjectPrefix;
   return consume(bus, {
     stream: streamName(prefix, StreamKind.Sync),
@@ -43,7 +43,7 @@ export function startSyncConsumer({ settings, bus, syncDeps }: WorkerContext): C
     concurrency: getSyncConcurrency(settings),
     slowAfterMs,
     ...redelivery,
-    getNamespace,
+    getShare: (message) => shares.get(getNamespace(message)),
     handle: (message, { signal }) => handleMessage({ ...syncDeps, signal }, prefix, message),
   });
 }

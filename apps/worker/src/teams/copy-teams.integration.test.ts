@@ -4,7 +4,8 @@ import type { KubeObject } from '@windlass/kube-model';
 import { createTeamStore, type TeamStore } from '@windlass/postgres';
 import { openTestDatabase, quietLog, type TestDatabase } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { copyTeams, type TeamsDeps } from './copy-teams.ts';
+import { copyTeams, createTeamsRound, type TeamsDeps } from './copy-teams.ts';
+import { createShares } from './shares.ts';
 import { teamLabel } from './team-namespace.ts';
 
 let db: TestDatabase;
@@ -31,7 +32,7 @@ it('keeps the row of a namespace that is no longer listed, without members', asy
   await copy(async () => [shop('ada')]);
   await copy(async () => []);
   expect(await teams.listNamespaces()).toEqual([
-    { namespace: 'shop', team: null, members: [], hosts: [] },
+    { namespace: 'shop', team: null, members: [], hosts: [], pool: null },
   ]);
   await copy(async () => [shop('bob')]);
   expect(await teams.listNamespaces()).toMatchObject([
@@ -64,4 +65,27 @@ it('changes nothing without the permission to list, or during an outage', async 
   expect(await teams.listNamespaces()).toMatchObject([
     { team: 'shop', members: [{ name: 'ada' }] },
   ]);
+});
+
+it("counts a namespace towards its pool's share for as long as it has the label", async () => {
+  const labels = { [teamLabel]: 'shop', 'windlass.dev/pool': 'pr' };
+  const annotations = { 'windlass.dev/preview-hours': '72', 'windlass.dev/hosts': '*.example.net' };
+  const names = ['pr-1', 'pr-2', 'shop-1'];
+  const items: readonly KubeObject[] = names.map((name) => ({
+    metadata: { name, labels, annotations },
+  }));
+  const listAll = async () => ({ items, resourceVersion: '100', continue: null });
+  const shares = createShares();
+  const round = createTeamsRound({
+    kube: { listAll } as TeamsDeps['kube'],
+    teams,
+    shares,
+    log: quietLog,
+  });
+
+  await round(new AbortController().signal);
+  expect(names.map(shares.get)).toEqual(['pool/pr', 'pool/pr', 'shop-1']);
+  labels['windlass.dev/pool'] = '';
+  await round(new AbortController().signal);
+  expect(names.map(shares.get)).toEqual(names);
 });

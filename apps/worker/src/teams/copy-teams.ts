@@ -1,9 +1,16 @@
 /** Copies the namespaces of teams from the cluster to PostgreSQL, where the API reads them. */
 import { type KubeClient, KubeError, namespaces } from '@windlass/kube';
-import type { TeamStore } from '@windlass/postgres';
+import type { ObjectMeta } from '@windlass/kube-model';
+import type { TeamNamespace, TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import type { Round } from '../loops/loop.ts';
-import { findRejectedEntries, teamLabel, toTeamNamespace } from './team-namespace.ts';
+import type { Shares } from './shares.ts';
+import {
+  findPoolProblem,
+  findRejectedEntries,
+  teamLabel,
+  toTeamNamespace,
+} from './team-namespace.ts';
 
 export type TeamsDeps = {
   readonly kube: Pick<KubeClient, 'listAll'>;
@@ -11,19 +18,24 @@ export type TeamsDeps = {
   readonly log: Log;
 };
 
+/** What is ignored in a namespace's annotations and labels. */
+type Problems = { readonly entries: string; readonly pool: string | null };
+
 /** Kubernetes itself is tested with up to this many namespaces. */
 const namespacesMax = 10_000;
 
 /** An installation without teams doesn't need the permission, so a denial isn't a failure. */
-export function createTeamsRound(deps: TeamsDeps): Round {
+export function createTeamsRound(deps: TeamsDeps & { readonly shares: Shares }): Round {
   let wasForbidden = false;
-  const reported = new Map<string, string>();
+  const reported = new Map<string, Problems>();
   return async (signal) => {
-    const isForbidden = (await copyTeams(deps, signal, reported)) === 'forbidden';
+    const listed = await copyTeams(deps, signal, reported);
+    const isForbidden = listed === 'forbidden';
     if (isForbidden && !wasForbidden) {
       deps.log.warn('teams_not_listed', { reason: 'no permission to list namespaces' });
     }
     wasForbidden = isForbidden;
+    if (!isForbidden) deps.shares.update(listed);
     return true;
   };
 }
@@ -32,13 +44,13 @@ export function createTeamsRound(deps: TeamsDeps): Round {
  * Only a complete list changes the copy. A 403 doesn't count as an empty list: that would lock all
  * members out of their namespaces.
  *
- * @param reported the rejected entries of each namespace that are already in the log
+ * @param reported the problems of each namespace that are already in the log
  */
 export async function copyTeams(
   { kube, teams, log }: TeamsDeps,
   signal: AbortSignal,
-  reported = new Map<string, string>(),
-): Promise<'listed' | 'forbidden'> {
+  reported = new Map<string, Problems>(),
+): Promise<readonly TeamNamespace[] | 'forbidden'> {
   const version = await teams.listVersion();
   const selection = { namespace: null, labelSelector: teamLabel, itemsMax: namespacesMax };
   const list = await kube.listAll(namespaces, { ...selection, signal }).catch((error: unknown) => {
@@ -50,16 +62,26 @@ export async function copyTeams(
   reported.clear();
   for (const { metadata } of list.items) {
     const { name: namespace = '' } = metadata;
-    const entries = findRejectedEntries(metadata).join(',');
-    if (entries !== '' && entries !== before.get(namespace)) {
-      const remedy = 'write the annotation as a valid JSON list of strings';
-      log.warn('team_entries_rejected', { namespace, entries, remedy });
-    }
-    reported.set(namespace, entries);
+    reported.set(namespace, reportProblems(log, metadata, before.get(namespace)));
   }
   const labelled = list.items.flatMap(({ metadata }) => toTeamNamespace(metadata) ?? []);
   for (const changed of await teams.saveList(version, labelled)) {
     log.info('team_namespace_changed', changed);
   }
-  return 'listed';
+  return labelled;
+}
+
+/** Returns the namespace's problems, and logs the new ones. */
+function reportProblems(log: Log, metadata: ObjectMeta, known: Problems | undefined): Problems {
+  const { name: namespace = '' } = metadata;
+  const entries = findRejectedEntries(metadata).join(',');
+  if (entries !== '' && entries !== known?.entries) {
+    const remedy = 'write the annotation as a valid JSON list of strings';
+    log.warn('team_entries_rejected', { namespace, entries, remedy });
+  }
+  const pool = findPoolProblem(metadata);
+  if (pool !== null && pool !== known?.pool) {
+    log.warn('pool_label_ignored', { namespace, reason: pool });
+  }
+  return { entries, pool };
 }

@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { findRejectedEntries, teamLabel, toTeamNamespace } from './team-namespace.ts';
+import {
+  findPoolProblem,
+  findRejectedEntries,
+  teamLabel,
+  toTeamNamespace,
+} from './team-namespace.ts';
 
 const shop = { name: 'shop-prod', labels: { [teamLabel]: 'shop' } };
 
@@ -16,6 +21,7 @@ it('reads lists that are separated by commas, with any spaces and line breaks', 
       { kind: 'group', name: 'acme:shop', role: 'owner' },
     ],
     hosts: ['*.shop.example.com'],
+    pool: null,
   });
 });
 
@@ -59,4 +65,28 @@ it.each([
   expect(toTeamNamespace({ ...shop, annotations })?.members.map(({ name }) => name)).toEqual(
     groups,
   );
+});
+
+function inPool({ name = 'shop-12', hours = '0.5', hosts = '*.example.net' }) {
+  const annotations = { 'windlass.dev/preview-hours': hours, 'windlass.dev/hosts': hosts };
+  return { name, labels: { ...shop.labels, 'windlass.dev/pool': 'shop' }, annotations };
+}
+
+it('reads the pool', () => {
+  expect(toTeamNamespace(inPool({}))?.pool).toEqual({ name: 'shop', hours: 0.5 });
+});
+
+it.each([
+  [{ name: 'shop-prod' }, 'shop-NUMBER'],
+  [{ name: 'shop-prod-1' }, 'shop-NUMBER'],
+  [{ name: 'shop' }, 'shop-NUMBER'],
+  [{ hours: '' }, 'preview-hours'],
+  [{ hours: '3d' }, 'preview-hours'],
+  [{ hours: '721' }, 'preview-hours'],
+  [{ hosts: '' }, 'one wildcard'],
+  [{ hosts: 'shop.example.net' }, 'one wildcard'],
+  [{ hosts: '*.example.net,*.example.com' }, 'one wildcard'],
+])('ignores the label of a pool with %j', (change, problem) => {
+  expect(toTeamNamespace(inPool(change))).toMatchObject({ team: 'shop', pool: null });
+  expect(findPoolProblem(inPool(change))).toContain(problem);
 });

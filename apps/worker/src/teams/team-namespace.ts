@@ -1,22 +1,59 @@
 /** Reads a namespace's team from its label and annotations. Pure. Read next: docs/operations/teams.md. */
 import { parseNameList, type TeamRole, teamRoles } from '@windlass/base';
 import type { ObjectMeta } from '@windlass/kube-model';
-import type { TeamMember, TeamNamespace } from '@windlass/postgres';
+import type { PreviewPool, TeamMember, TeamNamespace } from '@windlass/postgres';
 
 export const teamLabel = 'windlass.dev/team';
+const poolLabel = 'windlass.dev/pool';
+const hoursAnnotation = 'windlass.dev/preview-hours';
+
+/** 30 days, so that a forgotten preview returns its namespace. The chart has the same limit. */
+const previewHoursMax = 720;
 
 const memberKinds = ['group', 'user'] as const;
 
 /** Null without a team, also if the label is empty. */
-export function toTeamNamespace({ name, labels, annotations }: ObjectMeta): TeamNamespace | null {
+export function toTeamNamespace(metadata: ObjectMeta): TeamNamespace | null {
+  const { name, labels, annotations } = metadata;
   const team = labels?.[teamLabel] ?? '';
   if (name === undefined || team === '') return null;
   return {
     namespace: name,
     team,
     members: memberKinds.flatMap((kind) => readMembers(kind, annotations)),
-    hosts: parseItems(annotations?.['windlass.dev/hosts']?.toLowerCase()),
+    hosts: readHosts(metadata),
+    pool: findPoolProblem(metadata) === null ? readPool(metadata) : null,
   };
+}
+
+function readHosts({ annotations }: ObjectMeta): readonly string[] {
+  return parseItems(annotations?.['windlass.dev/hosts']?.toLowerCase());
+}
+
+function readPool({ labels, annotations }: ObjectMeta): PreviewPool | null {
+  const name = labels?.[poolLabel] ?? '';
+  return name === '' ? null : { name, hours: Number(annotations?.[hoursAnnotation]) };
+}
+
+/**
+ * Why the namespace's pool label is ignored. Windlass deletes data in a pool, so a stray label
+ * must not be enough to join one.
+ *
+ * @returns null if the label is valid, or if there is none
+ */
+export function findPoolProblem(metadata: ObjectMeta): string | null {
+  const pool = readPool(metadata);
+  if (pool === null) return null;
+
+  const isNamedAfterPool = metadata.name?.match(/^(.+)-\d+$/)?.[1] === pool.name;
+  if (!isNamedAfterPool) return `the namespace's name must be ${pool.name}-NUMBER`;
+
+  const hasLifetime = pool.hours > 0 && pool.hours <= previewHoursMax;
+  if (!hasLifetime) return `${hoursAnnotation} must be above 0 and at most ${previewHoursMax}`;
+
+  const hosts = readHosts(metadata);
+  const hasOneWildcard = hosts.length === 1 && hosts.every((host) => host.startsWith('*.'));
+  return hasOneWildcard ? null : 'windlass.dev/hosts must be exactly one wildcard';
 }
 
 function readMembers(

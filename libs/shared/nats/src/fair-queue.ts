@@ -1,15 +1,13 @@
-import { getShare } from '@windlass/base';
-
 /**
  * A round-robin queue: the shares take turns, and the items of one share keep their order. So the
  * first item of a share waits for at most one item of each other share. The caller limits the size.
  */
-export class FairQueue<Item extends { readonly namespace: string }> {
+export class FairQueue<Item extends { readonly share: string }> {
   /** In the order of their turns. Invariant: no list is empty. */
   readonly #itemsByShare = new Map<string, Item[]>();
 
   push(item: Item): void {
-    const share = getShare(item.namespace);
+    const { share } = item;
     const items = this.#itemsByShare.get(share) ?? [];
     items.push(item);
     this.#itemsByShare.set(share, items);

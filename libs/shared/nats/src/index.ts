@@ -44,4 +44,10 @@ export {
   readStreamSpace,
   type StreamSpace,
 } from './streams/space.ts';
-export { createWorkQueues, type Work, type WorkQueue, type WorkQueues } from './work-queue.ts';
+export {
+  createWorkQueues,
+  type Turn,
+  type Work,
+  type WorkQueue,
+  type WorkQueues,
+} from './work-queue.ts';

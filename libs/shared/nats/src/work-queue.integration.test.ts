@@ -37,12 +37,13 @@ it.each(['revisions', 'databases'] as const)(
 );
 
 it.each(['revisions', 'databases'] as const)(
-  'lets the namespaces take turns in a backlog of %s',
+  'lets the shares take turns in a backlog of %s',
   async (name) => {
     const { bus, prefix } = await testStack();
-    const queue = createWorkQueues(bus, prefix)[name];
+    const toShare = (namespace: string) => (namespace === 'navy' ? 'blue' : namespace);
+    const queue = createWorkQueues(bus, prefix, toShare)[name];
     await queue.wakeMissing(createBacklog(300));
-    for (const key of ['blue-0', 'blue-1', 'green-0']) await queue.wake(toWork(key));
+    for (const key of ['blue-0', 'navy-0', 'green-0']) await queue.wake(toWork(key));
     const fetched = Promise.withResolvers<void>();
     const handled: string[] = [];
     const consumption = queue.consume({ concurrency: 1 }, async ({ key }) => {
@@ -57,7 +58,7 @@ it.each(['revisions', 'databases'] as const)(
     await queue.wake(toWork('red-last'));
     fetched.resolve();
     await eventually(() => expect(new Set(handled).size).toBe(304));
-    expect(handled.slice(0, 7).join(' ')).toBe('red-0 red-1 blue-0 green-0 red-2 blue-1 red-3');
+    expect(handled.slice(0, 7).join(' ')).toBe('red-0 red-1 blue-0 green-0 red-2 navy-0 red-3');
   },
 );
 

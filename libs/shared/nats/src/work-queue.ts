@@ -19,6 +19,11 @@ import { publishOrThrow } from './publish/publish.ts';
 /** An object that has work. Its namespace only decides when it gets its turn. */
 export type Work = { readonly key: string; readonly namespace: string };
 
+/** Work, with the share in whose turn it starts. */
+export type Turn = Work & { readonly share: string };
+
+type ToShare = (namespace: string) => string;
+
 export type WorkQueue = {
   /** Adds a message at the tail. @throws if JetStream hasn't stored it within 10 s */
   readonly wake: (work: Work) => Promise<void>;
@@ -28,7 +33,7 @@ export type WorkQueue = {
    */
   readonly wakeUnconfirmed: (work: Work) => void;
   /**
-   * Adds a message for each key that has none. The namespaces take turns, each in the given order.
+   * Adds a message for each key that has none. The shares take turns, each in the given order.
    * Waiting messages keep their place, and get no duplicate, however many processes call this.
    *
    * @returns the number of keys without a message: at most 1,000, and the next call continues
@@ -41,7 +46,7 @@ export type WorkQueue = {
    */
   readonly consume: (
     limits: Pick<ConsumeOptions, 'concurrency' | 'slowAfterMs'>,
-    handle: (work: Work, signal: AbortSignal) => Promise<void>,
+    handle: (work: Turn, signal: AbortSignal) => Promise<void>,
   ) => Consumption;
 };
 
@@ -68,17 +73,25 @@ const missingMax = 1_000;
 /** Both are short, because `wakeMissing` skips a key until its message is acknowledged. */
 const redelivery = { ackWaitMs: 5_000, backoff: { initialMs: 200, maxMs: 5_000 } };
 
-/** @param prefix the subject prefix of this installation */
-export function createWorkQueues(bus: Bus, prefix: string): WorkQueues {
+/**
+ * @param prefix the subject prefix of this installation
+ * @param toShare namespaces with the same share take one turn together
+ */
+export function createWorkQueues(
+  bus: Bus,
+  prefix: string,
+  toShare: ToShare = (namespace) => namespace,
+): WorkQueues {
   return {
-    revisions: createWorkQueue(bus, prefix, queues.revisions),
-    databases: createWorkQueue(bus, prefix, queues.databases),
+    revisions: createWorkQueue(bus, prefix, toShare, queues.revisions),
+    databases: createWorkQueue(bus, prefix, toShare, queues.databases),
   };
 }
 
 function createWorkQueue(
   bus: Bus,
   prefix: string,
+  toShare: ToShare,
   { kind, consumer, schema, toSubject }: (typeof queues)[keyof typeof queues],
 ): WorkQueue {
   const stream = streamName(prefix, kind);
@@ -86,6 +99,7 @@ function createWorkQueue(
     subject: toSubject(prefix, key),
     ...encodeMessage(schema, { key, namespace }),
   });
+  const toTurn = (work: Work): Turn => ({ ...work, share: toShare(work.namespace) });
   const publishWork = (work: Work, ifSubjectEmpty: boolean) =>
     publishOrThrow(bus, { ...toMessage(work), id: newUuid(), ifSubjectEmpty });
   return {
@@ -94,8 +108,10 @@ function createWorkQueue(
     wakeMissing: async (due) => {
       if (due.length === 0) return 0;
       const waiting = await listWaitingSubjects(bus, stream, consumer);
-      const missing = new FairQueue<Work>();
-      for (const work of due) if (!waiting.has(toSubject(prefix, work.key))) missing.push(work);
+      const missing = new FairQueue<Turn>();
+      for (const work of due) {
+        if (!waiting.has(toSubject(prefix, work.key))) missing.push(toTurn(work));
+      }
       const next = missing.drain().slice(0, missingMax);
       // The condition is for another process that has read the same list.
       const published = next.map((work) => publishWork(work, true));
@@ -107,14 +123,14 @@ function createWorkQueue(
         consumer,
         ...limits,
         ...redelivery,
-        getNamespace: (message) => {
+        getShare: (message) => {
           const decoded = decodeMessage(schema, message);
-          return decoded.ok ? decoded.value.namespace : '';
+          return decoded.ok ? toShare(decoded.value.namespace) : '';
         },
         handle: typedHandler(schema, async ({ key, namespace }, message, { signal }) => {
           const reason = checkSubject(message, () => toSubject(prefix, key));
           if (reason !== null) return { kind: 'drop', reason };
-          await handle({ key, namespace }, signal);
+          await handle(toTurn({ key, namespace }), signal);
           return { kind: 'ack' };
         }),
       }),

@@ -13,6 +13,13 @@ export type TeamMember = {
   readonly role: TeamRole;
 };
 
+/** Namespaces that are lent to previews. Read next: docs/operations/preview-pools.md. */
+export type PreviewPool = {
+  readonly name: string;
+  /** A preview expires this long after its last renewal. Above 0, and at most 720. */
+  readonly hours: number;
+};
+
 export type TeamNamespace = {
   readonly namespace: string;
   /** Null: the label was removed, or the namespace was deleted. Both lists are then empty. */
@@ -21,6 +28,8 @@ export type TeamNamespace = {
   readonly members: readonly TeamMember[];
   /** Host names for Ingresses, such as `*.shop.example.com`. */
   readonly hosts: readonly string[];
+  /** Invariant: a pool's namespace has a team, and its only host is a wildcard. */
+  readonly pool: PreviewPool | null;
 };
 
 export type TeamStore = ReturnType<typeof createTeamStore>;
@@ -32,7 +41,11 @@ export function createTeamStore(postgres: Postgres) {
 /** All namespaces that have ever had the label, by name. */
 async function listNamespaces({ prisma }: Postgres): Promise<readonly TeamNamespace[]> {
   const rows = await prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } });
-  return rows.map((row) => ({ ...row, members: fromJson<TeamMember[]>(row.members) }));
+  return rows.map((row) => ({
+    ...row,
+    members: fromJson<TeamMember[]>(row.members),
+    pool: fromJson<PreviewPool | null>(row.pool),
+  }));
 }
 
 /** Read this before you list the cluster's namespaces, and pass it to `saveList`. */
@@ -41,7 +54,7 @@ async function listVersion({ prisma }: Postgres): Promise<string> {
 }
 
 /**
- * Saves all namespaces that have the label now. All others lose their team and their members.
+ * Saves all namespaces that have the label now. All others lose their team, members and pool.
  * The audit trail gets an entry for each user and group that has joined, left or changed its role.
  *
  * This is a compare-and-swap: it only saves a list that began after the last one was saved. So an
@@ -68,11 +81,11 @@ function saveList(
          AND version = ${version} RETURNING version
     ), labelled AS (
       SELECT * FROM jsonb_to_recordset(${JSON.stringify(labelled)})
-          AS (namespace text, team text, members jsonb, hosts text[])
+          AS (namespace text, team text, members jsonb, hosts text[], pool jsonb)
     ), desired AS (
       SELECT * FROM labelled
        UNION ALL
-      SELECT namespace, NULL, '[]', '{}'
+      SELECT namespace, NULL, '[]', '{}', NULL
         FROM (SELECT namespace FROM team_namespaces EXCEPT SELECT namespace FROM labelled) AS lost
     ), old_members AS (
       SELECT namespace, kind, name, role AS old_role
@@ -91,12 +104,13 @@ function saveList(
         FROM old_members FULL JOIN new_members USING (namespace, kind, name)
        WHERE old_role IS DISTINCT FROM new_role AND EXISTS (SELECT FROM swapped)
     )
-    INSERT INTO team_namespaces (namespace, team, members, hosts)
+    INSERT INTO team_namespaces (namespace, team, members, hosts, pool)
     SELECT * FROM (
-      SELECT * FROM desired EXCEPT SELECT namespace, team, members, hosts FROM team_namespaces
+      SELECT * FROM desired EXCEPT SELECT namespace, team, members, hosts, pool FROM team_namespaces
     ) AS changed
      WHERE EXISTS (SELECT FROM swapped)
         ON CONFLICT (namespace) DO UPDATE
-       SET team = excluded.team, members = excluded.members, hosts = excluded.hosts
-    RETURNING namespace, team, members, hosts`;
+       SET team = excluded.team, members = excluded.members, hosts = excluded.hosts,
+           pool = excluded.pool
+    RETURNING namespace, team, members, hosts, pool`;
 }

@@ -21,7 +21,8 @@ export function toClaimant(caller: Caller, named: string | null): Claimant {
   const namespace = own.find((each) => each === named) ?? own[0];
   // No namespace or team has brackets in its name.
   if (namespace === undefined) return { user, share: `(${user})`, team: `(${role}s)` };
-  return { user, share: getShare(namespace), team: teams.findTeam(namespace) ?? namespace };
+  const share = getShare(namespace, teams.find(namespace)?.pool ?? null);
+  return { user, share, team: teams.findTeam(namespace) ?? namespace };
 }
 
 /** Sorted. A team that lets other teams read its namespace doesn't lend them its slots. */

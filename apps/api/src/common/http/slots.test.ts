@@ -45,6 +45,18 @@ it('gives a team three quarters, however many namespaces it has', () => {
   expect(slots.take(claim('bob', null)).ok).toBe(true);
 });
 
+it('counts a pool of previews as one share, apart from a namespace with its name', () => {
+  const pool = { name: 'red', hours: 72 };
+  const pooled = [
+    ...redNamespaces.map((namespace) => ({ namespace, team: 'red', users: members, pool })),
+    { namespace: 'red', team: 'red', users: members },
+  ];
+  const callers = members.map((user) => testCaller(user, () => pooled));
+  const slots = createSlots(limits);
+  expect(redNamespaces.flatMap((namespace) => takeAll(slots, namespace, callers))).toHaveLength(32);
+  expect(takeAll(slots, 'red', callers)).toHaveLength(16);
+});
+
 it('counts all users without a team as one team, but not the admins', () => {
   const slots = createSlots(limits);
   const withoutTeam = members.map((user) => testCaller(user));

@@ -10,8 +10,8 @@ const recheckSecondsMax = 300;
 
 /**
  * Returns the deployments whose recheck is due, and postpones their next recheck in the same
- * statement. If the caller fails, another worker takes them at that time. The namespaces take
- * turns, because the end of a rollout can depend on its recheck.
+ * statement. If the caller fails, another worker takes them at that time. The shares take turns
+ * (see `getShare`), because the end of a rollout can depend on its recheck.
  *
  * The subquery locks the rows, and skips those that are already locked. So concurrent workers get
  * different deployments, and this statement never waits for a batch of observations. The condition
@@ -28,8 +28,11 @@ export function takeDueRechecks(
              * least(${recheckSecondsMax}::int, ${firstRecheckSeconds} * power(2, least(d.rechecks + 1, 16)))
       FROM (SELECT x.identifier
               FROM (SELECT identifier, recheck_at,
-                           row_number() OVER (PARTITION BY namespace ORDER BY recheck_at) AS turn
-                      FROM deployments WHERE recheck_at <= now()
+                           row_number() OVER (
+                             PARTITION BY coalesce('pool/' || (t.pool ->> 'name'), namespace)
+                             ORDER BY recheck_at) AS turn
+                      FROM deployments LEFT JOIN team_namespaces t USING (namespace)
+                     WHERE recheck_at <= now()
                      ORDER BY turn, recheck_at) turns
               JOIN deployments x USING (identifier)
              WHERE x.recheck_at <= now()

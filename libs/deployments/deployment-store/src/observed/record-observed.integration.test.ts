@@ -298,6 +298,22 @@ describe('takeDueRechecks', () => {
     await db.rows('UPDATE deployments SET recheck_at = NULL');
   });
 
+  it('gives a pool of previews one turn, and each other namespace its own', async () => {
+    await db.rows(`
+      INSERT INTO team_namespaces (namespace, team, members, hosts, pool)
+      SELECT 'pr-' || n, 'shop', '[]', '{}', '{"name": "pr"}' FROM generate_series(1, 2) n`);
+    for (const [index, name] of ['pr-1', 'pr-2', 'pr', 'shop-1', 'shop-2'].entries()) {
+      await created(`in-${name}`);
+      await db.store.recordObserved(observing(`in-${name}`, 10));
+      await db.rows(`
+        UPDATE deployments SET namespace = '${name}', recheck_at = to_timestamp(${index})
+         WHERE identifier = 'in-${name}'`);
+    }
+    const taken = await db.store.takeDueRechecks(4);
+    expect(taken.map((each) => each.namespace).sort()).toEqual(['pr', 'pr-1', 'shop-1', 'shop-2']);
+    await db.rows('UPDATE deployments SET recheck_at = NULL');
+  });
+
   it('is due when the health changes with time alone, and records that without a newer version', async () => {
     await created('timed');
     const starting = { health: 'Progressing', healthReason: 'Starting' } as const;

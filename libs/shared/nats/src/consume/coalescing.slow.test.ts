@@ -28,7 +28,7 @@ async function setUp() {
       stream,
       consumer: 'worker',
       concurrency: 4,
-      getNamespace: () => 'default',
+      getShare: () => 'default',
       ackWaitMs,
       backoff: { initialMs: 20, maxMs: 100 },
       handle,

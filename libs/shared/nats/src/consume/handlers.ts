@@ -69,8 +69,8 @@ export type HandlersOptions = {
   /** Delays between deliveries. They continue until the message is handled, replaced or too old. */
   readonly backoff: BackoffPolicy;
   readonly handlerDeadlineMs: number;
-  /** The namespace in whose turn a message is handled; empty if it has none. Must not throw. */
-  readonly getNamespace: (message: ReceivedMessage) => string;
+  /** The share in whose turn a message is handled; empty if it has none. Must not throw. */
+  readonly getShare: (message: ReceivedMessage) => string;
   /**
    * If it throws, the error is logged and the message is retried. If several messages of one subject
    * are waiting, it is only called for the newest.
@@ -81,7 +81,7 @@ export type HandlersOptions = {
 /** A message whose handler is running. */
 type Held = { readonly delivery: Delivery; readonly abort: AbortController; isOverdue: boolean };
 
-type Waiting = { readonly namespace: string; delivery: Delivery };
+type Waiting = { readonly share: string; delivery: Delivery };
 
 export class Handlers {
   /** Number of messages that have arrived so far. */
@@ -153,7 +153,7 @@ export class Handlers {
       this.#coalesce(known, delivery);
       return;
     }
-    const waiting = { namespace: this.#options.getNamespace(message), delivery };
+    const waiting = { share: this.#options.getShare(message), delivery };
     this.#waiting.set(message.subject, waiting);
     this.#turns.push(waiting);
     this.#startNext();

@@ -155,7 +155,7 @@ export function consumeRevisions(
     stream: streamName(prefix, StreamKind.Revisions),
     consumer: 'worker',
     concurrency: 4,
-    getNamespace: () => 'default',
+    getShare: () => 'default',
     ackWaitMs: 30_000,
     backoff: { initialMs: 20, maxMs: 200 },
     ...options,
