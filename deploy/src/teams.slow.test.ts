@@ -20,7 +20,8 @@ describe('an entry', () => {
       allowFrom: ['123', '192.0.2.0/24'],
       reservedSecrets: ['wildcard-*'],
     },
-    123: { deployers: { accounts: ['ken'] } },
+    123: { deployers: { accounts: ['ken'] }, allowFrom: ['pr'] },
+    pr: { previews: { count: 2 }, hosts: ['*.pr.shop.example.com'], deployers: { users: ['ci'] } },
     true: { quota: false, networkPolicy: false, podSecurity: false },
   };
   const set = [
@@ -108,6 +109,21 @@ describe('an entry', () => {
     expect(spec?.ingress?.[0]?.from).toContainEqual({ ipBlock: { cidr: '192.0.2.0/24' } });
   });
 
+  it('with `previews` is a pool of namespaces, each with its own boundaries', () => {
+    const pooled = objects.filter(({ metadata }) => metadata.labels?.['windlass.dev/pool']);
+    expect(pooled.map(({ metadata }) => metadata.name)).toEqual(['pr-1', 'pr-2']);
+    expect(listIn('pr')).toEqual([]);
+    expect(listIn('pr-2').map(({ kind }) => kind)).toEqual(listIn('123').map(({ kind }) => kind));
+
+    const { metadata } = find('Namespace', 'pr-2');
+    expect(metadata).toMatchObject({
+      labels: { 'windlass.dev/team': 'pr', 'windlass.dev/pool': 'pr' },
+      annotations: { 'windlass.dev/preview-hours': '72', 'windlass.dev/deployer-users': '["ci"]' },
+    });
+    const admits = (target: string) => admitsNamespace(find('NetworkPolicy', target), metadata);
+    expect(['pr-1', 'shop', '123'].filter(admits)).toEqual(['123']);
+  });
+
   it('changes no other object, so that no pod restarts', async () => {
     const others = objects.filter(
       ({ metadata }) => metadata.labels?.['app.kubernetes.io/name'] !== 'windlass-team',
@@ -123,12 +139,14 @@ it('names each malformed field', async () => {
     hosts: ['https://shop.example.com'],
     quota: { memroy: '1Gi', 'requests.storage': '1TB' },
     allowFrom: ['10.0.0.1'],
+    previews: { count: 101, hours: 721 },
   };
   const setJson = [`teams=${JSON.stringify({ shop, 'My.Shop': {} })}`];
   const { stderr } = await tryRender('platform', { setJson });
   const names = ["'owner'", "'group'", 'memroy', 'My.Shop'];
   const paths = ['readers/users/0', 'hosts/0', 'quota/requests.storage', 'allowFrom/0'];
-  for (const text of [...names, ...paths]) expect(stderr).toContain(text);
+  const limits = ['previews/count', 'previews/hours'];
+  for (const text of [...names, ...paths, ...limits]) expect(stderr).toContain(text);
 });
 
 it.each([
@@ -142,6 +160,49 @@ it.each([
 ])('rejects a team with %s', async (value, message) => {
   const { stderr } = await tryRender('platform', { set: ['teams.shop.team=a', value] });
   expect(stderr).toContain(message);
+});
+
+it.each([
+  ['teams.pr-2.team=a', 'teams.pr-2: this namespace belongs to the pool teams.pr'],
+  [`teams.${'a'.repeat(60)}.previews.count=1`, 'at most 59 characters'],
+  ['teams.blog.previews.count=1', 'teams.blog.hosts: a pool needs exactly one wildcard'],
+  ['teams.shop.hosts={www.example.net}', 'overlaps with www.example.net of teams.shop'],
+  ['api.settings.NAMESPACE_ALLOW_LIST=pr-2', 'teams.pr: all users share the namespace pr-2'],
+  ['worker.rbac.databases=false', 'teams.pr.previews needs worker.rbac.databases'],
+  [String.raw`teams.pr-3.labels.windlass\.dev/pool=pr`, 'remove windlass.dev/pool'],
+])('rejects a pool with %s', async (value, message) => {
+  const set = ['teams.pr.previews.count=2,teams.pr.hosts={*.example.net}', value];
+  expect((await tryRender('platform', { set })).stderr).toContain(message);
+});
+
+it('shrinks a pool with one command, and never grows it into another namespace', {
+  timeout: 400_000,
+}, async () => {
+  const { team: pool, kubectl, runHelm, upgrade, followAdvice } = await prepareRelease('helm');
+  const names = [1, 2, 3, 4].map((number) => `${pool}-${number}`);
+  onTestFinished(async () => {
+    await runHelm('uninstall', 'windlass');
+    await kubectl(['delete', 'namespace', ...names, '--ignore-not-found', '--wait=false']);
+  });
+  const resize = (count: number) => {
+    const entry = { previews: { count }, hosts: ['*.example.net'], owners: { users: ['ada'] } };
+    return upgrade(`--set-json=teams.${pool}=${JSON.stringify(entry)}`);
+  };
+  const listPool = () =>
+    kubectl(['get', 'namespaces', `-l=windlass.dev/pool=${pool}`, '-o=jsonpath={..metadata.name}']);
+
+  expect(await resize(3)).toContain(`${pool}-* (3 for previews)`);
+  await followAdvice(resize(1), 'a pool has shrunk');
+  await resize(1);
+  expect(await listPool()).toBe(`${pool}-1`);
+  const { metadata } = JSON.parse(await kubectl(['get', 'namespace', `${pool}-3`, '-o=json']));
+  expect(metadata.deletionTimestamp).toBeUndefined();
+  expect(metadata.annotations['windlass.dev/hosts']).toBeUndefined();
+
+  await resize(2);
+  expect(await listPool()).toBe(`${pool}-1 ${pool}-2`);
+  await kubectl(['create', 'namespace', `${pool}-4`]);
+  await expect(resize(4)).rejects.toThrow(`${pool}-4 already exists outside the pool`);
 });
 
 it.for(helmNames)('%s never deletes a namespace', { timeout: 400_000 }, async (helm) => {

@@ -8,6 +8,30 @@ deployers: windlass.dev/deployer-
 owners: windlass.dev/
 {{- end -}}
 
+{{/* Takes: root, name. The namespaces of the pool with this name, separated by spaces. Otherwise, the name itself. */}}
+{{- define "windlass-platform.expandPool" -}}
+{{- $name := last . -}}
+{{- $namespaces := list -}}
+{{- range dig $name "previews" "count" 0 (first .).Values.teams | int | until -}}
+{{- $namespaces = append $namespaces (printf "%s-%d" $name (add1 .)) -}}
+{{- end -}}
+{{- join " " $namespaces | default $name -}}
+{{- end -}}
+
+{{/* For each namespace that the chart creates, the key of its entry. As JSON. */}}
+{{- define "windlass-platform.entryKeys" -}}
+{{- $keys := dict -}}
+{{- range $key, $_ := .Values.teams -}}
+{{- range include "windlass-platform.expandPool" (list $ $key) | splitList " " -}}
+{{- if hasKey $keys . -}}
+{{- fail (printf "teams.%s: this namespace belongs to the pool teams.%s. Rename one of them" $key (get $keys .)) -}}
+{{- end -}}
+{{- $_ := set $keys . $key -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $keys -}}
+{{- end -}}
+
 {{/* The login accounts of all teams, separated by spaces. */}}
 {{- define "windlass-platform.accounts" -}}
 {{- $accounts := list -}}
@@ -25,20 +49,24 @@ owners: windlass.dev/
 {{- or $settings.NAMESPACE_ALLOW_LIST $settings.DEFAULT_NAMESPACE "default" | include "windlass.text" | nospace -}}
 {{- end -}}
 
-{{/* Takes: root, namespace, entry. As YAML. */}}
+{{/* Takes: root, namespace, the key of its entry. As YAML. */}}
 {{- define "windlass-platform.namespaceLabels" -}}
 {{- $root := first . -}}
 {{- $namespace := index . 1 -}}
-{{- $entry := last . -}}
+{{- $key := last . -}}
+{{- $entry := get $root.Values.teams $key -}}
 {{- $labels := include "windlass-platform.teamLabels" $root | fromYaml -}}
 {{- $_ := set $labels "kubernetes.io/metadata.name" $namespace -}}
-{{- $_ := set $labels "windlass.dev/team" (default $namespace $entry.team) -}}
+{{- $_ := set $labels "windlass.dev/team" (default $key $entry.team) -}}
+{{- if $entry.previews -}}
+{{- $_ := set $labels "windlass.dev/pool" $key -}}
+{{- end -}}
 {{- if dig "podSecurity" true $entry -}}
 {{- $_ := set $labels "pod-security.kubernetes.io/enforce" (default "baseline" $root.Values.api.settings.POD_SECURITY) -}}
 {{- end -}}
 {{- range $name, $value := $entry.labels -}}
-{{- if hasKey $labels $name -}}
-{{- fail (printf "teams.%s.labels: remove %s, because the chart sets it" $namespace $name) -}}
+{{- if or (hasKey $labels $name) (eq $name "windlass.dev/pool") -}}
+{{- fail (printf "teams.%s.labels: remove %s, because the chart sets it" $key $name) -}}
 {{- end -}}
 {{- $_ := set $labels $name $value -}}
 {{- end -}}

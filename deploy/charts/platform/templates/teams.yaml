@@ -1,5 +1,6 @@
 {{- /* No pod depends on `teams`, so a change restarts none. The workers read the namespaces. */ -}}
-{{- range $namespace, $entry := .Values.teams }}
+{{- range $namespace, $key := include "windlass-platform.entryKeys" . | fromJson }}
+{{- $entry := get $.Values.teams $key }}
 {{- $metadata := include "windlass-platform.teamMetadata" (list $ $namespace "windlass-team") }}
 {{- $waived := include "windlass-platform.waivedBoundaries" (list $ $entry) | splitList "," }}
 ---
@@ -8,13 +9,16 @@ kind: Namespace
 metadata:
   name: {{ $namespace | quote }}
   labels:
-    {{- include "windlass-platform.namespaceLabels" (list $ $namespace $entry) | nindent 4 }}
+    {{- include "windlass-platform.namespaceLabels" (list $ $namespace $key) | nindent 4 }}
   annotations:
     # Deleting the namespace would delete the team's databases.
     helm.sh/resource-policy: keep
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     windlass.dev/hosts: {{ default list $entry.hosts | toJson | quote }}
     windlass.dev/waived-boundaries: {{ join "," $waived | quote }}
+    {{- with $entry.previews }}
+    windlass.dev/preview-hours: {{ default 72 .hours | quote }}
+    {{- end }}
     {{- with $entry.reservedSecrets }}
     windlass.dev/reserved-secrets: {{ toJson . | quote }}
     {{- end }}
@@ -78,8 +82,10 @@ spec:
         {{- if contains "/" . }}
         - ipBlock: {cidr: {{ quote . }}}
         {{- else }}
+        {{- range include "windlass-platform.expandPool" (list $ .) | splitList " " }}
         - namespaceSelector:
             matchLabels: {kubernetes.io/metadata.name: {{ quote . }}}
+        {{- end }}
         {{- end }}
         {{- end }}
 {{- end }}
