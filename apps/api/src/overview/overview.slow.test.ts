@@ -100,7 +100,7 @@ it.each(['owner', 'member', 'viewer', 'root'])(
       {
         problemCount: 2,
         severity: 'critical',
-        tile: { value: 1, label: 'of 2 healthy', alert: '1 degraded' },
+        tile: { value: 1, label: 'of 4 healthy', alert: '3 degraded' },
       },
       {
         problemCount: 1,
@@ -115,7 +115,7 @@ it.each(['owner', 'member', 'viewer', 'root'])(
     );
     const others = user === 'viewer' || user === 'root' ? ['Not connected', 'Not connected'] : [];
     expect(parts.map(({ summary }) => summary)).toEqual([
-      '2 in total, 1 degraded',
+      '4 in total, 3 degraded',
       '1 in total, 1 with a failed operation',
       ...others,
       'Control plane has 2 issues',
@@ -163,7 +163,7 @@ it.each([
   const ifShown = (count: number) => (isShown ? count : 0);
   expect(all.problemCount).toBe(5);
   expect(problems).toHaveLength(ifShown(5));
-  expect(parts.slice(0, 2).map(({ counts }) => counts['total'])).toEqual([2, 1].map(ifShown));
+  expect(parts.slice(0, 2).map(({ counts }) => counts['total'])).toEqual([4, 1].map(ifShown));
   expect(changes.items).toHaveLength(ifShown(7));
   for (const list of ['dead-letters', 'audit']) {
     const { body } = await api.call(user, 'GET', `/api/v1/${list}?${query}`);

@@ -405,3 +405,21 @@ it('words each case as in the snapshot', async () => {
   ];
   await expect(formatCases(texts)).toMatchFileSnapshot('testdata/diagnose.txt');
 });
+
+it('counts deployments whose first revision is open or has failed, as the list does', () => {
+  const first = { ...releasing(900), deployment: null };
+  const pending = { ...first, revisions: [] };
+  const failed = { ...pending, request: { ...first.request, status: 'FAILURE' as const } };
+  const deleted = { ...pending, request: { ...first.request, type: 'DELETE' as const } };
+  const { counts, tile } = summarizeDeployments(
+    { Healthy: 1 },
+    [first, pending, failed, deleted],
+    nowMs,
+  );
+  expect(counts).toMatchObject({ total: 4, degraded: 1, releasing: 1, rolling: 1 });
+  expect(tile).toMatchObject({
+    label: 'of 4 healthy',
+    alert: '1 degraded',
+    detail: '2 rolling out',
+  });
+});

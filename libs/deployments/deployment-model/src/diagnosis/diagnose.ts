@@ -98,6 +98,16 @@ function isCritical({ severity }: Pick<Finding, 'severity'>): boolean {
   return severity === 'critical';
 }
 
+/** Until its first revision is applied, a deployment has no health, but the list has its row. */
+function countFirstRevisions(candidates: readonly DeploymentFacts[], nowMs: number) {
+  const all = candidates.filter(
+    ({ deployment, request }) => deployment === null && request.type !== 'DELETE',
+  );
+  const failed = all.filter(({ request }) => request.status === 'FAILURE').length;
+  const releasing = all.filter((each) => isReleasing(each, nowMs)).length;
+  return { total: all.length, failed, releasing, pending: all.length - failed - releasing };
+}
+
 /** The summary line and the tile for deployments in the overview. */
 export function summarizeDeployments(
   byHealth: Readonly<Partial<Record<ShownHealth, number>>>,
@@ -105,14 +115,13 @@ export function summarizeDeployments(
   nowMs: number,
 ): PartSummary {
   const releasing = candidates.filter((each) => isReleasing(each, nowMs));
-  // During its first release, a deployment has no health yet.
-  const created = releasing.filter(({ deployment }) => deployment === null).length;
-  const total = Object.values(byHealth).reduce((sum, count) => sum + count, created);
+  const first = countFirstRevisions(candidates, nowMs);
+  const total = Object.values(byHealth).reduce((sum, count) => sum + count, first.total);
   const counts = {
-    degraded: byHealth.Degraded ?? 0,
+    degraded: (byHealth.Degraded ?? 0) + first.failed,
     missing: byHealth.Missing ?? 0,
     releasing: releasing.length,
-    rolling: byHealth.Progressing ?? 0,
+    rolling: (byHealth.Progressing ?? 0) + first.pending,
     paused: byHealth.Suspended ?? 0,
     deleting: byHealth.Deleting ?? 0,
     stopped: byHealth.Stopped ?? 0,
@@ -128,7 +137,7 @@ export function summarizeDeployments(
       [byHealth.Healthy ?? 0, 'healthy', 'healthy'],
       [counts.degraded, 'critical', 'degraded'],
       [counts.missing, 'critical', 'missing'],
-      [counts.rolling + created, 'progress', 'rolling out'],
+      [counts.rolling + first.releasing, 'progress', 'rolling out'],
       [counts.deleting, 'progress', 'deleting'],
       [counts.paused, 'quiet', 'paused'],
       [counts.stopped, 'quiet', 'stopped'],
