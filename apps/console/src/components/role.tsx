@@ -23,6 +23,7 @@ type Control = {
   readonly children: ReactNode;
   readonly onClick?: () => void;
   readonly 'aria-label'?: string | undefined;
+  readonly 'aria-description'?: string | undefined;
   readonly 'aria-disabled'?: true;
   readonly className?: string;
 };
@@ -39,7 +40,8 @@ export function disableWithoutRole(missingRole: TeamRole | null, control: Contro
   return {
     className: 'needs-role',
     'aria-disabled': true,
-    'aria-label': label && `${label}, ${hint}`,
+    // A label must contain the visible text in one piece (WCAG 2.5.3), which now has the hint.
+    'aria-description': label,
     children: (
       <span>
         {children} <small>{hint}</small>
