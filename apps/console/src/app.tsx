@@ -20,6 +20,7 @@ const pages: Readonly<Record<string, ComponentType>> = {
   '/deployments/:name': lazy(() => import('./pages/deployment.tsx')),
   '/databases': lazy(() => import('./pages/databases.tsx')),
   '/databases/:name': lazy(() => import('./pages/database.tsx')),
+  '/previews': lazy(() => import('./pages/previews.tsx')),
   '/secrets': lazy(() => import('./pages/secrets.tsx')),
   '/dead-letters': lazy(() => import('./pages/dead-letters.tsx')),
   '/locks': lazy(() => import('./pages/locks.tsx')),

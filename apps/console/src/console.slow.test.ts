@@ -11,6 +11,7 @@ import { deployments } from './testing/areas/deployments.ts';
 import { locksAndStreams } from './testing/areas/locks-and-streams.ts';
 import { logs } from './testing/areas/logs.ts';
 import { overview } from './testing/areas/overview.ts';
+import { previews } from './testing/areas/previews.ts';
 import { findDefects, openSecondTab, sees, seesSoon } from './testing/browser.ts';
 import { button, link, loaded, open, stack, start } from './testing/context.ts';
 import { laggingShard, stuckLock, untilState } from './testing/failures.ts';
@@ -19,7 +20,7 @@ import { startProxy } from './testing/proxy.ts';
 
 const lists = ['', 'deployments', 'databases', 'dead-letters', 'locks', 'streams', 'audit'];
 
-const areas = { overview, deployments, changes, logs, databases, locksAndStreams };
+const areas = { overview, deployments, changes, logs, databases, previews, locksAndStreams };
 
 const isSkipped = isMissing('chromium-headless-shell');
 

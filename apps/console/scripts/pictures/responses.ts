@@ -29,7 +29,7 @@ export const noUser = problem(
   'No user ID was provided (X-User-ID header).',
 );
 
-const me: Schemas['Me'] = {
+export const me: Schemas['Me'] = {
   userId: 'ada',
   role: 'admin',
   groups: [],

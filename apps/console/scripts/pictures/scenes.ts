@@ -7,6 +7,7 @@ import { graphScenes } from './graphs.ts';
 import { globalCluster, largeStreams, leaderless, sharedLock } from './locks-and-streams.ts';
 import { logScenes } from './logs.ts';
 import { calmOverview, groupedOverview } from './overview.ts';
+import { previewScenes } from './previews.ts';
 import {
   empty,
   healthy,
@@ -115,6 +116,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   ...databaseScenes,
   ...graphScenes,
   ...logScenes,
+  ...previewScenes,
   'dead-letters': { path: '/dead-letters' },
   'dead-letters-empty': { path: '/dead-letters', responses: empty },
   'dead-letters-replay': { path: '/dead-letters', steps: ['Replay cart'] },

@@ -6,8 +6,9 @@ import { capitalize } from '../data/format.ts';
 import type { ListPage, Position } from '../data/list-range.ts';
 import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
-import { useScope } from '../data/scope.ts';
-import { useFilters } from '../data/url-params.ts';
+import { type Scope, useScope } from '../data/scope.ts';
+import { useFilters, useParameter } from '../data/url-params.ts';
+import { Breadcrumb } from './breadcrumb.tsx';
 import { type Column, PagedTable } from './data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from './filters.tsx';
 import { Empty, Page, Section } from './page.tsx';
@@ -45,7 +46,10 @@ export function ResourceList<Item, Health extends string>(props: {
   readonly actions?: ReactNode;
 }) {
   const { kind, healths, read, columns, getKey } = props;
-  const [scope] = useScope();
+  const [chosenScope] = useScope();
+  // A link to one namespace, such as a preview's, takes precedence over the header's filter.
+  const [linked] = useParameter('namespace');
+  const scope: Scope = linked ? { namespace: linked } : chosenScope;
   const filters = { ...scope, ...useFilters('search', 'health', 'user') };
   const health = healths.filter((each) => filters.health?.split(',').includes(each.toLowerCase()));
   const list = usePagedList([`${kind}s`, filters], (position, signal) =>
@@ -77,8 +81,12 @@ export function ResourceList<Item, Health extends string>(props: {
       </Page>
     );
   }
+  // The summary and the forms follow the header's filter, so they would be about other namespaces.
+  const header = linked
+    ? { breadcrumb: <Breadcrumb list={`${kind}s`} namespace={linked} /> }
+    : { state: <Summary kind={kind} />, actions: props.actions };
   return (
-    <Page title={title} state={<Summary kind={kind} />} actions={props.actions}>
+    <Page title={title} {...header}>
       <Section>
         <Filters>
           <TextFilter name="search" label="Name" />

@@ -1,6 +1,7 @@
 import { CloseButton, NativeSelect } from '@mantine/core';
 import { useRef } from 'react';
 import { useOverview } from '../data/overview.ts';
+import { isInPool } from '../data/permissions.ts';
 import { useScope } from '../data/scope.ts';
 import { useSession } from '../session/session.ts';
 
@@ -10,11 +11,11 @@ export function ScopeFilter() {
   const [scope, setScope] = useScope();
   const select = useRef<HTMLSelectElement>(null);
   // A viewer sees more than the namespaces in which it may create something.
-  const places = [
-    scope,
+  const known = [
     ...me.namespaces.map(({ name, team }) => ({ namespace: name, team })),
     ...(useOverview().data?.problems ?? []),
   ];
+  const places = [scope, ...known.filter(({ namespace }) => !isInPool(me, namespace))];
   const toGroup = (group: string, key: 'team' | 'namespace') => {
     const names = new Set(places.flatMap((place) => place[key] ?? []));
     const items = [...names].filter((name) => !name.includes('*')).sort();

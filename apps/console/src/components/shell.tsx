@@ -176,6 +176,7 @@ function User() {
   // An admin owns the namespaces of all teams.
   const memberships =
     me.role === 'admin' ? [] : me.namespaces.filter(({ role }) => role !== undefined);
+  const roles = new Set(memberships.map(({ name, pool, role }) => `${role} in ${pool ?? name}`));
   return (
     <Menu position="bottom-end" withinPortal={false} withInitialFocusPlaceholder={false}>
       <Menu.Target>
@@ -200,10 +201,8 @@ function User() {
             <Address text={me.userId} /> ({me.role})
           </Text>
         </Menu.Item>
-        {memberships.map(({ name, role }) => (
-          <Menu.Label key={name}>
-            {role} in {name}
-          </Menu.Label>
+        {[...roles].map((text) => (
+          <Menu.Label key={text}>{text} </Menu.Label>
         ))}
       </Menu.Dropdown>
     </Menu>

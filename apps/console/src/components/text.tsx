@@ -42,6 +42,15 @@ export function Ago({ at }: { readonly at: string | null }) {
   return at && <Age at={at} suffix=" ago" />;
 }
 
+/** Such as `in 2 d 23 h`, or `now` once the time has come. */
+export function TimeLeft({ until }: { readonly until: string }) {
+  const text = useTicking((nowMs) => {
+    const leftMs = Date.parse(until) - nowMs;
+    return leftMs > 0 ? `in ${formatAge(leftMs)}` : 'now';
+  });
+  return <TimeElement at={until}>{text}</TimeElement>;
+}
+
 export function Quiet({ children }: { readonly children: ReactNode }) {
   return <span data-tone="quiet">{children}</span>;
 }

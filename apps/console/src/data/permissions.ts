@@ -24,9 +24,19 @@ export function findMissingRole(me: Me, namespace: Namespace, needed: TeamRole):
   return role === undefined || includesRole(role, needed) ? null : needed;
 }
 
+/** False for the pools of other teams, which only viewers see. */
+export function isInPool(me: Me, namespace: Namespace): boolean {
+  return me.namespaces.some(({ name, pool }) => name === namespace && pool !== undefined);
+}
+
+/** For menus. A pool has up to 100 namespaces, to which the page for previews links instead. */
+export function listNamespacesOutsidePools({ namespaces }: Me): Me['namespaces'] {
+  return namespaces.filter(({ pool }) => pool === undefined);
+}
+
 /** Where the user may create deployments and databases. */
-export function listWritableNamespaces({ namespaces }: Me): Me['namespaces'] {
-  return namespaces.filter(
+export function listWritableNamespaces(me: Me): Me['namespaces'] {
+  return listNamespacesOutsidePools(me).filter(
     ({ role }) => role === undefined || includesRole(role, routeRoles.putDeployment),
   );
 }

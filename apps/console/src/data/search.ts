@@ -3,7 +3,7 @@ import { useQueries } from '@tanstack/react-query';
 import { bodyOf } from '@windlass/api-client';
 import { type Session, useSession } from '../session/session.ts';
 import { getDatabaseState } from './format.ts';
-import { seesEverything } from './permissions.ts';
+import { listNamespacesOutsidePools, seesEverything } from './permissions.ts';
 import { type Scope, useScope } from './scope.ts';
 import { getLockPath, getPagePath } from './steps.ts';
 
@@ -61,7 +61,7 @@ function listSources({ api, me }: Session, scope: Scope, text: string) {
       path: `/databases/${it.name}`,
       state: getDatabaseState(it),
     }));
-  const namespaces = me.namespaces.filter(
+  const namespaces = listNamespacesOutsidePools(me).filter(
     ({ name, team }) => team && team === (scope.team ?? team) && name === (scope.namespace ?? name),
   );
   for (const { name: namespace } of namespaces.slice(0, SECRET_NAMESPACES_MAX)) {

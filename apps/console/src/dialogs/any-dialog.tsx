@@ -1,4 +1,5 @@
 import { lazy } from 'react';
+import { ClosePreviewDialog } from './close-preview.tsx';
 import { DatabaseDialog, OperationDialog, ReadOnlyLoginDialog } from './database.tsx';
 import { DeleteDatabaseDialog } from './database-delete.tsx';
 import { RestoreDialog } from './database-restore.tsx';
@@ -46,6 +47,8 @@ export default function AnyDialog({ dialog }: { readonly dialog: Dialog }) {
       return <DeleteDatabaseDialog {...dialog} />;
     case 'operation':
       return <OperationDialog {...dialog} />;
+    case 'close-preview':
+      return <ClosePreviewDialog {...dialog} />;
     case 'dead-letter':
       return <DeadLetterDialog {...dialog} />;
     case 'dead-letters':

@@ -51,6 +51,10 @@ export type Dialog =
       readonly action: 'retry' | 'cancel';
       readonly id: string;
     }
+  | {
+      readonly kind: 'close-preview';
+      readonly preview: Readonly<Record<'id' | 'pool' | 'name' | 'namespace', string>>;
+    }
   | { readonly kind: 'dead-letter'; readonly action: 'replay' | 'drop'; readonly id: string }
   | { readonly kind: 'dead-letters'; readonly letters: readonly Schemas['DeadLetter'][] }
   | {

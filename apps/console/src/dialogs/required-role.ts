@@ -53,6 +53,8 @@ function getRequiredRole(dialog: Dialog): TeamRole {
       return routeRoles.deleteDatabase;
     case 'operation':
       return routeRoles[`${dialog.action}Operation`];
+    case 'close-preview':
+      return routeRoles.closePreview;
     case 'dead-letter':
       return routeRoles[`${dialog.action}DeadLetter`];
     case 'dead-letters':

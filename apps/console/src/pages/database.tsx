@@ -2,6 +2,7 @@
 
 import { bodyOf } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
+import { Breadcrumb } from '../components/breadcrumb.tsx';
 import { IssueBanner } from '../components/diagnosis.tsx';
 import { Columns, Loaded, Page } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
@@ -40,12 +41,7 @@ export default function DatabasePage() {
   return (
     <Page
       title={shortName(name)}
-      breadcrumb={
-        <>
-          <PageLink to="/databases">Databases</PageLink>
-          {database && ` / ${database.namespace}`}
-        </>
-      }
+      breadcrumb={<Breadcrumb list="databases" namespace={database?.namespace} />}
       state={database && <StateBadge of={getDatabaseState(database)} />}
       namespace={database?.namespace}
       actions={showsActions && <Actions of={database} />}

@@ -8,6 +8,7 @@ import { StateBadge } from '../components/state.tsx';
 import { Ago, PageLink } from '../components/text.tsx';
 import { formatEngine, getDatabaseState } from '../data/format.ts';
 import { useOverview } from '../data/overview.ts';
+import { listNamespacesOutsidePools } from '../data/permissions.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
@@ -75,7 +76,7 @@ export default function DatabasesPage() {
       getKey={(it) => it.id}
       firstStep={<Command args={['db', 'create', 'orders', '--engine', 'postgres']} />}
       actions={
-        me.namespaces.length > 0 && (
+        listNamespacesOutsidePools(me).length > 0 && (
           <DialogButton variant="filled" dialog={{ kind: 'create-database' }}>
             New database
           </DialogButton>

@@ -3,6 +3,7 @@ import { Menu, Stack } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useRef } from 'react';
+import { Breadcrumb } from '../components/breadcrumb.tsx';
 import { IssueBanner } from '../components/diagnosis.tsx';
 import { Empty, Loaded, Loading, Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
@@ -81,12 +82,7 @@ export default function DeploymentPage() {
     <Page
       title={name}
       heading={shortName(name)}
-      breadcrumb={
-        <>
-          <PageLink to="/deployments">Deployments</PageLink>
-          {namespace && ` / ${namespace}`}
-        </>
-      }
+      breadcrumb={<Breadcrumb list="deployments" namespace={namespace} />}
       state={state && <StateBadge of={state} />}
       namespace={namespace}
       actions={showsActions && <Actions name={name} live={deployment} />}

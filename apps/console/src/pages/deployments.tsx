@@ -1,14 +1,16 @@
 /** The list of deployments, each with its URL and its databases. */
 import './deployments.css';
-import { Anchor, Group, Text } from '@mantine/core';
-import { IconArrowUpRight, IconDatabase } from '@tabler/icons-react';
+import { Group, Text } from '@mantine/core';
+import { IconDatabase } from '@tabler/icons-react';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';
+import { SiteLink } from '../components/site-link.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { Ago, Image, PageLink, UserName } from '../components/text.tsx';
-import { engineNames, formatUrl } from '../data/format.ts';
+import { engineNames } from '../data/format.ts';
+import { listNamespacesOutsidePools } from '../data/permissions.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 import { CliSteps } from './cli.tsx';
@@ -45,24 +47,6 @@ function Application({ of }: Props) {
       )}
       <Databases of={of} />
     </>
-  );
-}
-
-function SiteLink({ url }: { readonly url: string }) {
-  return (
-    <Anchor
-      className="site-link"
-      href={url}
-      title={url}
-      target="_blank"
-      rel="noreferrer"
-      {...detail}
-    >
-      <Text span inherit truncate>
-        {formatUrl(url)}
-      </Text>
-      <IconArrowUpRight size={14} aria-hidden />
-    </Anchor>
   );
 }
 
@@ -151,7 +135,7 @@ export default function DeploymentsPage() {
       getKey={(it) => it.identifier}
       firstStep={<CliSteps />}
       actions={
-        me.namespaces.length > 0 && (
+        listNamespacesOutsidePools(me).length > 0 && (
           <DialogButton variant="filled" dialog={{ kind: 'create-deployment' }}>
             New deployment
           </DialogButton>

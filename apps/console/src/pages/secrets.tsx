@@ -7,6 +7,7 @@ import { Empty, Page, Section } from '../components/page.tsx';
 import { Chip } from '../components/state.tsx';
 import { Ago, Author, PageLink, Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
+import { listNamespacesOutsidePools } from '../data/permissions.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
 import { useParameter } from '../data/url-params.ts';
@@ -87,7 +88,9 @@ export default function SecretsPage() {
   const own = me.namespaces.filter(({ team }) => team !== null);
   const inScope = scope.namespace
     ? [scope.namespace]
-    : own.filter(({ team }) => team === (scope.team ?? team)).map(({ name }) => name);
+    : listNamespacesOutsidePools(me)
+        .filter(({ team }) => team !== null && team === (scope.team ?? team))
+        .map(({ name }) => name);
   const namespace = linked || inScope[0];
   const showsActions = own.some(({ name }) => name === namespace);
   // Viewers can also read the keys of other teams.

@@ -10,6 +10,8 @@ export const citedPaths = {
   adoptDatabase: '/runbooks/docs/databases/adopt',
   backups: '/runbooks/docs/databases/backups',
   backupAndRestore: '/runbooks/backup-and-restore',
+  previews: '/runbooks/docs/deployments/previews',
+  previewPools: '/runbooks/docs/operations/preview-pools',
 } as const;
 
 /** Names a document in a message. Its reader has the API's URL, but not the repository. */

@@ -1,0 +1,12 @@
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { useSession } from '../session/session.ts';
+import { type QueryResult, usePoll } from './poll.ts';
+
+/** One item for each namespace of the user's pools, including the free ones. */
+export function usePreviews(): QueryResult<readonly Schemas['Preview'][]> {
+  const { api } = useSession();
+  return usePoll(
+    ['previews'],
+    async (signal) => (await bodyOf(api.GET('/api/v1/previews', { signal }))).items,
+  );
+}
