@@ -6,15 +6,17 @@ import type { DeploymentStores } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Lifetime } from '@windlass/lifecycle';
 import { type Bus, createWorkQueues, type WorkQueues } from '@windlass/nats';
-import type { RecoveryStore, TeamStore } from '@windlass/postgres';
+import type { PreviewStore, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { WorkerSettings } from './config.ts';
 import type { ConsumerDeps } from './databases/consumer.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
 import { createWorkerMetrics } from './metrics.ts';
+import { createPreviewChecker, type PreviewChecker } from './previews/checker.ts';
 import type { SyncDeps } from './sync/handle-sync.ts';
 import { createEvidenceKeeper } from './sync/keep-evidence.ts';
 import { createRecordedVersions } from './sync/recorded-versions.ts';
+import { createShares, type Shares } from './teams/shares.ts';
 
 type Timing = {
   /** Delays the retries of a revision. */
@@ -46,6 +48,7 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
   readonly timing?: Timing;
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
+  readonly previews: PreviewStore;
   readonly recovery: RecoveryStore;
   readonly bus: Bus;
   readonly kube: KubeClient;
@@ -56,9 +59,11 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
 
 export type WorkerContext = Required<WorkerDeps> & {
   readonly queues: WorkQueues;
+  readonly shares: Shares;
   /** Each message and each round adds its own signal. */
   readonly syncDeps: Omit<SyncDeps, 'signal'>;
   readonly databaseDeps: ConsumerDeps;
+  readonly previewChecker: PreviewChecker;
   readonly preflightSources: PreflightSources;
 };
 
@@ -74,12 +79,14 @@ export function createWorkerContext(
 ): WorkerContext {
   const { settings, bus, databases, observed, revisions, secretUsers, log } = deps;
   const kube = withDeletedNamespaces(deps.kube);
-  const queues = createWorkQueues(bus, settings.natsSubjectPrefix);
+  const shares = createShares();
+  const queues = createWorkQueues(bus, settings.natsSubjectPrefix, shares.get);
   return {
     ...deps,
     timing: deps.timing ?? defaultTiming,
     kube,
     queues,
+    shares,
     syncDeps: {
       kube,
       store: observed,
@@ -103,6 +110,8 @@ export function createWorkerContext(
       log,
       wakeActivity,
     },
+    // With the plain client, for which a denial is never an empty list.
+    previewChecker: createPreviewChecker({ ...deps, hasPools: shares.hasPools }),
     preflightSources: {
       kube,
       backupSecret: settings.backupEncryptionSecret,

@@ -8,6 +8,7 @@ import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
 import { connectAppToNats, ensureStreams, workerStreams } from '@windlass/nats';
 import {
   connectPostgres,
+  createPreviewStore,
   createRecoveryStore,
   createTeamStore,
   toPostgresOptions,
@@ -41,7 +42,8 @@ async function start(context: AppContext<WorkerSettings>): Promise<void> {
   const stores = createDeploymentStores(postgres);
   const databases = createDatabaseStore(postgres);
   const teams = createTeamStore(postgres);
+  const previews = createPreviewStore(postgres);
   const recovery = createRecoveryStore(postgres);
-  startWorker({ ...context, ...stores, databases, teams, recovery, bus, kube });
+  startWorker({ ...context, ...stores, databases, teams, previews, recovery, bus, kube });
   started();
 }

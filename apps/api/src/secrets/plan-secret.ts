@@ -3,8 +3,6 @@ import { isObject } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { type Secret, secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/kube-model';
 
-/** Windlass only lists, changes and deletes Secrets that have this label with the value `true`. */
-export const secretLabel = 'windlass.dev/secret';
 export const changedAtName = 'windlass.dev/changed-at';
 export const changedByName = 'windlass.dev/changed-by';
 

@@ -15,7 +15,7 @@ import {
   KubeError,
   secrets,
 } from '@windlass/kube';
-import type { Secret } from '@windlass/kube-model';
+import { type Secret, secretLabel } from '@windlass/kube-model';
 import type { Page, PageInput } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import {
@@ -36,7 +36,6 @@ import {
   planSecret,
   presentSecret,
   type ShownSecret,
-  secretLabel,
   type Values,
 } from './plan-secret.ts';
 import { chooseType, withOtherLogins } from './secret-type.ts';

@@ -108,6 +108,14 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       run: createTeamsRound(context),
     },
     {
+      name: 'previews',
+      doneBy: 'one worker',
+      // A pipeline waits for this. A round without due checks sends no request to Kubernetes.
+      intervalMs: 500,
+      backoffMaxMs: shortBackoffMaxMs,
+      run: (signal) => context.previewChecker.runRound(signal),
+    },
+    {
       name: 'records',
       doneBy: 'every worker',
       // The API serves stale records until a restore is noticed. Most rounds read only one row.
@@ -187,10 +195,11 @@ function createDriftRound(
 }
 
 async function compareAllRecords(
-  { syncDeps, databaseDeps }: WorkerContext,
+  { syncDeps, databaseDeps, previews }: WorkerContext,
   signal: AbortSignal,
 ): Promise<void> {
   await Promise.all([
+    previews.requestChecks(),
     compareWithCluster({ ...syncDeps, signal }),
     requestMissedChecks(databaseDeps, signal),
   ]);

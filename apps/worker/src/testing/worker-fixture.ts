@@ -31,8 +31,10 @@ import {
 import {
   type Actor,
   connectPostgres,
+  createPreviewStore,
   createRecoveryStore,
   createTeamStore,
+  type PreviewStore,
   readInstallation,
   type TeamStore,
 } from '@windlass/postgres';
@@ -46,6 +48,8 @@ export type WorkerFixture = DeploymentStores & {
   readonly installation: () => Promise<string>;
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
+  readonly previews: PreviewStore;
+  readonly databaseUrl: string;
   readonly kube: KubeClient;
   readonly bus: Bus;
   readonly prefix: string;
@@ -134,6 +138,7 @@ export async function workerFixture(
   const stores = createDeploymentStores(postgres);
   const databases = createDatabaseStore(postgres);
   const teams = createTeamStore(postgres);
+  const previews = createPreviewStore(postgres);
   const stops: (() => Promise<void>)[] = [];
 
   // The tests play the watcher.
@@ -145,6 +150,8 @@ export async function workerFixture(
     installation: () => readInstallation(postgres),
     databases,
     teams,
+    previews,
+    databaseUrl: database.url,
     kube,
     bus,
     prefix: nats.prefix,
@@ -161,6 +168,7 @@ export async function workerFixture(
         databases,
         recovery: createRecoveryStore(postgres),
         teams,
+        previews,
         bus,
         kube,
         log,

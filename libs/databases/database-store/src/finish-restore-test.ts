@@ -1,10 +1,15 @@
 /**
  * Ends a restore test, inside the transaction that records a check of its copy. So no crash can
- * leave a result without the copy's deletion. This is the only code that deletes data unasked.
+ * leave a result without the copy's deletion.
  */
 import { judgeRestoreTest, OperationType, type RestoreTestResult } from '@windlass/database-model';
 import { type Queryable, toInterval, truncateMessage } from '@windlass/postgres/sql';
-import type { DatabaseLease, DatabaseUpdate, OperationProgress } from './contract.ts';
+import type {
+  DatabaseLease,
+  DatabaseRecord,
+  DatabaseUpdate,
+  OperationProgress,
+} from './contract.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { recordTest, systemActor } from './restore-tests.ts';
 
@@ -88,6 +93,19 @@ async function deleteCopy(tx: Queryable, { database, operation }: DatabaseLease)
       UPDATE databases SET check_at = now() + ${toInterval(deletionRetryMs)} WHERE id = ${database.id}`;
     return;
   }
+  await queueDataDeletion(tx, database, operation?.id);
+}
+
+/**
+ * Deletes a locked database with its data, unasked. Only for restore tests and previews.
+ *
+ * @param after the ID of its last operation
+ */
+export async function queueDataDeletion(
+  tx: Queryable,
+  database: DatabaseRecord,
+  after: string | undefined,
+): Promise<void> {
   await openOperation(tx, {
     database,
     planned: { type: OperationType.Delete, change: {}, removesData: true },
@@ -97,6 +115,6 @@ async function deleteCopy(tx: Queryable, { database, operation }: DatabaseLease)
     payloadHash: '',
     deadlineMs: deletionDeadlineMs,
     traceparent: null,
-    after: operation?.id,
+    after,
   });
 }

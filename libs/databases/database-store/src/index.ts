@@ -1,6 +1,7 @@
 /** Databases and their operations in PostgreSQL. Read next: contract.ts, leadership.ts. */
 export { enqueueOperation, lockDatabase, readQueue, toQueue } from './accept-operation.ts';
 export { writeSettings } from './change-settings.ts';
+export { queueDatabaseDeletion } from './clear-namespace.ts';
 export * from './contract.ts';
 export { isOwn } from './create-database.ts';
 export { findCreationRetry, findPutRetry, findRetry, recordPutKey } from './idempotency-keys.ts';

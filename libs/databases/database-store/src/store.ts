@@ -5,6 +5,7 @@ import { bindAll, createTransactionRunner, recordReading } from '@windlass/postg
 import { readQueue } from './accept-operation.ts';
 import { cancelOperation } from './cancel-operation.ts';
 import { catchUp } from './catch-up.ts';
+import { listLiveRecords } from './clear-namespace.ts';
 import { createDatabase } from './create-database.ts';
 import {
   countOverdue,
@@ -82,6 +83,7 @@ export function createDatabaseStore(postgres: Postgres) {
       findDue,
       recordReading,
       listKnownResources,
+      listLiveRecords,
       listMeasuredNamespaces,
       listMeasured,
       recordUsage,

@@ -13,6 +13,7 @@ export {
   readPutState,
   recordPutKey,
 } from './requests/change-request.ts';
+export { queueDeploymentDeletion } from './requests/clear-namespace.ts';
 export { findRollbackSpec, readRollbackFacts, wasApplied } from './requests/find-rollback-spec.ts';
 export { lockSpecs } from './requests/lock-specs.ts';
 export { type LockedRequest, lockRequest } from './requests/locked-request.ts';

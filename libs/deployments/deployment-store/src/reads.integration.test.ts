@@ -161,6 +161,7 @@ describe('scopes', () => {
       'getAdopted',
       // Only for workers.
       'readReleaseCommand',
+      'listLiveRecords',
       'listDriftNamespaces',
       'listDriftCandidates',
       'listObservedVersions',

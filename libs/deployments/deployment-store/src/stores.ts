@@ -37,6 +37,7 @@ import { reopenRevision } from './observed/reopen-revision.ts';
 import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
+import { listLiveRecords } from './requests/clear-namespace.ts';
 import { findHealthySpec } from './requests/find-rollback-spec.ts';
 import { findRevisionByKey, getAwaited, readWarnings } from './requests/get-awaited.ts';
 import { listAppliedSpecs } from './requests/list-applied-specs.ts';
@@ -141,6 +142,7 @@ export function createDeploymentStores(postgres: Postgres) {
         findHolder,
         takeDueRechecks,
         recordCronJobResults,
+        listLiveRecords,
         listDriftNamespaces,
         listDriftCandidates,
         recordDrift,

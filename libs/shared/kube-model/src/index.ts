@@ -19,4 +19,4 @@ export {
   listMountedVolumeClaims,
 } from './pods.ts';
 export { parseQuantityNanos } from './quantity.ts';
-export { secretBytesMax, secretKeyForm, secretKeyPattern } from './secrets.ts';
+export { secretBytesMax, secretKeyForm, secretKeyPattern, secretLabel } from './secrets.ts';

@@ -1,5 +1,8 @@
 /** The rules for secrets, which the API and the command line both check. */
 
+/** Windlass only lists, changes and deletes Secrets that have this label with the value `true`. */
+export const secretLabel = 'windlass.dev/secret';
+
 /** Keys and values together. In base64, this still fits into the body of one request. */
 export const secretBytesMax = 128 * 1024;
 

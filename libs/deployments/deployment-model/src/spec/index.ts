@@ -57,6 +57,7 @@ export { hasSamePodFields, isEquivalent, isSameSpec, toNormalForm } from './same
 export {
   type IngressSettings,
   ingressUrl,
+  issuedSecretSuffix,
   issuerAnnotation,
   listAddresses,
   toIngress,

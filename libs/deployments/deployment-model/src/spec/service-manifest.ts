@@ -48,7 +48,7 @@ export function toIngress(
   const metadata = toMetadata(spec, identity);
   const issued = issuer && !tlsSecret && { [issuerAnnotation]: issuer };
   // cert-manager would overwrite a Secret with a common name such as `web-tls`.
-  const secretName = issued ? `${metadata.name}-windlass-tls` : tlsSecret;
+  const secretName = issued ? `${metadata.name}${issuedSecretSuffix}` : tlsSecret;
   const backend = { service: { name: metadata.name, port: { number: port.port } } };
   return {
     apiVersion: 'networking.k8s.io/v1',
@@ -66,6 +66,9 @@ export function toIngress(
 }
 
 export const issuerAnnotation = 'cert-manager.io/cluster-issuer';
+
+/** Ends the name of the Secret into which cert-manager writes the certificate of an Ingress. */
+export const issuedSecretSuffix = '-windlass-tls';
 
 /** The settings INGRESS_CLASS and CERTIFICATE_ISSUER. Null: the cluster's default. */
 export type IngressSettings = {

@@ -397,7 +397,30 @@ CREATE TABLE team_namespaces (
   namespace text   PRIMARY KEY,
   team      text,
   members   jsonb  NOT NULL,
-  hosts     text[] NOT NULL
+  hosts     text[] NOT NULL,
+  pool      jsonb
+);
+
+-- The namespaces of pools. src/previews.ts explains the states.
+CREATE TABLE previews (
+  namespace     text    PRIMARY KEY,
+  pool          text    NOT NULL,
+  state         text    NOT NULL CHECK (state IN ('free', 'opening', 'open', 'closing', 'occupied')),
+  id            uuid    UNIQUE,
+  name          text,
+  created_by    text,
+  created_at    timestamptz(3),
+  expires_at    timestamptz(3),
+  marked_expiry timestamptz(3),
+  leftovers     text[]  NOT NULL DEFAULT '{}',
+  requests      integer NOT NULL DEFAULT 0,
+  released_at   timestamptz(3),
+  check_at      timestamptz(3),
+  -- The requests and databases from before the lending. The cleanup keeps their history.
+  earlier_ids   uuid[]  NOT NULL DEFAULT '{}',
+  UNIQUE (pool, name),
+  CHECK (num_nulls(id, name, created_by, created_at, expires_at)
+         = CASE WHEN state IN ('free', 'occupied') THEN 5 ELSE 0 END)
 );
 
 -- Counts the lists that workers have saved, so that an older list never replaces a newer one.

@@ -1,0 +1,77 @@
+/** Queries on the deployments and databases of previews. Read next: previews.ts. */
+import type { Postgres } from './connect.ts';
+import { type Queryable, type Sql, sql } from './query.ts';
+
+export type PreviewIngress = {
+  readonly namespace: string;
+  readonly host: string;
+  readonly path: string;
+};
+
+/** The applied Ingresses in these namespaces. Those with the shortest path come first. */
+export function listIngresses(
+  { prisma }: Postgres,
+  namespaces: readonly string[],
+): Promise<readonly PreviewIngress[]> {
+  return prisma.$queryRaw`
+    SELECT x.namespace, r.host, r.path
+      FROM identifiers x, LATERAL (
+        SELECT spec #>> '{ingress,host}' AS host, coalesce(spec #>> '{ingress,path}', '/') AS path
+          FROM revisions
+         WHERE identifier = x.identifier AND request_id = x.request_id AND status = 'SUCCESS'
+         ORDER BY revision DESC
+         LIMIT 1) r
+     WHERE x.namespace = ANY(${namespaces}::text[]) AND x.released_at IS NULL AND r.host IS NOT NULL
+     ORDER BY length(r.path), x.identifier`;
+}
+
+/** Whether one of these namespaces is lent to a preview of this name. */
+export async function hasPreview(
+  tx: Queryable,
+  namespaces: readonly string[],
+  name: string,
+): Promise<boolean> {
+  return (await tx.preview.count({ where: { name, namespace: { in: [...namespaces] } } })) > 0;
+}
+
+/** SQL: the IDs of all requests and databases of a namespace, including deleted ones. */
+export function selectRecordIds(namespace: Sql): Sql {
+  return sql`ARRAY(SELECT id FROM deployment_requests WHERE namespace = ${namespace}
+                   UNION ALL SELECT id FROM databases WHERE namespace = ${namespace})`;
+}
+
+/**
+ * Deletes the history of a closing preview's deleted deployments and databases. Revisions contain
+ * files and variables, which the next preview could otherwise read under the same names.
+ *
+ * Records from before the lending stay. So does each identifier: its revision numbers must keep
+ * growing, or a paused worker's lease could match a revision of the next preview.
+ */
+export async function deleteHistory(tx: Queryable, previewId: string | null): Promise<void> {
+  await tx.$executeRaw`
+    WITH preview AS MATERIALIZED (
+      SELECT namespace, earlier_ids FROM previews
+       WHERE id = ${previewId}::uuid AND state = 'closing' FOR UPDATE
+    ), old_requests AS (
+      DELETE FROM deployment_requests q USING preview p, identifiers x
+       WHERE q.namespace = p.namespace AND q.id <> ALL(p.earlier_ids)
+         AND x.identifier = q.identifier AND (x.request_id <> q.id OR x.released_at IS NOT NULL)
+      RETURNING q.id, q.identifier
+    ), old_letters AS (
+      DELETE FROM dead_letters WHERE (request_id, identifier) IN (TABLE old_requests)
+    ), old_revisions AS (
+      DELETE FROM revisions WHERE (request_id, identifier) IN (TABLE old_requests)
+    ), old_specs AS (
+      DELETE FROM working_specs WHERE request_id IN (SELECT id FROM old_requests)
+    ), old_addresses AS (
+      DELETE FROM ingress_addresses WHERE request_id IN (SELECT id FROM old_requests)
+    ), old_databases AS (
+      DELETE FROM databases d USING preview p
+       WHERE d.namespace = p.namespace AND d.id <> ALL(p.earlier_ids) AND d.status = 'gone'
+      RETURNING d.id
+    ), old_operations AS (
+      DELETE FROM database_operations WHERE database_id IN (TABLE old_databases) RETURNING id
+    )
+    DELETE FROM idempotency_keys
+     WHERE request_id IN (SELECT id FROM old_requests UNION TABLE old_databases UNION TABLE old_operations)`;
+}
