@@ -23,9 +23,17 @@ const TOKEN_DEADLINE_MS = 60_000;
 /** Leaves time for several attempts to renew the token of an open WebSocket. */
 const RENEWAL_MARGIN_MS = 30_000;
 
+type HeaderValues = Readonly<Record<string, string>>;
 type Login = { readonly userId?: string; readonly getFreshToken?: () => Promise<string> };
 /** The client, and what a WebSocket needs to reach the same API as the same user. */
-export type Api = ApiClient & Route & Login;
+export type Api = ApiClient &
+  Route &
+  Login & {
+    /** Sent with every request. */
+    readonly headers: HeaderValues;
+    /** A new client with the same login, and without the middleware of this one. */
+    readonly withHeaders: (headers: HeaderValues) => Api;
+  };
 
 export async function connect(target: Target, io: Io): Promise<Api> {
   const { user, token, tokenCommand } = target.as;
@@ -35,8 +43,13 @@ export async function connect(target: Target, io: Io): Promise<Api> {
   const fetch = createFetch(route.proxy, io, route.trust);
   await ping(target.url, fetch);
   const options = { baseUrl: target.url, deadlineMs: CALL_DEADLINE_MS, fetch };
-  const create = (login: Login & { token?: () => Promise<string> }): Api => ({
-    ...createApiClient({ ...options, ...login }),
+  const create = (
+    login: Login & { token?: () => Promise<string> },
+    headers: HeaderValues = {},
+  ): Api => ({
+    ...createApiClient({ ...options, ...login, headers }),
+    headers,
+    withHeaders: (others) => create(login, others),
     ...route,
     ...(login.token && { getFreshToken: login.token }),
     ...login,

@@ -74,7 +74,9 @@ async function throwIfDenied(context: string, check: Promise<void>): Promise<voi
 }
 
 /** A misspelt last context must fail before the first one is changed. */
-function selectContexts(env: Io['env'], { allContexts, context, wait }: ContextOptions) {
+function selectContexts(env: Io['env'], { allContexts, context, preview, wait }: ContextOptions) {
+  if (preview !== undefined)
+    throw new Failure('usage', '--preview cannot be used with several contexts.');
   if (context === undefined) return listContexts(env);
   if (allContexts) throw new Failure('usage', 'Use either --context or --all-contexts.');
   if (!wait) throw new Failure('usage', '--no-wait cannot be used with several contexts.');

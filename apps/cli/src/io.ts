@@ -29,6 +29,8 @@ export const formats = ['json', 'yaml', 'name'] as const;
 export type CommonOptions = {
   readonly context?: string;
   readonly namespace?: string;
+  /** NAME or POOL/NAME. */
+  readonly preview?: string;
   /** Only the commands that can replace pods have it. */
   readonly acceptRisk?: true;
   readonly output?: (typeof formats)[number];

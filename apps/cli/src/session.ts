@@ -5,9 +5,10 @@ import { type Api, connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
+import { findPreview, type SelectedPreview, selectPreview } from './previews.ts';
 import { withProxy } from './proxy.ts';
 import { addContext, type Endpoint } from './text/next-steps.ts';
-import { inTermsOfCommand, type Terms } from './text/terms.ts';
+import { inTermsOfCommand, rewordFailure, type Terms } from './text/terms.ts';
 import { trackChanges } from './unconfirmed.ts';
 
 export type Session = {
@@ -20,6 +21,8 @@ export type Session = {
   readonly namespace: string | null;
   /** False if `namespace` is only a default. */
   readonly hasNamespaceOption: boolean;
+  /** From --preview, which sets `namespace` like -n. */
+  readonly preview: SelectedPreview | null;
   /** From --accept-risk: the query of each change of a deployment. */
   readonly risk: { readonly acceptRisk?: 'all' };
   /** Prints each warning once, although the dry run and the rollout both report it. */
@@ -42,39 +45,84 @@ export async function withSession<Result>(
   const io = protectTerminal(rawIo);
   const clearScreen = () => rawIo.stdout(CLEAR_SCREEN);
   const out = createOutput(io, options.output);
+  if (options.preview !== undefined && options.namespace !== undefined)
+    throw new Failure('usage', 'Use either --preview or -n.');
+  const target = withProxy(readTarget(io.env, options.context), io.env);
+  try {
+    const namespace = chooseNamespace(options, io.env, target);
+    const endpoint = { url: target.url, context: options.context ?? null, namespace };
+    const session: Session = {
+      api: await connect(target, io),
+      io,
+      out,
+      risk: options.acceptRisk ? { acceptRisk: 'all' } : {},
+      warn: createWarn(out, endpoint),
+      endpoint,
+      advice: target,
+      clearScreen,
+      namespace,
+      hasNamespaceOption: options.namespace !== undefined,
+      preview: null,
+    };
+    if (options.preview === undefined) return await runTracked(session, task);
+    const found = await findPreview(session, options.preview);
+    return await withPreview(session, selectPreview(found, options.preview), task);
+  } catch (error) {
+    throw toFailure(error, target);
+  }
+}
+
+/**
+ * Runs the task in the preview's namespace. Each request has the preview's ID, so the API rejects
+ * it once the preview is closed, and it can't reach another namespace.
+ */
+export async function withPreview<Result>(
+  anywhere: Session,
+  preview: SelectedPreview,
+  task: (session: Session) => Promise<Result>,
+): Promise<Result> {
+  const { namespace } = preview;
+  const endpoint = { ...anywhere.endpoint, namespace, preview };
+  const session: Session = {
+    ...anywhere,
+    api: anywhere.api.withHeaders({ 'x-preview-id': preview.id }),
+    warn: createWarn(anywhere.out, endpoint),
+    endpoint,
+    namespace,
+    hasNamespaceOption: true,
+    preview,
+  };
+  try {
+    return await runTracked(session, task);
+  } catch (error) {
+    throw rewordFailure(toFailure(error, session.advice), endpoint);
+  }
+}
+
+/** If the API hasn't confirmed the task's last change, the failure says so. */
+async function runTracked<Result>(
+  session: Session,
+  task: (session: Session) => Promise<Result>,
+): Promise<Result> {
+  const explain = trackChanges(session.api, session.endpoint);
+  session.api.use({ onResponse: requireConfirmation });
+  try {
+    return await task(session);
+  } catch (error) {
+    throw explain(toFailure(error, session.advice));
+  }
+}
+
+function createWarn(out: Output, endpoint: Endpoint): Session['warn'] {
   const printed = new Set<string>();
-  const warn: Session['warn'] = (deployment, warnings = []) => {
+  return (deployment, warnings = []) => {
     for (const { message } of warnings) {
-      const line = `warning: deployment ${shortName(deployment)}: ${addContext(message, { context: options.context ?? null })}`;
+      const text = addContext(message, { ...endpoint, namespace: null });
+      const line = `warning: deployment ${shortName(deployment)}: ${text}`;
       if (!printed.has(line)) out.note(line);
       printed.add(line);
     }
   };
-  const target = withProxy(readTarget(io.env, options.context), io.env);
-  let explain: ((failure: Failure) => Failure) | undefined;
-  try {
-    const namespace = chooseNamespace(options, io.env, target);
-    const api = await connect(target, io);
-    const endpoint = { url: target.url, context: options.context ?? null, namespace };
-    explain = trackChanges(api, endpoint);
-    api.use({ onResponse: requireConfirmation });
-    const scope = { namespace, hasNamespaceOption: options.namespace !== undefined };
-    const risk = options.acceptRisk ? ({ acceptRisk: 'all' } as const) : {};
-    return await task({
-      api,
-      io,
-      out,
-      risk,
-      warn,
-      endpoint,
-      advice: target,
-      clearScreen,
-      ...scope,
-    });
-  } catch (error) {
-    const failure = toFailure(error, target);
-    throw explain?.(failure) ?? failure;
-  }
 }
 
 /** Prints a failure, and returns the exit code. */

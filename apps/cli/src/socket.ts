@@ -53,7 +53,12 @@ export async function openSocket(
   const route = await routeSocket(api, url, deadline).catch(throwConnectionFailure);
   const socket = new WebSocket(url, {
     ...route,
-    headers: { 'user-agent': `windlass/${io.version}`, ...toLoginHeaders(api, token), ...headers },
+    headers: {
+      'user-agent': `windlass/${io.version}`,
+      ...toLoginHeaders(api, token),
+      ...api.headers,
+      ...headers,
+    },
     maxPayload: MESSAGE_BYTES_MAX,
   });
   // The handshake and the iteration report errors. An error after them must not crash the process.

@@ -12,6 +12,7 @@ import {
   parseDocuments,
 } from '../text/documents.ts';
 import { suggestFields } from '../text/mistakes.ts';
+import { omitBackups } from '../text/preview-documents.ts';
 import { readContents } from './file-contents.ts';
 import { type FileRoot, resolveInRoot } from './file-root.ts';
 import { findWorkTree } from './git.ts';
@@ -27,25 +28,34 @@ export type FileOptions = {
 /** Standard input, and the shell's `<(command)`. */
 const PIPE = /^(?:-|\/dev\/stdin|\/(?:dev|proc\/\w+)\/fd\/\d+)$/;
 
-/** @param command a deletion doesn't need the contents of `files` */
+/**
+ * In a preview, `${HOST}` is its host, and databases have no backups.
+ *
+ * @param command a deletion doesn't need the contents of `files`
+ * @param texts a cache by file name, for a caller that parses the files twice
+ */
 export async function readFiles(
   session: Session,
   options: FileOptions,
   command: 'apply' | 'delete',
+  texts = new Map<string, string>(),
 ): Promise<Document[]> {
   const { set: values = new Map<string, string>() } = options;
   const unused = new Set(values.keys());
   const getValue = (key: string) => {
     unused.delete(key);
-    return values.get(key);
+    return values.get(key) ?? (key === 'HOST' ? session.preview?.host : undefined);
   };
   const root = { ...options, env: session.io.env };
   const files = (await Promise.all(options.file.map(listFiles))).flat();
   const readFile = async (file: string) => {
     const isPipe = PIPE.test(file);
     if (!isPipe) await checkLinks(file, root);
-    const found = parseDocuments(formatFile(file), await readText(session, file), getValue);
-    if (found.length === 0 && files.length > 1)
+    const isFirstRead = !texts.has(file);
+    const text = texts.get(file) ?? (await readText(session, file));
+    texts.set(file, text);
+    const found = parseDocuments(formatFile(file), text, getValue);
+    if (isFirstRead && found.length === 0 && files.length > 1)
       session.out.note(`warning: ${formatFile(file)} contains no documents.`);
     if (command === 'delete') return found;
     const directory = isPipe ? '.' : dirname(file);
@@ -57,7 +67,7 @@ export async function readFiles(
     message: `is not used: no value in ${files.join(', ')} contains \${${key}}`,
   }));
   if (errors.length > 0) throw new Failure('usage', 'Nothing was changed.', { errors });
-  return read;
+  return session.preview === null ? read : read.map(omitBackups);
 }
 
 /** As in kubectl, a directory expands to its YAML and JSON files. */

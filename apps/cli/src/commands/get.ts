@@ -4,6 +4,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAddress, formatIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
+import { findPreview, listPreviews } from '../previews.ts';
 import type { KindName } from '../program/kinds.ts';
 import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
@@ -195,6 +196,12 @@ const readers: Readonly<Record<KindName, Reader>> = {
   runs: async ({ api }, { name }) => {
     const { items } = await bodyOf(api.GET('/api/v1/deployments/{id}/runs', withId(name)));
     return toListView(tables.runs, items);
+  },
+  previews: async (session, { name }) => {
+    if (name !== '') return one(tables.previews, await findPreview(session, name));
+    const all = await listPreviews(session);
+    const names = all.filter((each) => each.name !== null).map(tables.previews.name);
+    return { ...(await toListView(tables.previews, all)), names };
   },
   databases: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {

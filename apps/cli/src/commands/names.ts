@@ -3,6 +3,7 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNames, isUuid, qualifyName, splitIdentifier, type TeamRole } from '@windlass/base';
 import { Failure, orNull } from '../failure.ts';
+import { omitPreviews } from '../previews.ts';
 import type { Session } from '../session.ts';
 import { assertRole, findRole, hasRoleEverywhere } from './roles.ts';
 
@@ -110,19 +111,22 @@ export async function findMatch(
   const filter = { shortName: name, ...defined({ namespace }) };
   for await (const each of listMatches(session, kind, filter))
     if (all.push(all[0] ? { ...each, request: undefined } : each) === MATCHES_MAX) break;
-  const live = all.filter((each) => !each.isDeleted);
+  const matches = namespace === undefined ? await omitPreviews(session, all) : all;
+  const live = matches.filter((each) => !each.isDeleted);
   const namespaces = [...new Set(live.map((each) => each.namespace))].sort();
   if (namespaces.length > 1) {
     const detail = `The ${kind} "${name}" exists in several namespaces. Choose one with -n.`;
     throw new Failure('usage', detail, { notes: [`namespaces: ${namespaces.join(', ')}`] });
   }
-  return live[0] ?? all[0] ?? null;
+  return live[0] ?? matches[0] ?? null;
 }
 
-/** A name on the command line can override the default namespace, but not -n. */
+/** A name on the command line can override the default namespace, but not -n or --preview. */
 export function assertNamespace(session: Session, namespace: string): void {
   if (!session.hasNamespaceOption || namespace === session.namespace) return;
-  const detail = `The namespace "${namespace}" doesn't match -n ${session.namespace}. Remove one of them.`;
+  const { preview } = session;
+  const option = preview === null ? `-n ${session.namespace}` : `--preview ${preview.reference}`;
+  const detail = `The namespace "${namespace}" doesn't match ${option}. Remove one of them.`;
   throw new Failure('usage', detail);
 }
 
@@ -217,7 +221,8 @@ export async function assertAccess(
   if (namespace === null) return;
   const names = me.namespaces.map((each) => each.name);
   if (names.some((each) => new RegExp(`^${each.replaceAll('*', '.*')}$`).test(namespace))) return;
-  const detail = `${namespace} is not one of your namespaces (${formatNames(names) || 'none'}).`;
+  const choices = me.namespaces.filter(({ pool }) => pool === undefined).map((each) => each.name);
+  const detail = `${namespace} is not one of your namespaces (${formatNames(choices) || 'none'}).`;
   throw new Failure('not-found', detail);
 }
 

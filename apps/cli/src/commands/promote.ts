@@ -31,6 +31,7 @@ export function findSource(
   options: PromoteOptions,
 ): Promise<Source> {
   const { from, fromContext: context } = options;
+  if (session.preview !== null) return findSourceForPreview(session, text, options);
   if (context === undefined && options.to === undefined && session.namespace === null)
     throw new Failure('usage', 'The target is missing. Add --to NAMESPACE.');
   if (context === undefined) return readSource(select(session, from), text);
@@ -40,6 +41,20 @@ export function findSource(
   ).catch((error: unknown) => {
     throw toFailure(error, null).at(`context ${context}`);
   });
+}
+
+/** The preview is the target. Its own session can't read another namespace. */
+function findSourceForPreview(
+  { io, endpoint }: Session,
+  text: string,
+  { from, fromContext, to }: PromoteOptions,
+): Promise<Source> {
+  if (from === undefined || to !== undefined)
+    throw new Failure('usage', '--preview is the target. Use it with --from, and without --to.');
+  const context = fromContext ?? endpoint.context ?? undefined;
+  return withSession(io, defined({ context, namespace: from }), (source) =>
+    readSource(source, text),
+  );
 }
 
 /** During or after a failed rollout, the newest image is not the one that serves requests. */

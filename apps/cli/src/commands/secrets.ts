@@ -20,6 +20,9 @@ export type SetOptions = ChangeOptions & {
   readonly fromFile?: readonly string[];
 };
 
+/** By key. Null removes the key. */
+export type SecretValues = Record<string, { base64: string } | null>;
+
 type Path = { readonly namespace: string; readonly name: string };
 type Entry = { readonly key: string; readonly value: string | Uint8Array; readonly place: string };
 
@@ -33,13 +36,7 @@ export async function set(
 ): Promise<void> {
   const path = { namespace: requireNamespace(session), name };
   assertRole(await session.api.me(), path.namespace, routeRoles.patchSecret);
-  const entries: Entry[] = [];
-  for (const file of options.fromEnvFile ?? []) {
-    const parsed = parseEnvFile(await readText(session, file));
-    const toPlace = ({ line }: { readonly line: number }) => `${formatFile(file)}:${line}`;
-    if (!parsed.ok) throw new Failure('usage', parsed.error.message).at(toPlace(parsed.error));
-    entries.push(...parsed.value.map((each) => ({ ...each, place: toPlace(each) })));
-  }
+  const entries = await readEnvEntries(session, options.fromEnvFile ?? []);
   for (const text of options.fromFile ?? []) {
     const [, named, file = text] = /^([^=]*)=(.*)$/s.exec(text) ?? [];
     const value = await readBytes(session, file);
@@ -49,6 +46,44 @@ export async function set(
   if (options.registry !== undefined) entries.push(await readLogin(session, options.registry));
   if (entries.length === 0) throw new Failure('usage', 'Nothing to set. Add a key, or a file.');
   await change(session, path, toValues(entries), options);
+}
+
+async function readEnvEntries(session: Session, files: readonly string[]): Promise<Entry[]> {
+  const entries: Entry[] = [];
+  for (const file of files) {
+    const parsed = parseEnvFile(await readText(session, file));
+    const toPlace = ({ line }: { readonly line: number }) => `${formatFile(file)}:${line}`;
+    if (!parsed.ok) throw new Failure('usage', parsed.error.message).at(toPlace(parsed.error));
+    entries.push(...parsed.value.map((each) => ({ ...each, place: toPlace(each) })));
+  }
+  return entries;
+}
+
+/** @throws Failure if the files are invalid, too large or empty */
+export async function readEnvFiles(
+  session: Session,
+  files: readonly string[],
+): Promise<SecretValues> {
+  const entries = await readEnvEntries(session, files);
+  if (entries.length > 0) return toValues(entries);
+  // In a pipeline, this is usually a variable that wasn't set.
+  throw new Failure('usage', `No KEY=value was found in ${files.map(formatFile).join(', ')}.`);
+}
+
+/** Doesn't wait for the restarts, because broken pods must not stop the `apply` that fixes them. */
+export async function setBeforeApply(
+  session: Session,
+  name: string,
+  values: SecretValues,
+  options: WaitOptions,
+): Promise<void> {
+  const { api, out } = session;
+  const params = { path: { namespace: requireNamespace(session), name }, query: { restart: true } };
+  const secret = await bodyOf(api.PATCH(url, { params, body: { values } }));
+  out.note(`secret ${name} ${secret.changedKeys.length === 0 ? 'unchanged' : 'updated'}`);
+  for (const { message } of secret.warnings ?? []) out.note(`warning: ${message}`);
+  const withoutWait = { ...options, wait: false };
+  await awaitRestarts(session, secret.deployments, 'The secret is saved', withoutWait);
 }
 
 export function unset(
@@ -80,12 +115,7 @@ export async function remove(
   session.out.print({ data: path, names: [`secret/${name}`], lines: [`${secret} deleted`] });
 }
 
-async function change(
-  session: Session,
-  path: Path,
-  values: Record<string, { base64: string } | null>,
-  options: SetOptions,
-) {
+async function change(session: Session, path: Path, values: SecretValues, options: SetOptions) {
   const { api, out } = session;
   const logins = options.registry !== undefined && { keepLogins: true };
   const params = { path, query: { restart: options.restart, ...logins } };

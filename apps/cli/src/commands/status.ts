@@ -3,6 +3,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { orNull, toFailure } from '../failure.ts';
+import { omitPreviews } from '../previews.ts';
 import type { Session } from '../session.ts';
 import { diagnosisLines, overviewLines } from '../text/diagnosis.ts';
 import { aligned } from '../text/lines.ts';
@@ -25,10 +26,13 @@ export async function status(
   session: Session,
   options: { readonly watch?: true },
 ): Promise<number> {
+  const inPool = await findPoolNamespace(session);
+  const params = { ...preferWait, query: inPool === null ? {} : { namespace: inPool } };
   const read = async () => {
-    const all = await bodyOf(session.api.GET('/api/v1/overview', { params: preferWait }));
+    const all = await bodyOf(session.api.GET('/api/v1/overview', { params }));
     // A default namespace must not hide a problem.
-    const data = session.hasNamespaceOption ? selectNamespace(all, session.namespace) : all;
+    const needsFilter = session.hasNamespaceOption && inPool === null;
+    const data = needsFilter ? selectNamespace(all, session.namespace) : all;
     if (session.hasNamespaceOption && data.problemCount === 0) await assertAccess(session);
     const names = data.problems.map(fullName);
     return { data, names, lines: overviewLines(data, session.endpoint) };
@@ -37,6 +41,16 @@ export async function status(
   const view = await read();
   session.out.print(view);
   return view.data.problemCount > 0 ? ExitCode.Failure : 0;
+}
+
+/** The namespace of --preview or -n, if it is in a pool. The overview only shows those on request. */
+async function findPoolNamespace(session: Session): Promise<string | null> {
+  const { namespace, hasNamespaceOption, preview } = session;
+  if (preview !== null) return preview.namespace;
+  if (!hasNamespaceOption || namespace === null) return null;
+  // `status` must work while PostgreSQL is down. The overview then reports that.
+  const others = await omitPreviews(session, [{ namespace }]).catch(() => null);
+  return others?.length === 0 ? namespace : null;
 }
 
 export async function why(session: Session, text: string): Promise<void> {
@@ -112,13 +126,19 @@ export async function whoami({
   endpoint,
 }: Pick<Session, 'api' | 'out' | 'endpoint'>): Promise<void> {
   const me = await api.me();
-  const namespaces = me.namespaces.map(({ name, role }) => `${name} (${role ?? 'shared'})`);
+  const pools = new Set(
+    me.namespaces.flatMap(({ pool, role }) => (pool ? `${pool} (${role})` : [])),
+  );
+  const namespaces = me.namespaces
+    .filter(({ pool }) => pool === undefined)
+    .map(({ name, role }) => `${name} (${role ?? 'shared'})`);
   const lines = aligned([
     ['API', endpoint.url],
     ['user', `${me.userId} (${me.role})`],
     ['teams', me.teams.join(', ') || null],
     ...(endpoint.namespace ? [['namespace', endpoint.namespace]] : []),
     ['namespaces', namespaces.join(', ') || null],
+    ...(pools.size > 0 ? [['pools', [...pools].join(', ')]] : []),
   ]);
   out.print({ data: me, names: [me.userId], lines });
 }

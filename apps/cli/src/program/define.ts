@@ -54,6 +54,11 @@ export function parseLimit(text: string): number {
   throw new InvalidArgumentError('Use at least 1.');
 }
 
+/** Collects the values of a repeatable option. */
+export function append(text: string, before: readonly string[] = []): string[] {
+  return [...before, text];
+}
+
 export function scopeOption(): Option {
   const help = 'lock scope: regional (default) or global';
   return new Option('--scope <scope>', help).argParser((text) => {
@@ -66,7 +71,8 @@ export function withCommonOptions(command: Command): Command {
   const output = new Option('-o, --output <format>', 'output format').choices(formats);
   const namespace = new Option('-n, --namespace <name>', 'namespace of the names');
   const context = new Option('--context <name>', 'context to use from the config file');
-  for (const each of [namespace, output, context])
+  const preview = new Option('--preview <name>', 'use the namespace of this preview');
+  for (const each of [namespace, preview, output, context])
     command.addOption(each.helpGroup('Common options:'));
   return command;
 }

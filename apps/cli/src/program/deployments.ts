@@ -45,6 +45,13 @@ function setOption(): Option {
   });
 }
 
+export function withFileOptions(command: Command): Command {
+  return command
+    .requiredOption('-f, --file <file...>', FILES)
+    .addOption(setOption())
+    .option('--files-root <folder>', FILES_ROOT);
+}
+
 export function addDeployCommands(program: Command, run: Run): void {
   defineRollout(
     program,
@@ -75,7 +82,7 @@ export function addDeployCommands(program: Command, run: Run): void {
 }
 
 function addApply(program: Command, run: Run): void {
-  defineRollout(
+  const command = defineRollout(
     program,
     'apply',
     [
@@ -96,10 +103,8 @@ function addApply(program: Command, run: Run): void {
     'apply -f shop.yaml --dry-run',
     'apply -f shop.yaml -n shop-staging --set TAG=2.4 --rollback-on-failure',
     'apply -f deploy/*.yaml',
-  )
-    .requiredOption('-f, --file <file...>', FILES)
-    .addOption(setOption())
-    .option('--files-root <folder>', FILES_ROOT)
+  );
+  withFileOptions(command)
     .addOption(
       new Option(
         '--rollback-on-failure',
@@ -239,7 +244,7 @@ function addDelete(program: Command, run: Run): void {
     'delete [name]',
     "Delete a deployment, or everything in YAML files\nWith --file, what doesn't exist is skipped. Databases keep their data, unless you add --delete-data: one whose operator can't do that is not deleted. Secrets are kept.",
     'delete checkout',
-    'delete -f shop.yaml -n shop-pr-42 --delete-data --yes',
+    'delete -f shop.yaml -n shop-staging --delete-data --yes',
   )
     .option('-f, --file <file...>', FILES)
     .addOption(setOption())

@@ -21,6 +21,7 @@ const all = {
   pods: { takes: 'NAME', help: 'pods of a deployment or database' },
   events: { takes: 'NAME', help: 'Kubernetes events of a deployment or database' },
   runs: { takes: 'NAME', help: 'releases, one-off commands and runs of jobs' },
+  previews: { takes: '[NAME]', help: 'URL, namespace, state and expiry' },
   databases: { takes: '[NAME]', filters: owned, help: 'health, size and last backup' },
   operations: { takes: 'NAME', filters: ['limit'], help: 'operation history of a database' },
   backups: { takes: 'NAME', help: 'backups of a database' },

@@ -13,6 +13,7 @@ import { addDatabases } from './databases.ts';
 import { define, parseCount, type Run, scopeOption, withCommonOptions } from './define.ts';
 import { addDeadLetters, addDeployCommands, addOperations } from './deployments.ts';
 import { addLogin, type RunAlone } from './login.ts';
+import { addPreviews } from './previews.ts';
 import { addReadCommands } from './reading.ts';
 import { addSecrets } from './secrets.ts';
 
@@ -34,6 +35,7 @@ Names:
   Each namespace has its own names. Choose one with -n, WINDLASS_NAMESPACE or the context.
   A file can't name another namespace than the one that you have chosen.
   Without a namespace, a name must be unique among those that you can see.
+  Previews don't count. Choose one with --preview NAME or --preview POOL/NAME.
   If a deployment and a database have the same name, why and export show both.
   Use database/NAME with logs and get. Use the db commands to change databases.
 
@@ -67,6 +69,7 @@ export function createProgram(
   withCommonOptions(program);
   addReadCommands(program.commandsGroup('Inspect:'), run);
   addDeployCommands(program.commandsGroup('Deploy:'), run);
+  addPreviews(program, run);
   addOperations(program.commandsGroup('Manage deployments:'), run);
   addAccess(program, run);
   addDatabases(program.commandsGroup('Other commands:'), run);

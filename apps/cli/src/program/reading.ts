@@ -99,7 +99,9 @@ function addGet(program: Command, run: Run): void {
     .action(
       (kind: KindName, name: string | undefined, revision: number | undefined, all: GetOptions) => {
         const filters = Object.keys(all)
-          .filter((option) => !['watch', 'output', 'context', 'namespace'].includes(option))
+          .filter(
+            (option) => !['watch', 'output', 'context', 'namespace', 'preview'].includes(option),
+          )
           .map((option) => option.replace(/[A-Z]/, '-$&').toLowerCase());
         const misuse =
           name === ''

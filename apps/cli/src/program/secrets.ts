@@ -1,11 +1,10 @@
 /** Defines `windlass secret`. No argument or option takes a value: others could see it in `ps`. */
 import { type Command, Option } from 'commander';
 import type { ChangeOptions, SetOptions } from '../commands/secrets.ts';
-import { define, defineChange, type Run } from './define.ts';
+import { append, define, defineChange, type Run } from './define.ts';
 
 const load = () => import('../commands/secrets.ts');
 const restartHelp = "don't restart the deployments that use the secret";
-const append = (text: string, before: readonly string[] = []) => [...before, text];
 
 /** `-o name` prints `secret/NAME`. */
 const toName = (text: string) => text.replace(/^secrets?\/(?=[a-z\d])/, '');

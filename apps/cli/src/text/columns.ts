@@ -65,6 +65,22 @@ export const jobs: Table<Job> = {
   },
 };
 
+export const previews: Table<Schemas['Preview']> = {
+  name: (it) => `${it.pool}/${it.name}`,
+  tone: (it) => (it.state === 'occupied' ? 'warning' : undefined),
+  columns: {
+    NAME: (it) => it.name,
+    NAMESPACE: (it) => it.namespace,
+    STATE: (it) => it.state,
+    EXPIRES: ({ state, expiresAt }, nowMs) => {
+      if (expiresAt === null || state === 'closing') return null;
+      return `in ${formatAge(Date.parse(expiresAt) - nowMs)}`;
+    },
+    URL: (it) => it.url,
+    LEFTOVERS: (it) => it.leftovers.join(', '),
+  },
+};
+
 export const secrets: Table<Schemas['Secret']> = {
   name: (it) => `secret/${it.name}`,
   columns: {

@@ -14,9 +14,10 @@ describe('next steps', () => {
     const next = actions
       .filter((action) => action !== 'runbook')
       .map((action) => ({ action, label: '', revision: 4, id: 'x' }));
-    const steps = nextSteps({ kind: 'database', name: 'orders', next }, endpoint);
+    const dependency = { name: 'orders', namespace: 'shop', text: '' };
+    const steps = nextSteps({ kind: 'database', name: 'orders', next, dependency }, endpoint);
     expect(steps).toHaveLength(next.length);
-    expect(steps).toContain('windlass logs database/orders --context eu');
+    expect(steps).toContain('windlass logs database/orders --revision 4 --context eu');
     for (const step of steps) await parse(step);
   });
 
@@ -25,6 +26,19 @@ describe('next steps', () => {
     ['`windlass db resume orders`', '`windlass db resume orders -n blog --context eu`'],
   ])('add the namespace and the context to %s', (text, expected) => {
     expect(addContext(text, { ...endpoint, namespace: 'blog' })).toBe(expected);
+  });
+
+  it.each([
+    ['restart web -n pool-1', 'restart web --preview pr-1'],
+    ['apply', 'apply --preview pr-1'],
+    ['why orders -n pool-10', 'why orders -n pool-10'],
+    ['preview down pr-1', 'preview down pr-1'],
+  ])('name a preview instead of its namespace in "%s"', (command, expected) => {
+    const preview = { reference: 'pr-1', namespace: 'pool-1' };
+    const inPreview = { context: null, namespace: 'pool-1', preview };
+    const once = addContext(`\`windlass ${command}\``, inPreview);
+    expect(once).toBe(`\`windlass ${expected}\``);
+    expect(addContext(once, inPreview)).toBe(once);
   });
 
   it('use absolute URLs and shell quoting, and skip unknown actions', () => {

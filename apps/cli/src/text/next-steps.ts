@@ -7,6 +7,8 @@ export type Endpoint = {
   readonly url: string;
   readonly context: string | null;
   readonly namespace?: string | null;
+  /** Commands name it instead of its namespace, which may be lent to another one by then. */
+  readonly preview?: { readonly reference: string; readonly namespace: string };
 };
 
 type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'next' | 'dependency'>;
@@ -21,29 +23,38 @@ export function commandLine(endpoint: Endpoint, ...words: readonly Word[]): stri
     namespace = parts.namespace ?? endpoint.namespace ?? null;
     return word.kind === undefined ? parts.name : `${word.kind}/${parts.name}`;
   });
-  return addOptions(['windlass', ...texts].map(quote).join(' '), namespace, endpoint.context);
+  return addOptions(['windlass', ...texts].map(quote).join(' '), { ...endpoint, namespace });
 }
 
-function addOptions(command: string, namespace: string | null, context: string | null): string {
-  const n =
-    namespace === null || / (?:-n|--namespace) /.test(command) ? '' : ` -n ${quote(namespace)}`;
+function addOptions(command: string, endpoint: Omit<Endpoint, 'url'>): string {
+  const { context } = endpoint;
   const c =
     context === null || command.includes(' --context ') ? '' : ` --context ${quote(context)}`;
-  return command + n + c;
+  return addScope(command, endpoint) + c;
+}
+
+/** Adds -n or --preview. */
+function addScope(command: string, { namespace = null, preview }: Omit<Endpoint, 'url'>): string {
+  const takesNoScope = /^windlass (?:login|takeover|preview|get previews)\b/.test(command);
+  if (takesNoScope || command.includes(' --preview ')) return command;
+  const option = / (?:-n|--namespace) (\S+)/;
+  const [, written] = option.exec(command) ?? [];
+  const meant = written ?? namespace;
+  const isInPreview = preview !== undefined && (meant === null || meant === preview.namespace);
+  if (isInPreview) return `${command.replace(option, '')} --preview ${preview.reference}`;
+  if (written !== undefined || namespace === null) return command;
+  return `${command} -n ${quote(namespace)}`;
 }
 
 export function quote(word: string): string {
   return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Adds -n and --context to the commands in the API's messages. */
-export function addContext(
-  text: string,
-  { namespace = null, context }: Omit<Endpoint, 'url'>,
-): string {
+/** Adds -n or --preview, and --context, to the commands in the API's messages. */
+export function addContext(text: string, endpoint: Omit<Endpoint, 'url'>): string {
   return text.replaceAll(/`(windlass [^`]+)`/g, (_, command: string) => {
-    const isRegional = /^windlass (?:status|takeover|apply)\b/.test(command);
-    return `\`${addOptions(command, isRegional ? null : namespace, context)}\``;
+    const isRegional = /^windlass (?:status|apply)\b/.test(command);
+    return `\`${addOptions(command, isRegional ? { ...endpoint, namespace: null } : endpoint)}\``;
   });
 }
 

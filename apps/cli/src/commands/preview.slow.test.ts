@@ -1,0 +1,139 @@
+/** The guide and the workflow, as a deployer, on a real single pod. The tests build on each other. */
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually, runExample, shellExamples } from '@windlass/testkit';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { createEndToEnd } from '../testing/end-to-end.ts';
+import { runWindlass } from '../testing/run.ts';
+import { findSuggestions } from '../testing/suggestions.ts';
+
+const { folder, start, stop, kubectl } = createEndToEnd();
+const shop = join(folder.path, 'examples/shop');
+const up = `preview up pr-481 -f ${shop}/shop.yaml --secret shop=-`;
+const [opening = '', inspecting = '', closing = ''] = shellExamples('docs/deployments/previews.md');
+let pool: string;
+let production: string;
+let url: string;
+let env: Record<string, string>;
+
+const run = (line: string, stdin?: string) => runWindlass(line, env, stdin);
+
+async function readJson(line: string, stdin?: string) {
+  const { code, stdout, stderr } = await run(`${line} -o json`, stdin);
+  if (code !== 0) throw new Error(`"${line}" exited with ${code}: ${stderr}`);
+  return JSON.parse(stdout);
+}
+
+beforeAll(async () => {
+  const pod = await start();
+  production = pod.namespace;
+  pool = `${production}-preview`;
+  url = `https://pr-481.${pool}.example.net/`;
+  // Other tests have pools in the same cluster, so the user must be unique.
+  env = { WINDLASS_URL: pod.url, WINDLASS_USER: pool, WINDLASS_NAMESPACE: production };
+  const labels = { 'windlass.dev/team': pool, 'windlass.dev/pool': pool };
+  const annotations = {
+    'windlass.dev/deployer-users': pool,
+    'windlass.dev/preview-hours': '72',
+    'windlass.dev/hosts': `*.${pool}.example.net`,
+    'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
+  };
+  const metadata = { name: `${pool}-1`, labels, annotations };
+  const namespace = JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata });
+  await kubectl(`create -f - <<'END'\n${namespace}\nEND`);
+  // A copy, because Git rejects a checkout that belongs to another user.
+  cpSync(join(import.meta.dirname, '../../../../examples/shop'), shop, { recursive: true });
+  // Production has the plain name.
+  await runWindlass('deploy web --image shop:prod --create', { ...env, WINDLASS_NAMESPACE: '' });
+  await eventually(async () => (await run('get previews')).stdout.includes(' free '), {
+    deadlineMs: 90_000,
+  });
+}, 300_000);
+
+afterAll(async () => {
+  await kubectl(`delete namespace ${pool}-1 --wait=false`);
+  await stop();
+});
+
+describe('a preview', { timeout: 240_000 }, () => {
+  it('opens as in the guide, and prints only its URL', async () => {
+    expect(await runExample(opening, { cwd: folder.path, env })).toBe(`${url}\n`);
+    expect(await runExample(inspecting, { cwd: folder.path, env })).toContain(url);
+    const { spec } = await readJson('get database orders --preview pr-481');
+    expect(spec).toMatchObject({ backupSchedule: null, backupsDeclined: true });
+    expect((await run('whoami')).stdout).toMatch(/^pools +\S+-preview \(deployer\)$/m);
+  });
+
+  it("doesn't reach production, or make its names ambiguous", async () => {
+    const file = `{deployment: web.${production}, image: other}`;
+    expect(await run('apply -f - --preview pr-481', file)).toMatchObject({ code: 2 });
+    const anywhere = { ...env, WINDLASS_NAMESPACE: '' };
+    const { stdout, stderr } = await runWindlass('get deployment web', anywhere);
+    expect(stdout + stderr).toContain('shop:prod');
+  });
+
+  it('is named when the pool is full', async () => {
+    const result = await run('preview up pr-482 -f -', '{deployment: web, image: a}');
+    const stderr = expect.stringContaining('pr-481 expires');
+    expect(result).toEqual({ code: 3, stdout: '', stderr });
+  });
+
+  it('stays after a failure, with suggestions that name it', async () => {
+    const { code, stdout, stderr } = await run(`${up} --set TAG=1.1-exit-1`, 'API_KEY=sesame');
+    expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
+    const suggestions = findSuggestions(stderr);
+    expect(suggestions.length).toBeGreaterThan(1);
+    for (const { line } of suggestions) expect(line).toMatch(/^(?!.* -n ).* --preview pr-481/);
+    for (const { line } of suggestions.filter(({ isReadOnly }) => isReadOnly))
+      expect(await run(line)).toMatchObject({ code: 0 });
+  });
+
+  it('is only shown by status on request', async () => {
+    for (const option of ['--preview pr-481', `-n ${pool}-1`]) {
+      const expectProblem = async () =>
+        expect((await run(`status ${option} -o name`)).stdout).toContain(`web.${pool}-1`);
+      await eventually(expectProblem, { deadlineMs: 60_000 });
+    }
+    expect((await run('status -o name')).stdout).not.toContain(pool);
+  });
+
+  it('is updated and renewed by the workflow', async () => {
+    const before = await readJson('get preview pr-481');
+    const workflow = parse(readFileSync(join(shop, 'preview.yml'), 'utf8'));
+    const steps: { run?: string }[] = workflow.jobs.preview.steps;
+    const scripts = steps.flatMap((step) => step.run ?? []);
+    // GitHub would paste the value of an expression into the script.
+    expect(scripts.join('\n')).not.toMatch(/\$\{\{| -n /);
+    const job = {
+      PREVIEW: 'pr-481',
+      PREVIEW_ENV: 'API_KEY=changed',
+      GITHUB_SHA: '3f1c9a2',
+      GITHUB_STEP_SUMMARY: join(folder.path, 'summary'),
+    };
+    const script = scripts.find((each) => each.includes('preview up')) ?? '';
+    await runExample(script, { cwd: shop, env: { ...env, ...job } });
+    expect(readFileSync(job.GITHUB_STEP_SUMMARY, 'utf8')).toBe(`Preview: ${url}\n`);
+    const after = await readJson('get preview pr-481');
+    expect(after.id).toBe(before.id);
+    expect(Date.parse(after.expiresAt)).toBeGreaterThan(Date.parse(before.expiresAt));
+    expect((await readJson('get deployment web --preview pr-481')).image).toContain(':3f1c9a2');
+  });
+
+  it('closes as in the guide, and its name then starts empty', async () => {
+    expect(await readJson('preview down pr-482')).toMatchObject({ found: false });
+    expect(await runExample(closing, { cwd: folder.path, env })).toContain('is closing');
+    expect(await run('restart web --preview pr-481')).toMatchObject({ code: 3 });
+    const next = await readJson(
+      'preview up pr-481 -f - --timeout 3m',
+      '{deployment: web, image: "a:1"}',
+    );
+    expect(next).toMatchObject({ state: 'open', namespace: `${pool}-1`, url: null });
+    expect(await readJson('get databases --preview pr-481')).toEqual({ items: [] });
+  });
+
+  it('can be the target of promote', async () => {
+    const promoted = await readJson(`promote web --from ${production} --preview pr-481`);
+    expect(promoted).toMatchObject({ namespace: `${pool}-1`, spec: { image: 'shop:prod' } });
+  });
+});

@@ -1,0 +1,82 @@
+/** Bad input, and responses that are hard to trigger. preview.slow.test.ts uses a real API. */
+import { expect, it } from 'vitest';
+import { runWindlass } from '../testing/run.ts';
+import { type StubResponse, standIn } from '../testing/stand-in.ts';
+import { parseDocuments } from '../text/documents.ts';
+import { addRestore, omitBackups } from '../text/preview-documents.ts';
+
+const web = '{deployment: web, image: a}';
+const orders = '{database: orders, engine: postgres}';
+const usesProduction = '{deployment: web, env: [{name: A, database: {name: orders.shop-prod}}]}';
+const preview = { pool: 'a', namespace: 'a-1', name: 'pr-1', state: 'open', id: 'one', host: 'h' };
+const list = (...items: object[]): StubResponse => [200, { items }];
+
+it.each([
+  ['preview up pr-1 -f - -n shop', web, 'remove -n'],
+  ['-n shop preview down pr-1', '', 'remove -n'],
+  ['preview up pr-1 -f - --set HOST=a', web, 'Remove --set HOST'],
+  [`preview up ${'a'.repeat(41)} -f -`, web, 'at most 40'],
+  ['preview up a/pr-1 -f - --pool b', web, "doesn't match --pool"],
+  ['preview up pr-1 -f -', '', 'no documents'],
+  ['preview up pr-1 -f -', '{deployment: web, namespace: shop-prod}', 'field "namespace"'],
+  ['preview up pr-1 -f -', '{deployment: web.shop-prod}', 'Replace "web.shop-prod"'],
+  ['preview up pr-1 -f -', usesProduction, 'Replace "orders.shop-prod"'],
+  ['preview up pr-1 -f - --restore web=a/b', web, 'no database "web"'],
+  ['preview up pr-1 -f - --restore orders=a/b', orders, 'field "version"'],
+  ['preview up pr-1 -f - --restore orders=a', orders, 'DATABASE=STORE/ARCHIVE'],
+  ['preview up pr-1 -f - --secret KEY=hunter2', web, 'NAME=ENV_FILE'],
+  ['preview up pr-1 -f - --secret shop=/dev/null', web, 'No KEY=value'],
+  ['preview up pr-1 -f - --secret shop=-', web, 'from stdin'],
+  // An unset variable in a pipeline must not select the default namespace.
+  ["restart web --preview ''", '', 'not a valid name'],
+  ['-n shop restart web --preview pr-1', '', 'either --preview or -n'],
+  ['apply -f - --preview pr-1 --context a,b', web, 'several contexts'],
+])('rejects "%s" with "%s" before any request', async (line, file, text) => {
+  const { env, calls } = await standIn([list(preview)]);
+  const result = await runWindlass(line, env, file);
+  expect(result).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(text) });
+  expect(result.stderr).not.toContain('hunter2');
+  expect(calls).toHaveLength(0);
+});
+
+it("replaces production's backups with --restore", () => {
+  const fields = 'backupSchedule: "0 3 * * *", verifyEveryDays: 7, restore: {database: old}';
+  const file = `items: [{database: a, ${fields}}, {database: b, ${fields}}, {deployment: a}]`;
+  const restore = { store: 'seed', archive: 'x' };
+  const bodies = parseDocuments('file', file).map(
+    (each) => addRestore(omitBackups(each), new Map([['a', restore]])).body,
+  );
+  expect(bodies).toEqual([{ backupSchedule: null, restore }, { backupSchedule: null }, {}]);
+});
+
+it("doesn't guess between pools", async () => {
+  const { run, calls } = await standIn([list(preview, { ...preview, pool: 'b' })]);
+  expect((await run('preview down pr-1')).stderr).toContain('Choose one with --pool');
+  expect((await run('restart web --preview pr-1')).stderr).toContain('a/pr-1, b/pr-1');
+  await run('preview down pr-1 --pool b');
+  const changes = calls.filter(({ method }) => method !== 'GET');
+  expect(changes.map(({ url }) => url)).toEqual(['/api/v1/previews/b/pr-1']);
+});
+
+it('names the leftovers if the name is still closing after --timeout', async () => {
+  const closing = { ...preview, state: 'closing', leftovers: ['Pod/web'] };
+  const { env } = await standIn([list(closing), [202, closing]]);
+  const result = await runWindlass('preview up pr-1 -f - --timeout 0.001s', env, web);
+  expect(result).toEqual({ code: 4, stdout: '', stderr: expect.stringContaining('Pod/web') });
+});
+
+it.each([
+  ['restart web', '/restart'],
+  ['logs deployment/web --follow', 'follow=true'],
+  ['exec web -- true', '/exec'],
+])('sends the ID with each request of "%s"', async (line, path) => {
+  const closed = { status: 410, code: 'preview-closed', title: '', detail: 'It is closed.' };
+  const { run, calls } = await standIn((url) => {
+    if (url === '/api/v1/previews') return list(preview);
+    return url.includes(path) ? [410, closed] : list();
+  });
+  const { code, stderr } = await run(`--preview pr-1 ${line}`);
+  expect(`${code} ${stderr}`).toMatch(/^3 .*It is closed/s);
+  const withoutId = calls.filter(({ headers }) => headers['x-preview-id'] !== preview.id);
+  expect(withoutId.map(({ url }) => url)).toEqual(['/api/v1/previews']);
+});

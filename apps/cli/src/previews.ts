@@ -1,0 +1,69 @@
+/** Finds a preview by its name. Read next: `withPreview` in session.ts, and commands/preview.ts. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatNames, required } from '@windlass/base';
+import { Failure } from './failure.ts';
+import type { Session } from './session.ts';
+
+export type Preview = Schemas['Preview'];
+
+/** An open preview, as a session knows it. */
+export type SelectedPreview = {
+  /** The value of --preview in suggested commands: NAME or POOL/NAME. */
+  readonly reference: string;
+  readonly id: string;
+  readonly namespace: string;
+  readonly host: string;
+};
+
+export type PreviewName = { readonly pool: string | undefined; readonly name: string };
+
+const namePattern = /^(?:([a-z\d-]+)\/)?([a-z\d](?:[a-z\d-]{0,38}[a-z\d])?)$/;
+
+/** @param text NAME, or POOL/NAME as `-o name` prints it */
+export function parsePreviewName(text: string): PreviewName {
+  const [, pool, name] = namePattern.exec(text) ?? [];
+  if (name !== undefined) return { pool, name };
+  const rule = 'Use at most 40 lowercase letters, digits and inner hyphens, such as pr-481.';
+  throw new Failure('usage', `"${text}" is not a valid name for a preview. ${rule}`);
+}
+
+/** All namespaces of the user's pools, including the free ones. */
+export async function listPreviews({ api }: Pick<Session, 'api'>): Promise<readonly Preview[]> {
+  return (await bodyOf(api.GET('/api/v1/previews'))).items;
+}
+
+/** @throws Failure unless exactly one preview has this name */
+export async function findPreview(session: Pick<Session, 'api'>, text: string): Promise<Preview> {
+  const { pool, name } = parsePreviewName(text);
+  const all = await listPreviews(session);
+  const matches = all.filter((each) => each.name === name && each.pool === (pool ?? each.pool));
+  const [match] = matches;
+  if (match === undefined)
+    throw new Failure('not-found', `No preview named "${text}" was found. It may have expired.`);
+  if (matches.length === 1) return match;
+  const names = formatNames(matches.map((each) => `${each.pool}/${name}`));
+  throw new Failure(
+    'usage',
+    `The preview "${name}" exists in several pools. Use one of: ${names}.`,
+  );
+}
+
+/** @throws Failure if the preview isn't open */
+export function selectPreview(preview: Preview, reference: string): SelectedPreview {
+  const { state, namespace } = preview;
+  if (state !== 'open') throw new Failure('conflict', `The preview ${reference} is ${state}.`);
+  const id = required(preview.id, 'the ID of an open preview');
+  const host = required(preview.host, 'the host of an open preview');
+  return { reference, id, namespace, host };
+}
+
+/** A preview has the same names as production, so a name alone never selects one. */
+export async function omitPreviews<Item extends { readonly namespace: string }>(
+  session: Session,
+  items: readonly Item[],
+): Promise<readonly Item[]> {
+  // The namespaces of a pool are numbered, which saves most commands the request.
+  if (!items.some(({ namespace }) => /-\d+$/.test(namespace))) return items;
+  const inPools = new Set((await listPreviews(session)).map(({ namespace }) => namespace));
+  return items.filter(({ namespace }) => !inPools.has(namespace));
+}
