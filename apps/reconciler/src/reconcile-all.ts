@@ -35,7 +35,7 @@ export async function reconcileAll(
   term: string | null,
 ): Promise<ReconcileCounts> {
   const { log } = deps;
-  const counts = { fix: 0, report: 0, ignore: 0, adopt: 0, missing: 0, 'held-back': 0, unseen: 0 };
+  const totals = { fix: 0, report: 0, ignore: 0, adopt: 0, missing: 0, 'held-back': 0, unseen: 0 };
   // Read before the cluster, so that newer changes by users don't look like drift.
   const rows = await readSettled(deps);
   const cluster = await deps.readCluster(deps.signal);
@@ -43,6 +43,8 @@ export async function reconcileAll(
   for (const row of rows) {
     if (deps.signal.aborted) break;
     const { database } = row;
+    // Alerts read the totals, so a preview's counts go to a copy.
+    const counts = row.isPreview ? { ...totals } : totals;
     if (!cluster.kinds.has(formatKind(database))) {
       // A database without an operator was never created in the cluster.
       if (database.operator !== null) counts.unseen += 1;
@@ -64,7 +66,7 @@ export async function reconcileAll(
       log.error('database_not_reconciled', { database: database.name, error });
     }
   }
-  return counts;
+  return totals;
 }
 
 /** @param counts the differences of this database are added to it */

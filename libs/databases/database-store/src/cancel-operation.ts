@@ -1,6 +1,7 @@
 /** Marks an operation as cancelled, if `canCancel` allows it. The worker then stops it. */
 import { canCancel } from '@windlass/database-model';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
+import { inScope } from '@windlass/postgres/sql';
 import type { CancelOutcome } from './contract.ts';
 import { getOperation, getOperationById } from './read-databases.ts';
 import { type OperationRow, operationColumns, toOperationRecord } from './records.ts';
@@ -18,8 +19,10 @@ export async function cancelOperation(
   const found = await getOperation(postgres, scope, id);
   if (found === null) return { kind: 'not-found' };
   return postgres.prisma.$transaction(async (client) => {
-    await client.$executeRaw`
-      UPDATE databases SET check_at = least(check_at, now()) WHERE id = ${found.databaseId}`;
+    const locked = await client.$executeRaw`
+      UPDATE databases d SET check_at = least(check_at, now())
+       WHERE id = ${found.databaseId} AND ${inScope('d', scope)}`;
+    if (locked === 0) return { kind: 'not-found' };
     const operation = await getOperationById(client, id);
     if (operation.isSettled || !canCancel(operation, Date.now()))
       return { kind: 'too-late', operation };

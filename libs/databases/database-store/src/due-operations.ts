@@ -1,7 +1,7 @@
 /** Finds and counts work that is due, for the sweeper and the metrics. */
 import { DatabaseHealth, Engine, Operator, toResourceKey } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { type Model, oneOf, sql } from '@windlass/postgres/sql';
+import { isInPreview, type Model, oneOf, sql } from '@windlass/postgres/sql';
 import type { KnownResource } from './contract.ts';
 import { operationDeadline } from './records.ts';
 
@@ -64,7 +64,7 @@ export async function listKnownResources(
   }));
 }
 
-/** Counts the operations of all users that are past their deadline, and still block a database. */
+/** Counts the operations outside previews that are past their deadline, and still block a database. */
 export async function countOverdue({ prisma }: Postgres): Promise<number> {
   // The status isn't enough, because only a running worker sets it. The copy of a restore test
   // blocks nobody.
@@ -72,7 +72,8 @@ export async function countOverdue({ prisma }: Postgres): Promise<number> {
     SELECT count(*)::int AS count
       FROM database_operations o
      WHERE NOT o.settled AND (o.status = 'deadline' OR ${operationDeadline} < now())
-       AND (SELECT test_of FROM databases WHERE id = o.database_id) IS NULL`;
+       AND (SELECT d.test_of IS NULL AND NOT ${isInPreview(sql`d.namespace`)}
+              FROM databases d WHERE d.id = o.database_id)`;
   return row.count;
 }
 
@@ -82,11 +83,12 @@ type StalledOperations = {
   readonly oldestMs: number;
 };
 
-/** Measures the operations of all users whose next step is due, but that no worker has taken. */
+/** Measures the operations outside previews whose next step is due, but that no worker has taken. */
 export async function readStalledOperations({ hotPath }: Postgres): Promise<StalledOperations> {
   const [row] = await hotPath.$queryRaw<[StalledOperations]>`
     SELECT count(*)::int AS count,
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
-      FROM (${dueOperations}) due`;
+      FROM (${dueOperations}) due
+     WHERE NOT ${isInPreview(sql`(SELECT namespace FROM databases WHERE id = due.database_id)`)}`;
   return row;
 }

@@ -6,7 +6,14 @@
 
 import type { SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { bindAll, getSqlState, sql, toInterval, toSanitizedJson } from '@windlass/postgres/sql';
+import {
+  bindAll,
+  getSqlState,
+  isInPreview,
+  sql,
+  toInterval,
+  toSanitizedJson,
+} from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
 import { addOperation } from './open-operation.ts';
 import { recordBackups } from './record-backups.ts';
@@ -20,6 +27,7 @@ export type ReconciledDatabase = {
   readonly lastFixAt: Date | null;
   /** ID of its newest operation. */
   readonly lastOperation: string;
+  readonly isPreview: boolean;
 };
 
 export type ReconcilerStore = ReturnType<typeof createReconcilerStore>;
@@ -91,7 +99,7 @@ async function listSettled(
 ): Promise<readonly ReconciledDatabase[]> {
   type Row = DatabaseRow & Omit<ReconciledDatabase, 'database'>;
   const rows = await prisma.$queryRaw<Row[]>`
-    SELECT ${databaseColumns}, f.fixes, f."lastFixAt",
+    SELECT ${databaseColumns}, f.fixes, f."lastFixAt", ${isInPreview(sql`d.namespace`)} AS "isPreview",
            (SELECT o.id FROM database_operations o
              WHERE o.database_id = d.id ORDER BY o.id DESC LIMIT 1) AS "lastOperation"
       FROM databases d
@@ -105,11 +113,12 @@ async function listSettled(
        AND NOT EXISTS (SELECT FROM database_operations x WHERE x.database_id = d.id AND NOT x.settled)
      ORDER BY d.id
      LIMIT ${limit}`;
-  return rows.map(({ fixes, lastFixAt, lastOperation, ...row }) => ({
+  return rows.map(({ fixes, lastFixAt, lastOperation, isPreview, ...row }) => ({
     database: toDatabaseRecord(row),
     fixes,
     lastFixAt,
     lastOperation,
+    isPreview,
   }));
 }
 

@@ -3,7 +3,7 @@
 import { backupGraceMs, failureStatuses, Operator } from '@windlass/database-model';
 import { archivingGraceMs, type Downtime } from '@windlass/database-model/diagnosis';
 import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
-import { inFilter, inScope, sql, toInterval } from '@windlass/postgres/sql';
+import { inFilter, inScope, isInPreview, sql, toInterval } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
 import {
   type DatabaseRow,
@@ -31,11 +31,12 @@ const hasArchiveFailure = sql`(
   d.archiving_fails_since <= (SELECT now() - ${toInterval(archivingGraceMs)})
   OR (d.backup_store_missing AND d.backup_store IS NOT NULL))`;
 
-/** Databases of all users whose uploads keep failing, or whose backup store is missing. */
+/** Databases outside previews whose uploads keep failing, or whose backup store is missing. */
 export async function countArchiveFailures({ prisma }: Postgres): Promise<number> {
   const [row] = await prisma.$queryRaw<[{ count: number }]>`
     SELECT count(*)::int FROM databases d
-     WHERE d.status = 'present' AND d.test_of IS NULL AND ${hasArchiveFailure}`;
+     WHERE d.status = 'present' AND d.test_of IS NULL AND ${hasArchiveFailure}
+       AND NOT ${isInPreview(sql`d.namespace`)}`;
   return row.count;
 }
 

@@ -7,7 +7,7 @@ import {
   Operator,
 } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { isInPreview, sql, toSanitizedJson } from '@windlass/postgres/sql';
 import type { DatabaseRecord } from './contract.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
@@ -23,11 +23,11 @@ const lastDiskPercent = sql`CASE WHEN d.usage ->> 'storage' = d.spec ->> 'storag
 export const hasHighUsage = sql`(${lastDiskPercent} >= ${diskWarningPercent}::int
                                  OR d.usage ->> 'exhaustedAt' IS NOT NULL)`;
 
-/** Databases of all users whose disk is full, or was almost full at its last reading. */
+/** Databases outside previews whose disk is full, or was almost full at its last reading. */
 export async function countFillingDisks({ prisma }: Postgres): Promise<number> {
   const [row] = await prisma.$queryRaw<[{ count: number }]>`
     SELECT count(*)::int FROM databases d
-     WHERE ${isMeasured}
+     WHERE ${isMeasured} AND NOT ${isInPreview(sql`d.namespace`)}
        AND (${lastDiskPercent} >= ${diskAlertPercent}::int
             OR d.health_reason = ANY(${fullDiskReasons}))`;
   return row.count;

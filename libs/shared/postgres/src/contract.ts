@@ -23,6 +23,10 @@ export type Scope = {
     /** All namespaces that belong to a team, or have lost their label and are still restricted. */
     readonly all: readonly string[];
   };
+  /** For a request with a preview's ID: it only has `teams.own`, and no shared namespace. */
+  readonly isConfined?: boolean;
+  /** For changes: previews in these states are left out. Only `inScope` applies this, in SQL. */
+  readonly hiddenPreviews?: readonly string[];
 };
 
 /** For the overview, which the caller can narrow further. */

@@ -106,12 +106,15 @@ export function listInScope<Row>(
 }
 
 /** Where to find the rows of a scope that are in the `requested` namespaces. Null: anywhere. */
-function findSources({ userId, teams }: Scope, requested: readonly string[] | undefined) {
+function findSources(
+  { userId, teams, isConfined }: Scope,
+  requested: readonly string[] | undefined,
+) {
   if (userId === null)
     return requested === undefined ? null : { ownRows: false, namespaces: requested };
   const { own = [], all = [] } = teams ?? {};
   return {
-    ownRows: requested?.some((namespace) => !all.includes(namespace)) ?? true,
+    ownRows: !isConfined && (requested?.some((namespace) => !all.includes(namespace)) ?? true),
     namespaces: own.filter((namespace) => requested?.includes(namespace) ?? true),
   };
 }

@@ -1,20 +1,21 @@
 /** The rule for who may read and change a row: for a record, and as a condition in SQL. */
 
 import type { FilteredScope, Scope } from './contract.ts';
-import { type Alias, raw, type Sql, sql } from './query.ts';
+import { type Alias, join, raw, type Sql, sql } from './query.ts';
 
 /**
  * In a team's namespace, members can access all rows, and other users none. Elsewhere, users can
  * access their own rows. That includes rows without a namespace, such as denials.
  */
 export function isInScope(
-  { userId, teams }: Scope,
+  { userId, teams, isConfined }: Scope,
   row: { readonly userId: string | null; readonly namespace: string | null },
 ): boolean {
   if (userId === null) return true;
-  if (teams === undefined || row.namespace === null) return row.userId === userId;
+  const isOwn = row.userId === userId && !isConfined;
+  if (teams === undefined || row.namespace === null) return isOwn;
   if (teams.own.includes(row.namespace)) return true;
-  return row.userId === userId && !teams.all.includes(row.namespace);
+  return isOwn && !teams.all.includes(row.namespace);
 }
 
 /**
@@ -26,15 +27,38 @@ function toArray(names: readonly string[] = []): Sql {
 }
 
 /** The same rule in SQL, for a table with the columns `user_id` and `namespace`. */
-export function inScope(alias: Alias, { userId, teams }: Scope): Sql {
+export function inScope(alias: Alias, scope: Scope): Sql {
+  if (scope.hiddenPreviews === undefined) return isAccessible(alias, scope);
+  const isHidden = isInPreview(sql`${raw(alias)}.namespace`, scope.hiddenPreviews);
+  return sql`(${isAccessible(alias, scope)} AND NOT ${isHidden})`;
+}
+
+function isAccessible(alias: Alias, { userId, teams, isConfined }: Scope): Sql {
   if (userId === null) return sql`true`;
   const row = raw(alias);
+  if (isConfined) return sql`${row}.namespace = ANY(${toArray(teams?.own)})`;
   return sql`(${row}.namespace = ANY(${toArray(teams?.own)})
     OR (${row}.user_id = (SELECT ${userId}::text) AND (${row}.namespace = ANY(${toArray(teams?.all)})) IS NOT TRUE))`;
 }
 
-/** Like `inScope`, but only in the namespaces that the caller has selected. */
+/** The states in which everything in a namespace belongs to its preview. */
+export const lentStates: readonly string[] = ['open', 'closing'];
+
+/** SQL: whether this namespace has a preview in one of these states. */
+export function isInPreview(namespace: Sql, states = lentStates): Sql {
+  return sql`(${namespace} IN (SELECT namespace FROM previews WHERE state = ANY(${toArray(states)})))`;
+}
+
+/**
+ * For the overview and alerts: like `inScope`, but only in the namespaces that the caller has
+ * selected. Previews are often broken, so one only counts if nothing else is selected.
+ */
 export function inFilter(alias: Alias, scope: FilteredScope): Sql {
-  if (scope.namespaces === undefined) return inScope(alias, scope);
-  return sql`${inScope(alias, scope)} AND ${raw(alias)}.namespace = ANY(${scope.namespaces}::text[])`;
+  const { namespaces, isConfined } = scope;
+  const namespace = sql`${raw(alias)}.namespace`;
+  const conditions = [inScope(alias, scope)];
+  if (namespaces !== undefined) conditions.push(sql`${namespace} = ANY(${namespaces}::text[])`);
+  const isOneNamespace = isConfined || namespaces?.length === 1;
+  if (!isOneNamespace) conditions.push(sql`NOT ${isInPreview(namespace)}`);
+  return join(conditions, ' AND ');
 }

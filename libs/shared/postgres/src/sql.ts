@@ -36,5 +36,5 @@ export {
   toInterval,
 } from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
-export { inFilter, inScope } from './scope.ts';
+export { inFilter, inScope, isInPreview } from './scope.ts';
 export { toSanitizedJson, toStrictJson, truncateMessage } from './text.ts';

@@ -80,7 +80,7 @@ const waitingIds: ScopedList = {
   select: sql`SELECT id FROM dead_letters l`,
 };
 
-/** Counts the dead letters of all users that are neither replayed, dropped nor obsolete. */
+/** Counts the dead letters outside previews that are neither replayed, dropped nor obsolete. */
 export async function countOpen(postgres: Postgres): Promise<number> {
   return (await countDeadLetters(postgres, { userId: null })).open;
 }

@@ -2,7 +2,7 @@
 
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson, sql } from '@windlass/postgres/sql';
+import { fromJson, isInPreview, sql } from '@windlass/postgres/sql';
 
 /**
  * The oldest open revision of each deployment. It is due when the one before it has finished, and
@@ -41,12 +41,13 @@ type StalledRevisions = {
   readonly oldestMs: number;
 };
 
-/** Revisions of all users that are due, but that no worker has leased. One per deployment. */
+/** Revisions outside previews that are due, but that no worker has leased. One per deployment. */
 export async function readStalledRevisions({ hotPath }: Postgres): Promise<StalledRevisions> {
   const [row] = await hotPath.$queryRaw<[StalledRevisions]>`
     SELECT count(*)::int AS count,
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
-      FROM (${dueRevisions}) due`;
+      FROM (${dueRevisions}) due
+     WHERE NOT ${isInPreview(sql`(SELECT namespace FROM deployment_requests WHERE id = due.request_id)`)}`;
   return row;
 }
 

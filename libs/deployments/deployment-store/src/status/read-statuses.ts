@@ -73,13 +73,11 @@ export async function readStatuses(
      ORDER BY newest.revision DESC`;
   return requests.map(({ deadLetter, adopted, ...request }) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
-    const observed = deployments
-      .filter(isOwn)
-      .map(({ exitCode, unhealthySince, ...row }) => ({
-        exitCode,
-        unhealthySince,
-        deployment: toDeploymentRecord(row),
-      }));
+    const observed = deployments.filter(isOwn).map(({ exitCode, unhealthySince, ...row }) => ({
+      exitCode,
+      unhealthySince,
+      deployment: toDeploymentRecord(row),
+    }));
     return {
       request: toRequestRecord(request),
       revisions: revisions.filter(isOwn).map(toListedRevision),
@@ -103,7 +101,8 @@ export async function listRecentRevisions(
   // In the order of time, a small team would have to read the changes of all the others.
   const recent =
     scope.userId === null && scope.namespaces === undefined
-      ? sql`revisions r WHERE r.created_at > ${since}`
+      ? sql`revisions r WHERE r.created_at > ${since}
+              AND (SELECT ${inFilter('q', scope)} FROM deployment_requests q WHERE q.id = r.request_id)`
       : sql`deployment_requests q,
             LATERAL (SELECT * FROM revisions WHERE identifier = q.identifier AND request_id = q.id
                       ORDER BY revision DESC LIMIT (SELECT ${limit}::int)) r
