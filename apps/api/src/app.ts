@@ -26,7 +26,7 @@ import {
 import type { KubeClient } from '@windlass/kube';
 import type { Health, Lifetime } from '@windlass/lifecycle';
 import type { Bus } from '@windlass/nats';
-import type { Journal, RecoveryStore, TeamStore } from '@windlass/postgres';
+import type { Journal, PreviewStore, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createRelay } from './access/relay.ts';
@@ -91,6 +91,7 @@ export type ApiDeps = {
   readonly journal: Journal;
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
+  readonly previews: PreviewStore;
   readonly recovery: RecoveryStore;
   /** The probes report this. The API adds checks for PostgreSQL, NATS and the teams. */
   readonly health: Health;
@@ -196,6 +197,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   lifetime.onStop('restore-tests', restoreTests.stop);
   await addApi(server, {
     ...routeDeps,
+    previews: deps,
     relay: createRelay(supervision),
     locks,
     streams,

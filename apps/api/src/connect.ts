@@ -6,12 +6,14 @@ import { type AppContext, createHealth, type Health } from '@windlass/lifecycle'
 import {
   connectPostgres,
   createJournal,
+  createPreviewStore,
   createRecoveryStore,
   createTeamStore,
   type Journal,
   type Postgres,
-  type RecoveryStore,
+  type PreviewStore,
   readInstallation,
+  type RecoveryStore,
   type TeamStore,
   toPostgresOptions,
 } from '@windlass/postgres';
@@ -22,6 +24,7 @@ type ApiStores = DeploymentStores & {
   readonly recovery: RecoveryStore;
   readonly journal: Journal;
   readonly databases: DatabaseStore;
+  readonly previews: PreviewStore;
   readonly teams: TeamStore;
 };
 
@@ -44,6 +47,7 @@ export async function connectApi(context: AppContext<ApiSettings>): Promise<ApiC
     recovery: createRecoveryStore(postgres),
     journal: createJournal(postgres),
     databases: createDatabaseStore(postgres),
+    previews: createPreviewStore(postgres),
     teams: createTeamStore(postgres),
   };
   return { postgres, stores, health: createHealth(), kube: await connectCluster(context) };

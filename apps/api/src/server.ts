@@ -39,6 +39,10 @@ import { serveProblemMetrics } from './overview/metrics.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
 import type { OverviewReader } from './overview/sources.ts';
+import { guardPreviews } from './previews/guard.ts';
+import type { PreviewDeps } from './previews/previews.ts';
+import { previewRoutes } from './previews/routes.ts';
+import { previewSchemas } from './previews/schemas.ts';
 import { secretRoutes, secretSchemas } from './secrets/routes.ts';
 import type { SecretDeps } from './secrets/secrets.ts';
 import { serveCli } from './site/cli/route.ts';
@@ -59,6 +63,7 @@ export type ApiServerOptions = {
   readonly deployments: DeploymentDeps;
   readonly databases: DatabaseDeps;
   readonly secrets: SecretDeps;
+  readonly previews: PreviewDeps;
   readonly locks: LockDeps;
   readonly streams: StreamDeps;
   readonly events: EventStreams;
@@ -88,6 +93,7 @@ const namedSchemas = new Set([
   ...schemasOfDatabases,
   graphsSchema,
   ...secretSchemas,
+  ...previewSchemas,
   ...lockSchemas,
   ...streamSchemas,
   meSchema,
@@ -124,6 +130,7 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   await server.register(async (api) => {
     api.decorateRequest('caller');
     guardRoutes(api, options.access, options.failedLogins, options.teams);
+    guardPreviews(api, options.previews);
     authorizeMembers(api, { ...options.deployments, databases: options.databases.databases });
     auditRejections(api, options.rejections);
     await limitRates(api, options.rateLimit);
@@ -146,6 +153,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   addGroup('dead letters', [deadLetterRoutes], deployments);
   addGroup('databases', databaseRoutes, options.databases);
   addGroup('secrets', [secretRoutes], options.secrets);
+  addGroup('previews', [previewRoutes], options.previews);
   addGroup('locks', [lockRoutes], locks);
   addGroup('overview', [overviewRoutes], overview);
   accessRoutes(server, options);

@@ -38,6 +38,7 @@ const audited: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'version-mismatch',
   'idempotency-payload-mismatch',
   'conflict',
+  'preview-closed',
 ]);
 
 export type RejectionAudit = {
@@ -154,7 +155,8 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
 
 /** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
 function getAuditTarget({ params, body }: FastifyRequest): string {
-  const path = [getString(params, 'namespace'), getString(params, 'name')];
+  const parent = getString(params, 'namespace') ?? getString(params, 'pool');
+  const path = [parent, getString(params, 'name')];
   if (path[0] !== null) return path.filter((part) => part !== null).join('/');
   const created = getString(body, 'identifier') ?? getString(body, 'name');
   return getString(params, 'id') ?? created ?? getString(body, 'key') ?? '';

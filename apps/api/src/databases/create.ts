@@ -47,6 +47,7 @@ export async function prepareCreation(
       : { ...sent, version: resolveVersion(offer?.offers ?? [], sent.version, current) };
   const spec = {
     ...buildSpec(body, offer, source),
+    ...(caller.previewId !== undefined && { backupsDeclined: true }),
     ...(source?.from.archive && { version: chooseArchiveVersion(source, offer, sent.version) }),
   };
   const namespace = requested ?? source?.database?.namespace ?? deps.defaultNamespace;

@@ -4,7 +4,7 @@ import { type DeploymentSpec, listAddresses } from '@windlass/deployment-model';
 import { lockSpecs } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import { findObject, isDenied, secrets } from '@windlass/kube';
-import type { Transaction } from '@windlass/postgres';
+import { hasPreview, type Transaction } from '@windlass/postgres';
 import { clusterFailure, lockedDeadlineMs } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
@@ -54,11 +54,17 @@ export async function checkIngress(
   );
 }
 
-/** A host below a wildcard belongs to the namespace that lists it, or else to the first that uses it. */
+/**
+ * A host below a wildcard belongs to the namespace that lists it, to the preview of that name, or
+ * else to the first namespace that uses it.
+ */
 async function isTaken(tx: Transaction, { caller, namespace }: Proposal, host: string) {
   const rivals = listRivals(caller, namespace, host);
   if (rivals.length === 0) return false;
   if (rivals.some(({ hosts }) => hosts.includes(host))) return true;
+  const inPools = rivals.filter(({ pool }) => pool !== null).map((each) => each.namespace);
+  const [firstLabel = ''] = host.split('.');
+  if (inPools.length > 0 && (await hasPreview(tx, inPools, firstLabel))) return true;
   const users = await lockSpecs(
     tx,
     rivals.map((each) => each.namespace),

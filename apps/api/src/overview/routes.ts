@@ -29,7 +29,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       operationId: 'getOverview',
       summary: 'Get the status overview',
       description:
-        'Returns the problems of this region by severity, a summary for each system, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters.',
+        'Returns the problems of this region by severity, a summary for each system, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters. Previews are left out, unless one is selected.',
       querystring: Type.Object(namespaceQuery, { additionalProperties: false }),
       headers: waitHeaders,
       response: { 200: jsonResponse('The overview.', 'Overview'), ...problemResponses() },

@@ -1,6 +1,6 @@
 /**
  * Calls every route with every role, and then tries to get a higher role's effect through a lower
- * route. Each user is named after their role in `prod`, and also owns `staging`.
+ * route. Each user is named after their role in `prod` and a pool, and also owns `staging`.
  */
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -48,6 +48,13 @@ function setRoles(changed: Readonly<Record<string, Role>> = {}): Promise<void> {
       hosts: ['www.shop.test'],
     },
     { namespace: 'staging', team: 'shop', users: roles, hosts: ['*.shop.test'] },
+    {
+      namespace: 'a-pool-1',
+      team: 'shop',
+      roles: { ...usual, viewer: 'responder' },
+      hosts: ['*.pool.test'],
+      pool: { name: 'a-pool', hours: 1 },
+    },
   ]);
 }
 
@@ -59,7 +66,7 @@ function send(user: string, request: string, body?: object): Promise<Response> {
 
 /** The role that a 403 asks for, or else the status. */
 function toVerdict({ status, body }: Response): string | number {
-  const denial = /^You are a \w+ in prod\. This needs the role (\w+)\./;
+  const denial = /^You are a \w+ in (?:prod|a-pool-1)\. This needs the role (\w+)\./;
   return status === 403 ? (denial.exec(body?.detail)?.[1] ?? status) : status;
 }
 
@@ -74,7 +81,7 @@ describe('every route', () => {
     [/\/read-only\/(credentials|tunnel)$/, 'deployer'],
     [/\/(credentials|exec|tunnel|adopt|unadopt)$/, 'owner'],
     [/^GET /, 'reader'],
-    [/^DELETE .*\/dead-letters\//, 'deployer'],
+    [/^DELETE .*\/(dead-letters|previews)\//, 'deployer'],
     [/^DELETE /, 'owner'],
     // The fixture's dead letter and operation are creations.
     [/\{id\}\/(replay|retry)$/, 'deployer'],

@@ -30,6 +30,7 @@ export function overlaps(left: string, right: string): boolean {
 /**
  * The other namespaces whose hosts overlap with this name, except those of the same team in which
  * the caller deploys. None if the namespace lists this exact host, which takes precedence.
+ * A pool's namespace shares no host with another one.
  */
 export function listRivals(
   { teams, role }: Caller,
@@ -39,11 +40,13 @@ export function listRivals(
   const own = teams.find(namespace);
   if (!name.includes('*') && own?.hosts.includes(name)) return [];
   const mayUse = (other: string) =>
-    role === 'admin' || other === namespace || includesRole(teams.roles.get(other), 'deployer');
+    role === 'admin' || includesRole(teams.roles.get(other), 'deployer');
+  const isShared = (other: TeamNamespace) =>
+    other.team === own?.team && other.pool === null && own.pool === null && mayUse(other.namespace);
   return teams.all
     .flatMap((each) => teams.find(each) ?? [])
     .filter(({ hosts }) => hosts.some((host) => overlaps(host, name)))
-    .filter((each) => each.team !== own?.team || !mayUse(each.namespace));
+    .filter((each) => each.namespace !== namespace && !isShared(each));
 }
 
 /**

@@ -1,5 +1,5 @@
 /** GET /api/v1/me */
-import { required, teamRoles } from '@windlass/base';
+import { omitUndefined, required, teamRoles } from '@windlass/base';
 import { isReservedNamespace } from '@windlass/deployment-model';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../common/http/api-server.ts';
@@ -17,6 +17,7 @@ const namespaceSchema = Type.Object({
     oneOf('Your highest role there. Admins are owners. Not set in shared namespaces.', teamRoles),
   ),
   hosts: Type.Array(Type.String(), { description: 'Host names that `ingress` can use.' }),
+  pool: Type.Optional(Type.String({ description: 'Only set if it is in a pool for previews.' })),
 });
 
 export const meSchema = Type.Object(
@@ -77,6 +78,7 @@ function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs'
       team: findTeam(name),
       role: caller.role === 'admin' ? ('owner' as const) : required(roles.get(name), 'a role'),
       hosts: [...(find(name)?.hosts ?? [])],
+      ...omitUndefined({ pool: find(name)?.pool?.name }),
     }))
     .filter(({ team }) => team !== null);
   const shared = settings.namespacesAllowed

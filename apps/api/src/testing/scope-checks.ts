@@ -31,6 +31,9 @@ const withoutRows = [
   'GET /api/v1/locks/cluster',
   'POST /api/v1/locks/force-release',
   'GET /api/v1/streams',
+  'GET /api/v1/previews',
+  'PUT /api/v1/previews/{pool}/{name}',
+  'DELETE /api/v1/previews/{pool}/{name}',
   // These need a cluster: see secrets/secrets.integration.test.ts.
   'GET /api/v1/secrets/{namespace}',
   'PATCH /api/v1/secrets/{namespace}/{name}',

@@ -11,9 +11,11 @@ import { type Bus, connectNats } from '@windlass/nats';
 import {
   connectPostgres,
   createJournal,
+  createPreviewStore,
   createRecoveryStore,
   createTeamStore,
   type Journal,
+  type PreviewStore,
   readInstallation,
 } from '@windlass/postgres';
 import { createLog, createMetrics, type Log, type Metrics } from '@windlass/telemetry';
@@ -46,6 +48,7 @@ export type TestApi = DeploymentStores & {
   readonly installation: () => Promise<string>;
   readonly journal: Journal;
   readonly databases: DatabaseStore;
+  readonly previews: PreviewStore;
   readonly metrics: Metrics;
   readonly logLines: readonly string[];
   /** The test's own namespace in the cluster; `default` without a cluster. */
@@ -119,6 +122,7 @@ export async function startTestApi(options: TestApiOptions = {}): Promise<TestAp
     installation: () => readInstallation(postgres),
     recovery: createRecoveryStore(postgres),
     databases: createDatabaseStore(postgres),
+    previews: createPreviewStore(postgres),
   };
   const journal = createJournal(postgres);
   const teams = createTeamStore(postgres);

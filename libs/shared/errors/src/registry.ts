@@ -163,6 +163,15 @@ export const errorRegistry = {
     description:
       'This resource has too many pending changes. Retry after the time in `Retry-After`.',
   },
+  'preview-closed': {
+    status: 410,
+    title: 'The preview is closed',
+    grpcStatus: 'FAILED_PRECONDITION',
+    exitCode: 'Rejected',
+    transient: false,
+    description:
+      'The preview in `X-Preview-ID` was closed, has expired, or is not yours. Nothing was changed.',
+  },
   'version-mismatch': {
     status: 412,
     title: 'The resource has changed',

@@ -24,7 +24,12 @@ export type Identity = {
   readonly groupsOmitted: boolean;
 };
 
-export type Caller = Identity & { readonly teams: CallerTeams };
+export type Caller = Identity & {
+  readonly teams: CallerTeams;
+  /** Set if the request is for a preview. ../../previews/guard.ts sets this and the next field. */
+  readonly previewId?: string;
+  readonly scopeLimits?: Pick<Scope, 'isConfined' | 'hiddenPreviews'>;
+};
 
 /** The teams at the time when the request arrived. Read next: ../teams/membership.ts. */
 export type CallerTeams = {
@@ -80,8 +85,8 @@ export function toActor({ userId, role, remoteAddress, pipeline }: Caller): Acto
 }
 
 /** Admins and viewers see all rows. Users see those of their teams, and their own in other namespaces. */
-export function toScope({ userId, role, teams: { own, all } }: Caller): Scope {
-  return { userId: role === 'user' ? userId : null, teams: { own, all } };
+export function toScope({ userId, role, teams: { own, all }, scopeLimits }: Caller): Scope {
+  return { userId: role === 'user' ? userId : null, teams: { own, all }, ...scopeLimits };
 }
 
 /** For what a change only refers to, such as a database's host. Any role is enough for that. */

@@ -1,0 +1,55 @@
+/** The endpoints for previews. Read next: previews.ts. */
+import type { ApiServer } from '../common/http/api-server.ts';
+import { emptyResponse, jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
+import { closePreview, listPreviews, openPreview, type PreviewDeps } from './previews.ts';
+import { previewParams } from './schemas.ts';
+
+const url = '/api/v1/previews/:pool/:name';
+
+export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
+  server.get('/api/v1/previews', {
+    config: { action: 'preview.list' },
+    schema: {
+      operationId: 'listPreviews',
+      summary: 'List the namespaces of your pools, with their previews',
+      response: { 200: jsonResponse('All of them.', 'PreviewList'), ...problemResponses() },
+    },
+    handler: async ({ caller }) => ({ items: await listPreviews(deps, caller) }),
+  });
+  server.put(url, {
+    config: { action: 'preview.open' },
+    schema: {
+      operationId: 'openPreview',
+      summary: 'Open a preview, or renew it',
+      description:
+        'Lends a free namespace to this name, or renews the expiry of its open preview. A full pool evicts nothing. Send the `id` in the header `X-Preview-ID` of all further requests: they then only reach this namespace, and get 410 once the preview is closed.',
+      params: previewParams,
+      response: {
+        200: jsonResponse('The open preview.', 'Preview'),
+        202: jsonResponse('The name is still opening or closing. Repeat the request.', 'Preview'),
+        ...problemResponses('not-found', 'forbidden', 'quota-exceeded'),
+      },
+    },
+    handler: async ({ caller, params: key }, reply) => {
+      const preview = await openPreview(deps, caller, key);
+      return reply.code(preview.state === 'open' ? 200 : 202).send(preview);
+    },
+  });
+  server.delete(url, {
+    config: { action: 'preview.close' },
+    schema: {
+      operationId: 'closePreview',
+      summary: 'Close a preview',
+      description: 'A worker then deletes its deployments, databases, data and secrets.',
+      params: previewParams,
+      response: {
+        204: emptyResponse('The preview is closing, or there is none of this name.'),
+        ...problemResponses('not-found'),
+      },
+    },
+    handler: async (request, reply) => {
+      await closePreview(deps, request.caller, request.params);
+      return reply.code(204).send(null);
+    },
+  });
+}
