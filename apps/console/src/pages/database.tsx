@@ -6,7 +6,6 @@ import { Breadcrumb } from '../components/breadcrumb.tsx';
 import { IssueBanner } from '../components/diagnosis.tsx';
 import { Columns, Loaded, Page } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
-import { PageLink } from '../components/text.tsx';
 import { getDatabaseState } from '../data/format.ts';
 import { seesActions } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
