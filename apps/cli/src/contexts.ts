@@ -4,7 +4,7 @@ import { listContexts, readTarget } from './config.ts';
 import { Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, protectTerminal } from './output.ts';
-import { withProxy } from './proxy.ts';
+import { withProxy } from './target-proxy.ts';
 
 export type ContextOptions = CommonOptions & {
   readonly allContexts?: true;

@@ -1,8 +1,10 @@
 /** Finds a preview by its name. Read next: `withPreview` in session.ts, and commands/preview.ts. */
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNames, required } from '@windlass/base';
 import { Failure } from './failure.ts';
-import type { Session } from './session.ts';
+
+/** The part of a session that is needed here. */
+type Connected = { readonly api: ApiClient };
 
 export type Preview = Schemas['Preview'];
 
@@ -28,12 +30,12 @@ export function parsePreviewName(text: string): PreviewName {
 }
 
 /** All namespaces of the user's pools, including the free ones. */
-export async function listPreviews({ api }: Pick<Session, 'api'>): Promise<readonly Preview[]> {
+export async function listPreviews({ api }: Connected): Promise<readonly Preview[]> {
   return (await bodyOf(api.GET('/api/v1/previews'))).items;
 }
 
 /** @throws Failure unless exactly one preview has this name */
-export async function findPreview(session: Pick<Session, 'api'>, text: string): Promise<Preview> {
+export async function findPreview(session: Connected, text: string): Promise<Preview> {
   const { pool, name } = parsePreviewName(text);
   const all = await listPreviews(session);
   const matches = all.filter((each) => each.name === name && each.pool === (pool ?? each.pool));
@@ -59,7 +61,7 @@ export function selectPreview(preview: Preview, reference: string): SelectedPrev
 
 /** A preview has the same names as production, so a name alone never selects one. */
 export async function omitPreviews<Item extends { readonly namespace: string }>(
-  session: Session,
+  session: Connected,
   items: readonly Item[],
 ): Promise<readonly Item[]> {
   // The namespaces of a pool are numbered, which saves most commands the request.

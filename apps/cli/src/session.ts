@@ -6,7 +6,7 @@ import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
 import { findPreview, type SelectedPreview, selectPreview } from './previews.ts';
-import { withProxy } from './proxy.ts';
+import { withProxy } from './target-proxy.ts';
 import { addContext, type Endpoint } from './text/next-steps.ts';
 import { inTermsOfCommand, rewordFailure, type Terms } from './text/terms.ts';
 import { trackChanges } from './unconfirmed.ts';

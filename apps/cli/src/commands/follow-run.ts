@@ -29,13 +29,16 @@ export async function followRun(
   const finished = new AbortController();
   const abandoned = new AbortController();
   let following: Promise<string | null> | undefined;
-  const run = await waitForRun(session, id, name, signal, () => {
-    following ??= keepCopying(() => copyLog(abandoned.signal), finished.signal);
-  }).finally(async () => {
+  let run: Schemas['Run'] | null;
+  try {
+    run = await waitForRun(session, id, name, signal, () => {
+      following ??= keepCopying(() => copyLog(abandoned.signal), finished.signal);
+    });
+  } finally {
     finished.abort();
     if (following !== undefined)
       await raceDeadline(following, confirmationMs, () => abandoned.abort());
-  });
+  }
   const isComplete = (await following) === null;
   if (run === null || isComplete) return run;
   const problem = await copyLog(signal);

@@ -17,7 +17,7 @@ import { assertEncrypted, connect } from '../connect.ts';
 import { Failure, getRootMessage, isProblem, toFailure } from '../failure.ts';
 import type { CommonOptions, Io } from '../io.ts';
 import { createOutput } from '../output.ts';
-import { withProxy } from '../proxy.ts';
+import { withProxy } from '../target-proxy.ts';
 import { confirmToken, createAsk } from './consent.ts';
 import { withLock, writePrivate } from './files.ts';
 import { logInAt } from './flows.ts';
