@@ -42,6 +42,7 @@ export const routeRoles = {
   listDatabaseBackups: 'reader',
   getDatabaseDrift: 'reader',
   listSecrets: 'reader',
+  listPreviews: 'reader',
   listLocks: 'reader',
   getOverview: 'reader',
   explain: 'reader',
@@ -71,6 +72,8 @@ export const routeRoles = {
   getReadOnlyCredentials: 'deployer',
   openReadOnlyTunnel: 'deployer',
   patchSecret: 'deployer',
+  openPreview: 'deployer',
+  closePreview: 'deployer',
 
   deleteDeployment: 'owner',
   deleteDeploymentRequest: 'owner',
