@@ -311,7 +311,9 @@ describe('a release', { timeout: 300_000 }, () => {
   it("never needs a permission that its chart doesn't grant", () => {
     for (const { name, container } of apps.values()) {
       const lines = container.output().split('\n');
-      const denied = lines.filter((line) => line.includes('forbidden'));
+      // Other tests create pools in the same cluster, which these apps aren't meant to manage.
+      const own = lines.filter((line) => !line.includes('preview_not_checked'));
+      const denied = own.filter((line) => line.includes('forbidden'));
       expect({ name, denied }).toEqual({ name, denied: [] });
     }
   });

@@ -103,6 +103,8 @@ async function createNamespace({ kube }: WorkerFixture, pool: string, name: stri
   const annotations = {
     'windlass.dev/hosts': `*.${pool}.example.net`,
     'windlass.dev/preview-hours': '72',
+    // Otherwise, the status of other tests in the same cluster would report this namespace.
+    'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
   };
   await kube.create(namespaces, { metadata: { name, labels, annotations } }, { fieldManager });
   onTestFinished(async () => {
