@@ -1,4 +1,4 @@
-/** Two teams in the stack's own cluster, to try what docs/operations/teams.md describes. */
+/** Two teams and a pool of previews in the stack's own cluster, for the examples in the guides. */
 import { kubectl } from '../kubectl.ts';
 import { getLogFile, type StackFolder } from '../state/folder.ts';
 import type { Component } from '../supervisor/component.ts';
@@ -6,7 +6,7 @@ import { errorMessage } from '../system-errors.ts';
 import { server } from './server-component.ts';
 
 type ExampleTeam = {
-  /** Also the name of its only namespace. */
+  /** Also the name of its namespace. */
   readonly name: string;
   /** The users of each role. */
   readonly members: Readonly<Record<string, readonly string[]>>;
@@ -28,6 +28,14 @@ export const exampleTeams: readonly ExampleTeam[] = [
   shopTeam,
   { name: 'blog', members: { owner: ['linus', 'grace'] }, hosts: [] },
 ];
+
+/** The previews of the team `shop`. */
+const examplePool = {
+  name: 'shop-preview',
+  count: 2,
+  hours: 72,
+  hosts: ['*.shop-preview.example.net'],
+} as const;
 
 export function toMemberAnnotations({ members }: ExampleTeam): Record<string, string> {
   const entries = Object.entries(members).map(([role, users]) => {
@@ -68,16 +76,29 @@ export function exampleTeamsComponent(
 async function createMissing(kubeconfig: string): Promise<void> {
   const { run, create } = kubectl({ isExternal: false, kubeconfig, context: null });
   const present = (await run('get', 'namespaces', '--output=name')).split('\n');
-  for (const team of exampleTeams) {
-    if (present.includes(`namespace/${team.name}`)) continue;
-    const annotations = {
-      ...toMemberAnnotations(team),
-      'windlass.dev/groups': `${team.name}-developers`,
-      // Simulated pods run no containers, so there is nothing to confine.
-      'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
-      ...(team.hosts.length === 0 ? {} : { 'windlass.dev/hosts': team.hosts.join() }),
-    };
-    const metadata = { name: team.name, labels: { 'windlass.dev/team': team.name }, annotations };
+  for (const metadata of [...exampleTeams.map(toMetadata), ...listPoolMetadata()]) {
+    if (present.includes(`namespace/${metadata.name}`)) continue;
     await create({ apiVersion: 'v1', kind: 'Namespace', metadata });
   }
+}
+
+function toMetadata(team: ExampleTeam) {
+  const annotations = {
+    ...toMemberAnnotations(team),
+    'windlass.dev/groups': `${team.name}-developers`,
+    // Simulated pods run no containers, so there is nothing to confine.
+    'windlass.dev/waived-boundaries': 'pod-security,quota,network-policy',
+    ...(team.hosts.length === 0 ? {} : { 'windlass.dev/hosts': team.hosts.join() }),
+  };
+  return { name: team.name, labels: { 'windlass.dev/team': team.name }, annotations };
+}
+
+function listPoolMetadata() {
+  const { name, count, hours, hosts } = examplePool;
+  const { labels, annotations } = toMetadata({ ...shopTeam, hosts });
+  return Array.from({ length: count }, (_, index) => ({
+    name: `${name}-${index + 1}`,
+    labels: { ...labels, 'windlass.dev/pool': name },
+    annotations: { ...annotations, 'windlass.dev/preview-hours': String(hours) },
+  }));
 }

@@ -52,7 +52,11 @@ it('serves its teams under its name, and keeps them', { timeout: 400_000 }, asyn
       ...args,
     ]);
 
-  await whileRunning(() => kubectl('create', 'configmap', 'kept', '--namespace=shop'));
+  const pool = await whileRunning(async () => {
+    await kubectl('create', 'configmap', 'kept', '--namespace=shop');
+    return kubectl('get', 'namespaces', '-l=windlass.dev/pool=shop-preview', '--output=name');
+  });
+  expect(pool).toContain('namespace/shop-preview-1\nnamespace/shop-preview-2');
   expect(readFileSync(kubeconfig, 'utf8')).toContain(`"https://cluster:${port}"`);
 
   const { data } = stackFolder('cluster', folder.path);
