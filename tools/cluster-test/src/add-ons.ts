@@ -46,6 +46,10 @@ export async function installTraefik(): Promise<string> {
   ];
   const env = [{ name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } }];
   await startPod('traefik', { image: images.traefik, args, env }, { hostNetwork: true });
+  return readTraefikAddress();
+}
+
+export function readTraefikAddress(): Promise<string> {
   return kubectl('-n', namespace, 'get', 'pod/traefik', '-o=jsonpath={.status.hostIP}');
 }
 

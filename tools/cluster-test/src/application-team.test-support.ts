@@ -24,8 +24,10 @@ const members = {
 /**
  * Registers the hooks of a suite. `ada` is the team's owner, `linus` a deployer and `ken` a
  * responder. The team's hosts are `*.NAMESPACE.example.com`.
+ *
+ * @param fields further fields of the team's entry in the chart's values
  */
-export function installApplicationTeam(namespace: string): void {
+export function installApplicationTeam(namespace: string, fields: object = {}): void {
   let removeOperator: (() => Promise<void>) | undefined;
   beforeAll(async () => {
     await installTraefik();
@@ -34,7 +36,7 @@ export function installApplicationTeam(namespace: string): void {
       installKubeletMetrics(),
       provideShopImage(),
     ]);
-    const team = { ...members, hosts: [`*.${namespace}.example.com`] };
+    const team = { ...members, hosts: [`*.${namespace}.example.com`], ...fields };
     await installPlatform({ ...values, teams: { [namespace]: team } });
   });
   afterAll(async () => {
