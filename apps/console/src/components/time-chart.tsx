@@ -33,6 +33,8 @@ export function TimeChart(props: {
   const { label, steps, area, lines = [], grid } = props;
   const { ref, width } = useElementSize();
   const ticks = new Map(steps.flatMap(({ title, tick }) => (tick === null ? [] : [[title, tick]])));
+  // Recharts passes the label on to its SVG element, although its types don't list the attribute.
+  const chartProps = { 'aria-label': label, margin };
   return (
     <AreaChart
       ref={ref}
@@ -56,7 +58,7 @@ export function TimeChart(props: {
       gridColor="var(--line)"
       textColor="var(--mantine-color-dimmed)"
       valueFormatter={props.format}
-      areaChartProps={{ 'aria-label': label, margin }}
+      areaChartProps={chartProps}
       xAxisProps={{
         ticks: [...ticks.keys()],
         tickFormatter: (title: string) => ticks.get(title) ?? '',
