@@ -356,11 +356,12 @@ it('leaves a broken preview out of alerts and the status, but not an occupied na
   const headers = { authorization: `Bearer ${token}` };
   const listBroken = ({ body }: Response) => [...new Set(JSON.stringify(body).match(/broken-\d/g))];
   const unselected = [
-    await api.call(null, 'GET', '/metrics/problems', { headers }),
-    await send(null, 'GET overview?team=shop'),
-    await send(null, 'GET overview', undefined, 'root'),
+    () => api.call(null, 'GET', '/metrics/problems', { headers }),
+    () => send(null, 'GET overview?team=shop'),
+    () => send(null, 'GET overview', undefined, 'root'),
   ];
-  for (const response of unselected) expect(listBroken(response)).toEqual(['broken-2']);
+  for (const read of unselected)
+    await eventually(async () => expect(listBroken(await read())).toEqual(['broken-2']));
   expect(listBroken(await send(preview, 'GET overview'))).toEqual(['broken-1']);
   expect(listBroken(await send(null, 'GET overview?namespace=broken-1'))).toEqual(['broken-1']);
 });
