@@ -31,12 +31,12 @@ it.each([
   ["restart web --preview ''", '', 'not a valid name'],
   ['-n shop restart web --preview pr-1', '', 'either --preview or -n'],
   ['apply -f - --preview pr-1 --context a,b', web, 'several contexts'],
-])('rejects "%s" with "%s" before any request', async (line, file, text) => {
+])('rejects "%s" with "%s" before any change', async (line, file, text) => {
   const { env, calls } = await standIn([list(preview)]);
   const result = await runWindlass(line, env, file);
   expect(result).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(text) });
   expect(result.stderr).not.toContain('hunter2');
-  expect(calls).toHaveLength(0);
+  expect(calls.filter(({ method }) => method !== 'GET')).toEqual([]);
 });
 
 it("replaces production's backups with --restore", () => {
@@ -79,4 +79,11 @@ it.each([
   expect(`${code} ${stderr}`).toMatch(/^3 .*It is closed/s);
   const withoutId = calls.filter(({ headers }) => headers['x-preview-id'] !== preview.id);
   expect(withoutId.map(({ url }) => url)).toEqual(['/api/v1/previews']);
+});
+
+it('only renews the preview that was open when `up` started', async () => {
+  const closed = { status: 410, code: 'preview-closed', title: '', detail: 'It is closed.' };
+  const { env, calls } = await standIn([list(preview), [410, closed]]);
+  expect(await runWindlass('preview up pr-1 -f -', env, web)).toMatchObject({ code: 3 });
+  expect(calls.at(-1)).toMatchObject({ method: 'PUT', headers: { 'x-preview-id': preview.id } });
 });

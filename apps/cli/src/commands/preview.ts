@@ -51,9 +51,14 @@ const HOUR_MS = 3_600_000;
 
 /** Prints only the URL on stdout, so that a pipeline can capture it. */
 export async function up(anywhere: Session, text: string, options: UpOptions): Promise<void> {
+  // This comes first, because a pipe can be so slow that the name has a successor by its end.
+  const { key, reference, current } = await choosePool(anywhere, text, options);
   const input = await readInput(anywhere, options);
-  const { key, reference } = await choosePool(anywhere, text, options);
-  const opened = await open(anywhere, key, options);
+  const openIn = (session: Session) => open(session, key, options);
+  const opened =
+    current?.state === 'open'
+      ? await withPreview(anywhere, selectPreview(current, reference), openIn)
+      : await openIn(anywhere);
   const preview = await withPreview(anywhere, selectPreview(opened, reference), async (session) => {
     await deploy(session, input, options).catch((error: unknown) => {
       throw explainFailure(session, opened, toFailure(error, session.advice));
@@ -73,7 +78,8 @@ export async function up(anywhere: Session, text: string, options: UpOptions): P
 
 /** Doesn't wait for the cleanup. It also succeeds if the preview has expired, or never existed. */
 export async function down(session: Session, text: string, options: PoolOptions): Promise<void> {
-  const { key, exists } = await choosePool(session, text, options);
+  const { key, current } = await choosePool(session, text, options);
+  const exists = current !== undefined;
   await session.api.DELETE(url, { params: { path: key } });
   const line = exists
     ? `Preview ${key.name} is closing. Its deployments, data and secrets will be deleted.`
@@ -123,7 +129,7 @@ async function choosePool(session: Session, text: string, options: PoolOptions) 
   return {
     key: { pool, name },
     reference: pools.length > 1 ? `${pool}/${name}` : name,
-    exists: previews.some((each) => each.pool === pool && each.name === name),
+    current: previews.find((each) => each.pool === pool && each.name === name),
   };
 }
 
