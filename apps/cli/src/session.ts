@@ -95,7 +95,10 @@ export async function withPreview<Result>(
   try {
     return await runTracked(session, task);
   } catch (error) {
-    throw rewordFailure(toFailure(error, session.advice), endpoint);
+    const failure = toFailure(error, session.advice);
+    // Its notes would suggest commands for things that are being deleted.
+    if (failure.code === 'preview-closed') throw new Failure(failure.code, failure.message);
+    throw rewordFailure(failure, endpoint);
   }
 }
 

@@ -83,7 +83,7 @@ async function admitWithoutId({ previews }: PreviewDeps, request: Request): Prom
   // It may be production with a wrong label, so it works like any other namespace.
   if (preview === null || preview.state === 'occupied') return;
   if (!isUsable(preview, request)) {
-    const detail = `The namespace ${namespace} is for previews, and it is ${preview.state}. Open a preview, and select that instead of the namespace.`;
+    const detail = `The namespace ${namespace} is for previews, and it is ${preview.state}. Open a preview, and select it with --preview (in the API, X-Preview-ID).`;
     throw new WindlassError('conflict', detail);
   }
   if (preview.id !== null) request.caller = { ...request.caller, previewId: preview.id };

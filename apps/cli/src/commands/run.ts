@@ -47,8 +47,10 @@ export async function run(
     const logs = commandLine(endpoint, 'logs', { name: id }, '--run', name, '-f');
     const print = (line: string) => write(disarmCommands(`${line}\n`, io));
     const result = await followRun(session, id, name, print).catch((error: unknown) => {
+      const failure = toFailure(error, advice);
+      if (failure.code === 'preview-closed') throw failure;
       const notes = [`The command may still run: ${logs}`];
-      throw new Failure('outcome-unknown', toFailure(error, advice).message, { notes });
+      throw new Failure('outcome-unknown', failure.message, { notes });
     });
     if (result === null)
       throw new Failure('outcome-unknown', `${name} was deleted, but may have run.`);
