@@ -12,8 +12,8 @@ import {
   type Journal,
   type Postgres,
   type PreviewStore,
-  readInstallation,
   type RecoveryStore,
+  readInstallation,
   type TeamStore,
   toPostgresOptions,
 } from '@windlass/postgres';
