@@ -158,6 +158,25 @@ it('fills ten namespaces from fifty concurrent requests for twenty names, and sh
   }
 });
 
+// Above, a client whose reservation was overwritten would just repeat its request.
+it('never overwrites a reservation', async () => {
+  await addPool('reserved', 10);
+  const input = {
+    pool: 'reserved',
+    createdBy: 'ada',
+    namespaces: teams.map((each) => each.namespace),
+  };
+  const names = Array.from({ length: 20 }, (_, index) => `pr-${index}`);
+  // On a busy machine, a call can time out while it waits for a connection.
+  const results = await Promise.all(
+    names.map((name) =>
+      eventually(async () => [await api.previews.openPreview({ ...input, name })]),
+    ),
+  );
+  const namespaces = results.flatMap(([row]) => row?.namespace ?? []);
+  expect([namespaces.length, new Set(namespaces).size]).toEqual([10, 10]);
+});
+
 it('evicts nothing from a full pool, lists the expiries, and still renews', async () => {
   await addPool('full', 2);
   const [first, second] = [await open('full/one'), await open('full/two')];
