@@ -116,10 +116,7 @@ export function createWorkerContext(
       kube,
       backupSecret: settings.backupEncryptionSecret,
       findDatabase: databases.findDatabaseBySource,
-      findAllowedHosts: async (namespace) => {
-        const assigned = await deps.teams.listNamespaces();
-        return assigned.find((each) => each.namespace === namespace)?.hosts;
-      },
+      findAllowedHosts: async (namespace) => (await deps.teams.findNamespace(namespace))?.hosts,
       readLastingWarnings: revisions.readLastingWarnings,
       findHealthySpec: revisions.findHealthySpec,
     },

@@ -19,7 +19,7 @@ import type { TeamStore } from '@windlass/postgres';
 export type ReadDeps = {
   readonly kube: KubeClient;
   readonly signal: AbortSignal;
-  readonly teams: Pick<TeamStore, 'listNamespaces'>;
+  readonly teams: Pick<TeamStore, 'findNamespace'>;
   readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
   readonly ingressSettings: IngressSettings;
 };
@@ -37,10 +37,8 @@ export async function readChange(
   lease: LeasedRevision,
 ): Promise<DesiredChange> {
   // Only the plan of a rollback uses `isTeam`, so other operations save the query.
-  const namespaces = lease.operation === 'ROLLBACK' ? await teams.listNamespaces() : [];
-  const isTeam = namespaces.some(
-    ({ namespace, team }) => namespace === lease.namespace && team !== null,
-  );
+  const found = lease.operation === 'ROLLBACK' ? await teams.findNamespace(lease.namespace) : null;
+  const isTeam = found !== null && found.team !== null;
   return { ...lease, identity: toIdentity(lease), isTeam, ingressSettings };
 }
 

@@ -40,6 +40,14 @@ it('keeps the row of a namespace that is no longer listed, without members', asy
   ]);
 });
 
+it('finds a single namespace, also after it has lost its label', async () => {
+  await copy(async () => [shop('ada')]);
+  expect(await teams.findNamespace('shop')).toMatchObject({ members: [{ name: 'ada' }] });
+  expect(await teams.findNamespace('blog')).toBeNull();
+  await copy(async () => []);
+  expect(await teams.findNamespace('shop')).toMatchObject({ team: null, hosts: [] });
+});
+
 it('never replaces a newer list, even one that has changed nothing', async () => {
   await copy(async () => [shop('bob')]);
   await copy(async () => {

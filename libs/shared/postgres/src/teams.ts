@@ -6,6 +6,7 @@ import type { TeamRole } from '@windlass/base';
 import { bindAll } from './bind.ts';
 import { fromJson } from './column-values.ts';
 import type { Postgres } from './connect.ts';
+import type * as Model from './generated/client.ts';
 
 export type TeamMember = {
   readonly kind: 'user' | 'group';
@@ -35,17 +36,30 @@ export type TeamNamespace = {
 export type TeamStore = ReturnType<typeof createTeamStore>;
 
 export function createTeamStore(postgres: Postgres) {
-  return bindAll(postgres, { listNamespaces, listVersion, saveList });
+  return bindAll(postgres, { listNamespaces, findNamespace, listVersion, saveList });
 }
 
 /** All namespaces that have ever had the label, by name. */
 async function listNamespaces({ prisma }: Postgres): Promise<readonly TeamNamespace[]> {
   const rows = await prisma.teamNamespace.findMany({ orderBy: { namespace: 'asc' } });
-  return rows.map((row) => ({
+  return rows.map(toTeamNamespace);
+}
+
+/** Null if it has never had the label. */
+async function findNamespace(
+  { prisma }: Postgres,
+  namespace: string,
+): Promise<TeamNamespace | null> {
+  const row = await prisma.teamNamespace.findFirst({ where: { namespace } });
+  return row === null ? null : toTeamNamespace(row);
+}
+
+function toTeamNamespace(row: Model.TeamNamespace): TeamNamespace {
+  return {
     ...row,
     members: fromJson<TeamMember[]>(row.members),
     pool: fromJson<PreviewPool | null>(row.pool),
-  }));
+  };
 }
 
 /** Read this before you list the cluster's namespaces, and pass it to `saveList`. */
