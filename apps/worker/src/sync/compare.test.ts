@@ -112,3 +112,21 @@ it('rechecks a Deployment that its controller has not seen only if no watcher re
   await recheckDue(deps, 2);
   expect([...requested]).toEqual(['open']);
 });
+
+it('keeps to its concurrency in a large batch of rechecks', async () => {
+  const { deps } = syncDeps();
+  const due = { namespace: 'open', identifier: 'web', adopted: null, isObserved: true };
+  const batches = [[due, due, due, due, due]];
+  deps.store.takeDueRechecks = async () => batches.pop() ?? [];
+  let running = 0;
+  const runningAtStart: number[] = [];
+  const get = async () => {
+    running += 1;
+    runningAtStart.push(running);
+    await Promise.resolve();
+    running -= 1;
+    throw createForbiddenError('deployments');
+  };
+  await recheckDue({ ...deps, kube: { ...deps.kube, get } }, 2);
+  expect(runningAtStart).toEqual([1, 2, 1, 2, 1]);
+});

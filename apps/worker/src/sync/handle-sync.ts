@@ -82,8 +82,12 @@ export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<b
     const needed = due.filter(
       (each) => each.isObserved || !deps.recorded.isWatched(each.namespace, objectName(each)),
     );
-    const results = await Promise.all(needed.map((each) => recheckIfPossible(deps, each)));
-    if (results.includes(false)) isComplete = false;
+    // A long backlog comes in larger batches.
+    while (needed.length > 0 && !deps.signal.aborted) {
+      const next = needed.splice(0, concurrency);
+      const results = await Promise.all(next.map((each) => recheckIfPossible(deps, each)));
+      if (results.includes(false)) isComplete = false;
+    }
     if (due.length < concurrency || deps.signal.aborted) return isComplete;
   }
 }

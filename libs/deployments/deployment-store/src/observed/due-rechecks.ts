@@ -9,6 +9,12 @@ export const firstRecheckSeconds = 2;
 const recheckSecondsMax = 300;
 
 /**
+ * Each call sorts all rows that are due, so batches of a fixed size would make a backlog's cost
+ * quadratic. If each takes a twentieth, a row is sorted 20 times on average.
+ */
+const backlogDivisor = 20;
+
+/**
  * Returns the deployments whose recheck is due, and postpones their next recheck in the same
  * statement. If the caller fails, another worker takes them at that time. The shares take turns
  * (see `getShare`), because the end of a rollout can depend on its recheck.
@@ -16,10 +22,12 @@ const recheckSecondsMax = 300;
  * The subquery locks the rows, and skips those that are already locked. So concurrent workers get
  * different deployments, and this statement never waits for a batch of observations. The condition
  * is repeated for `x`, so that PostgreSQL checks it again if another worker has just taken the row.
+ *
+ * @param batchSize the number of rows to take, unless a twentieth of those that are due is more
  */
 export function takeDueRechecks(
   { prisma }: Postgres,
-  limit: number,
+  batchSize: number,
 ): Promise<readonly DueRecheck[]> {
   return prisma.$queryRaw<DueRecheck[]>`
     UPDATE deployments d
@@ -37,7 +45,8 @@ export function takeDueRechecks(
               JOIN deployments x USING (identifier)
              WHERE x.recheck_at <= now()
              ORDER BY turns.turn, turns.recheck_at
-             LIMIT ${limit}
+             LIMIT (SELECT greatest(${batchSize}::int, count(*) / ${backlogDivisor}::int)
+                      FROM deployments WHERE recheck_at <= now())
                FOR NO KEY UPDATE OF x SKIP LOCKED) due
      WHERE d.identifier = due.identifier
     RETURNING d.namespace, d.identifier, d.observed_generation >= d.generation AS "isObserved",

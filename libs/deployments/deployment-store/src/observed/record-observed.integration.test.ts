@@ -298,6 +298,17 @@ describe('takeDueRechecks', () => {
     await db.rows('UPDATE deployments SET recheck_at = NULL');
   });
 
+  it('takes a twentieth of a long backlog at once', async () => {
+    const identifiers = Array.from({ length: 60 }, (_, index) => `backlog-${index}`);
+    await Promise.all(identifiers.map((each) => created(each)));
+    await Promise.all(identifiers.map((each) => db.store.recordObserved(observing(each, 10))));
+    await db.rows(`
+      UPDATE deployments SET recheck_at = CASE WHEN identifier LIKE 'backlog-%' THEN now() END`);
+    const taken = await db.store.takeDueRechecks(1);
+    await db.rows('UPDATE deployments SET recheck_at = NULL');
+    expect(taken).toHaveLength(3);
+  });
+
   it('gives a pool of previews one turn, and each other namespace its own', async () => {
     await db.rows(`
       INSERT INTO team_namespaces (namespace, team, members, hosts, pool)
