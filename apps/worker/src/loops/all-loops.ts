@@ -14,6 +14,7 @@ import { createTeamsRound } from '../teams/copy-teams.ts';
 import { readUsage } from '../usage/read-usage.ts';
 import { createUsageRound } from '../usage/usage-round.ts';
 import type { Loop, Round } from './loop.ts';
+import { createSweepRound } from './sweep.ts';
 
 /** Short, so that work resumes within seconds after an outage of NATS or PostgreSQL. */
 const sweepBackoffMaxMs = 2_000;
@@ -31,14 +32,14 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       doneBy: 'every worker',
       intervalMs: timing.sweepIntervalMs,
       backoffMaxMs: sweepBackoffMaxMs,
-      run: () => sweep(context, 'revisions'),
+      run: createSweepRound(context, 'revisions'),
     },
     {
       name: 'sweeper of databases',
       doneBy: 'every worker',
       intervalMs: timing.sweepIntervalMs,
       backoffMaxMs: sweepBackoffMaxMs,
-      run: () => sweep(context, 'databases'),
+      run: createSweepRound(context, 'databases'),
     },
     {
       name: 'rechecks',
@@ -124,14 +125,6 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       run: createRecordsRound(context, (signal) => compareAllRecords(context, signal)),
     },
   ];
-}
-
-/** Publishes a message for the work that is due, unless the queue already has one. */
-async function sweep(context: WorkerContext, queue: 'revisions' | 'databases'): Promise<boolean> {
-  const due = await context[queue].findDue();
-  const count = await context.queues[queue].wakeMissing(due);
-  if (count > 0) context.log.debug('due_work_published', { queue, count });
-  return true;
 }
 
 async function pruneCrashLogs({ settings, observed }: WorkerContext): Promise<boolean> {

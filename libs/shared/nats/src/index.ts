@@ -50,4 +50,5 @@ export {
   type Work,
   type WorkQueue,
   type WorkQueues,
+  wakeMissingMax,
 } from './work-queue.ts';

@@ -68,7 +68,7 @@ const queues = {
 } as const;
 
 /** Well within the publish window of a connection, and published in well under a second. */
-const missingMax = 1_000;
+export const wakeMissingMax = 1_000;
 
 /** Both are short, because `wakeMissing` skips a key until its message is acknowledged. */
 const redelivery = { ackWaitMs: 5_000, backoff: { initialMs: 200, maxMs: 5_000 } };
@@ -112,7 +112,7 @@ function createWorkQueue(
       for (const work of due) {
         if (!waiting.has(toSubject(prefix, work.key))) missing.push(toTurn(work));
       }
-      const next = missing.drain().slice(0, missingMax);
+      const next = missing.drain().slice(0, wakeMissingMax);
       // The condition is for another process that has read the same list.
       const published = next.map((work) => publishWork(work, true));
       return (await Promise.all(published)).length;
