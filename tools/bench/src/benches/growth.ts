@@ -1,136 +1,117 @@
-/** What each app costs while nothing changes, with more and more whole applications. No peer. */
+/** How the costs grow with the number of applications. Each size gets new servers. No peer. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deployments, type KubeClient, namespaces } from '@windlass/kube';
-import { eventually } from '@windlass/testkit';
-import { fieldManager, openCluster } from '../databases/cluster.ts';
-import { readBenchOptions } from '../parts/bench-options.ts';
+import { eventually, startLockmgr } from '@windlass/testkit';
+import type { Pool } from 'pg';
+import { openCluster } from '../databases/cluster.ts';
+import { measureBacklog, measureIdle, metricsToken } from '../growth/costs.ts';
+import { printGrowth, type Size } from '../growth/factors.ts';
+import { finishRollouts } from '../growth/rollouts.ts';
+import {
+  addCrashLogs,
+  applicationsPerTeam,
+  checkRecords,
+  createDatabases,
+  createNamespaces,
+  openPreviews,
+  requestApplications,
+} from '../growth/teams.ts';
+import { readBenchOptions, UsageError } from '../parts/bench-options.ts';
 import { untilSucceeded } from '../parts/burst.ts';
-import { buildCreateRequest } from '../parts/create-request.ts';
-import { httpLoad } from '../parts/http-load.ts';
 import { readMetric } from '../parts/metrics.ts';
-import { type RunningApp, startPlatform } from '../parts/platform.ts';
-import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
-import { printResult, printTable } from '../parts/report.ts';
+import { type Platform, type RunningApp, startPlatform } from '../parts/platform.ts';
+import { printTable } from '../parts/report.ts';
 import { sum } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
-const teams = 100;
 const options = {
-  applications: { default: '100,1000,10000', min: teams, max: 20_000 },
-  // Two drift checks of each namespace.
-  seconds: { default: '90', min: 10, max: 3_600 },
+  applications: { default: '100,1000,10000', min: applicationsPerTeam, max: 20_000 },
+  // One drift check of each namespace: it is due after 45 s, and then waits for a poll.
+  seconds: { default: '46', min: 46, max: 3_600 },
 };
-/** Time for the status updates that follow the last creation. */
-const settleMs = 5_000;
-/** Node.js limits its heap to half of the memory limit in the app's chart. */
-const heapsMiB = [
-  ['api', 256],
-  ['worker', 256],
-  ['worker', 256],
-  ['watcher', 192],
-  ['reconciler', 256],
-] as const;
+/** Workers count as idle after this time without a message. */
+const quietMs = 5_000;
+const healthyDeadlineMs = 600_000;
+/** Node.js limits its heap to half of the memory limit: 1Gi for workers, else the chart's. */
+const heapsMiB = { api: 256, worker: 512, watcher: 192, reconciler: 256 };
 
 export async function benchGrowth(argv: readonly string[]): Promise<void> {
-  const read = readBenchOptions(argv, [], options);
-  const [seconds = 0] = read.numbers.seconds;
-  await using platform = await startPlatform();
+  const { numbers } = readBenchOptions(argv, [], options);
+  const [seconds = 0] = numbers.seconds;
+  if (numbers.applications.some((count) => count % applicationsPerTeam !== 0)) {
+    throw new UsageError(`--applications: must be multiples of ${applicationsPerTeam}`);
+  }
+  const locks = await startLockmgr({ nodes: 1 });
+  await using _locks = { [Symbol.asyncDispose]: locks.stop };
+  const sizes: Size[] = [];
+  for (const applications of numbers.applications) {
+    const costs = await measureSize(applications, seconds, locks.addresses.join());
+    sizes.push({ applications, costs });
+  }
+  printGrowth(sizes);
+}
+
+async function measureSize(applications: number, seconds: number, locksAddress: string) {
+  await using platform = await startPlatform({ tracksStatements: true });
+  const { database } = platform;
+  await database.query('CREATE EXTENSION pg_stat_statements');
   const kube = await openCluster(platform);
-  using _cleanup = { [Symbol.dispose]: kube.close };
-  await createTeams(kube);
-  const apps = [];
-  for (const [name, heapMiB] of heapsMiB) {
-    const NODE_OPTIONS = `--max-old-space-size=${heapMiB} --max-semi-space-size=1`;
+  using _kube = { [Symbol.dispose]: kube.close };
+  const start = (name: keyof typeof heapsMiB) => startApp(platform, name, locksAddress);
+
+  const teams = applications / applicationsPerTeam;
+  await createNamespaces(kube, teams);
+  const firstWorker = await start('worker');
+  const api = await start('api');
+  const watcher = await start('watcher');
+  await openPreviews(api.url, database, teams);
+  await createDatabases(api.url, database, kube, teams);
+  const reconciler = await start('reconciler');
+
+  // Without a worker, all creations become one backlog.
+  await firstWorker.stop();
+  await requestApplications(api.url, applications);
+  const workers = await Promise.all([start('worker'), start('worker')]);
+  const apps = { API: [api], workers, watcher: [watcher], reconciler: [reconciler] };
+  const backlog = await measureBacklog(platform, apps, async () => {
+    await finishRollouts(kube, applications);
+    await untilSucceeded(database, 'app', applications);
+    await eventually(() => areRolloutsSettled(database), { deadlineMs: healthyDeadlineMs });
+  });
+  printTable(`A backlog of ${applications}`, backlog);
+
+  await addCrashLogs(database);
+  // Otherwise, autovacuum would do this while the installation should be idle.
+  await database.query('VACUUM ANALYZE');
+  await eventually(() => areWorkersQuiet(workers), { deadlineMs: healthyDeadlineMs });
+  const idle = await measureIdle(platform, apps, seconds);
+  printTable(`${applications} idle applications`, idle);
+  await checkRecords(database, applications);
+  return [...idle, ...backlog];
+}
+
+function startApp(platform: Platform, name: keyof typeof heapsMiB, locksAddress: string) {
+  return platform.startApp(name, {
+    ...unlimited,
+    NODE_OPTIONS: `--max-old-space-size=${heapsMiB[name]} --max-semi-space-size=1`,
     // On two cores, Kubernetes times out if both workers create 64 Services at a time.
-    const env = { ...unlimited, NODE_OPTIONS, WORKER_REVISION_CONCURRENCY: '16' };
-    apps.push({ name, ...(await platform.startApp(name, env)) });
-  }
-  const create = (prefix: string, count: number) =>
-    httpLoad(url, count, 16, (index) => buildApplication(`${prefix}-${index}`, index));
-  const url = apps[0]?.url ?? '';
-  await eventually(() => create('first', 1));
-  const rows = [];
-  let present = 1;
-  for (const applications of read.numbers.applications) {
-    await create(`app${applications}`, applications - present);
-    await untilSucceeded(platform.database, `app${applications}`, applications - present);
-    present = applications;
-    await finishRollouts(kube);
-    const unsettled = 'SELECT FROM deployments WHERE observed_generation < 2 LIMIT 1';
-    await eventually(async () => (await platform.database.query(unsettled)).rowCount === 0, {
-      deadlineMs: 600_000,
-    });
-    await sleep(settleMs);
-    const costs = apps.map(async (app) => ({
-      app: app.name,
-      applications,
-      ...(await measure(app, seconds)),
-    }));
-    const measured = await Promise.all(costs);
-    rows.push(...measured);
-    const workers = measured.filter(({ app }) => app === 'worker');
-    const ours = sum(workers.map((row) => row['Kubernetes requests per minute']));
-    printResult({ name: `growth.worker-requests-${applications}`, ours, peer: null });
-  }
-  printTable(
-    'Idle apps',
-    rows.toSorted((left, right) => left.app.localeCompare(right.app)),
-  );
-  printResult({
-    name: 'growth.highestMiB',
-    ours: Math.max(...rows.map((row) => row['peak MiB'])),
-    peer: null,
+    WORKER_REVISION_CONCURRENCY: '16',
+    LOCKS_ADDRESS: locksAddress,
+    METRICS_TOKEN: metricsToken,
   });
 }
 
-async function measure({ url, pid }: RunningApp, seconds: number) {
-  // The metric appears with the first request.
-  const countRequests = () =>
-    readMetric(url, 'windlass_kube_request_duration_seconds_count').catch(() => 0);
-  const [requests, cpu] = [await countRequests(), cpuSeconds([pid])];
-  await sleep(seconds * 1_000);
-  return {
-    millicores: Math.round(((cpuSeconds([pid]) - cpu) * 1_000) / seconds),
-    MiB: processMemory(pid).mebibytes,
-    'peak MiB': processMemory(pid).highestMebibytes,
-    'Kubernetes requests per minute': (((await countRequests()) - requests) * 60) / seconds,
-  };
+async function areRolloutsSettled(database: Pool): Promise<boolean> {
+  const unsettled =
+    'SELECT FROM deployments WHERE recheck_at IS NOT NULL ORDER BY recheck_at LIMIT 1';
+  return (await database.query(unsettled)).rowCount === 0;
 }
 
-async function createTeams(kube: KubeClient): Promise<void> {
-  const annotations = { 'windlass.dev/users': 'bench-0', 'windlass.dev/hosts': '*.example.com' };
-  for (let index = 0; index < teams; index += 1) {
-    const metadata = { name: `team-${index}`, labels: { 'windlass.dev/team': 'a' }, annotations };
-    await kube.create(namespaces, { metadata }, { fieldManager });
-  }
-}
-
-/** Scales to 0, and confirms it. The controllers would need both cores for 10,000 autoscalers. */
-async function finishRollouts(kube: KubeClient): Promise<void> {
-  const patch = [{ op: 'add', path: '/status', value: { observedGeneration: 2 } }] as const;
-  const all = await kube.listMetadata(deployments, { namespace: null });
-  const open = all.filter(({ metadata }) => metadata.generation === 1).values();
-  const finish = async () => {
-    for (const { metadata } of open) {
-      const key = { namespace: metadata.namespace ?? '', name: metadata.name ?? '' };
-      await kube.mergePatch(deployments, key, { spec: { replicas: 0 } }, { fieldManager });
-      await kube.jsonPatch(deployments, key, patch, { fieldManager, subresource: 'status' });
-    }
-  };
-  await Promise.all([finish(), finish(), finish(), finish()]);
-}
-
-function buildApplication(identifier: string, index: number) {
-  const body = JSON.stringify({
-    identifier,
-    namespace: `team-${index % teams}`,
-    image: 'nginx:1.27',
-    resources: { requests: { cpu: '100m' } },
-    service: { ports: [{ port: 8080 }] },
-    ingress: { host: `${identifier}.example.com` },
-    autoscale: { min: 1, max: 2, cpu: 70 },
-    jobs: [{ name: 'nightly', schedule: '0 3 * * *', command: ['report'] }],
-  });
-  return { ...buildCreateRequest('0'), body };
+/** Rechecks can settle the rollouts while the workers still have messages from the watcher. */
+async function areWorkersQuiet(workers: readonly RunningApp[]): Promise<boolean> {
+  const readSyncs = ({ url }: RunningApp) => readMetric(url, 'windlass_sync_seconds_count');
+  const countSyncs = async () => sum(await Promise.all(workers.map(readSyncs)));
+  const before = await countSyncs();
+  await sleep(quietMs);
+  return (await countSyncs()) === before;
 }

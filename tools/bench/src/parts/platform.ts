@@ -27,6 +27,7 @@ export type Platform = AsyncDisposable & {
   /** For the benchmark's own queries. */
   readonly database: Pool;
   readonly kubeconfigPath: string;
+  readonly natsPid: number;
   /** Stops KWOK, the scheduler and the controllers, to free the CPU. */
   readonly stopControllers: () => Promise<void>;
   /** Starts an app, and resolves when it is ready. */
@@ -41,7 +42,8 @@ export type RunningApp = {
   readonly kill: () => Promise<void>;
 };
 
-export async function startPlatform(): Promise<Platform> {
+/** @param options `tracksStatements` loads pg_stat_statements */
+export async function startPlatform({ tracksStatements = false } = {}): Promise<Platform> {
   const folder = temporaryFolder();
   const serverOptions = (name: string) => ({
     dataDir: join(folder.path, name),
@@ -50,7 +52,7 @@ export async function startPlatform(): Promise<Platform> {
     durable: true,
   });
   const [postgres, nats, kubernetes] = await Promise.all([
-    startPostgres(serverOptions('postgres')),
+    startPostgres({ ...serverOptions('postgres'), tracksStatements }),
     startNats(serverOptions('nats')),
     startKubernetes(serverOptions('kubernetes')),
   ]);
@@ -62,6 +64,7 @@ export async function startPlatform(): Promise<Platform> {
     databaseUrl: postgres.url,
     database,
     kubeconfigPath: kubernetes.kubeconfigPath,
+    natsPid: nats.process.pid,
     stopControllers: async () => {
       for (const name of controllers) await kubernetes.component(name).stop();
     },

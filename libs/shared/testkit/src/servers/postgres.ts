@@ -58,10 +58,11 @@ async function startOnce(options: PostgresOptions): Promise<RunningPostgres> {
   options.signal?.throwIfAborted();
   const port = await portOrFree(options.port);
   const logOffset = logSize(options.logFile);
+  const tracksStatements = options.tracksStatements === true || options.debian === true;
   const settings = {
     ...baseSettings(port, options.walLevel),
     ...(options.durable === false ? volatileSettings : {}),
-    ...(options.debian === true ? { shared_preload_libraries: 'pg_stat_statements' } : {}),
+    ...(tracksStatements ? { shared_preload_libraries: 'pg_stat_statements' } : {}),
     ...(options.tls === undefined ? {} : tlsSettings(options.tls, options.dataDir, user)),
   };
   const server = await launch('postgres', programs.postgres, options, user, [

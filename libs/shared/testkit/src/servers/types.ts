@@ -64,6 +64,8 @@ export type PostgresOptions = ServerOptions & {
   readonly walLevel?: 'minimal' | 'replica';
   /** True: Debian's PostgreSQL 15 with pg_stat_statements, instead of npm's newer version. */
   readonly debian?: boolean;
+  /** True: loads pg_stat_statements, in either version. */
+  readonly tracksStatements?: boolean;
   readonly tls?: ServerTls;
 };
 
