@@ -15,6 +15,7 @@ import {
   withFreshCredentials,
 } from './aws/index.ts';
 import { KinesisHandler } from './connection-handler.ts';
+import { addRecordDecoding } from './reader/record-decoding.ts';
 
 export type KinesisConnectionOptions = CredentialOptions & {
   /** Default: found by the SDK. */
@@ -47,6 +48,7 @@ export function connectKinesis(options: KinesisConnectionOptions = {}): KinesisC
     requestHandler: handler,
   });
   for (const name of unusedMiddleware) client.middlewareStack.remove(name);
+  addRecordDecoding(client);
   const fresh = withFreshCredentials(client.config.credentials);
   client.middlewareStack.add((next) => (args) => fresh(() => next(args)), { step: 'initialize' });
   return { client, serviceMs: () => handler.serviceMs, close: () => client.destroy() };

@@ -16,21 +16,31 @@ export function* splitRecords(
   done: Checkpoint,
   observe: ConsumerPorts['observe'],
 ): Generator<ConsumedRecord | 'working', undefined> {
-  for (const { approximateArrivalMs: arrivalMs, data, partitionKey, sequenceNumber } of records) {
-    const origin = { shardId, sequenceNumber, arrivalMs };
-    const isNew = (subSequenceNumber: number) =>
-      isAfter({ sequenceNumber, subSequenceNumber }, done);
+  // Records are in order, so all that follow a new one are new too. Comparing each one is slow.
+  let isPastDone = false;
+  const isNew = (sequenceNumber: string, subSequenceNumber: number) => {
+    isPastDone ||= isAfter({ sequenceNumber, subSequenceNumber }, done);
+    return isPastDone;
+  };
+  for (const record of records) {
+    const { data, partitionKey, sequenceNumber } = record;
     for (const part of disaggregate(data, md5)) {
       switch (part.kind) {
         case 'plain':
-          if (!isNew(0)) break;
+          if (!isNew(sequenceNumber, 0)) break;
           if (part.reason !== 'no-magic') {
             observe({ kind: 'aggregate-invalid', shardId, sequenceNumber, reason: part.reason });
           }
-          yield { ...origin, subSequenceNumber: 0, partitionKey, explicitHashKey: null, data };
+          yield toConsumed(shardId, record, {
+            subSequenceNumber: 0,
+            partitionKey,
+            explicitHashKey: null,
+            data,
+          });
           break;
         case 'record':
-          if (isNew(part.record.subSequenceNumber)) yield { ...origin, ...part.record };
+          if (!isNew(sequenceNumber, part.record.subSequenceNumber)) break;
+          yield toConsumed(shardId, record, part.record);
           break;
         case 'working':
           yield part.kind;
@@ -40,6 +50,23 @@ export function* splitRecords(
       }
     }
   }
+}
+
+/** Lists the fields, because V8 is slow at adding fields after a spread. */
+function toConsumed(
+  shardId: string,
+  record: ShardRecord,
+  content: Omit<ConsumedRecord, 'arrivalMs' | 'sequenceNumber' | 'shardId'>,
+): ConsumedRecord {
+  return {
+    shardId,
+    sequenceNumber: record.sequenceNumber,
+    arrivalMs: record.approximateArrivalMs,
+    subSequenceNumber: content.subSequenceNumber,
+    partitionKey: content.partitionKey,
+    explicitHashKey: content.explicitHashKey,
+    data: content.data,
+  };
 }
 
 function md5(bytes: Uint8Array): Uint8Array {
