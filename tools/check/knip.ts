@@ -50,7 +50,7 @@ export default {
     'libs/streams/kinesis-consumer': published,
     'tools/bench': {
       project,
-      entry: [main, 'src/load/{backlog-server,bare-node,count-records,lock-*,plain-loop}.ts!'],
+      entry: [main, 'src/load/{bare-node,count-records,lock-*,plain-loop}.ts!'],
     },
     'tools/cluster-test': {
       project,

@@ -1,7 +1,6 @@
-/** For benchmarks and the upgrade test: the producer's records, and the state of a fleet. */
+/** For benchmarks and the upgrade test: the producer's records, and the real KCL. */
 
-export { pollUntilOk } from './fleet/poll.ts';
-export { openFleetTables } from './fleet/tables.ts';
-export { encodePayload } from './producer/payload.ts';
+export { buildJava } from './kcl/build.ts';
+export { startBenchKcl, startDynamodbLocal, type WorkerOptions } from './kcl/processes.ts';
 export { produce } from './producer/produce.ts';
-export { type ProducedRecord, producedRecords, recordNames } from './producer/produced-records.ts';
+export { producedRecords, recordNames } from './producer/produced-records.ts';

@@ -47,11 +47,13 @@ function describeExit({ code, signal }: ProcessExit): string {
 }
 
 /** The JVM uses a single thread for GC, because several programs share two cores. */
+const serialGc = '-XX:+UseSerialGC';
+
 function startJava(name: string, folder: string, args: readonly string[]): Promise<ServerProcess> {
   return startProcess({
     name,
     command: 'java',
-    args: ['-XX:+UseSerialGC', ...args],
+    args: [...args],
     env: plainEnv(),
     workDir: folder,
     logFile: join(folder, `${name}.log`),
@@ -77,28 +79,50 @@ export async function startKcl(
   options: WorkerOptions,
 ): Promise<Worker> {
   const { classPath } = await buildJava(version === '2' ? 'kcl2' : 'kcl3');
-  const { application, endpoints, folder, stream } = options;
-  const settings = {
-    kinesis: endpoints.kinesisUrl,
-    dynamodb: endpoints.dynamodbUrl,
-    stream,
-    application,
-    worker: name,
-    file: join(folder, `${name}.jsonl`),
-    compatible2x: String(version === '3-compatible-with-2'),
-  };
-  const worker = await startJava(name, folder, [
+  const worker = await startJava(name, options.folder, [
+    serialGc,
     '-Xmx256m',
-    // Less compilation, for the same reason.
+    // Less compilation, because several programs share two cores.
     '-XX:TieredStopAtLevel=1',
+    ...toKclArguments(classPath, 'KclWorker', name, options),
+    `file=${join(options.folder, `${name}.jsonl`)}`,
+    `compatible2x=${version === '3-compatible-with-2'}`,
+  ]);
+  return toWorker('kcl', worker);
+}
+
+/** KCL 3 with a processor that only counts. See java/v3/BenchWorker.java. */
+export async function startBenchKcl(
+  name: string,
+  { isTuned, jvmOptions }: { readonly isTuned: boolean; readonly jvmOptions: readonly string[] },
+  options: WorkerOptions,
+): Promise<ServerProcess> {
+  const { classPath } = await buildJava('kcl3');
+  return startJava(name, options.folder, [
+    ...jvmOptions,
+    ...toKclArguments(classPath, 'BenchWorker', name, options),
+    `tuned=${isTuned}`,
+  ]);
+}
+
+function toKclArguments(
+  classPath: string,
+  mainClass: string,
+  worker: string,
+  { application, endpoints, stream }: WorkerOptions,
+): readonly string[] {
+  return [
     `-Dorg.slf4j.simpleLogger.defaultLogLevel=${process.env['KCL_LOG_LEVEL'] ?? 'warn'}`,
     '-Dorg.slf4j.simpleLogger.showDateTime=true',
     '-cp',
     classPath,
-    'KclWorker',
-    ...Object.entries(settings).map(([key, value]) => `${key}=${value}`),
-  ]);
-  return toWorker('kcl', worker);
+    mainClass,
+    `kinesis=${endpoints.kinesisUrl}`,
+    `dynamodb=${endpoints.dynamodbUrl}`,
+    `stream=${stream}`,
+    `application=${application}`,
+    `worker=${worker}`,
+  ];
 }
 
 export const subjectPrefix = 'windlass';
@@ -135,6 +159,7 @@ export async function startDynamodbLocal(folder: string): Promise<LocalDynamodb>
   const { classPath, libraryPath } = await buildJava('dynamodb');
   const [port = 0] = await freePorts(1);
   const server = await startJava('dynamodb', folder, [
+    serialGc,
     '-Xmx512m',
     `-Djava.library.path=${libraryPath}`,
     '-cp',

@@ -1,199 +1,145 @@
-/** The workers of one application, with their stream, their tables, and the stored records. */
+/** The workers of one application, with their own stream and lease table. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
-import { connectKinesis, streamDirectory } from '@windlass/kinesis';
-import { createStream, must } from '@windlass/kinesis/testing';
-import { connectDynamodb } from '@windlass/lease-table';
+import { connectDynamodb, openLeaseTable } from '@windlass/lease-table';
 import { recordStreamName } from '@windlass/nats';
-import { currentOwner, filterRunnable } from '@windlass/stream-model';
-import {
-  type LeaseConsumer,
-  openRecordLog,
-  type RecordLog,
-  standInAws,
-  startLeaseConsumer,
-} from '@windlass/testkit/streams';
-import {
-  openFleetTables,
-  type ProducedRecord,
-  pollUntilOk,
-  producedRecords,
-} from '@windlass/tool-streams';
-import { imageProgram, imageRuntime } from '../parts/image.ts';
-import type { Backlog } from './backlog.ts';
+import { currentOwner, nextOwner } from '@windlass/stream-model';
+import type { ServerProcess } from '@windlass/testkit';
+import { openRecordLog, type RecordLog, standInAws } from '@windlass/testkit/streams';
+import type { WorkerOptions } from '@windlass/tool-streams';
+import { Deliveries } from './deliveries.ts';
+import { FastKinesis, streamName } from './fast-kinesis.ts';
 import { countRecords } from './gaps.ts';
-import { type Producer, type ProducerOptions, startProducer } from './producer.ts';
+import { type Side, startWorker, subjectPrefix } from './sides.ts';
 import type { LeaseStack } from './stack.ts';
 
-/** The benchmark stops one of three workers. */
-export const workersCount = 3;
+/** With its defaults, KCL can take minutes to move a lease. */
+const waitDeadlineMs = 400_000;
+/** Results don't depend on these: their times come from the workers or from JetStream. */
+const recordsPollMs = 200;
+const tablePollMs = 1_000;
+const logTailLength = 2_000;
 
-/** Long enough for a busy machine. It isn't a target. */
-const waitDeadlineMs = 300_000;
-
-/** Longer than any pause of a reader that still has records to read. */
-const idleMs = 1_500;
-
-const streamDeadlineMs = 60_000;
-const outputBytesMax = 2 ** 30;
-
-/** As in the image and the chart. */
-const nodeOptions = [...imageRuntime.nodeOptions, '--max-semi-space-size=4'];
-
-/**
- * Each GetRecords takes the stand-in for Kinesis about 5 ms of CPU time. With more requests per
- * second, for all workers together, the benchmark would measure the stand-in.
- */
-const standInReadsPerSecond = 150;
-
-export type Shares = ReadonlyMap<string, readonly string[]>;
-
-export type BenchFleet = {
-  readonly streamName: string;
-  readonly log: RecordLog;
-  readonly start: (name: string) => Promise<LeaseConsumer>;
-  readonly produce: (options: Omit<ProducerOptions, 'streamName'>) => Producer;
-  /** Readable shards, by their current owner. Shards without an owner are under ''. */
-  readonly owners: () => Promise<Shares>;
-  /** Waits for shares that meet the condition. Resolves with the wall clock time. */
-  readonly until: (what: string, condition: (shares: Shares) => boolean) => Promise<number>;
-  /** Waits for the number of live workers in the metadata table. */
-  readonly untilLive: (workers: number) => Promise<number>;
-  /** Waits until this many records are stored. @throws Error if not, or if one is stored twice */
-  readonly expectStored: (records: number) => Promise<readonly ProducedRecord[]>;
-  readonly untilCount: (records: number) => Promise<number>;
-  /** Kills all processes. */
-  readonly [Symbol.asyncDispose]: () => Promise<void>;
+export type Assignment = {
+  /** By shard. Null while a lease is free, or is being handed over. */
+  readonly owners: ReadonlyMap<string, string | null>;
+  /** Only KCL has one. */
+  readonly leader: string | null;
 };
 
-export function computeReadsPerSecond(shards: number): number {
-  return Math.max(1, Math.min(5, Math.floor(standInReadsPerSecond / shards)));
+export async function openFleet(stack: LeaseStack, side: Side, shards: number): Promise<Fleet> {
+  const application = `${side}-${randomBytes(3).toString('hex')}`;
+  const kinesis = new FastKinesis(shards);
+  const { dynamodbUrl, natsUrl } = stack;
+  const endpoints = { dynamodbUrl, natsUrl, kinesisUrl: await kinesis.listen() };
+  const folder = join(stack.folder, application);
+  const log = await openRecordLog(natsUrl, toOutputName(application));
+  return new Fleet(side, kinesis, log, { application, endpoints, folder, stream: streamName });
 }
 
-/** Uses a new stream, or a backlog. Nothing can be put into a backlog. */
-export async function startFleet(
-  stack: LeaseStack,
-  shards: number,
-  backlog: Backlog | null = null,
-): Promise<BenchFleet> {
-  const application = `bench-${randomBytes(3).toString('hex')}`;
-  const streamName = backlog?.streamName ?? `${application}-stream`;
-  const folder = join(stack.folder, application);
-  mkdirSync(folder);
-  const dynamodb = connectDynamodb({ ...standInAws, endpoint: stack.dynamodb.url });
-  const tables = openFleetTables(dynamodb, application);
-  if (backlog === null) await makeStream(stack, streamName, shards);
-  const log = await openRecordLog(
-    stack.nats.url,
-    recordStreamName('windlass', application, streamName),
-  );
-  const environment = {
-    ...stack.environment,
-    ...imageRuntime.environment,
-    ...(backlog === null ? {} : { AWS_ENDPOINT_URL_KINESIS: backlog.url }),
-    APPLICATION_NAME: application,
-    STREAM_NAME: streamName,
-    NATS_SUBJECT_PREFIX: 'windlass',
-    WORKER_COUNT: String(workersCount),
-    // `balance` starts with all shards on one worker, which can be more than 80.
-    LEASE_POLICY: 'coverage',
-    ...(backlog === null ? { READS_PER_SECOND_MAX: String(computeReadsPerSecond(shards)) } : {}),
-    OUTPUT_BYTES_MAX: String(outputBytesMax),
-  };
-  const running: LeaseConsumer[] = [];
+function toOutputName(application: string): string {
+  return recordStreamName(subjectPrefix, application, streamName);
+}
 
-  async function owners(): Promise<Shares> {
-    const shares = new Map<string, string[]>();
-    for (const lease of filterRunnable(await tables.leases())) {
-      const owner = currentOwner(lease) ?? '';
-      const held = shares.get(owner) ?? [];
-      shares.set(owner, [...held, lease.leaseKey]);
-    }
-    return shares;
+export class Fleet implements AsyncDisposable {
+  readonly side: Side;
+  readonly kinesis: FastKinesis;
+  /** The app's output. */
+  readonly log: RecordLog;
+  readonly options: WorkerOptions;
+  readonly deliveries = new Deliveries();
+  /** The workers that should own leases, by name. */
+  readonly members = new Map<string, ServerProcess>();
+  readonly #started: ServerProcess[] = [];
+  readonly #dynamodb;
+  readonly #table;
+  #following: Disposable | null = null;
+
+  constructor(side: Side, kinesis: FastKinesis, log: RecordLog, options: WorkerOptions) {
+    this.side = side;
+    this.kinesis = kinesis;
+    this.log = log;
+    this.options = options;
+    this.#dynamodb = connectDynamodb({ ...standInAws, endpoint: options.endpoints.dynamodbUrl });
+    this.#table = openLeaseTable(this.#dynamodb, { tableName: options.application });
   }
 
-  const until = (what: string, condition: (shares: Shares) => boolean) =>
-    poll(async () => {
-      const shares = await owners();
-      if (condition(shares)) return null;
-      return `not ${what}: ${[...shares].map(([owner, { length }]) => `${owner} ${length}`).join(', ')}`;
+  async start(name: string, jvmOptions: readonly string[] = []): Promise<ServerProcess> {
+    return this.add(await startWorker(this.side, name, this.options, jvmOptions));
+  }
+
+  add<Worker extends ServerProcess>(worker: Worker): Worker {
+    this.members.set(worker.name, worker);
+    this.#started.push(worker);
+    return worker;
+  }
+
+  /** KCL workers that set up a new table at the same time can fail permanently. */
+  untilTableIsSetUp(): Promise<void> {
+    return this.#until('set up its table', tablePollMs, async () => {
+      const scanned = await this.#table.scan();
+      if (scanned.kind !== 'read') return false;
+      return scanned.kclClientVersion !== null || scanned.leases.length > 0;
     });
+  }
 
-  const untilLive = (workers: number) =>
-    poll(async () => {
-      const live = (await tables.metadata()).workers.filter(({ state }) => state === 'live').length;
-      return live === workers ? null : `${live} of ${workers} workers live`;
+  /** Waits until the members own all leases, and each of them has some. */
+  async untilAssigned(): Promise<Assignment> {
+    const owners = new Map<string, string | null>();
+    let leader: string | null = null;
+    await this.#until('assign all leases', tablePollMs, async () => {
+      const scanned = await this.#table.scan();
+      if (scanned.kind !== 'read') return false;
+      leader = scanned.leader?.ownerName ?? null;
+      for (const lease of scanned.leases) {
+        owners.set(lease.leaseKey, nextOwner(lease) === null ? currentOwner(lease) : null);
+      }
+      const names = new Set(this.kinesis.shardIds.map((shardId) => owners.get(shardId)));
+      const hasEachMember = [...this.members.keys()].every((name) => names.has(name));
+      return hasEachMember && names.size === this.members.size;
     });
+    return { owners, leader };
+  }
 
-  const untilCount = (records: number) =>
-    poll(async () => {
-      const count = await log.count();
-      return count >= records ? null : `${count} of ${records} records are stored`;
+  /** Waits until every record that exists now was processed. */
+  async untilDelivered(): Promise<void> {
+    const { deliveries } = this;
+    const { recordsPerShard, shardIds } = this.kinesis;
+    if (this.side === 'app' && this.#following === null) {
+      await this.untilStored(1);
+      this.#following = await deliveries.follow(this.log, toOutputName(this.options.application));
+    }
+    await this.#until('deliver all records', recordsPollMs, async () => {
+      for (const { logFile } of this.#started) await deliveries.readLog(logFile);
+      return shardIds.every((id) => countRecords(deliveries.list(id)).records >= recordsPerShard);
     });
+  }
 
-  /** If the producer has put records twice, more than the expected number arrive. */
-  const untilIdle = async () => {
-    let seen = -1;
-    await poll(async () => {
-      const before = seen;
-      await sleep(idleMs);
-      seen = await log.count();
-      return seen === before ? null : 'records are still being stored';
-    });
-  };
+  /** Waits until JetStream has this many records, without reading them. */
+  untilStored(records: number): Promise<void> {
+    const hasAll = async () => (await this.log.count()) >= records;
+    return this.#until(`store ${records} records`, recordsPollMs, hasAll);
+  }
 
-  return {
-    streamName,
-    log,
-    start: async (name) => {
-      const args = [...nodeOptions, await imageProgram('lease-consumer')];
-      const worker = await startLeaseConsumer({ worker: name, folder, env: environment, args });
-      running.push(worker);
-      return worker;
-    },
-    produce: (options) => startProducer(stack.environment, { ...options, streamName }),
-    owners,
-    until,
-    untilLive,
-    untilCount,
-    expectStored: async (records) => {
-      await untilCount(records);
-      await untilIdle();
-      const stored = producedRecords(await log.all());
-      const counts = countRecords(stored);
-      if (isDeepStrictEqual(counts, { records, doubled: 0, outOfOrder: 0 })) return stored;
-      throw new Error(
-        `expected ${records} records, each one once, but found ${JSON.stringify(counts)}`,
-      );
-    },
-    [Symbol.asyncDispose]: async () => {
-      await Promise.all(running.map((worker) => worker.kill()));
-      await log.close();
-      dynamodb.close();
-    },
-  };
-}
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#started.map((worker) => worker.kill()));
+    this.#following?.[Symbol.dispose]();
+    await this.log.close();
+    this.#dynamodb.close();
+    this.kinesis[Symbol.dispose]();
+  }
 
-async function makeStream(stack: LeaseStack, streamName: string, shards: number): Promise<void> {
-  const connection = connectKinesis({ ...standInAws, endpoint: stack.kinesis.url });
-  const directory = streamDirectory(connection, { streamName });
-  const wait = { deadlineMs: streamDeadlineMs, signal: AbortSignal.timeout(streamDeadlineMs) };
-  must(await createStream({ connection, directory }, shards, wait));
-  connection.close();
-}
-
-/** True if these workers own all leases, and the numbers of their leases differ by at most one. */
-export function isBalanced(shares: Shares, workers: readonly string[], shards: number): boolean {
-  const held = workers.map((name) => shares.get(name)?.length ?? 0);
-  const total = held.reduce((sum, count) => sum + count, 0);
-  return total === shards && Math.max(...held) - Math.min(...held) <= 1;
-}
-
-/** Resolves with the wall clock time of the poll that found no problem. */
-async function poll(problem: () => Promise<string | null>): Promise<number> {
-  await pollUntilOk(waitDeadlineMs, problem);
-  return Date.now();
+  async #until(what: string, pollMs: number, isDone: () => Promise<boolean>): Promise<void> {
+    const deadlineMs = performance.now() + waitDeadlineMs;
+    while (performance.now() < deadlineMs) {
+      if (await isDone()) return;
+      await sleep(pollMs);
+    }
+    const logs = [...this.members.values()].map(({ logFile }) =>
+      readFileSync(logFile, 'utf8').slice(-logTailLength),
+    );
+    throw new Error(`${this.side} did not ${what} in ${waitDeadlineMs} ms\n${logs.join('\n')}`);
+  }
 }

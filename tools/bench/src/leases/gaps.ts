@@ -1,47 +1,34 @@
-/** Calculates delivery gaps and latencies from the times of stored records. Pure. */
-import { checkPositions } from '@windlass/testkit/streams';
-import type { ProducedRecord } from '@windlass/tool-streams';
-import { percentile } from '../parts/statistics.ts';
+/** Calculates the progress and the gaps of a shard from its deliveries. Pure. */
 
-export type Window = { readonly fromMs: number; readonly toMs: number };
+/** Records `from` to `to` of a shard, without `to`, which were processed at a wall clock time. */
+export type Delivery = { readonly atMs: number; readonly from: number; readonly to: number };
 
-/** A pause between two records of a shard. */
+/** The number of records before the first missing one, and how many came again. */
+export function countRecords(deliveries: readonly Delivery[]): {
+  records: number;
+  repeated: number;
+} {
+  let records = 0;
+  let repeated = 0;
+  for (const { from, to } of deliveries) {
+    if (from > records) break;
+    repeated += Math.min(to, records) - from;
+    records = Math.max(records, to);
+  }
+  return { records, repeated };
+}
+
 export type Gap = { readonly ms: number; readonly endMs: number };
 
-/**
- * For each shard, the longest time without a stored record, if it overlaps the window. Shards
- * without later records are left out. All records are stored in the end, so there was nothing to
- * wait for.
- */
-export function findLongestGaps(
-  stored: readonly ProducedRecord[],
-  shards: ReadonlySet<string>,
-  { fromMs, toMs }: Window,
-): ReadonlyMap<string, Gap> {
-  const found = new Map<string, Gap>();
-  const newestMs = new Map<string, number>();
-  for (const { shardId, storedMs } of stored) {
-    const beforeMs = newestMs.get(shardId);
-    newestMs.set(shardId, storedMs);
-    if (beforeMs === undefined || !shards.has(shardId)) continue;
-    const ms = storedMs - beforeMs;
-    const isInWindow = storedMs >= fromMs && beforeMs <= toMs;
-    if (isInWindow && ms > (found.get(shardId)?.ms ?? -1)) {
-      found.set(shardId, { ms, endMs: storedMs });
-    }
+/** The longest time between two deliveries of new records that ended after `sinceMs`. */
+export function findLongestGap(deliveries: readonly Delivery[], sinceMs: number): Gap {
+  let longest = { ms: 0, endMs: sinceMs };
+  let newest: Delivery | null = null;
+  for (const delivery of deliveries) {
+    if (newest !== null && delivery.to <= newest.to) continue;
+    const ms = delivery.atMs - (newest ?? delivery).atMs;
+    if (delivery.atMs > sinceMs && ms > longest.ms) longest = { ms, endMs: delivery.atMs };
+    newest = delivery;
   }
-  return found;
-}
-
-export type Latencies = { readonly p50Ms: number; readonly p99Ms: number };
-
-/** From the time when the producer made a record until JetStream has stored it. */
-export function computeEndToEndLatencies(stored: readonly ProducedRecord[]): Latencies {
-  const ms = stored.map(({ madeMs, storedMs }) => storedMs - madeMs);
-  return { p50Ms: percentile(ms, 0.5), p99Ms: percentile(ms, 0.99) };
-}
-
-/** The number of different records, and what is wrong with their order. */
-export function countRecords(stored: readonly ProducedRecord[]) {
-  return { records: new Set(stored.map(({ name }) => name)).size, ...checkPositions(stored) };
+  return longest;
 }

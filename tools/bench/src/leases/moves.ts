@@ -1,153 +1,147 @@
 /**
- * Workers that join, are killed and are stopped, under load: when the leases have new owners, and
- * how long shards deliver no records.
+ * How long shards deliver nothing when workers leave and join. In each cycle, one of three workers
+ * gets SIGTERM, another one SIGKILL, and both come back. Two sides run at a time. If they slowed
+ * each other down, the shards that don't move would show it.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { LeaseConsumer } from '@windlass/testkit/streams';
-import type { Row } from '../parts/report.ts';
-import { type BenchFleet, isBalanced, type Shares, startFleet, workersCount } from './fleet.ts';
-import { findLongestGaps } from './gaps.ts';
+import { required } from '@windlass/base';
+import { printResult, printTable, type Row } from '../parts/report.ts';
+import { median, sum } from '../parts/statistics.ts';
+import { type Assignment, type Fleet, openFleet } from './fleet.ts';
+import { countRecords, findLongestGap } from './gaps.ts';
 import type { LeaseOptions } from './lease-options.ts';
+import { type Side, workerNames } from './sides.ts';
 import type { LeaseStack } from './stack.ts';
-import { payloadBytes } from './steady.ts';
 
-/** Load before and after a change, so that each gap has a start and an end. */
-const settleMs = 4_000;
+/** A signal comes at a random time between two renewals. */
+const renewalMs = 3_333;
+/** With 30 shards and the optimizing compiler, six new JVMs overload two cores. */
+const shards = 12;
+const jvmOptions = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+const events = ['SIGKILL', 'SIGTERM', 'join'] as const;
+type Event = (typeof events)[number];
 
-/** Average number of records per shard before the change, for the same reason. */
-const warmRecords = 40;
-
-const names = Array.from({ length: workersCount }, (_, index) => `worker-${index}`);
-
-type Change = {
-  readonly what: string;
-  /** Wall clock time of the signal or the start. */
-  readonly fromMs: number;
-  /** Wall clock time when the lease table first showed the right owners for all leases. */
-  readonly ownedMs: number;
-} & Moved;
-
-type Moved = {
-  /** Shards with a new owner. */
-  readonly moved: ReadonlySet<string>;
-  /** The other shards. If they have gaps, the leases aren't the reason. */
-  readonly stayed: ReadonlySet<string>;
+type Move = {
+  readonly side: Side;
+  readonly event: Event;
+  /** The longest gap of a shard with a new owner. */
+  readonly gapMs: number;
+  /** From the event until the last of these gaps ended. */
+  readonly resumedMs: number;
+  readonly othersGapMs: number;
+  readonly repeated: number;
 };
 
-/** From one worker to three. */
-export async function measureBalance(
-  stack: LeaseStack,
-  shards: number,
-  options: LeaseOptions,
-): Promise<readonly Row[]> {
-  return underLoad(stack, shards, options, names.slice(0, 1), async (fleet) => {
-    const before = await fleet.owners();
-    const fromMs = Date.now();
-    await Promise.all(names.slice(1).map((name) => fleet.start(name)));
-    const liveMs = await fleet.untilLive(names.length);
-    const ownedMs = await fleet.until('balanced', (all) => isBalanced(all, names, shards));
-    const shares = diffOwners(before, await fleet.owners());
-    await sleep(settleMs);
-    return [
-      { what: '1 → 3 workers, from the start of two processes', fromMs, ownedMs, ...shares },
-      { what: '1 → 3 workers, from their first heartbeats', fromMs: liveMs, ownedMs, ...shares },
-    ];
-  });
+export async function measureMoves(stack: LeaseStack, options: LeaseOptions): Promise<void> {
+  printMoves([...(await measureOurs(stack, options)), ...(await measureKcl(stack, options))]);
 }
 
-/** Kills the last worker by name, and then the first one, which cleans up for all. */
-export async function measureKill(
-  stack: LeaseStack,
-  shards: number,
-  options: LeaseOptions,
-): Promise<readonly Row[]> {
-  return underLoad(stack, shards, options, names, async (fleet, workers) => {
-    const changes: Change[] = [];
-    for (const [victim, what] of [
-      [names.length - 1, 'SIGKILL of a worker'],
-      [0, 'SIGKILL of the worker that cleans up'],
-    ] as const) {
-      changes.push(await removeWorker(fleet, workers, victim, 'kill', what));
-      const back = await fleet.start(names[victim] ?? '');
-      workers.splice(victim, 1, back);
-      await fleet.until('balanced again', (all) => isBalanced(all, names, shards));
-      await sleep(settleMs);
+async function measureOurs(stack: LeaseStack, { cycles, ratePerSecond }: LeaseOptions) {
+  await using app = await openFleet(stack, 'app', shards);
+  await using library = await openFleet(stack, 'library', shards);
+  for (const { kinesis } of [app, library]) kinesis.produce(ratePerSecond);
+  return await runCycles([app, library], cycles);
+}
+
+async function measureKcl(stack: LeaseStack, { cycles, ratePerSecond }: LeaseOptions) {
+  await using tuned = await openFleet(stack, 'kcl-tuned', shards);
+  await using kcl = await openFleet(stack, 'kcl', shards);
+  for (const { kinesis } of [tuned, kcl]) kinesis.produce(ratePerSecond);
+  // With its defaults, KCL needs minutes for one cycle.
+  return (await Promise.all([runCycles([tuned], cycles), runCycles([kcl], 1)])).flat();
+}
+
+async function runCycles(fleets: readonly Fleet[], cycles: number): Promise<readonly Move[]> {
+  const moves: Move[] = [];
+  await Promise.all(fleets.map(fill));
+  for (let cycle = 1; ; cycle += 1) {
+    for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+      moves.push(...(await Promise.all(fleets.map((fleet) => remove(fleet, signal)))));
     }
-    return changes;
-  });
-}
-
-export async function measureTerm(
-  stack: LeaseStack,
-  shards: number,
-  options: LeaseOptions,
-): Promise<readonly Row[]> {
-  return underLoad(stack, shards, options, names, async (fleet, workers) => [
-    await removeWorker(fleet, workers, 1, 'stop', 'SIGTERM of a worker'),
-  ]);
-}
-
-async function removeWorker(
-  fleet: BenchFleet,
-  workers: readonly LeaseConsumer[],
-  victim: number,
-  how: 'kill' | 'stop',
-  what: string,
-): Promise<Change> {
-  const left = names.filter((_, index) => index !== victim);
-  const before = await fleet.owners();
-  const shards = [...before.values()].flat().length;
-  const fromMs = Date.now();
-  void workers[victim]?.[how]();
-  const ownedMs = await fleet.until('taken over', (all) => isBalanced(all, left, shards));
-  const shares = diffOwners(before, await fleet.owners());
-  await sleep(settleMs);
-  return { what, fromMs, ownedMs, ...shares };
-}
-
-/** Starts the workers and the load, makes the changes, and then checks what was stored. */
-async function underLoad(
-  stack: LeaseStack,
-  shards: number,
-  { ratePerSecond }: LeaseOptions,
-  first: readonly string[],
-  make: (fleet: BenchFleet, workers: LeaseConsumer[]) => Promise<readonly Change[]>,
-): Promise<readonly Row[]> {
-  await using fleet = await startFleet(stack, shards);
-  const workers = await Promise.all(first.map((name) => fleet.start(name)));
-  await fleet.until('balanced', (all) => isBalanced(all, first, shards));
-  const producer = fleet.produce({ ratePerSecond, payloadBytes });
-  await fleet.untilCount(shards * warmRecords);
-  await sleep(settleMs);
-  const changes = await make(fleet, workers);
-  const records = await producer.stop();
-  const stored = await fleet.expectStored(records);
-  return changes.map(({ fromMs, moved, ownedMs, stayed, what }) => {
-    const window = { fromMs, toMs: ownedMs };
-    const gaps = [...findLongestGaps(stored, moved, window).values()];
-    if (gaps.length === 0) throw new Error(`${what}: none of the moved shards had records`);
-    const others = [...findLongestGaps(stored, stayed, window).values()].map(({ ms }) => ms);
-    return {
-      what,
-      shards,
-      moved: moved.size,
-      'with records': gaps.length,
-      'owned s': (ownedMs - fromMs) / 1_000,
-      'delivering s': (Math.max(...gaps.map(({ endMs }) => endMs)) - fromMs) / 1_000,
-      'moved: gap s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
-      'others: gap s': Math.max(0, ...others) / 1_000,
-      records,
-    };
-  });
-}
-
-function diffOwners(before: Shares, after: Shares): Moved {
-  const ownerBefore = new Map([...before].flatMap(([owner, all]) => all.map((id) => [id, owner])));
-  const moved = new Set<string>();
-  const stayed = new Set<string>();
-  for (const [owner, all] of after) {
-    for (const shardId of all) (ownerBefore.get(shardId) === owner ? stayed : moved).add(shardId);
+    if (cycle === cycles) return moves;
+    // One after the other, because starting processes takes all of the CPU.
+    for (const fleet of fleets) moves.push(await measure(fleet, 'join', () => fill(fleet)));
   }
-  if (moved.size === 0) throw new Error('no lease has moved');
-  return { moved, stayed };
+}
+
+/** Starts the missing workers, and waits until they deliver. */
+async function fill(fleet: Fleet): Promise<void> {
+  for (const name of workerNames) {
+    if (!fleet.members.has(name)) await fleet.start(name, jvmOptions);
+    await fleet.untilTableIsSetUp();
+  }
+  await fleet.untilAssigned();
+  await fleet.untilDelivered();
+}
+
+/** Spares KCL's leader, whose loss takes longer. We have no leader. */
+async function remove(fleet: Fleet, signal: 'SIGKILL' | 'SIGTERM'): Promise<Move> {
+  await sleep(Math.random() * renewalMs);
+  return measure(fleet, signal, ({ leader }) => {
+    const followers = [...fleet.members.values()].filter(({ name }) => name !== leader);
+    const worker = required(followers[0], 'a worker to remove');
+    fleet.members.delete(worker.name);
+    return signal === 'SIGKILL' ? worker.kill() : worker.stop();
+  });
+}
+
+/** @throws if a record is lost, or if the app stores one twice */
+async function measure(
+  fleet: Fleet,
+  event: Event,
+  cause: (before: Assignment) => Promise<unknown>,
+): Promise<Move> {
+  const { deliveries, kinesis, side } = fleet;
+  const countRepeated = () =>
+    sum(kinesis.shardIds.map((id) => countRecords(deliveries.list(id)).repeated));
+  const before = await fleet.untilAssigned();
+  const repeatedBefore = countRepeated();
+  const startedMs = Date.now();
+  await cause(before);
+  const after = await fleet.untilAssigned();
+  // No earlier owner can have read this record.
+  kinesis.append(1);
+  await fleet.untilDelivered();
+  if (side === 'app' && countRepeated() > 0) throw new Error('the app has stored records twice');
+  const hasMoved = (id: string) => before.owners.get(id) !== after.owners.get(id);
+  const findGap = (id: string) => findLongestGap(deliveries.list(id), startedMs);
+  const moved = kinesis.shardIds.filter(hasMoved).map(findGap);
+  const others = kinesis.shardIds.filter((id) => !hasMoved(id)).map(findGap);
+  const gapMs = Math.max(...moved.map(({ ms }) => ms));
+  console.log(
+    `${side}, ${event}: ${moved.length} shards moved, with a gap of ${gapMs.toFixed()} ms`,
+  );
+  return {
+    side,
+    event,
+    gapMs,
+    resumedMs: Math.max(...moved.map(({ endMs }) => endMs)) - startedMs,
+    othersGapMs: Math.max(0, ...others.map(({ ms }) => ms)),
+    repeated: countRepeated() - repeatedBefore,
+  };
+}
+
+function printMoves(moves: readonly Move[]): void {
+  const rows: Row[] = [];
+  for (const event of events) {
+    const ofEvent = moves.filter((move) => move.event === event);
+    for (const [side, samples] of Map.groupBy(ofEvent, (move) => move.side)) {
+      const gaps = samples.map(({ gapMs }) => gapMs / 1_000);
+      rows.push({
+        event,
+        side,
+        samples: samples.length,
+        'median gap s': median(gaps),
+        'longest gap s': Math.max(...gaps),
+        'other shards s': Math.max(...samples.map(({ othersGapMs }) => othersGapMs / 1_000)),
+        'repeated records': sum(samples.map(({ repeated }) => repeated)),
+      });
+    }
+  }
+  printTable('Leases: workers that join and leave', rows);
+  const ours = moves.filter(({ side }) => side === 'app' || side === 'library');
+  const killsMs = ours.filter(({ event }) => event === 'SIGKILL').map((move) => move.resumedMs);
+  const handoversMs = ours.filter(({ event }) => event !== 'SIGKILL').map((move) => move.gapMs);
+  printResult({ name: 'leases.killed-s', ours: Math.max(...killsMs) / 1_000, peer: null });
+  printResult({ name: 'leases.handover-s', ours: Math.max(...handoversMs) / 1_000, peer: null });
 }

@@ -2,20 +2,18 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
-import type { Row } from '../parts/report.ts';
-import { average } from '../parts/statistics.ts';
-import { computeReadsPerSecond, isBalanced, startFleet, workersCount } from './fleet.ts';
-import { computeEndToEndLatencies } from './gaps.ts';
+import { printTable } from '../parts/report.ts';
+import { average, percentile } from '../parts/statistics.ts';
+import { openFleet } from './fleet.ts';
 import type { LeaseOptions } from './lease-options.ts';
+import { startApp, workerNames } from './sides.ts';
 import type { LeaseStack } from './stack.ts';
 
 /** Time to create tables, take leases and fill caches. */
 const settleMs = 3_000;
-export const payloadBytes = 200;
 
 type Cost = {
   readonly workersCpuPercent: number;
-  readonly stackCpuPercent: number;
   /** Writes to the lease table. */
   readonly writesPerLeaseMinute: number;
   /** Writes of a worker's own row. */
@@ -24,64 +22,60 @@ type Cost = {
 
 export async function measureSteady(
   stack: LeaseStack,
-  shards: number,
-  { ratePerSecond, steadyMs }: LeaseOptions,
-): Promise<Row> {
-  await using fleet = await startFleet(stack, shards);
-  const names = Array.from({ length: workersCount }, (_, index) => `worker-${index}`);
-  const workers = await Promise.all(names.map((name) => fleet.start(name)));
-  await fleet.until('balanced', (shares) => isBalanced(shares, names, shards));
+  { ratePerSecond, shards, steadyMs }: LeaseOptions,
+): Promise<void> {
+  await using fleet = await openFleet(stack, 'app', shards);
+  const workers = await Promise.all(
+    workerNames.map(async (name) => fleet.add(await startApp(name, fleet.options))),
+  );
+  await fleet.untilAssigned();
   await sleep(settleMs);
-  const idle = await measureCost(stack, workers, [], shards, () => sleep(steadyMs / 2));
+  const idle = await measureCost(workers, shards, () => sleep(steadyMs / 2));
   const idleMebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
-  const producer = fleet.produce({ ratePerSecond, payloadBytes });
-  await fleet.untilCount(ratePerSecond);
+  fleet.kinesis.produce(ratePerSecond);
+  await fleet.untilStored(ratePerSecond);
   await sleep(settleMs);
   const before = { count: await fleet.log.count(), ms: performance.now() };
-  const busy = await measureCost(stack, workers, [producer.pid], shards, () => sleep(steadyMs));
+  const busy = await measureCost(workers, shards, () => sleep(steadyMs));
   const after = { count: await fleet.log.count(), ms: performance.now() };
   const mebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
-  const stored = await fleet.expectStored(await producer.stop());
-  const { p50Ms, p99Ms } = computeEndToEndLatencies(stored);
-  return {
+  await fleet.untilDelivered();
+  const latenciesMs = (await fleet.log.all()).map(
+    ({ envelope, storedMs }) => storedMs - Number(envelope.approximateArrivalMs),
+  );
+  const row = {
     shards,
-    'reads/s per shard': computeReadsPerSecond(shards),
     'records/s': (after.count - before.count) / ((after.ms - before.ms) / 1_000),
-    'worker CPU %': busy.workersCpuPercent / workersCount,
-    'idle CPU %': idle.workersCpuPercent / workersCount,
+    'worker CPU %': busy.workersCpuPercent / workers.length,
+    'idle CPU %': idle.workersCpuPercent / workers.length,
     'worker MiB': mebibytes,
     'idle MiB': idleMebibytes,
-    'stack CPU %': busy.stackCpuPercent,
     'writes/min per lease': busy.writesPerLeaseMinute,
     'idle writes': idle.writesPerLeaseMinute,
     'heartbeats/min per worker': busy.beatsPerWorkerMinute,
-    'p50 ms': p50Ms,
-    'p99 ms': p99Ms,
+    'p50 ms': percentile(latenciesMs, 0.5),
+    'p99 ms': percentile(latenciesMs, 0.99),
   };
+  printTable('Leases: three workers under a steady load', [row]);
 }
 
-/** CPU time of the workers and of everything together, and writes from the workers' metrics. */
+/** CPU time of the workers, and writes from their metrics. */
 async function measureCost(
-  stack: LeaseStack,
   workers: readonly LeaseConsumer[],
-  others: readonly number[],
   shards: number,
   time: () => Promise<void>,
 ): Promise<Cost> {
   const own = workers.map(({ pid }) => pid);
-  const servers = [stack.kinesis, stack.dynamodb, stack.nats].map(({ process: { pid } }) => pid);
-  const all = [...own, ...servers, ...others];
   const before = await countWrites(workers);
-  const [ownBefore, allBefore, startedMs] = [cpuSeconds(own), cpuSeconds(all), performance.now()];
+  const [ownBefore, startedMs] = [cpuSeconds(own), performance.now()];
   await time();
   const seconds = (performance.now() - startedMs) / 1_000;
-  const [ownAfter, allAfter] = [cpuSeconds(own), cpuSeconds(all)];
+  const ownAfter = cpuSeconds(own);
   const after = await countWrites(workers);
   const beats = after.beats - before.beats;
   const leaseWrites = after.all - before.all - beats;
   return {
     workersCpuPercent: ((ownAfter - ownBefore) / seconds) * 100,
-    stackCpuPercent: ((allAfter - allBefore) / seconds) * 100,
     writesPerLeaseMinute: (leaseWrites / shards / seconds) * 60,
     beatsPerWorkerMinute: (beats / workers.length / seconds) * 60,
   };

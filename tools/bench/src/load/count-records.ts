@@ -1,63 +1,39 @@
 /**
- * A worker that uses only the library (@windlass/kinesis-consumer), like a program without NATS. It
- * has a real lease table, and its processor counts the records. After the last record, it prints
- * one line with the time since the first one, and exits.
+ * A worker that uses only the library. Its processor adds up the bytes of each batch, and prints a
+ * line, like KCL's in tools/streams/kcl/java/v3. SIGTERM stops it gracefully.
  */
-import { parseArgs } from 'node:util';
+import { once } from 'node:events';
 import {
   fixedReplicas,
   openKinesisConsumer,
   type ShardProcessor,
 } from '@windlass/kinesis-consumer';
-import { startDrain } from './printed-drain.ts';
 
-const { values } = parseArgs({
-  options: {
-    stream: { type: 'string', default: '' },
-    application: { type: 'string', default: '' },
-    records: { type: 'string', default: '0' },
-  },
-});
-
-const expected = Number(values.records);
-let counted = 0;
-let firstMs = 0;
-let lastMs = 0;
-const { promise: allCounted, resolve: haveAll } = Promise.withResolvers<void>();
+const { APPLICATION_NAME = '', STREAM_NAME = '', WORKER_COUNT, WORKER_ID = '' } = process.env;
 
 const counter: ShardProcessor = {
-  start: () => Promise.resolve(null),
-  process: (records) => {
-    if (counted === 0) firstMs = performance.now();
-    counted += records.length;
-    lastMs = performance.now();
-    if (counted >= expected) haveAll();
+  process: (records, { shardId }) => {
+    const bytes = records.reduce((sum, { data }) => sum + data.length, 0);
+    console.log(`batch ${Date.now()} ${shardId} ${records[0]?.sequenceNumber} ${bytes}`);
     return Promise.resolve();
   },
-  ended: () => Promise.resolve(),
-  stopped: () => undefined,
 };
 
 const opened = await openKinesisConsumer({
-  application: values.application,
-  streamName: values.stream,
-  worker: 'counter-0',
+  application: APPLICATION_NAME,
+  streamName: STREAM_NAME,
+  worker: WORKER_ID,
   processorOf: () => counter,
-  replicas: fixedReplicas(1),
-  signal: new AbortController().signal,
-  observe: (event) => {
-    if (event.kind === 'unavailable') console.error(event.what, event.reason);
-  },
+  replicas: fixedReplicas(Number(WORKER_COUNT)),
+  // A single worker may have more than 80 shards.
+  settings: { policy: 'coverage' },
   failed: (error) => {
     throw error;
   },
 });
 if (!opened.ok) throw new Error(`${opened.error.tableName}: ${opened.error.state}`);
 const { close, consumer } = opened.value;
-const printDrain = startDrain();
 await consumer.start();
-await allCounted;
+await once(process, 'SIGTERM');
 await consumer.stop();
 close();
-printDrain(counted, lastMs - firstMs);
-process.exit(0);

@@ -1,8 +1,7 @@
 /**
  * The lower limit for `leases`. It reads every shard in a loop of GetRecords, and writes the
  * records to JetStream in atomic batches. It uses the same SDK, messages, IDs and batch sizes as
- * the consumer, but no leases, fencing, checkpoints or retries. Prints a line when all records are
- * stored.
+ * the consumer, but no leases, fencing, checkpoints or retries. Exits when all records are stored.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -16,7 +15,6 @@ import { newUuid } from '@windlass/base';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { KinesisRecordSchema } from '@windlass/proto/stream/v1';
 import { connect, headers as emptyHeaders } from 'nats';
-import { startDrain } from './printed-drain.ts';
 
 const { values } = parseArgs({
   options: {
@@ -43,9 +41,7 @@ const listed = await directory.listShards({
   signal: AbortSignal.timeout(listDeadlineMs),
 });
 if (!listed.ok) throw new Error(listed.error.message);
-const printDrain = startDrain();
 await Promise.all(listed.value.map(({ shardId }) => readShard(shardId)));
-printDrain(stored);
 await nats.close();
 kinesis.close();
 

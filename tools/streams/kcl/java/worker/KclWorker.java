@@ -18,6 +18,7 @@ import software.amazon.kinesis.common.InitialPositionInStream;
 import software.amazon.kinesis.common.InitialPositionInStreamExtended;
 import software.amazon.kinesis.coordinator.Scheduler;
 import software.amazon.kinesis.metrics.NullMetricsFactory;
+import software.amazon.kinesis.processor.ShardRecordProcessorFactory;
 import software.amazon.kinesis.processor.SingleStreamTracker;
 import software.amazon.kinesis.retrieval.polling.PollingConfig;
 
@@ -33,11 +34,7 @@ public final class KclWorker {
     private static final long SHUTDOWN_SECONDS_MAX = 60;
 
     public static void main(String[] arguments) throws Exception {
-        Map<String, String> settings = new HashMap<>();
-        for (String argument : arguments) {
-            int at = argument.indexOf('=');
-            settings.put(argument.substring(0, at), argument.substring(at + 1));
-        }
+        Map<String, String> settings = parseSettings(arguments);
         RecordFile file = new RecordFile(Path.of(settings.get("file")));
         Scheduler scheduler = createScheduler(settings, file);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(scheduler, file)));
@@ -45,18 +42,33 @@ public final class KclWorker {
         scheduler.run();
     }
 
+    static Map<String, String> parseSettings(String[] arguments) {
+        Map<String, String> settings = new HashMap<>();
+        for (String argument : arguments) {
+            int at = argument.indexOf('=');
+            settings.put(argument.substring(0, at), argument.substring(at + 1));
+        }
+        return settings;
+    }
+
     private static void end(Scheduler scheduler, RecordFile file) {
         file.event("ending", "");
+        file.event("ended", shutDown(scheduler));
+    }
+
+    /** Returns how it ended. */
+    static String shutDown(Scheduler scheduler) {
         try {
             boolean isClean =
                     scheduler.startGracefulShutdown().get(SHUTDOWN_SECONDS_MAX, TimeUnit.SECONDS);
-            file.event("ended", isClean ? "gracefully" : "not gracefully");
+            return isClean ? "gracefully" : "not gracefully";
         } catch (Exception failure) {
-            file.event("ended", failure.toString());
+            return failure.toString();
         }
     }
 
-    private static Scheduler createScheduler(Map<String, String> settings, RecordFile file) {
+    static ConfigsBuilder createConfigs(
+            Map<String, String> settings, ShardRecordProcessorFactory processors) {
         AwsCredentialsProvider credentials =
                 StaticCredentialsProvider.create(AwsBasicCredentials.create("test", "test"));
         Region region = Region.US_EAST_1;
@@ -73,9 +85,14 @@ public final class KclWorker {
         String stream = settings.get("stream");
         var position = InitialPositionInStreamExtended.newInitialPosition(
                 InitialPositionInStream.TRIM_HORIZON);
-        var configs = new ConfigsBuilder(new SingleStreamTracker(stream, position),
+        return new ConfigsBuilder(new SingleStreamTracker(stream, position),
                 settings.get("application"), kinesis, dynamodb, cloudWatch,
-                settings.get("worker"), () -> new FileProcessor(file));
+                settings.get("worker"), processors);
+    }
+
+    private static Scheduler createScheduler(Map<String, String> settings, RecordFile file) {
+        var configs = createConfigs(settings, () -> new FileProcessor(file));
+        var polling = new PollingConfig(settings.get("stream"), configs.kinesisClient());
         boolean isCompatibleWith2 = Boolean.parseBoolean(settings.get("compatible2x"));
         return new Scheduler(
                 configs.checkpointConfig(),
@@ -84,8 +101,7 @@ public final class KclWorker {
                 configs.lifecycleConfig(),
                 configs.metricsConfig().metricsFactory(new NullMetricsFactory()),
                 configs.processorConfig(),
-                configs.retrievalConfig()
-                        .retrievalSpecificConfig(new PollingConfig(stream, kinesis)));
+                configs.retrievalConfig().retrievalSpecificConfig(polling));
     }
 
     private KclWorker() {}
