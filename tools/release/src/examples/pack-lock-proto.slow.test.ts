@@ -20,6 +20,7 @@ it('packs lock.proto, and an archive with every file that the examples need', as
     [
       'LICENSE',
       'README.md',
+      'go/connection.go',
       'go/gen/lockv1/lock.pb.go',
       'go/gen/lockv1/lock_grpc.pb.go',
       'go/go.mod',

@@ -11,6 +11,7 @@ const examplesFolder = 'libs/locks/lock-client/examples';
 
 /** Not the whole folders: running an example may leave files there. */
 const exampleFiles = [
+  'go/connection.go',
   'go/gen',
   'go/go.mod',
   'go/go.sum',

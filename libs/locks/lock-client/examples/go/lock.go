@@ -7,15 +7,9 @@ import (
 	"time"
 
 	"example.com/windlass/locks/gen/lockv1"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 )
 
-const (
-	preferredTTL = 10 * time.Second
-	callTimeout  = 2 * time.Second
-)
+const preferredTTL = 10 * time.Second
 
 // withLock waits for the lock until ctx ends, and runs work. The context of work ends when the lock may be lost.
 func withLock(ctx context.Context, locks lockv1.LockServiceClient, key string, work func(context.Context, uint64) error) error {
@@ -50,28 +44,4 @@ func withLock(ctx context.Context, locks lockv1.LockServiceClient, key string, w
 		err = work(held, acquired.Grant.Token)
 	}
 	return errors.Join(err, context.Cause(held))
-}
-
-// retry repeats a call, unchanged, until its outcome is known. It also returns when the last attempt was sent.
-func retry[In, Out any](ctx context.Context, call func(context.Context, In, ...grpc.CallOption) (Out, error), request In) (Out, time.Time, error) {
-	for {
-		sentAt := time.Now()
-		attempt, cancel := context.WithTimeout(ctx, callTimeout)
-		response, err := call(attempt, request)
-		cancel()
-		isUnknown := status.Code(err) == codes.Unavailable || status.Code(err) == codes.DeadlineExceeded
-		if !isUnknown || !sleep(ctx, 100*time.Millisecond) {
-			return response, sentAt, err
-		}
-	}
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, duration time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(duration):
-		return true
-	}
 }

@@ -1,5 +1,5 @@
 // Takes, checks and releases a lock from Go, with unary calls: locks 127.0.0.1:9090.
-// The locking code is in lock.go. The package lockv1 is generated from lock.proto.
+// The locking code is in lock.go and connection.go. The package lockv1 is generated from lock.proto.
 package main
 
 import (
@@ -14,11 +14,6 @@ import (
 	"time"
 
 	"example.com/windlass/locks/gen/lockv1"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/keepalive"
 )
 
 // A tenant may only use keys that start with its name.
@@ -56,48 +51,3 @@ func run(address string) error {
 		return err
 	})
 }
-
-// connect opens a connection that quickly reconnects to a new leader. By default, gRPC waits for up to
-// 2 minutes, and doesn't detect a connection that is silently lost.
-func connect(address string) (*grpc.ClientConn, error) {
-	transport := insecure.NewCredentials()
-	if caFile := os.Getenv("LOCKS_CA_FILE"); caFile != "" {
-		var err error
-		if transport, err = credentials.NewClientTLSFromFile(caFile, ""); err != nil {
-			return nil, fmt.Errorf("LOCKS_CA_FILE: %w", err)
-		}
-	}
-	return grpc.NewClient(address,
-		grpc.WithTransportCredentials(transport),
-		grpc.WithPerRPCCredentials(tokenFile(os.Getenv("LOCKS_TOKEN_FILE"))),
-		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff: backoff.Config{
-				BaseDelay:  50 * time.Millisecond,
-				Multiplier: 1.6,
-				Jitter:     0.2,
-				MaxDelay:   500 * time.Millisecond,
-			},
-			MinConnectTimeout: callTimeout,
-		}),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{
-			Time:    10 * time.Second,
-			Timeout: 3 * time.Second,
-		}))
-}
-
-// tokenFile is the path of the client's token, or empty. It is read for each call, because tokens are renewed.
-type tokenFile string
-
-func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
-	if path == "" {
-		return nil, nil
-	}
-	token, err := os.ReadFile(string(path))
-	if err != nil {
-		return nil, fmt.Errorf("LOCKS_TOKEN_FILE: %w", err)
-	}
-	return map[string]string{"authorization": "Bearer " + strings.TrimSpace(string(token))}, nil
-}
-
-// RequireTransportSecurity is false, because a service mesh may encrypt the connection instead.
-func (tokenFile) RequireTransportSecurity() bool { return false }

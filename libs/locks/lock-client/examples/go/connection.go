@@ -1,0 +1,93 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/status"
+)
+
+const callTimeout = 2 * time.Second
+
+// connect opens a connection to the Service of the lock manager. Open one, and keep it: once it is busy, the
+// nodes move it to their leader.
+//
+// The options make it reconnect quickly after a failure. By default, gRPC waits for up to
+// 2 minutes, and doesn't detect a connection that is silently lost.
+func connect(address string, more ...grpc.DialOption) (*grpc.ClientConn, error) {
+	transport := insecure.NewCredentials()
+	if caFile := os.Getenv("LOCKS_CA_FILE"); caFile != "" {
+		var err error
+		if transport, err = credentials.NewClientTLSFromFile(caFile, ""); err != nil {
+			return nil, fmt.Errorf("LOCKS_CA_FILE: %w", err)
+		}
+	}
+	options := []grpc.DialOption{
+		grpc.WithTransportCredentials(transport),
+		grpc.WithPerRPCCredentials(tokenFile(os.Getenv("LOCKS_TOKEN_FILE"))),
+		grpc.WithConnectParams(grpc.ConnectParams{
+			Backoff: backoff.Config{
+				BaseDelay:  50 * time.Millisecond,
+				Multiplier: 1.6,
+				Jitter:     0.2,
+				MaxDelay:   500 * time.Millisecond,
+			},
+			MinConnectTimeout: callTimeout,
+		}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{
+			Time:    10 * time.Second,
+			Timeout: 3 * time.Second,
+		}),
+	}
+	return grpc.NewClient(address, append(options, more...)...)
+}
+
+// tokenFile is the path of the client's token, or empty. It is read for each call, because tokens are renewed.
+type tokenFile string
+
+func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	if path == "" {
+		return nil, nil
+	}
+	token, err := os.ReadFile(string(path))
+	if err != nil {
+		return nil, fmt.Errorf("LOCKS_TOKEN_FILE: %w", err)
+	}
+	return map[string]string{"authorization": "Bearer " + strings.TrimSpace(string(token))}, nil
+}
+
+// RequireTransportSecurity is false, because a service mesh may encrypt the connection instead.
+func (tokenFile) RequireTransportSecurity() bool { return false }
+
+// retry repeats a call, unchanged, until its outcome is known. It also returns when the last attempt was sent.
+func retry[In, Out any](ctx context.Context, call func(context.Context, In, ...grpc.CallOption) (Out, error), request In) (Out, time.Time, error) {
+	for {
+		sentAt := time.Now()
+		attempt, cancel := context.WithTimeout(ctx, callTimeout)
+		response, err := call(attempt, request)
+		cancel()
+		isUnknown := status.Code(err) == codes.Unavailable || status.Code(err) == codes.DeadlineExceeded
+		if !isUnknown || !sleep(ctx, 100*time.Millisecond) {
+			return response, sentAt, err
+		}
+	}
+}
+
+// sleep returns false if ctx ends first.
+func sleep(ctx context.Context, duration time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(duration):
+		return true
+	}
+}
