@@ -10,6 +10,12 @@ it('replaces old figures, marks a missed target, and keeps no row without a resu
   expect(() => fillSection('| B <!-- b --> | | 9 |\n', output)).toThrow('the result b');
 });
 
+it('replaces the figures of a skipped result with the reason', () => {
+  expect(fillSection('| A <!-- a --> | ≥ 1 | 9 | 3 |\n', 'SKIPPED a: no cgroups\nmore')).toBe(
+    '| A <!-- a --> | ≥ 1 | skipped: no cgroups |\n',
+  );
+});
+
 it('runs the command of a section, but not itself', () => {
   expect(findCommand('`npm run bench -- lists --calls=1`, today.')).toEqual(['lists', '--calls=1']);
   expect(findCommand('`npm run bench -- all` writes these figures.')).toEqual([]);

@@ -9,7 +9,7 @@ import { succeed } from '@windlass/testkit';
 import { runBench } from './against.ts';
 import { UsageError } from './parts/bench-options.ts';
 import { repository } from './parts/image.ts';
-import { type BenchResult, parseResults } from './parts/report.ts';
+import { type BenchResult, findSkipReason, parseResults } from './parts/report.ts';
 
 const page = join(repository, 'docs/benchmarks.md');
 const chart = join(repository, 'docs/images/benchmarks.svg');
@@ -50,6 +50,8 @@ export function fillSection(section: string, output: string): string {
   const results = new Map(parseResults(output).map((result) => [result.name, result]));
   return section
     .replaceAll(/^(\|[^|]*<!-- (\S+).*? \|)(.*?)\|.*/gm, (_, label, name, target) => {
+      const reason = findSkipReason(output, name);
+      if (reason !== null) return `${label}${target}| skipped: ${reason} |`;
       const cells = toCells(required(results.get(name), `the result ${name}`), target);
       return `${label}${target}| ${cells.join(' | ')} |`;
     })

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// The exit status after a change of leader. The clients never retry, so it ends the run, and the
+// The exit status after a change of leader. etcd's clients don't retry, so it ends the run, and the
 // caller can start a new one. (EX_TEMPFAIL in sysexits.h.)
 const unavailableStatus = 75
 

@@ -116,6 +116,7 @@ func parseSettings() (Settings, error) {
 func measure(clients []Client, shared bool, duration time.Duration) error {
 	holders := make([]atomic.Int32, len(clients))
 	timesUs := make([][]int64, len(clients))
+	endsUs := make([][]int64, len(clients))
 	failures := make([]error, len(clients))
 	started := time.Now()
 	var group sync.WaitGroup
@@ -129,6 +130,7 @@ func measure(clients []Client, shared bool, duration time.Duration) error {
 				began := time.Now()
 				failures[index] = pair(client, lock)
 				timesUs[index] = append(timesUs[index], time.Since(began).Microseconds())
+				endsUs[index] = append(endsUs[index], time.Since(started).Microseconds())
 			}
 		})
 	}
@@ -141,7 +143,17 @@ func measure(clients []Client, shared bool, duration time.Duration) error {
 	slices.Sort(all)
 	return json.NewEncoder(os.Stdout).Encode(map[string]any{
 		"pairs": len(all), "seconds": seconds, "p50Us": all[len(all)/2], "p99Us": all[len(all)*99/100],
+		"maxUs": all[len(all)-1], "gapUs": longestGap(slices.Concat(endsUs...)),
 	})
+}
+
+func longestGap(times []int64) int64 {
+	slices.Sort(times)
+	var longest, previous int64
+	for _, each := range times {
+		longest, previous = max(longest, each-previous), each
+	}
+	return longest
 }
 
 func pair(client Client, holders *atomic.Int32) error {

@@ -3,7 +3,7 @@
 // lockload defines the load and the output.
 //
 // During the build, tools/bench/src/parts/peers.ts generates package lockv1 from
-// proto/windlass/lock/v1.
+// proto/windlass/lock/v1. It also adds connection.go from the Go example, with connect and retry.
 package main
 
 import (
@@ -11,6 +11,8 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math/rand/v2"
+	"net"
 	"sync"
 	"time"
 
@@ -24,16 +26,10 @@ import (
 // An election takes 150 to 300 ms.
 const leaderPollInterval = 50 * time.Millisecond
 
-var token = flag.String("token", "", "bearer token, for nodes with client authentication")
-
-// Sends the token with each call.
-type bearer map[string]string
-
-func (headers bearer) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
-	return headers, nil
-}
-
-func (bearer) RequireTransportSecurity() bool { return false }
+var (
+	route = flag.String("route", "service", "service: each new connection reaches a random node; fixed: each client only ever reaches one node; leader: the leader")
+	stock = flag.Bool("stock", false, "use gRPC's defaults instead of the options of the Go example")
+)
 
 func main() {
 	lockload.Main(open)
@@ -42,13 +38,13 @@ func main() {
 func open(settings lockload.Settings) (*lockload.Opened, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), lockload.OperationTimeout)
 	defer cancel()
-	leader, err := findLeader(ctx, settings.Endpoints[0])
-	if err != nil {
-		return nil, err
-	}
 	connections := make([]*grpc.ClientConn, settings.Connections)
 	for index := range connections {
-		if connections[index], err = connect(leader); err != nil {
+		nodes, err := findReachable(ctx, settings.Endpoints, index)
+		if err != nil {
+			return nil, err
+		}
+		if connections[index], err = connectToService(nodes); err != nil {
 			return nil, err
 		}
 	}
@@ -63,16 +59,35 @@ func open(settings lockload.Settings) (*lockload.Opened, error) {
 	return &lockload.Opened{Clients: clients, Close: shut}, nil
 }
 
-func connect(address string) (*grpc.ClientConn, error) {
-	options := []grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials())}
-	if *token != "" {
-		options = append(options, grpc.WithPerRPCCredentials(bearer{"authorization": "Bearer " + *token}))
+// Like kube-proxy, it picks a random node for each connection, and adds no hop. It also picks dead
+// nodes, as a Service does until Kubernetes has noticed the failure.
+func connectToService(nodes []string) (*grpc.ClientConn, error) {
+	const service = "passthrough:///lockmgr:9090"
+	dialer := grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "tcp", nodes[rand.N(len(nodes))])
+	})
+	if *stock {
+		return grpc.NewClient(service, dialer, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	}
-	return grpc.NewClient(address, options...)
+	return connect(service, dialer)
 }
 
-// Each node knows the leader, except during an election. Clients connect to the leader, so that no
-// call must be forwarded.
+// Returns the nodes that the connection with this index can reach.
+func findReachable(ctx context.Context, nodes []string, index int) ([]string, error) {
+	switch *route {
+	case "service":
+		return nodes, nil
+	case "fixed":
+		return []string{nodes[index%len(nodes)]}, nil
+	case "leader":
+		leader, err := findLeader(ctx, nodes[0])
+		return []string{leader}, err
+	default:
+		return nil, fmt.Errorf("-route must be service, fixed or leader, not %q", *route)
+	}
+}
+
+// Each node knows the leader, except during an election.
 func findLeader(ctx context.Context, address string) (string, error) {
 	connection, err := connect(address)
 	if err != nil {

@@ -6,6 +6,10 @@ import (
 
 	"windlass.dev/tools/bench/peers/lockload"
 	"windlass.dev/tools/bench/peers/lockv1"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // A client that makes one call per operation. Each operation renews the session.
@@ -21,7 +25,7 @@ type unaryClient struct {
 
 func (client *unaryClient) openSession(ctx context.Context) error {
 	request := &lockv1.OpenSessionRequest{TtlMs: uint32(lockload.SessionTTL.Milliseconds())}
-	session, err := client.locks.OpenSession(ctx, request)
+	session, _, err := retry(ctx, client.locks.OpenSession, request)
 	client.session, client.sequence = session.GetSessionId(), 0
 	return err
 }
@@ -33,7 +37,7 @@ func (client *unaryClient) Lock(ctx context.Context) error {
 		}
 	}
 	client.sequence++
-	response, err := client.locks.Acquire(ctx, &lockv1.AcquireRequest{
+	response, _, err := retry(ctx, client.locks.Acquire, &lockv1.AcquireRequest{
 		SessionId: client.session, Sequence: client.sequence, Acquire: acquire(client.key),
 	})
 	if err != nil {
@@ -50,15 +54,24 @@ func (client *unaryClient) Unlock(ctx context.Context) error {
 	if client.sessionPerLock {
 		return client.closeSession(ctx)
 	}
-	_, err := client.locks.Release(ctx, &lockv1.ReleaseRequest{
+	attempts := 0
+	release := func(ctx context.Context, request *lockv1.ReleaseRequest, _ ...grpc.CallOption) (*lockv1.ReleaseResponse, error) {
+		attempts++
+		return client.locks.Release(ctx, request)
+	}
+	_, _, err := retry(ctx, release, &lockv1.ReleaseRequest{
 		SessionId: client.session,
 		Release:   &lockv1.Release{Key: client.key, Token: client.token},
 	})
+	// An earlier attempt has released the lock, but its response was lost.
+	if attempts > 1 && status.Code(err) == codes.FailedPrecondition {
+		return nil
+	}
 	return err
 }
 
 func (client *unaryClient) closeSession(ctx context.Context) error {
-	_, err := client.locks.CloseSession(ctx,
+	_, _, err := retry(ctx, client.locks.CloseSession,
 		&lockv1.CloseSessionRequest{SessionId: client.session})
 	return err
 }

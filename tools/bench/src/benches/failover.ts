@@ -6,15 +6,20 @@
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { required } from '@windlass/base';
 import { createLockClient } from '@windlass/lock-client';
 import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { makeBusy } from '../parts/busy-machine.ts';
 import { type GrantTimes, measureGaps, watchGrants } from '../parts/grant-times.ts';
+import { usualLoad } from '../parts/lock-loads.ts';
+import { openLockSide } from '../parts/lock-side.ts';
 import { type PausedResponses, queryPausedLeader } from '../parts/paused-leader.ts';
+import { buildPeer } from '../parts/peers.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { median } from '../parts/statistics.ts';
 
-const allParts = ['killed', 'ended', 'paused', 'busy'] as const;
+const allParts = ['killed', 'ended', 'unary', 'paused', 'busy'] as const;
 type Part = (typeof allParts)[number];
 
 const numberOptions = {
@@ -23,6 +28,10 @@ const numberOptions = {
 } as const;
 
 const settleMs = 300;
+/** Time for the followers to move most clients to the leader. */
+const steeringMs = 7_000;
+/** Calls that are in progress at its end still finish, so a longer gap counts too. */
+const failoverTurnMs = 1_000;
 
 type Bench = {
   readonly cluster: LockmgrCluster;
@@ -34,12 +43,13 @@ type Bench = {
 const partRuns: Readonly<Record<Part, (bench: Bench) => Promise<void>>> = {
   killed: (bench) => benchLeaderLoss('killed', 'kill', bench),
   ended: (bench) => benchLeaderLoss('ended', 'stop', bench),
+  unary: benchUnary,
   paused: benchPaused,
   busy: benchBusy,
 };
 
 /**
- * @param argv `--parts=killed,ended,paused,busy`, `--rounds=50` (for the first three parts),
+ * @param argv `--parts=killed,ended,unary,paused,busy`, `--rounds=50` (for the first four parts),
  * `--seconds=30` (for the last one)
  */
 export async function benchFailover(argv: readonly string[]): Promise<void> {
@@ -68,6 +78,27 @@ async function benchLeaderLoss(
   printResult({ name: `failover.${part}.p50Ms`, ours: figures.p50, peer: null });
   printResult({ name: `failover.${part}.p99Ms`, ours: figures.p99, peer: null });
   printResult({ name: `failover.${part}.maxMs`, ours: figures.max, peer: null });
+}
+
+/** 64 Go clients that only know the Service. Most are connected to the leader when it is killed. */
+async function benchUnary({ cluster, rounds }: Bench): Promise<void> {
+  const program = [await buildPeer('windlasslock')];
+  const servers = { endpoints: cluster.addresses, pids: () => [] };
+  await using clients = openLockSide(servers, program, usualLoad);
+  const gapsMs: number[] = [];
+  const slowestMs: number[] = [];
+  for (let round = 0; round < rounds; round += 1) {
+    await clients.runFor(steeringMs);
+    const leader = await cluster.leader();
+    const killed = sleep(settleMs).then(leader.kill);
+    const [turn] = await Promise.all([clients.runFor(failoverTurnMs), killed]);
+    gapsMs.push(required(turn.gapUs, 'the longest gap') / 1_000);
+    slowestMs.push(required(turn.maxUs, 'the slowest pair') / 1_000);
+    await leader.start();
+  }
+  printResult({ name: 'failover.unary.p50Ms', ours: median(gapsMs), peer: null });
+  printResult({ name: 'failover.unary.maxMs', ours: Math.max(...gapsMs), peer: null });
+  printResult({ name: 'failover.unary.slowestMs', ours: Math.max(...slowestMs), peer: null });
 }
 
 async function benchPaused({ cluster, rounds }: Bench): Promise<void> {

@@ -5,6 +5,7 @@
  */
 import { startBareNodes } from '../parts/bare-locks.ts';
 import { UsageError } from '../parts/bench-options.ts';
+import { canLimitCpu, limitCpu } from '../parts/cpu-limit.ts';
 import { startEtcdCluster } from '../parts/etcd-cluster.ts';
 import {
   formatLoadName,
@@ -14,12 +15,16 @@ import {
   selectLocks,
   usualLoad,
 } from '../parts/lock-loads.ts';
-import { type LockServers, library, lockPlan, openLockSide } from '../parts/lock-side.ts';
+import { type LockServers, library, openLockSide, turnMs } from '../parts/lock-side.ts';
 import { buildPeer } from '../parts/peers.ts';
-import { printResult, printTable } from '../parts/report.ts';
-import { alternate, compare } from '../parts/rounds.ts';
+import { printResult, printSkipped, printTable } from '../parts/report.ts';
+import { alternate, compare, type Turn } from '../parts/rounds.ts';
 import { median } from '../parts/statistics.ts';
-import { startAuthenticatedLocks, startLocks } from '../parts/windlass-locks.ts';
+import {
+  startAuthenticatedLocks,
+  startLocks,
+  startLocksForLimits,
+} from '../parts/windlass-locks.ts';
 
 type Side = readonly [
   result: string,
@@ -27,49 +32,99 @@ type Side = readonly [
   program: readonly string[],
 ];
 
+type OpenedSide = ReturnType<typeof openLockSide>;
+
 /** V8 has optimized the code only after this many. */
 const warmUpPairs = 10_000;
+/** By then, the followers have moved most unary clients to the leader. */
+const warmUpPairsPerClient = 100;
+/** Well within the TTL of the clients' sessions. */
+const idleMsMax = 10_000;
+/** Many periods of the limit, because a member starts each turn with an unused quota. */
+const limitedTurnMs = 1_500;
 
 /** @param argv see selectLocks() */
 export async function benchLocks(argv: readonly string[]): Promise<void> {
   const selected = selectLocks(argv);
   if (!selected.ok) throw new UsageError(selected.error.join('\n'));
   const unary = [await buildPeer('windlasslock')];
-  const sides: Readonly<Record<LockSideName, Side>> = {
-    etcd: ['etcd', startEtcdCluster, [await buildPeer('etcdlock')]],
+  const etcd = [await buildPeer('etcdlock')];
+  for (const load of lockLoads) {
+    const chosen = selected.value.filter(({ loads }) => loads.includes(load));
+    const sides = listSides(load, unary, etcd);
+    const measured = chosen.map(({ side }) => sides[side]);
+    if (load.cores !== undefined && !canLimitCpu()) {
+      for (const [name] of measured)
+        printSkipped(`${name}.${formatLoadName(load)}`, "cgroups aren't writable");
+    } else if (measured.length > 0) report(load, await measure(load, measured));
+  }
+}
+
+function listSides(
+  load: LockLoad,
+  unary: readonly string[],
+  etcd: readonly string[],
+): Readonly<Record<LockSideName, Side>> {
+  const start = load.cores === undefined ? startLocks : startLocksForLimits;
+  return {
+    etcd: ['etcd', startEtcdCluster, etcd],
     bare: ['locks.bare', startBareNodes, [...library, '--bare']],
-    streams: ['locks', startLocks, library],
+    streams: ['locks', start, library],
     'streams-auth': ['locks.auth', startAuthenticatedLocks, library],
-    unary: ['locks.unary', startLocks, unary],
+    unary: ['locks.unary', start, unary],
+    'unary-stock': ['locks.unary.stock', start, [...unary, '--stock']],
+    'unary-leader': ['locks.unary.leader', start, [...unary, '--route=leader']],
+    'unary-fixed': ['locks.unary.fixed', start, [...unary, '--route=fixed']],
+    'unary-150ms': ['locks.unary.150ms', startLocks, unary],
     'unary-auth': ['locks.unary.auth', startAuthenticatedLocks, unary],
     'unary-bare': ['locks.unary.bare', startBareNodes, unary],
     'unary-empty': ['locks.unary.empty', () => startBareNodes(false), unary],
   };
-  for (const load of lockLoads) {
-    const chosen = selected.value.filter(({ loads }) => loads.includes(load));
-    if (chosen.length > 0)
-      await measure(
-        load,
-        chosen.map(({ side }) => sides[side]),
-      );
-  }
 }
 
-async function measure(load: LockLoad, sides: readonly Side[]): Promise<void> {
+async function measure(load: LockLoad, sides: readonly Side[]) {
+  using limits = new DisposableStack();
   await using stack = new AsyncDisposableStack();
   const started = new Map<Side[1], LockServers>();
-  const turns: Record<string, ReturnType<typeof openLockSide>['turn']> = {};
+  const turns: Record<string, () => ReturnType<OpenedSide['runFor']>> = {};
   for (const [name, start, program] of sides) {
     const servers = started.get(start) ?? stack.use(await start());
     started.set(start, servers);
-    const { turn } = stack.use(openLockSide(servers, program, load));
-    for (let pairs = 0; pairs < warmUpPairs; ) pairs += (await turn()).operations;
-    turns[name] = turn;
+    const { runFor } = stack.use(openLockSide(servers, program, load));
+    turns[name] = () => runFor(load.cores === undefined ? turnMs : limitedTurnMs);
   }
-  const samples = await alternate(turns, {
-    warmUps: 10,
-    rounds: load === usualLoad ? lockPlan.rounds : 30,
-  });
+  await warmUp(Object.values(turns), getWarmUpPairs(load));
+  if (load.cores !== undefined) {
+    const pids = [...started.values()].flatMap((servers) => servers.pids());
+    for (const pid of pids) limits.use(limitCpu(pid, load.cores));
+  }
+  return await alternate(turns, { warmUps: 2, rounds: getRounds(load) });
+}
+
+/** In turns, because the sessions of the first side would otherwise expire meanwhile. */
+async function warmUp(turns: readonly (() => Promise<Turn>)[], pairs: number): Promise<void> {
+  const sides = turns.map((turn) => ({ turn, done: 0, lastTurnMs: 0 }));
+  while (sides.some(({ done }) => done < pairs)) {
+    for (const side of sides) {
+      if (side.done >= pairs && performance.now() - side.lastTurnMs < idleMsMax) continue;
+      side.done += (await side.turn()).operations;
+      side.lastTurnMs = performance.now();
+    }
+  }
+}
+
+function getWarmUpPairs({ clients, cores }: LockLoad): number {
+  // Under a limit, V8's last compilations would take their time from the leader's quota.
+  if (cores !== undefined) return 2 * warmUpPairs;
+  return Math.max(warmUpPairs, clients * warmUpPairsPerClient);
+}
+
+function getRounds(load: LockLoad): number {
+  if (load.cores !== undefined) return 14;
+  return load === usualLoad ? 50 : 30;
+}
+
+function report(load: LockLoad, samples: Awaited<ReturnType<typeof measure>>): void {
   const rows = Object.entries(samples).map(([side, all]) => {
     const get = (field: 'value' | 'p50Us' | 'p99Us') => median(all.map((each) => each[field]));
     return { side, perSecond: get('value'), p50Us: get('p50Us'), p99Us: get('p99Us') };

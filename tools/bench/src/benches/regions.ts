@@ -47,7 +47,7 @@ async function benchPairs(addresses: readonly string[], seenAt: (port: number) =
   const etcd = stack.use(await startEtcdCluster(seenAt));
   const side = (endpoints: readonly string[], program: readonly string[]) => {
     const clients = endpoints.map((each) =>
-      stack.use(openLockSide({ endpoints: [each], cpuSeconds: () => 0 }, program, oneClient)),
+      stack.use(openLockSide({ endpoints: [each], pids: () => [] }, program, oneClient)),
     );
     return async () => {
       const timesMs: number[] = [];

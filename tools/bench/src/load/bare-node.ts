@@ -17,7 +17,6 @@ import {
 } from '@grpc/grpc-js';
 import { assert } from '@windlass/base';
 import { AcquireResponseSchema, OpenSessionResponseSchema } from '@windlass/proto/lock/v1';
-import { StatusResponseSchema } from '@windlass/proto/lock/v1/cluster';
 import { bareService, connect, openExchange } from '../parts/bare-exchange.ts';
 
 type Stream = ServerDuplexStream<Buffer, Buffer>;
@@ -99,13 +98,10 @@ function lead(): (operation: Operation) => void {
 }
 
 const submit = followers.length === 0 ? ({ respond }: Operation) => respond() : lead();
-let address = '';
 let token = 0n;
 const empty = () => new Uint8Array();
 /** What peers/windlasslock calls. */
 const unaryResponses = {
-  'ClusterService/Status': () =>
-    toBinary(StatusResponseSchema, create(StatusResponseSchema, { leaderAddress: address })),
   'LockService/OpenSession': () =>
     toBinary(OpenSessionResponseSchema, create(OpenSessionResponseSchema, { sessionId: 1n })),
   'LockService/Acquire': () =>
@@ -135,7 +131,6 @@ for (const [method, getResponse] of Object.entries(unaryResponses)) {
 }
 server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, port) => {
   if (error !== null) throw error;
-  address = `127.0.0.1:${port}`;
   process.send?.(port);
 });
 process.on('disconnect', () => process.exit(0));

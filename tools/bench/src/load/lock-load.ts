@@ -3,6 +3,7 @@
  * the same load (peers/lockload). It takes and releases locks as fast as possible, and prints a
  * line per turn. It is a separate process, so that its CPU time is that of the clients.
  */
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import type { PrintedFigures } from '../parts/lock-side.ts';
@@ -22,9 +23,9 @@ const { values } = parseArgs({
     connections: { type: 'string', default: '1' },
     sessions: { type: 'string', default: '1' },
     prefix: { type: 'string', default: 'bench' },
-    token: { type: 'string' },
   },
 });
+const tokenFile = process.env['LOCKS_TOKEN_FILE'];
 const shared = values.mode === 'shared';
 const opened = await (values.bare ? openBareClients : openStreamClients)({
   addresses: values.endpoints.split(','),
@@ -33,7 +34,7 @@ const opened = await (values.bare ? openBareClients : openStreamClients)({
   connections: Number(values.connections),
   sessions: Number(values.sessions),
   prefix: values.prefix,
-  token: values.token,
+  token: tokenFile ? readFileSync(tokenFile, 'utf8') : undefined,
   scope: values.global ? 'global' : 'regional',
 });
 

@@ -7,7 +7,6 @@ import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { temporaryFolder } from '@windlass/testkit';
 import { type LockServers } from './lock-side.ts';
-import { cpuSeconds } from './process-usage.ts';
 import { chartEnv } from './windlass-locks.ts';
 
 const nodeProgram = resolve(import.meta.dirname, '../load/bare-node.ts');
@@ -27,7 +26,7 @@ export async function startBareNodes(hasFollowers = true): Promise<LockServers> 
   const leader = await start(followers);
   return {
     endpoints: [leader],
-    cpuSeconds: () => cpuSeconds(nodes.map(({ pid = 0 }) => pid)),
+    pids: () => nodes.map(({ pid = 0 }) => pid),
     [Symbol.asyncDispose]: async () => {
       const exited = nodes.map((node) => once(node, 'exit'));
       for (const node of nodes) node.disconnect();

@@ -4,7 +4,6 @@ import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, freePorts, locateServers, temporaryFolder } from '@windlass/testkit';
 import type { LockServers } from './lock-side.ts';
-import { cpuSeconds } from './process-usage.ts';
 
 const membersCount = 3;
 const healthDeadlineMs = 30_000;
@@ -64,7 +63,7 @@ export async function startEtcdCluster(
   }
   return {
     endpoints,
-    cpuSeconds: () => cpuSeconds(children.map(({ child }) => child.pid ?? 0)),
+    pids: () => children.map(({ child }) => child.pid ?? 0),
     [Symbol.asyncDispose]: stop,
   };
 }

@@ -36,7 +36,17 @@ describe('selectLocks', () => {
       'streams-auth': ['own-64-on-64'],
       'unary-auth': ['own-64-on-64'],
       streams: lockLoads.map(formatLoadName).filter((name) => !name.startsWith('session')),
-      unary: ['own-16-on-16', 'own-64-on-64', 'own-256-on-256', 'session-64-on-64'],
+      unary: [
+        'own-16-on-16',
+        'own-64-on-64',
+        'own-256-on-256',
+        'session-64-on-64',
+        'own-64-on-64-limited',
+      ],
+      'unary-150ms': ['own-64-on-64-limited'],
+      'unary-stock': ['own-64-on-64'],
+      'unary-leader': ['own-64-on-64', 'own-64-on-64-limited'],
+      'unary-fixed': ['own-64-on-64', 'own-64-on-64-limited'],
     });
   });
 

@@ -5,6 +5,8 @@ import { parseLists } from './bench-options.ts';
 export type LockLoad = {
   /** own: one lock per client. shared: one lock for all. session: own, with a session per lock. */
   readonly mode: 'own' | 'shared' | 'session';
+  /** The CPU limit of each member, on all sides. By default, there is none. */
+  readonly cores?: number;
   readonly clients: number;
   /** Connections that the clients share. */
   readonly connections: number;
@@ -16,16 +18,17 @@ export type LockLoad = {
   readonly librarySessions: number;
 };
 
-/**
- * The peer, the same without locks, and two ways to use our lock manager, each also with client
- * authentication (see README.md). The peer takes its turn in the middle.
- */
+/** README.md describes each side. The peer takes its turn in the middle. */
 export const lockSides = [
   'bare',
   'streams-auth',
   'streams',
   'etcd',
   'unary',
+  'unary-stock',
+  'unary-leader',
+  'unary-fixed',
+  'unary-150ms',
   'unary-auth',
   'unary-bare',
   'unary-empty',
@@ -56,11 +59,13 @@ export const lockLoads: readonly LockLoad[] = [
   { mode: 'own', clients: 256, connections: 8, librarySessions: 8 },
   { mode: 'shared', clients: 64, connections: 64, librarySessions: 64 },
   { mode: 'session', clients: 64, connections: 64, librarySessions: 64 },
+  // Three members and the clients then fit on two cores, as if each had a slow machine.
+  { ...usualLoad, cores: 0.35 },
 ];
 
 /** For example own-64-on-1: 64 clients on one connection, with one lock each. */
-export function formatLoadName({ clients, connections, mode }: LockLoad): string {
-  return `${mode}-${clients}-on-${connections}`;
+export function formatLoadName({ clients, connections, cores, mode }: LockLoad): string {
+  return `${mode}-${clients}-on-${connections}${cores === undefined ? '' : '-limited'}`;
 }
 
 export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
@@ -72,6 +77,12 @@ export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
       return mode !== 'session';
     case 'unary':
       return mode !== 'shared' && connections === clients && clients >= 16;
+    case 'unary-leader':
+    case 'unary-fixed':
+      return formatLoadName(load).startsWith('own-64-on-64');
+    case 'unary-150ms':
+      return load.cores !== undefined;
+    case 'unary-stock':
     case 'streams-auth':
     case 'unary-auth':
     case 'bare':

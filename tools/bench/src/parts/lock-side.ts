@@ -10,6 +10,7 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LockLoad } from './lock-loads.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 export const turnMs = 300;
 /** Single turns vary by 25 %, and the median of 100 rounds by 5 %. */
@@ -24,32 +25,40 @@ const settledMs = 2_000;
 /** Three members, as processes. */
 export type LockServers = AsyncDisposable & {
   readonly endpoints: readonly string[];
-  /** CPU time of all members so far. */
-  readonly cpuSeconds: () => number;
-  readonly token?: string;
+  /** Of the members, to measure and to limit their CPU time. */
+  readonly pids: () => readonly number[];
+  /** With client authentication: a file with the clients' token, as in a pod. */
+  readonly tokenFile?: string;
 };
 
 /** The command that generates the load from Node.js. */
 export const library = [process.execPath, resolve(import.meta.dirname, '../load/lock-load.ts')];
 
 /** What a program prints, as JSON. The latencies are those of a pair of lock and unlock. */
-export type PrintedFigures = Readonly<Record<'pairs' | 'seconds' | 'p50Us' | 'p99Us', number>>;
+export type PrintedFigures = Readonly<Record<'pairs' | 'seconds' | 'p50Us' | 'p99Us', number>> & {
+  /** The slowest pair. Only from the Go programs. */
+  readonly maxUs?: number;
+  /** The longest time in which no client finished a pair. Only from the Go programs. */
+  readonly gapUs?: number;
+};
 
-/** `turn` measures pairs per second. It throws if two clients held a lock at once. */
+/** `turn` and `runFor` measure pairs per second. They throw if two clients held a lock at once. */
 export function openLockSide(
   servers: Omit<LockServers, symbol>,
   program: readonly string[],
   load: LockLoad,
 ) {
   const [command = '', ...args] = program;
-  const { endpoints, token } = servers;
-  const { librarySessions: sessions, ...common } = load;
+  const { endpoints, tokenFile = '' } = servers;
+  const { clients, connections, librarySessions: sessions, mode } = load;
+  const common = { clients, connections, mode };
+  const env = { ...process.env, LOCKS_TOKEN_FILE: tokenFile };
   const start = () => {
     const prefix = `bench/${crypto.randomUUID().slice(0, 6)}`;
-    const own = { ...(token && { token }), ...(command === process.execPath && { sessions }) };
+    const own = command === process.execPath ? { sessions } : {};
     const flags = Object.entries({ ...common, ...own, prefix, endpoints: endpoints.join(',') });
     const all = [...args, ...flags.map(([name, value]) => `--${name}=${value}`)];
-    const child = spawn(command, all, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const child = spawn(command, all, { env, stdio: ['pipe', 'pipe', 'inherit'] });
     child.stdin.on('error', () => undefined);
     return {
       child,
@@ -58,14 +67,14 @@ export function openLockSide(
     };
   };
   let running = start();
-  const turn = async () => {
+  const runFor = async (durationMs: number) => {
     for (let attempts = 1; ; attempts += 1) {
-      const before = servers.cpuSeconds();
-      running.child.stdin.write(`${turnMs}\n`);
+      const before = cpuSeconds(servers.pids());
+      running.child.stdin.write(`${durationMs}\n`);
       const line = await running.lines.next();
       if (!line.done) {
         const { pairs, seconds, ...latencies }: PrintedFigures = JSON.parse(line.value);
-        const serversCpuUs = ((servers.cpuSeconds() - before) * 1e6) / pairs;
+        const serversCpuUs = ((cpuSeconds(servers.pids()) - before) * 1e6) / pairs;
         return { operations: pairs, value: pairs / seconds, serversCpuUs, ...latencies };
       }
       const [status] = await running.exited;
@@ -76,7 +85,8 @@ export function openLockSide(
     }
   };
   return {
-    turn,
+    runFor,
+    turn: () => runFor(turnMs),
     signal: (name: NodeJS.Signals) => running.child.kill(name),
     [Symbol.asyncDispose]: async () => {
       running.child.stdin.end();

@@ -2,7 +2,8 @@
  * Builds the peers, which are Go programs in a separate module. Go's cache makes later builds fast.
  *
  * The package lockv1 isn't in the module's folder. It is generated from our .proto files into a
- * temporary folder, and added to the module during the build (`go build -overlay`).
+ * temporary folder, and added to the module during the build (`go build -overlay`). So is the file
+ * with which the Go example connects, so that the benchmark measures what users copy.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
@@ -18,6 +19,7 @@ const buildDeadlineMs = 900_000;
 
 const peersDir = join(repository, 'tools', 'bench', 'peers');
 const peersModule = 'windlass.dev/tools/bench/peers';
+const exampleConnection = join(repository, 'libs/locks/lock-client/examples/go/connection.go');
 const lockApiFolder = 'windlass/lock/v1';
 const lockApiFiles = ['lock.proto', 'cluster.proto'].map((name) => `${lockApiFolder}/${name}`);
 
@@ -44,7 +46,7 @@ export async function buildPeer(name: PeerName): Promise<string> {
   return file;
 }
 
-/** @returns the path of the overlay file, which tells Go where the package is */
+/** @returns the path of the overlay file, which tells Go where the added files are */
 async function generateLockApi(folder: string): Promise<string> {
   const bin = join(cacheDir(), 'bench', 'plugins');
   const env = { GOBIN: bin, GOFLAGS: '-mod=mod' };
@@ -67,6 +69,7 @@ async function generateLockApi(folder: string): Promise<string> {
     join(peersDir, 'lockv1', file),
     join(folder, 'lockv1', file),
   ]);
+  replacements.push([join(peersDir, 'windlasslock', 'connection.go'), exampleConnection]);
   const overlay = join(folder, 'overlay.json');
   await writeFile(overlay, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
   return overlay;

@@ -35,6 +35,16 @@ export function printResult({ name, ours, peer, ...more }: BenchResult): void {
   console.log(`RESULT ${text}`);
 }
 
+/** Instead of a result that this machine can't measure. */
+export function printSkipped(name: string, reason: string): void {
+  console.log(`SKIPPED ${name}: ${reason}`);
+}
+
+/** The reason that printSkipped has printed for a result, or null. */
+export function findSkipReason(output: string, name: string): string | null {
+  return output.split(`SKIPPED ${name}: `)[1]?.split('\n')[0] ?? null;
+}
+
 export function parseResults(output: string): readonly BenchResult[] {
   return (output.match(/(?<=^RESULT ).*/gm) ?? []).map((text) => JSON.parse(text));
 }

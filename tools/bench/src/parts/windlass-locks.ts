@@ -1,7 +1,13 @@
 /** Our servers in `locks`: three nodes as processes. */
-import { type LockmgrCluster, startLockmgr, startTokenIssuer } from '@windlass/testkit';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  type LockmgrCluster,
+  startLockmgr,
+  startTokenIssuer,
+  temporaryFolder,
+} from '@windlass/testkit';
 import type { LockServers } from './lock-side.ts';
-import { cpuSeconds } from './process-usage.ts';
 
 export const chartEnv = { NODE_OPTIONS: '--max-semi-space-size=16 --max-old-space-size=256' };
 
@@ -9,18 +15,28 @@ export async function startLocks(): Promise<LockServers> {
   return toLockServers(await startLockmgr({ nodes: 3, env: chartEnv }));
 }
 
+/** With etcd's election timeout, which docs/locks/operate.md recommends for nodes that stall. */
+export async function startLocksForLimits(): Promise<LockServers> {
+  const env = { ...chartEnv, RAFT_ELECTION_TIMEOUT_MS: '1000' };
+  return toLockServers(await startLockmgr({ nodes: 3, env }));
+}
+
 export async function startAuthenticatedLocks(): Promise<LockServers> {
   const issuer = await startTokenIssuer();
   const cluster = await startLockmgr({ nodes: 3, env: { ...chartEnv, ...issuer.env } });
   // As long as the token of a pod, about 1,150 bytes, because each unary call carries it.
   const token = await issuer.issue('bench', { padding: 'x'.repeat(440) });
-  return { ...toLockServers({ ...cluster, stop: () => cluster.stop().then(issuer.stop) }), token };
+  const folder = temporaryFolder();
+  const tokenFile = join(folder.path, 'token');
+  await writeFile(tokenFile, token);
+  const stop = () => cluster.stop().then(issuer.stop).then(folder.remove);
+  return { ...toLockServers({ ...cluster, stop }), tokenFile };
 }
 
 export function toLockServers({ addresses, nodes, stop }: LockmgrCluster): LockServers {
   return {
     endpoints: addresses,
-    cpuSeconds: () => cpuSeconds(nodes.map((node) => node.process().pid)),
+    pids: () => nodes.map((node) => node.process().pid),
     [Symbol.asyncDispose]: stop,
   };
 }

@@ -1,0 +1,48 @@
+/** Limits the CPU time of a process with a cgroup, as the kubelet does for `limits.cpu`. */
+import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The kubelet's default `cpuCFSQuotaPeriod`. */
+const periodUs = 100_000;
+
+const isVersion2 = existsSync('/sys/fs/cgroup/cgroup.controllers');
+const root = isVersion2 ? '/sys/fs/cgroup' : '/sys/fs/cgroup/cpu';
+
+/** False without root, and in most containers. */
+export function canLimitCpu(): boolean {
+  try {
+    rmdirSync(createGroup(process.pid, 1));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Dispose of the limit after the process has exited: only an empty cgroup can be removed. */
+export function limitCpu(pid: number, cores: number): Disposable {
+  const group = createGroup(pid, cores);
+  writeSetting(group, 'cgroup.procs', pid);
+  return { [Symbol.dispose]: () => rmdirSync(group) };
+}
+
+function createGroup(pid: number, cores: number): string {
+  const group = join(root, `windlass-bench-${pid}`);
+  const quotaUs = Math.round(periodUs * cores);
+  mkdirSync(group);
+  try {
+    if (isVersion2) writeSetting(group, 'cpu.max', `${quotaUs} ${periodUs}`);
+    else {
+      writeSetting(group, 'cpu.cfs_period_us', periodUs);
+      writeSetting(group, 'cpu.cfs_quota_us', quotaUs);
+    }
+  } catch (error) {
+    rmdirSync(group);
+    throw error;
+  }
+  return group;
+}
+
+/** Fails unless the kernel offers the file. */
+function writeSetting(group: string, name: string, value: number | string): void {
+  writeFileSync(join(group, name), String(value), { flag: 'r+' });
+}
