@@ -6,7 +6,7 @@ export {
   type GrpcClientOptions,
   grpcClient,
 } from './client.ts';
-export { withGoaway } from './goaway.ts';
+export { type ArrivingCall, withGoaway } from './goaway.ts';
 export {
   DomainError,
   fromCallStatus,
