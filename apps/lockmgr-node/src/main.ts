@@ -3,6 +3,7 @@ import { type InferSettings, loadSettings } from '@windlass/config';
 import { serveProbes } from '@windlass/http';
 import { type AppContext, bootApp, createHealth } from '@windlass/lifecycle';
 import { type RunningLockmgr, startLockmgr } from './app.ts';
+import { configureGarbageCollector } from './base/garbage-collector.ts';
 import { parseCommandLine } from './commands/command-line.ts';
 import { runCommand } from './commands/commands.ts';
 import { settings as definition } from './config.ts';
@@ -21,6 +22,7 @@ if (command.kind === 'run') {
 
 async function start(context: AppContext<InferSettings<typeof definition>>): Promise<void> {
   const { log, metrics, lifetime, settings } = context;
+  configureGarbageCollector();
   installSharedLookups();
   const health = createHealth();
   const started = health.starting();
