@@ -46,6 +46,7 @@ import { createRaftService } from './services/raft-service.ts';
 import { createRequestChecks } from './services/request-checks.ts';
 import { SessionQuota } from './services/session-quota.ts';
 import { awaitStartup } from './services/startup.ts';
+import { createSteering, type Position } from './services/steering.ts';
 import { sampleTokens, TokenAges } from './services/token-ages.ts';
 import { createUnaryLockCalls } from './services/unary-calls.ts';
 import { EventHistory } from './services/watches/event-history.ts';
@@ -55,9 +56,6 @@ const logIntervalMs = 20;
 
 /** Client streams close within this time. Any remaining calls are cancelled. */
 const closeDeadlineMs = 2_000;
-
-/** Longer than an election: making all clients reconnect would only delay it. */
-const leaderlessMsMax = 1_000;
 
 export type RunningLockmgr = {
   readonly grpcPort: number;
@@ -211,10 +209,16 @@ function createGroupServices(
     scope,
     sessionsMax,
   });
+  const shouldReconnect = createSteering({
+    address: group.self.address,
+    getPosition: () => getPosition(group),
+    monotonicMs,
+    scope,
+  });
   return {
     members: createMemberCalls(cluster),
     serve: (members: MemberCalls): readonly ServedService[] => [
-      withGoaway(forClients, createIsolationCheck(group)),
+      withGoaway(forClients, shouldReconnect),
       createClusterService(cluster, members),
       createRaftService({ group, log, fail: lifetime.fail, describeRegion }),
     ],
@@ -232,19 +236,11 @@ function getServerTls(settings: LockmgrSettings) {
   };
 }
 
-/** Clients should reconnect elsewhere if this node isn't a member, or has no leader for a while. */
-function createIsolationCheck(group: RaftGroup): () => boolean {
-  let leaderlessSinceMs: number | null = null;
-  return () => {
-    const replica = group.runner?.replica;
-    if (!replica?.configuration.members.some(({ id }) => id === group.self.id)) return true;
-    if (replica.raft.leader !== 0) {
-      leaderlessSinceMs = null;
-      return false;
-    }
-    leaderlessSinceMs ??= systemClock.monotonicMs();
-    return systemClock.monotonicMs() - leaderlessSinceMs >= leaderlessMsMax;
-  };
+function getPosition({ runner, self }: RaftGroup): Position {
+  const replica = runner?.replica;
+  if (!replica?.configuration.members.some(({ id }) => id === self.id)) return 'no member';
+  if (replica.raft.leader === 0) return 'leaderless';
+  return replica.raft.leader === self.id ? 'leader' : 'follower';
 }
 
 /** For `/actuator/info`. IDs are strings, because many JSON parsers lose precision from 2^53. */

@@ -3,7 +3,7 @@
  * the others. All connections lead to this node at first.
  */
 import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
+import { createServer } from 'node:net';
 import { create } from '@bufbuild/protobuf';
 import { credentials } from '@grpc/grpc-js';
 import { required } from '@windlass/base';
@@ -21,6 +21,7 @@ import { createPeerCalls } from '../peers/peer-calls.ts';
 import { createPeerGuard } from '../peers/peer-guard.ts';
 import { openPeerLink } from '../peers/peer-link.ts';
 import type { FindRoute } from '../peers/routes.ts';
+import { startTcpBalancer } from '../testing/tcp-balancer.ts';
 import { createRegionGateway } from './region-gateway.ts';
 import { createRegionRoutes } from './region-routes.ts';
 
@@ -104,18 +105,9 @@ async function startEntry(port: number): Promise<number> {
 
 /** The region's load balancer. It chooses another node for the second connection. */
 async function startBalancer(): Promise<{ findRoute: FindRoute; connections: () => number }> {
-  const sockets: Socket[] = [];
-  const balancer = createServer((near) => {
-    const far = connect(sockets.length === 0 ? entries.cutOff : entries.connected, '127.0.0.1');
-    near.on('error', () => far.destroy()).pipe(far);
-    far.on('error', () => near.destroy()).pipe(near);
-    sockets.push(near);
-  }).listen(0, '127.0.0.1');
-  await once(balancer, 'listening');
-  onTestFinished(() => {
-    balancer.close();
-    for (const socket of sockets) socket.destroy();
-  });
+  const balancer = await startTcpBalancer(
+    (connection) => `127.0.0.1:${connection === 0 ? entries.cutOff : entries.connected}`,
+  );
   const findRoute = createRegionRoutes(
     {
       regionId: 'east',
@@ -123,12 +115,12 @@ async function startBalancer(): Promise<{ findRoute: FindRoute; connections: () 
       grpcHost: '127.0.0.1',
       grpcPort: 1,
       peers: [],
-      regionPeers: [`west=127.0.0.1:${getPort(balancer)}`],
+      regionPeers: [`west=${balancer.address}`],
       regionToken: token,
     },
     {},
   );
-  return { findRoute, connections: () => sockets.length };
+  return { findRoute, connections: balancer.connections };
 }
 
 it('Raft messages fail over to another node', { timeout: timeoutMs }, async () => {
