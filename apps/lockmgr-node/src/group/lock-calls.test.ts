@@ -1,6 +1,7 @@
 import { LockCode } from '@windlass/lock-wire';
+import { MessageKind } from '@windlass/raft';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { groupWithoutReplica, newMember } from '../testing/new-member.ts';
+import { fromLeader, groupWithoutReplica, newMember } from '../testing/new-member.ts';
 import { LockCalls } from './lock-calls.ts';
 
 it('also notifies calls that arrive after shutdown has begun', () => {
@@ -12,6 +13,17 @@ it('also notifies calls that arrive after shutdown has begun', () => {
   expect(notified).toEqual([LockCode.Unavailable]);
   calls.onInterrupt(({ code }) => notified.push(code));
   expect(notified).toEqual([LockCode.Unavailable, LockCode.Unavailable]);
+});
+
+it('reports a new leader, but not its heartbeats', async () => {
+  const { group, replica, runner } = await newMember();
+  const listener = vi.fn();
+  new LockCalls(group).onNewLeader(listener);
+  for (const nowMs of [1, 2]) {
+    replica.receive(fromLeader({ kind: MessageKind.Heartbeat }));
+    runner.deliver(replica.turn(nowMs));
+  }
+  expect(listener).toHaveBeenCalledOnce();
 });
 
 it('shares one poll among all calls that wait for a leader', async () => {

@@ -36,6 +36,7 @@ const searchMs = 500;
 type CalledGroup = {
   readonly self: { readonly address: string };
   readonly foundLeader: string;
+  readonly runner: ReplicaRunner | null;
   requireRunner(): ReplicaRunner;
 };
 
@@ -122,6 +123,14 @@ export class LockCalls {
       this.#search ??= this.#searchLeader();
       await this.#search;
     }
+  }
+
+  /** Calls `listener` after each election. Returns a function that removes the listener. */
+  onNewLeader(listener: () => void): () => void {
+    const forget = this.#group.runner?.onNotice(({ kind }) => {
+      if (kind === 'leader-changed') listener();
+    });
+    return () => forget?.();
   }
 
   /** Address of the leader, or '' if this node is the leader; null if there is none. */

@@ -197,12 +197,36 @@ export async function waitForConnection(
   address: string,
   deadlineMs = connectDeadlineMs,
 ): Promise<void> {
-  if (client.getChannel().getConnectivityState(true) === connectivityState.READY) return;
+  if (isConnected(client)) return;
   await new Promise<void>((resolve, reject) => {
     client.waitForReady(Date.now() + deadlineMs, (error) => {
-      if (error === undefined) return resolve();
-      const details = [anyPack(ErrorInfoSchema, notConnected)];
-      reject(new GrpcError(status.UNAVAILABLE, `cannot connect to ${address}`, { details }));
+      if (error === undefined) resolve();
+      else reject(notConnectedError(address));
     });
   });
+}
+
+/**
+ * Like waitForConnection(), but also gives up once there is a new leader. After a crash, the
+ * election takes a fraction of the deadline.
+ */
+export async function waitForLeaderConnection(
+  client: Client,
+  address: string,
+  group: { onNewLeader(listener: () => void): () => void },
+): Promise<void> {
+  if (isConnected(client)) return;
+  const replaced = Promise.withResolvers<never>();
+  const forget = group.onNewLeader(() => replaced.reject(notConnectedError(address)));
+  await Promise.race([waitForConnection(client, address), replaced.promise]).finally(forget);
+}
+
+/** Also starts to connect. */
+function isConnected(client: Client): boolean {
+  return client.getChannel().getConnectivityState(true) === connectivityState.READY;
+}
+
+function notConnectedError(address: string): GrpcError {
+  const details = [anyPack(ErrorInfoSchema, notConnected)];
+  return new GrpcError(status.UNAVAILABLE, `cannot connect to ${address}`, { details });
 }

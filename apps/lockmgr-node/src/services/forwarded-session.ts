@@ -8,7 +8,7 @@ import { LockCode, LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
-import { type LeaderConnections, waitForConnection } from '../peers/leader-connections.ts';
+import { type LeaderConnections, waitForLeaderConnection } from '../peers/leader-connections.ts';
 import type { FindRoute } from '../peers/routes.ts';
 import { forwardedKey } from './access.ts';
 import type { Caller } from './callers.ts';
@@ -62,7 +62,7 @@ export async function serveOrForwardSession(
     const marks = { [redirectKey]: 'no', [forwardedKey]: '1', [clientKey]: client };
     const metadata = callMetadata({ ...headers, ...marks, ...caller.headers }, null);
     await connections.use(target, async (channel) => {
-      await waitForConnection(channel, target);
+      await waitForLeaderConnection(channel, target, calls);
       await relay(stream, channel, sessionPath, metadata);
     });
   } catch (error) {

@@ -26,10 +26,16 @@ import { createAccessRules } from './access.ts';
 import { createForwarding } from './forwarding.ts';
 
 /** The call forwarding of a follower node. */
-function forwardingTo(leaderAddress: string) {
+function forwardingTo(firstLeader: string) {
+  let leaderAddress = firstLeader;
+  const listeners = new Set<() => void>();
   class CallsOfFollower extends LockCalls {
     override leaderAddress(): Promise<string> {
       return Promise.resolve(leaderAddress);
+    }
+    override onNewLeader(listener: () => void): () => void {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
     }
   }
   const guard = {
@@ -47,7 +53,11 @@ function forwardingTo(leaderAddress: string) {
     getClientAddress: () => '127.0.0.1',
     guard,
   });
-  return { ...forwarding, close: () => connections.close() };
+  const elect = (address: string) => {
+    leaderAddress = address;
+    for (const listener of listeners) listener();
+  };
+  return { ...forwarding, elect, close: () => connections.close() };
 }
 
 /** A fake leader that accepts `form`, and handles `probe` with the given function. */
@@ -103,6 +113,21 @@ it("doesn't forward a call that was cancelled while the connection was opened", 
   await expect(response).rejects.toMatchObject({ message: 'the client cancelled the call' });
   forwarding.close();
   await leader.close(0);
+});
+
+it('stops connecting to a dead leader as soon as there is a new one', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const forwarding = forwardingTo('127.0.0.1:1');
+  onTestFinished(forwarding.close);
+  const handle = vi.fn(notLeader);
+  const form = forwarding.unary(RaftService.method.form, handle);
+  form(create(FormRequestSchema), createContext(new AbortController().signal)).catch(() => null);
+  await vi.advanceTimersByTimeAsync(100);
+  // This node itself.
+  forwarding.elect('');
+  await vi.advanceTimersByTimeAsync(100);
+  expect(handle).toHaveBeenCalledTimes(2);
 });
 
 it('returns a LockError with UNAVAILABLE if the leader shuts down before it responds', async () => {

@@ -22,7 +22,7 @@ import { cancelledError, type LockCalls } from '../group/lock-calls.ts';
 import {
   isUnsent,
   type LeaderConnections,
-  waitForConnection,
+  waitForLeaderConnection,
 } from '../peers/leader-connections.ts';
 import type { PeerGuard } from '../peers/peer-guard.ts';
 import { type CallHeaders, type FindRoute } from '../peers/routes.ts';
@@ -85,7 +85,7 @@ export function createForwarding(options: ForwardingOptions) {
         });
         try {
           const response = await connections.use(target, async (client) => {
-            await waitForConnection(client, target);
+            await waitForLeaderConnection(client, target, calls);
             if (context.signal.aborted) throw cancelledError();
             return forward(client, getMethodPath(method), bytes, metadata, context, calls);
           });

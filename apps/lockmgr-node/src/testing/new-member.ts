@@ -22,6 +22,7 @@ const self = { id: 1, name: 'lockmgr-0', address: '127.0.0.1:1' };
 export const groupWithoutReplica = {
   self,
   foundLeader: '',
+  runner: null,
   requireRunner: (): never => {
     throw new Error('this test has no replica');
   },
