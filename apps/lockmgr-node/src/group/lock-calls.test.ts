@@ -17,7 +17,7 @@ it('also notifies calls that arrive after shutdown has begun', () => {
 
 it('reports a new leader, but not its heartbeats', async () => {
   const { group, replica, runner } = await newMember();
-  const listener = vi.fn();
+  const listener = vi.fn<() => void>();
   new LockCalls(group).onNewLeader(listener);
   for (const nowMs of [1, 2]) {
     replica.receive(fromLeader({ kind: MessageKind.Heartbeat }));

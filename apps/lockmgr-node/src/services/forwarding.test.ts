@@ -120,7 +120,7 @@ it('stops connecting to a dead leader as soon as there is a new one', async () =
   onTestFinished(() => void vi.useRealTimers());
   const forwarding = forwardingTo('127.0.0.1:1');
   onTestFinished(forwarding.close);
-  const handle = vi.fn(notLeader);
+  const handle = vi.fn<typeof notLeader>(notLeader);
   const form = forwarding.unary(RaftService.method.form, handle);
   form(create(FormRequestSchema), createContext(new AbortController().signal)).catch(() => null);
   await vi.advanceTimersByTimeAsync(100);

@@ -15,15 +15,19 @@ import type { LeaseStack } from './stack.ts';
 const loopDeadlineMs = 300_000;
 
 export async function measureForward(stack: LeaseStack, options: LeaseOptions): Promise<void> {
+  let highest = 0;
   const { ours, peer } = await alternate(
     {
-      ours: () => forwardWithApp(stack, options),
+      ours: async () => {
+        const turn = await forwardWithApp(stack, options);
+        highest = Math.max(highest, turn.highestMebibytes);
+        return turn;
+      },
       peer: (round) => forwardWithLoop(stack, options, `loop-${round}`),
     },
     { warmUps: 0, rounds: options.rounds },
   );
   printResult(compare('leases', ours, peer));
-  const highest = Math.max(...ours.map(({ highestMebibytes }) => highestMebibytes));
   printResult({ name: 'leases.memory.app', ours: highest, peer: null });
 }
 
