@@ -90,6 +90,11 @@ CREATE TABLE revisions (
 ) WITH (fillfactor = 80);
 CREATE INDEX revisions_open_idx ON revisions (identifier, revision) WHERE status = 'OPEN';
 CREATE INDEX revisions_created_at_idx ON revisions (created_at);
+CREATE INDEX revisions_timer_idx ON revisions (greatest(leased_until, not_before))
+  WHERE greatest(leased_until, not_before) IS NOT NULL;
+CREATE INDEX revisions_hosts_idx ON revisions
+  USING gin ((coalesce(spec #> '{ingress,aliases}', '[]') || (spec #> '{ingress,host}')))
+  WITH (fastupdate = off) WHERE spec ? 'ingress';
 
 CREATE TABLE idempotency_keys (
   user_id      text           NOT NULL,
