@@ -3,7 +3,7 @@ import { type Work, type WorkQueue, type WorkQueues, wakeMissingMax } from '@win
 import type { Log } from '@windlass/telemetry';
 import type { Round } from './loop.ts';
 
-type Store = { readonly findDue: () => Promise<readonly Work[]> };
+type Store = { readonly findDue: (withinMs?: number) => Promise<readonly Work[]> };
 
 type SweepDeps = Readonly<Record<keyof WorkQueues, Store>> & {
   readonly queues: Readonly<Record<keyof WorkQueues, Pick<WorkQueue, 'wakeMissing'>>>;
@@ -11,24 +11,36 @@ type SweepDeps = Readonly<Record<keyof WorkQueues, Store>> & {
 };
 
 /**
- * A sweep reads the whole backlog, and a longer backlog also lasts longer. At a fixed interval, its
- * total cost would be quadratic. With this pause, a worker reads about 1,000 names per second.
+ * A full sweep reads the whole backlog, and a longer backlog also lasts longer. At a fixed interval,
+ * its total cost would be quadratic. With this pause, a worker reads about 330 names per second.
  */
-const pausePerNameMs = 1;
-/** Limits how late a retry starts. */
+const pausePerNameMs = 3;
+/** Limits how long older work waits if NATS loses its message. */
 const pauseMsMax = 30_000;
+/**
+ * Covers several rounds, because one can miss new work: its transaction may not have committed yet,
+ * or its previous message may not be acknowledged yet.
+ */
+const newlyDueMs = 5_000;
 
-/** After it has read a long backlog, some rounds do nothing. */
+/** Between full sweeps, a round only reads what has just become due, so that no retry waits. */
 export function createSweepRound(deps: SweepDeps, queue: keyof WorkQueues): Round {
-  let nextSweepAtMs = 0;
+  let fullSweepAtMs = 0;
+  /** When the last successful round began. */
+  let sweptAtMs = 0;
   return async () => {
-    if (performance.now() < nextSweepAtMs) return true;
-    const due = await deps[queue].findDue();
+    const startedAtMs = performance.now();
+    const hasGap = startedAtMs - sweptAtMs >= newlyDueMs;
+    const isFull = hasGap || startedAtMs >= fullSweepAtMs;
+    const due = await deps[queue].findDue(isFull ? undefined : newlyDueMs);
     const count = await deps.queues[queue].wakeMissing(due);
     if (count > 0) deps.log.debug('due_work_published', { queue, count });
-    const isAllPublished = count < wakeMissingMax;
-    const pauseMs = isAllPublished ? Math.min(due.length * pausePerNameMs, pauseMsMax) : 0;
-    nextSweepAtMs = performance.now() + pauseMs;
+
+    const hasMoreToPublish = count >= wakeMissingMax;
+    const pauseMs = Math.min(due.length * pausePerNameMs, pauseMsMax);
+    if (hasMoreToPublish) fullSweepAtMs = 0;
+    else if (isFull) fullSweepAtMs = startedAtMs + pauseMs;
+    sweptAtMs = startedAtMs;
     return true;
   };
 }

@@ -1,7 +1,7 @@
 /** Finds and counts work that is due, for the sweeper and the metrics. */
 import { DatabaseHealth, Engine, Operator, toResourceKey } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { isInPreview, type Model, oneOf, sql } from '@windlass/postgres/sql';
+import { isInPreview, type Model, oneOf, sql, toInterval } from '@windlass/postgres/sql';
 import type { KnownResource } from './contract.ts';
 import { operationDeadline } from './records.ts';
 
@@ -22,14 +22,21 @@ type DueDatabase = { readonly key: string; readonly namespace: string };
 /**
  * All databases without a lease whose operation or requested check is due, the longest waiting
  * first.
+ *
+ * @param withinMs only returns those that have become due within this time
  */
-export async function findDue({ hotPath }: Postgres): Promise<readonly DueDatabase[]> {
+export async function findDue(
+  { hotPath }: Postgres,
+  withinMs?: number,
+): Promise<readonly DueDatabase[]> {
+  const since = withinMs === undefined ? sql`'-infinity'` : sql`now() - ${toInterval(withinMs)}`;
   const rows = await hotPath.$queryRaw<Pick<Model.Database, 'name' | 'namespace'>[]>`
     SELECT d.resource_name AS name, d.namespace
       FROM (${dueOperations}
             UNION ALL SELECT id, check_at FROM databases WHERE check_at <= now()) due
       JOIN databases d ON d.id = due.database_id
      WHERE coalesce(greatest(d.check_at, d.leased_until) <= now(), true)
+       AND greatest(due.due_at, d.leased_until) >= ${since}
      GROUP BY d.id
      ORDER BY min(due.due_at), d.id`;
   return rows.map((row) => ({ key: toResourceKey(row), namespace: row.namespace }));

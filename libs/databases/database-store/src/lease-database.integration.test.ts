@@ -115,6 +115,17 @@ describe('a check', () => {
     await check();
   });
 
+  it('is only newly due for a while', async () => {
+    const key = toKey(await settledDatabase('newly'));
+    const findKeys = async (withinMs?: number) =>
+      (await databases.findDue(withinMs)).map((each) => each.key);
+    await databases.postpone(key, -3_600_000);
+    expect(await findKeys()).toContain(key);
+    expect(await findKeys(600_000)).not.toContain(key);
+    await databases.postpone(key, -1_000);
+    expect(await findKeys(600_000)).toContain(key);
+  });
+
   it('is due again if it was requested during a lease, also if its holder has crashed', async () => {
     const database = await settledDatabase('twice');
     const held = await lease(database);

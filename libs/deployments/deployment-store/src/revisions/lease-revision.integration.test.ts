@@ -207,8 +207,8 @@ describe('leaseRevision', () => {
 
 describe('findDue', () => {
   // Other tests leave revisions open.
-  const findDue = async (prefix: string) =>
-    (await db.store.findDue())
+  const findDue = async (prefix: string, withinMs?: number) =>
+    (await db.store.findDue(withinMs))
       .map(({ key }) => key)
       .filter((identifier) => identifier.startsWith(prefix));
   const age = (identifier: string, hours: number) =>
@@ -229,6 +229,27 @@ describe('findDue', () => {
     await expire('due-held');
     await db.rows(`UPDATE revisions SET not_before = now() WHERE identifier = 'due-resting'`);
     expect(await findDue('due-')).toEqual(['due-2', 'due-1', 'due-held', 'due-resting']);
+  });
+
+  it('finds what has just become due, without the backlog', async () => {
+    await accept(db.store, 'just-new');
+    for (const each of ['backlog', 'expired', 'held', 'postponed', 'retried']) {
+      await accept(db.store, `just-${each}`);
+      await age(`just-${each}`, 2);
+    }
+    await lease(db.store, 'just-expired');
+    await expire('just-expired');
+    await lease(db.store, 'just-held');
+    await change(db.store, scaling('just-held', 3));
+    await db.store.postpone('just-postponed', 0);
+    await db.store.requeueRevision(await lease(db.store, 'just-retried'), broken, 0, true);
+    const found = await findDue('just-', 3_600_000);
+    expect(found.toSorted()).toEqual([
+      'just-expired',
+      'just-new',
+      'just-postponed',
+      'just-retried',
+    ]);
   });
 
   it('skips a postponed revision, whose wait still counts for the alert', async () => {

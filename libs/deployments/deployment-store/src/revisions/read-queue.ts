@@ -2,15 +2,17 @@
 
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson, isInPreview, sql } from '@windlass/postgres/sql';
+import { fromJson, isInPreview, sql, toInterval } from '@windlass/postgres/sql';
 
 /**
  * The oldest open revision of each deployment. It is due when the one before it has finished, and
  * its lease or the delay of its retry has expired. Postponing its first attempt doesn't change
  * `due_at`, so that the wait stays visible. OFFSET 0 keeps PostgreSQL from copying the expression
  * of `due_at` into the outer query, where it would be computed again.
+ *
+ * @param isSelected a condition on `identifier`
  */
-const dueRevisions = sql`
+const dueRevisions = (isSelected = sql`true`) => sql`
   SELECT * FROM (
     SELECT o.identifier, o.request_id, o.not_before,
            greatest(o.created_at, o.leased_until, CASE WHEN o.leases > 0 THEN o.not_before END,
@@ -18,19 +20,36 @@ const dueRevisions = sql`
                       WHERE identifier = o.identifier AND revision = o.revision - 1)) AS due_at
       FROM (SELECT DISTINCT ON (identifier)
                    identifier, revision, request_id, created_at, leases, leased_until, not_before
-              FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision) o
+              FROM revisions WHERE status = 'OPEN' AND ${isSelected}
+             ORDER BY identifier, revision) o
     OFFSET 0) oldest
    WHERE due_at <= now()`;
+
+/** SQL: within this time, the deployment got a revision, or its lease or delay expired. */
+const hasBecomeDue = (withinMs: number) => sql`
+  identifier = ANY(ARRAY(
+    SELECT identifier FROM revisions
+     WHERE created_at BETWEEN now() - ${toInterval(withinMs)} AND now()
+        OR greatest(leased_until, not_before) BETWEEN now() - ${toInterval(withinMs)} AND now()))`;
 
 /** `key` is its identifier. */
 type DueDeployment = { readonly key: string; readonly namespace: string };
 
-/** All deployments with a revision that can be leased now, the longest waiting first. */
-export function findDue({ hotPath }: Postgres): Promise<readonly DueDeployment[]> {
+/**
+ * All deployments with a revision that can be leased now, the longest waiting first.
+ *
+ * @param withinMs only reads those that have become due within this time. The end of the previous
+ *   revision doesn't count, because its worker publishes the next message.
+ */
+export function findDue(
+  { hotPath }: Postgres,
+  withinMs?: number,
+): Promise<readonly DueDeployment[]> {
+  const isSelected = withinMs === undefined ? sql`true` : hasBecomeDue(withinMs);
   return hotPath.$queryRaw<DueDeployment[]>`
     SELECT identifier AS key,
            (SELECT namespace FROM deployment_requests WHERE id = due.request_id) AS namespace
-      FROM (${dueRevisions}) due
+      FROM (${dueRevisions(isSelected)}) due
      WHERE coalesce(not_before <= now(), true)
      ORDER BY due_at, identifier`;
 }
@@ -46,7 +65,7 @@ export async function readStalledRevisions({ hotPath }: Postgres): Promise<Stall
   const [row] = await hotPath.$queryRaw<[StalledRevisions]>`
     SELECT count(*)::int AS count,
            coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
-      FROM (${dueRevisions}) due
+      FROM (${dueRevisions()}) due
      WHERE NOT ${isInPreview(sql`(SELECT namespace FROM deployment_requests WHERE id = due.request_id)`)}`;
   return row;
 }
