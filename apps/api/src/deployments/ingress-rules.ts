@@ -1,7 +1,7 @@
 /** The rules for an Ingress that depend on other namespaces. All teams share one ingress controller. */
 import { shortName } from '@windlass/base';
 import { type DeploymentSpec, listAddresses } from '@windlass/deployment-model';
-import { lockSpecs } from '@windlass/deployment-store';
+import { lockAndCheckHost } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import { findObject, isDenied, secrets } from '@windlass/kube';
 import { hasPreview, type Transaction } from '@windlass/postgres';
@@ -65,12 +65,9 @@ async function isTaken(tx: Transaction, { caller, namespace }: Proposal, host: s
   const inPools = rivals.filter(({ pool }) => pool !== null).map((each) => each.namespace);
   const [firstLabel = ''] = host.split('.');
   if (inPools.length > 0 && (await hasPreview(tx, inPools, firstLabel))) return true;
-  const users = await lockSpecs(
-    tx,
-    rivals.map((each) => each.namespace),
-    [host],
-  );
-  return users.some(({ spec }) => listAddresses(spec.ingress).some((each) => each.host === host));
+  const namespaces = rivals.map((each) => each.namespace);
+  const { isUsed } = await lockAndCheckHost(tx, namespaces, host);
+  return isUsed;
 }
 
 const normalize = (name: string) => name.replaceAll(/-+/g, '-');

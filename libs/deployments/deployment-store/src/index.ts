@@ -15,7 +15,7 @@ export {
 } from './requests/change-request.ts';
 export { queueDeploymentDeletion } from './requests/clear-namespace.ts';
 export { findRollbackSpec, readRollbackFacts, wasApplied } from './requests/find-rollback-spec.ts';
-export { lockSpecs } from './requests/lock-specs.ts';
+export { lockAndCheckHost } from './requests/lock-specs.ts';
 export { type LockedRequest, lockRequest } from './requests/locked-request.ts';
 export { listExceededQuotas } from './requests/quotas.ts';
 export type * from './requests/requests.ts';

@@ -11,6 +11,7 @@ import {
   type TestStore,
   updating,
 } from '../testing/test-store.ts';
+import { lockAndCheckHost } from './lock-specs.ts';
 
 let db: TestStore;
 beforeAll(async () => {
@@ -107,4 +108,25 @@ it('lets a failed creation that lost its address be deleted, but not repeated', 
     identifier: 'successor',
   });
   await change(db.store, changing('failed', { operation: 'DELETE' }));
+});
+
+it('finds the hosts and aliases that a namespace has, or may still get', async () => {
+  const listUsed = async (namespace = accepting('').namespace) => {
+    const used: string[] = [];
+    for (const host of ['old.test', 'new.test', 'alias.test']) {
+      const { isUsed } = await lockAndCheckHost(db.postgres.prisma, [namespace], host);
+      if (isUsed) used.push(host);
+    }
+    return used;
+  };
+  const ingress = { host: 'new.test', aliases: ['alias.test'] };
+  await accept(db.store, 'renamed', at('old.test'));
+  await finish(db.store, 'renamed');
+  await change(db.store, updating('renamed', { ingress }));
+  expect(await listUsed()).toEqual(['old.test', 'new.test', 'alias.test']);
+  expect(await listUsed('elsewhere')).toEqual([]);
+  await finish(db.store, 'renamed');
+  await change(db.store, updating('renamed', at('old.test').spec));
+  await finish(db.store, 'renamed', 'failure');
+  expect(await listUsed()).toEqual(['new.test', 'alias.test']);
 });

@@ -5,32 +5,50 @@ import { lockName, type Queryable, sql } from '@windlass/postgres/sql';
 /** A spec that a deployment has, or that one of its open revisions will give it. */
 type UsedSpec = {
   readonly identifier: string;
-  /** Only has the hosts and the volume claims, besides the required fields. */
+  /** Only has the volume claims, besides the required fields. */
   readonly spec: DeploymentSpec;
   /** True if an open revision deletes the deployment together with its volume claims. */
   readonly isDeleting: boolean;
 };
 
 /**
- * The specs that the deployments in these namespaces have or may still get, if one of the words is
- * a key or a value in them. Callers take turns, so add the revision in the same transaction.
+ * Whether a deployment in these namespaces has this host, or may still get it. Callers take turns,
+ * so add the revision in the same transaction.
  */
-export async function lockSpecs(
+export async function lockAndCheckHost(
   tx: Queryable,
   namespaces: readonly string[],
-  words: readonly string[],
-): Promise<UsedSpec[]> {
+  host: string,
+): Promise<{ readonly isUsed: boolean }> {
   await lockName(tx, 'specs');
-  return listSpecs(tx, namespaces, words);
+  // The first step repeats the expression of `revisions_hosts_idx`, so it reads no other spec.
+  const [row] = await tx.$queryRaw<[{ readonly isUsed: boolean }]>`
+    WITH uses AS MATERIALIZED (
+      SELECT identifier, revision, status FROM revisions
+       WHERE spec ? 'ingress'
+         AND (coalesce(spec #> '{ingress,aliases}', '[]') || (spec #> '{ingress,host}')) ? ${host}
+    )
+    SELECT EXISTS (
+      SELECT FROM uses u JOIN identifiers x USING (identifier)
+       WHERE x.namespace = ANY(${namespaces}::text[]) AND x.released_at IS NULL
+         AND (u.status = 'OPEN' OR u.revision = (
+               SELECT max(revision) FROM revisions
+                WHERE identifier = x.identifier AND request_id = x.request_id AND status = 'SUCCESS'))
+    ) AS "isUsed"`;
+  return row;
 }
 
 /** Each deployment of a namespace can have 50 open revisions, so whole specs could fill the memory. */
 const sharedFields = sql`jsonb_strip_nulls(jsonb_build_object(
   'image', r.spec -> 'image', 'replicas', r.spec -> 'replicas',
-  'ingress', (r.spec -> 'ingress') - 'annotations', 'volumeClaims', r.spec -> 'volumeClaims',
+  'volumeClaims', r.spec -> 'volumeClaims',
   'volumes', jsonb_path_query_array(r.spec,
     '$.volumes[*] ? (exists(@.persistentVolumeClaim) || exists(@.ephemeral))')))`;
 
+/**
+ * The specs that the deployments in these namespaces have or may still get, if one of the words is
+ * a key or a value in them.
+ */
 export function listSpecs(
   tx: Queryable,
   namespaces: readonly string[],
