@@ -1,11 +1,13 @@
 /** The reads of the preflight check. Each is made once, and gives undefined without the permission. */
 import { compareText } from '@windlass/base';
 import {
+  type ClaimUsers,
   type ObjectName,
   parseReservations,
   type Referenced,
   type Reservations,
   type StorageClasses,
+  toClaimUsers,
 } from '@windlass/deployment-model';
 import {
   deployments,
@@ -15,7 +17,7 @@ import {
   persistentVolumes,
   storageClasses,
 } from '@windlass/kube';
-import type { Deployment, KubeObject } from '@windlass/kube-model';
+import type { KubeObject } from '@windlass/kube-model';
 import { createIssuanceReader, type IssuanceReader } from './read-issuance.ts';
 import { createReferenceReader, type ReferenceCache } from './read-references.ts';
 import type { NamespaceScope } from './resources.ts';
@@ -28,7 +30,7 @@ export type ClusterReader = {
   /** Unlike the others, this throws without the permission, so that nothing reserved gets through. */
   readonly readReservations: () => Promise<Reservations>;
   readonly readIssuance: IssuanceReader;
-  readonly listDeployments: () => Promise<readonly Deployment[] | undefined>;
+  readonly readClaimUsers: () => Promise<ClaimUsers | undefined>;
   readonly readStorageClasses: () => Promise<StorageClasses | undefined>;
   /** The class of each PersistentVolume. Empty if it has none. */
   readonly listVolumeClasses: () => Promise<readonly string[] | undefined>;
@@ -53,7 +55,9 @@ export function createClusterReader(
       return objects;
     },
     readIssuance: createIssuanceReader(kube, scope, cache ? 'namespace' : 'deployment'),
-    listDeployments: readOnce(async () => (await kube.listAll(deployments, scope)).items),
+    readClaimUsers: readOnce(async () =>
+      toClaimUsers((await kube.listAll(deployments, scope)).items),
+    ),
     readStorageClasses: readOnce(async () =>
       toStorageClasses(await kube.listMetadata(storageClasses, clusterScope)),
     ),

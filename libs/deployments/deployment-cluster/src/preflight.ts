@@ -158,9 +158,9 @@ async function addStorage(
   proposal: Proposal,
   known: Surroundings,
 ): Promise<Surroundings> {
-  const neighbors = await cluster.listDeployments();
+  const claimUsers = await cluster.readClaimUsers();
   const storageClasses = await cluster.readStorageClasses();
-  const surroundings = { ...known, neighbors, storageClasses };
+  const surroundings = { ...known, claimUsers, storageClasses };
 
   // A cluster can have thousands of volumes, so they are only listed if no StorageClass matches.
   const { volumeRequests } = toUsageAfter(proposal, { ...surroundings, volumeClasses: [] });

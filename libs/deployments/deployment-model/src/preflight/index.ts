@@ -7,3 +7,4 @@ export { listUnknownTargets } from './rules/ports.ts';
 export * from './types.ts';
 export { listReferences } from './usage/references.ts';
 export type { Usage } from './usage/usage.ts';
+export { toClaimUsers } from './usage/volumes.ts';

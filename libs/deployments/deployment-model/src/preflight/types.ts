@@ -1,5 +1,5 @@
 /** The inputs and the result of the preflight check. */
-import type { Deployment, PersistentVolumeClaim } from '@windlass/kube-model';
+import type { PersistentVolumeClaim } from '@windlass/kube-model';
 import type { CertificateVerdict, Issuance, TlsSecret } from '../certificates/index.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
@@ -40,6 +40,12 @@ export type StorageClasses = {
   readonly defaultName: string;
 };
 
+/** A Deployment that mounts a volume claim. */
+export type ClaimUser = { readonly name: string; readonly isRunning: boolean };
+
+/** Those of a namespace, by the name of the claim. */
+export type ClaimUsers = ReadonlyMap<string, readonly ClaimUser[]>;
+
 /**
  * What exists around a deployment. Whatever is undefined is unknown, because it wasn't needed or
  * Windlass may not read it. No rule reports something unknown as missing.
@@ -52,8 +58,7 @@ export type Surroundings = {
   readonly databases?: ReadonlyMap<string, DatabaseState>;
   /** By the name of the Secret. */
   readonly issuances?: ReadonlyMap<string, Issuance | undefined>;
-  /** The Deployments of the namespace. */
-  readonly neighbors?: readonly Deployment[] | undefined;
+  readonly claimUsers?: ClaimUsers | undefined;
   readonly storageClasses?: StorageClasses | undefined;
   /** The classes of the PersistentVolumes. A static volume's class needs no StorageClass. */
   readonly volumeClasses?: readonly string[] | undefined;

@@ -2,6 +2,7 @@
 import { identity, live } from '../../changes/testing/plan.ts';
 import { toDeployment } from '../../spec/index.ts';
 import type { DatabaseState } from '../types.ts';
+import { toClaimUsers } from '../usage/volumes.ts';
 import type { Fields, Situation } from './judge.ts';
 import { toHostVariable } from './spellings.ts';
 
@@ -194,7 +195,7 @@ function bound(mode: string, identifier = 'web'): Situation {
     { ...identity, identifier },
   );
   const claimSpec = { accessModes: [mode], volumeName: 'v', storageClassName: 'retired' };
-  return { objects: { [pvc]: { keys: [], claimSpec } }, neighbors: [live(user)] };
+  return { objects: { [pvc]: { keys: [], claimSpec } }, claimUsers: toClaimUsers([live(user)]) };
 }
 const [loss, warned] = [`data-loss ${pvc}`, `warning ${pvc}`];
 const claims: Case[] = [

@@ -1,7 +1,7 @@
 /** The volume claims of a deployment, with the class and access mode that they really have. */
 import { compareText } from '@windlass/base';
 import type { Deployment, PersistentVolumeClaim, Volume } from '@windlass/kube-model';
-import type { Surroundings } from '../types.ts';
+import type { ClaimUser, ClaimUsers, Surroundings } from '../types.ts';
 import { listMountLinks } from './links.ts';
 import { findCreation, type Version } from './version.ts';
 
@@ -21,7 +21,7 @@ export type Claim = {
   /** Whether pods on several nodes can use it. Undefined: unknown. */
   readonly isShareable: boolean | undefined;
   /** The other Deployments that mount it. */
-  readonly otherUsers: readonly { readonly name: string; readonly isRunning: boolean }[];
+  readonly otherUsers: readonly ClaimUser[];
 };
 
 /** A volume that the cluster has yet to provide, for a claim or an ephemeral volume. */
@@ -74,10 +74,24 @@ function findEffectiveClass(spec: ClaimSpec, { storageClasses }: Surroundings): 
   return spec.storageClassName ?? storageClasses?.defaultName;
 }
 
-function listOtherUsers(claim: string, { deployment }: Version, { neighbors = [] }: Surroundings) {
-  return neighbors
-    .filter((each) => each.metadata.name !== deployment.metadata.name && mountsClaim(each, claim))
-    .map(({ metadata, spec }) => ({ name: metadata.name ?? '', isRunning: spec?.replicas !== 0 }));
+/** Built once for a namespace, so that the check of each deployment doesn't read all others. */
+export function toClaimUsers(deployments: readonly Deployment[]): ClaimUsers {
+  const usersByClaim = new Map<string, ClaimUser[]>();
+  for (const deployment of deployments) {
+    const { metadata, spec } = deployment;
+    const claims = listMountLinks({ deployment }).flatMap(({ store }) => store ?? []);
+    for (const claim of new Set(claims)) {
+      const users = usersByClaim.get(claim) ?? [];
+      users.push({ name: metadata.name ?? '', isRunning: spec?.replicas !== 0 });
+      usersByClaim.set(claim, users);
+    }
+  }
+  return usersByClaim;
+}
+
+function listOtherUsers(claim: string, { deployment }: Version, { claimUsers }: Surroundings) {
+  const users = claimUsers?.get(claim) ?? [];
+  return users.filter(({ name }) => name !== deployment.metadata.name);
 }
 
 function mountsClaim(deployment: Deployment, claim: string): boolean {
