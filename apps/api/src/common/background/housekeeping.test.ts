@@ -2,15 +2,11 @@ import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { startHousekeeping } from './housekeeping.ts';
 
-it('reports the backlog in PostgreSQL, and keeps the values during an outage', async () => {
+type ReadStalled = () => Promise<{ count: number; oldestMs: number }>;
+
+function start(countOpen: () => Promise<number>, stalled: ReadStalled) {
   vi.useFakeTimers();
   const metrics = createMetrics('api');
-  let isDown = false;
-  const countOpen = async () => {
-    if (isDown) throw new Error('down');
-    return 2;
-  };
-  const stalled = async () => ({ count: 1, oldestMs: 4_000 });
   const { stop } = startHousekeeping({
     journal: { ping: async () => undefined, prune: async () => 0 },
     requests: { pruneRevisions: async () => 0 },
@@ -29,6 +25,17 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
     await stop();
     vi.useRealTimers();
   });
+  return metrics;
+}
+
+it('reports the backlog in PostgreSQL, and keeps the values during an outage', async () => {
+  let isDown = false;
+  const countOpen = async () => {
+    if (isDown) throw new Error('down');
+    return 2;
+  };
+  const stalled = async () => ({ count: 1, oldestMs: 4_000 });
+  const metrics = start(countOpen, stalled);
   const valuesLater = async () => {
     await vi.advanceTimersByTimeAsync(5_000);
     const text = await metrics.text();
@@ -45,4 +52,14 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
   expect(await valuesLater()).toEqual(['2', '3', '4', '1', '1', '5', '6']);
   isDown = true;
   expect(await valuesLater()).toEqual(['2', '3', '4', '1', '0', '5', '6']);
+});
+
+it('counts a long backlog only twice a minute', async () => {
+  const countOpen = vi.fn<() => Promise<number>>(async () => 0);
+  const stalled = vi.fn<ReadStalled>(async () => ({ count: 10_000, oldestMs: 0 }));
+  start(countOpen, stalled);
+  await vi.advanceTimersByTimeAsync(59_000);
+  expect(countOpen).toHaveBeenCalledTimes(12);
+  // Each time, for revisions and for operations.
+  expect(stalled).toHaveBeenCalledTimes(4);
 });

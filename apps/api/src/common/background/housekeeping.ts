@@ -8,6 +8,10 @@ import type { Log, Metrics } from '@windlass/telemetry';
 
 /** Short, so that an alert on the lag fires within seconds. */
 const measureMs = 5_000;
+/** Counting reads the whole backlog. At a fixed interval, its total cost would be quadratic. */
+const pausePerChangeMs = 3;
+/** A usual interval between scrapes. */
+const backlogPauseMsMax = 30_000;
 /** Old rows only waste space, so the cleanup can run infrequently. */
 const pruneMs = 60_000;
 /** Event streams can be resumed for a day. */
@@ -69,7 +73,7 @@ export function startHousekeeping(options: HousekeepingOptions): {
 
 /** During an outage of PostgreSQL, the gauges keep their values, so that no alert is resolved. */
 function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
-  const { journal, deadLetters, databases, status, metrics } = options;
+  const { journal, deadLetters, databases, metrics } = options;
   const open = metrics.gauge(
     'dead_letters_open',
     'Dead letters that are neither replayed nor dropped.',
@@ -86,14 +90,7 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
     'database_disks_filling',
     'Databases whose disk is full, or was at least 90% full at its last reading.',
   );
-  const stalled = metrics.gauge(
-    'changes_stalled_seconds',
-    'Longest time that a revision or an operation has waited for a worker; 0: none is waiting.',
-    ['kind'],
-  );
-  const due = metrics.gauge('changes_due', 'Revisions or operations that wait for a worker.', [
-    'kind',
-  ]);
+  const measureBacklog = createBacklogMeasurement(options);
   const readable = metrics.gauge(
     'postgres_readable',
     '1 if PostgreSQL could be read and written at the last periodic check, else 0.',
@@ -104,18 +101,36 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
       overdue.set(await databases.countOverdue());
       archiveFailures.set(await databases.countArchiveFailures());
       fillingDisks.set(await databases.countFillingDisks());
-      for (const [kind, { count, oldestMs }] of [
-        ['revision', await status.readStalledRevisions()],
-        ['operation', await databases.readStalledOperations()],
-      ] as const) {
-        stalled.set({ kind }, oldestMs / 1_000);
-        due.set({ kind }, count);
-      }
+      await measureBacklog();
       await journal.ping();
       readable.set(1);
     } catch (error) {
       readable.set(0);
       throw error;
     }
+  };
+}
+
+/** After it has counted a long backlog, some calls do nothing. */
+function createBacklogMeasurement({ databases, status, metrics }: HousekeepingOptions) {
+  const stalled = metrics.gauge(
+    'changes_stalled_seconds',
+    'Longest time that a revision or an operation has waited for a worker; 0: none is waiting.',
+    ['kind'],
+  );
+  const due = metrics.gauge('changes_due', 'Revisions or operations that wait for a worker.', [
+    'kind',
+  ]);
+  let nextAtMs = 0;
+  return async () => {
+    if (performance.now() < nextAtMs) return;
+    const revision = await status.readStalledRevisions();
+    const operation = await databases.readStalledOperations();
+    for (const [kind, { count, oldestMs }] of Object.entries({ revision, operation })) {
+      stalled.set({ kind }, oldestMs / 1_000);
+      due.set({ kind }, count);
+    }
+    const pauseMs = (revision.count + operation.count) * pausePerChangeMs;
+    nextAtMs = performance.now() + Math.min(pauseMs, backlogPauseMsMax);
   };
 }
