@@ -4,8 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, startLockmgr } from '@windlass/testkit';
 import type { Pool } from 'pg';
 import { openCluster } from '../databases/cluster.ts';
-import { measureBacklog, measureIdle, metricsToken } from '../growth/costs.ts';
-import { printGrowth, type Size } from '../growth/factors.ts';
+import {
+  type Cost,
+  measure,
+  measureIdle,
+  metricsToken,
+  readIdleCosts,
+  toBacklogCosts,
+  toNetCosts,
+} from '../growth/costs.ts';
+import { printCosts, printGrowth, type Size } from '../growth/factors.ts';
 import { finishRollouts } from '../growth/rollouts.ts';
 import {
   addCrashLogs,
@@ -20,7 +28,6 @@ import { readBenchOptions, UsageError } from '../parts/bench-options.ts';
 import { untilSucceeded } from '../parts/burst.ts';
 import { readMetric } from '../parts/metrics.ts';
 import { type Platform, type RunningApp, startPlatform } from '../parts/platform.ts';
-import { printTable } from '../parts/report.ts';
 import { sum } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
@@ -32,8 +39,8 @@ const options = {
 /** Workers count as idle after this time without a message. */
 const quietMs = 5_000;
 const healthyDeadlineMs = 600_000;
-/** Node.js limits its heap to half of the memory limit: 1Gi for workers, else the chart's. */
-const heapsMiB = { api: 256, worker: 512, watcher: 192, reconciler: 256 };
+/** Node.js limits its heap to half of the memory limit in the app's chart. */
+const heapsMiB = { api: 256, worker: 256, watcher: 192, reconciler: 256 };
 
 export async function benchGrowth(argv: readonly string[]): Promise<void> {
   const { numbers } = readBenchOptions(argv, [], options);
@@ -45,13 +52,21 @@ export async function benchGrowth(argv: readonly string[]): Promise<void> {
   await using _locks = { [Symbol.asyncDispose]: locks.stop };
   const sizes: Size[] = [];
   for (const applications of numbers.applications) {
-    const costs = await measureSize(applications, seconds, locks.addresses.join());
-    sizes.push({ applications, costs });
+    await measureSize(applications, seconds, locks.addresses.join(), (costs) => {
+      printCosts(`${applications} applications`, costs);
+      sizes.push({ applications, costs });
+      if (sizes.length === numbers.applications.length) printGrowth(sizes);
+    });
   }
-  printGrowth(sizes);
 }
 
-async function measureSize(applications: number, seconds: number, locksAddress: string) {
+/** @param report is called before the last checks, so that a late failure loses no figures */
+async function measureSize(
+  applications: number,
+  seconds: number,
+  locksAddress: string,
+  report: (costs: readonly Cost[]) => void,
+): Promise<void> {
   await using platform = await startPlatform({ tracksStatements: true });
   const { database } = platform;
   await database.query('CREATE EXTENSION pg_stat_statements');
@@ -73,21 +88,21 @@ async function measureSize(applications: number, seconds: number, locksAddress: 
   await requestApplications(api.url, applications);
   const workers = await Promise.all([start('worker'), start('worker')]);
   const apps = { API: [api], workers, watcher: [watcher], reconciler: [reconciler] };
-  const backlog = await measureBacklog(platform, apps, async () => {
+  const backlog = await measure(platform, apps, async () => {
     await finishRollouts(kube, applications);
     await untilSucceeded(database, 'app', applications);
     await eventually(() => areRolloutsSettled(database), { deadlineMs: healthyDeadlineMs });
   });
-  printTable(`A backlog of ${applications}`, backlog);
+  const backlogCosts = toBacklogCosts(backlog);
+  printCosts(`A backlog of ${applications}`, backlogCosts);
 
   await addCrashLogs(database);
   // Otherwise, autovacuum would do this while the installation should be idle.
   await database.query('VACUUM ANALYZE');
   await eventually(() => areWorkersQuiet(workers), { deadlineMs: healthyDeadlineMs });
   const idle = await measureIdle(platform, apps, seconds);
-  printTable(`${applications} idle applications`, idle);
+  report([...readIdleCosts(idle, apps), ...backlogCosts, ...toNetCosts(backlog, idle)]);
   await checkRecords(database, applications);
-  return [...idle, ...backlog];
 }
 
 function startApp(platform: Platform, name: keyof typeof heapsMiB, locksAddress: string) {

@@ -12,8 +12,20 @@ export type Apps = Readonly<
   Record<'API' | 'workers' | 'watcher' | 'reconciler', readonly RunningApp[]>
 >;
 
-/** A row of the table. A result reports the highest growth among the costs of its `group`. */
-export type Cost = { readonly label: string; readonly value: number; readonly group: string };
+/** A row of the table. A result reports the highest growth among the costs of its `group`, if any. */
+export type Cost = {
+  readonly label: string;
+  readonly value: number;
+  readonly group: string | null;
+};
+
+/** What an installation has consumed in `seconds`. `cpu` is in seconds, by program. */
+type Usage = {
+  readonly seconds: number;
+  readonly cpu: ReadonlyMap<string, number>;
+  readonly requests: number;
+  readonly statements: readonly Statement[];
+};
 
 type Statement = { query: string; calls: number; rows: number; ms: number };
 
@@ -21,23 +33,15 @@ export const metricsToken = 'the-token-of-the-growth-benchmark-0123456789';
 /** A usual setting of Prometheus. */
 const scrapeIntervalSeconds = 30;
 
-/** @param drain resolves when all applications are healthy */
-export async function measureBacklog(
-  platform: Platform,
-  apps: Apps,
-  drain: () => Promise<void>,
-): Promise<Cost[]> {
-  const { seconds, cpu, requests, statements } = await measure(platform, apps, drain);
-  const sweeps = findStatement(statements, 'SELECT identifier AS key');
+export function toBacklogCosts({ seconds, cpu, requests, statements }: Usage): Cost[] {
+  const sweeps = sumStatements(statements, 'SELECT identifier AS key');
   return [
-    ...toCosts('backlog', {
-      'backlog: seconds until all are healthy': seconds,
-      'backlog: Kubernetes requests': requests,
-    }),
-    ...cpu.map(({ name, used }) => ({
+    ...toCosts('backlog', { 'backlog: seconds until all are healthy': seconds }),
+    ...toCosts(null, { 'backlog: Kubernetes requests': requests }),
+    ...[...cpu].map(([name, used]) => ({
       label: `backlog: CPU seconds, ${name}`,
       value: used,
-      group: 'backlog-cpu',
+      group: null,
     })),
     ...toCosts('sweeper', {
       'sweepers: rows per second': sweeps.rows / seconds,
@@ -47,23 +51,42 @@ export async function measureBacklog(
   ];
 }
 
-export async function measureIdle(
-  platform: Platform,
-  apps: Apps,
-  idleSeconds: number,
-): Promise<Cost[]> {
-  const { seconds, cpu, requests, statements } = await measure(platform, apps, async () => {
+/**
+ * What a backlog adds to the cost of being idle for the same time. The API and the reconciler have
+ * no part in it, so their difference would only be noise.
+ */
+export function toNetCosts(backlog: Usage, idle: Usage): Cost[] {
+  const getNet = (read: (usage: Usage) => number) =>
+    read(backlog) - (read(idle) / idle.seconds) * backlog.seconds;
+  return [
+    ...toCosts('backlog-requests', {
+      'backlog minus idle: Kubernetes requests': getNet(({ requests }) => requests),
+    }),
+    ...['workers', 'watcher', 'NATS', 'PostgreSQL'].map((name) => ({
+      label: `backlog minus idle: CPU seconds, ${name}`,
+      value: getNet(({ cpu }) => required(cpu.get(name), name)),
+      group: name === 'NATS' ? 'backlog-nats' : 'backlog-cpu',
+    })),
+  ];
+}
+
+export function measureIdle(platform: Platform, apps: Apps, idleSeconds: number): Promise<Usage> {
+  return measure(platform, apps, async () => {
     const scrapes = Math.round(idleSeconds / scrapeIntervalSeconds);
     for (let index = 0; index < scrapes; index += 1) {
       await Promise.all([scrape(apps), sleep((idleSeconds * 1_000) / scrapes)]);
     }
   });
+}
+
+/** Includes the memory that the apps use now. */
+export function readIdleCosts({ seconds, cpu, requests, statements }: Usage, apps: Apps): Cost[] {
   const minutes = seconds / 60;
-  const lists = findStatement(statements, 'SELECT DISTINCT namespace FROM deployments');
-  const checks = findStatement(statements, 'AS "cronJobResults"');
+  const lists = sumStatements(statements, 'SELECT DISTINCT namespace FROM deployments');
+  const checks = sumStatements(statements, 'AS "cronJobResults"');
   console.log(`\nThe workers checked ${Math.round(checks.calls / minutes)} namespaces per minute.`);
   return [
-    ...cpu.map(({ name, used }) => ({
+    ...[...cpu].map(([name, used]) => ({
       label: `idle: millicores, ${name}`,
       value: (used * 1_000) / seconds,
       group: name === 'PostgreSQL' ? 'postgres' : 'cpu',
@@ -75,7 +98,7 @@ export async function measureIdle(
   ];
 }
 
-function toCosts(group: string, values: Readonly<Record<string, number>>): Cost[] {
+function toCosts(group: string | null, values: Readonly<Record<string, number>>): Cost[] {
   return Object.entries(values).map(([label, value]) => ({ label, value, group }));
 }
 
@@ -89,17 +112,21 @@ function readMemory(apps: Apps, label: string, field: 'mebibytes' | 'highestMebi
 }
 
 /** Also prints the most expensive statements, as a profile. */
-async function measure(platform: Platform, apps: Apps, work: () => Promise<void>) {
+export async function measure(
+  platform: Platform,
+  apps: Apps,
+  work: () => Promise<void>,
+): Promise<Usage> {
   await platform.database.query('SELECT pg_stat_statements_reset()');
   const cpuBefore = await readCpuSeconds(platform, apps);
   const startedAtMs = performance.now();
   const requestsBefore = await countRequests(apps);
   await work();
   const seconds = (performance.now() - startedAtMs) / 1_000;
-  const cpu = [...(await readCpuSeconds(platform, apps))].map(([name, total]) => ({
-    name,
-    used: total - required(cpuBefore.get(name), name),
-  }));
+  const cpu = new Map<string, number>();
+  for (const [name, total] of await readCpuSeconds(platform, apps)) {
+    cpu.set(name, total - required(cpuBefore.get(name), name));
+  }
   const requests = (await countRequests(apps)) - requestsBefore;
   const statements = await readStatements(platform.database);
   printTable(
@@ -148,7 +175,12 @@ async function readStatements(database: Pool): Promise<Statement[]> {
   return rows;
 }
 
-function findStatement(statements: readonly Statement[], text: string): Statement {
-  const found = statements.find(({ query }) => query.includes(text));
-  return required(found, `a statement with ${text}`);
+function sumStatements(statements: readonly Statement[], text: string): Omit<Statement, 'query'> {
+  const found = statements.filter(({ query }) => query.includes(text));
+  if (found.length === 0) throw new Error(`no statement contains ${text}`);
+  return {
+    calls: sum(found.map(({ calls }) => calls)),
+    rows: sum(found.map(({ rows }) => rows)),
+    ms: sum(found.map(({ ms }) => ms)),
+  };
 }

@@ -5,6 +5,13 @@ import type { Cost } from './costs.ts';
 
 export type Size = { readonly applications: number; readonly costs: readonly Cost[] };
 
+export function printCosts(title: string, costs: readonly Cost[]): void {
+  printTable(
+    title,
+    costs.map(({ label, value }) => ({ cost: label, value })),
+  );
+}
+
 /** A factor compares the last size with the one before it. */
 export function printGrowth(sizes: readonly Size[]): void {
   const [previous, last] = sizes.slice(-2);
@@ -21,6 +28,7 @@ export function printGrowth(sizes: readonly Size[]): void {
     rows.map(({ label, cells, factor }) => ({ cost: label, ...Object.fromEntries(cells), factor })),
   );
   for (const [group, members] of Map.groupBy(rows, (row) => row.group)) {
+    if (group === null) continue;
     const ours = Math.max(...members.map(({ factor }) => factor));
     printResult({ name: `growth.${group}`, ours, peer: null });
   }
