@@ -1,5 +1,6 @@
 /** Moves clients to another server behind the same address. */
 import type { Http2Session, ServerHttp2Stream } from 'node:http2';
+import type { Socket } from 'node:net';
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { ServedService } from './handlers.ts';
 
@@ -9,6 +10,9 @@ import type { ServedService } from './handlers.ts';
  */
 type CallInternals = { readonly call: { readonly stream: ServerHttp2Stream } };
 type Handler = (call: CallInternals & { getHost(): string }, callback: unknown) => void;
+
+/** Time for a client to read its last response. A reset could discard that response. */
+const lingerMs = 2_000;
 
 /** A call that has just arrived. */
 export type ArrivingCall = {
@@ -59,8 +63,14 @@ export function withGoaway(
  * `goaway` is no way out: Node.js also calls `close` when a client responds with its own GOAWAY.
  */
 function closeAfterLastCall(connection: Http2Session): void {
-  if (connection.closed) return;
+  if (connection.closed || connection.destroyed) return;
   const stillOpen: Http2Session = Object.create(connection, { closed: { value: false } });
   connection.ping = connection.ping.bind(stillOpen);
+  connection.socket.once('finish', destroyLater);
   connection.close();
+}
+
+/** Node.js would wait without a deadline for the client to close its side. */
+function destroyLater(this: Socket): void {
+  setTimeout(() => this.destroy(), lingerMs).unref();
 }
