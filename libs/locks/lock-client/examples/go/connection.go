@@ -3,8 +3,10 @@ package main
 import (
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -31,7 +33,10 @@ func connect(address string, more ...grpc.DialOption) (*grpc.ClientConn, error) 
 			return nil, fmt.Errorf("LOCKS_CA_FILE: %w", err)
 		}
 	}
+	guard := new(deadNodeGuard)
 	options := []grpc.DialOption{
+		grpc.WithContextDialer(guard.dial),
+		grpc.WithUnaryInterceptor(guard.intercept),
 		grpc.WithTransportCredentials(transport),
 		grpc.WithPerRPCCredentials(tokenFile(os.Getenv("LOCKS_TOKEN_FILE"))),
 		grpc.WithConnectParams(grpc.ConnectParams{
@@ -49,6 +54,30 @@ func connect(address string, more ...grpc.DialOption) (*grpc.ClientConn, error) 
 		}),
 	}
 	return grpc.NewClient(address, append(options, more...)...)
+}
+
+// deadNodeGuard closes the TCP connection if a call gets no response, so that gRPC opens a new one.
+// Keepalive alone can take longer than a session lasts, because grpc-go pings at most every 10 s.
+type deadNodeGuard struct{ current atomic.Pointer[net.Conn] }
+
+func (guard *deadNodeGuard) dial(ctx context.Context, address string) (net.Conn, error) {
+	connection, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	if err == nil {
+		guard.current.Store(&connection)
+	}
+	return connection, err
+}
+
+func (guard *deadNodeGuard) intercept(ctx context.Context, method string, request, response any, channel *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	used, sentAt := guard.current.Load(), time.Now()
+	err := invoke(ctx, method, request, response, channel, options...)
+	waitsInQueue := strings.HasSuffix(method, "/Acquire") || strings.HasSuffix(method, "/Campaign")
+	// The caller's own deadline may have left the node too little time.
+	isOverdue := status.Code(err) == codes.DeadlineExceeded && time.Since(sentAt) > callTimeout*9/10
+	if isOverdue && !waitsInQueue && used != nil {
+		(*used).Close()
+	}
+	return err
 }
 
 // tokenFile is the path of the client's token, or empty. It is read for each call, because tokens are renewed.

@@ -27,7 +27,7 @@ CHANNEL_OPTIONS = [
     # Despite its name, this is the time that a new connection may take, with its TLS handshake.
     ("grpc.min_reconnect_backoff_ms", 2_000),
     ("grpc.max_reconnect_backoff_ms", 500),
-    ("grpc.keepalive_time_ms", 10_000),
+    ("grpc.keepalive_time_ms", 2_000),
     ("grpc.keepalive_timeout_ms", 3_000),
     # Newer versions of grpcio wait this long for the response to a ping instead.
     ("grpc.http2.ping_timeout_ms", 3_000),
