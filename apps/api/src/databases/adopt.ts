@@ -20,7 +20,7 @@ import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/co
 import type { Caller } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
-import { listSchemaProblems, type SpecValidator } from '../deployments/apply-patch.ts';
+import { listSchemaProblems, type SpecValidator } from '../common/use-cases/spec-validator.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import { requireUnreservedName } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';

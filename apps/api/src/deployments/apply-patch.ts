@@ -3,14 +3,8 @@ import { fail, isObject, ok, type Result } from '@windlass/base';
 import { applyMergePatch, type DeploymentSpec, type SpecChange } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { toFieldProblems } from '@windlass/http';
+import { listSchemaProblems, type SpecValidator } from '../common/use-cases/spec-validator.ts';
 import type { PatchBody } from './schemas/request.ts';
-
-/** A compiled schema, with the same interface as in ajv. */
-export type SpecValidator = {
-  (value: unknown): boolean;
-  errors?: Parameters<typeof toFieldProblems>[0] | null;
-};
 
 export function applyPatch(
   current: RequestRecord,
@@ -75,13 +69,6 @@ export function immutableProblem(field: string, present: string): FieldProblem {
       ? 'names are unique across namespaces, so choose another name for a second deployment'
       : 'create a second deployment instead';
   return { field, message: `can't be changed from ${present}: ${remedy}` };
-}
-
-const problemsMax = 100;
-
-/** Why the last value was invalid. */
-export function listSchemaProblems({ errors }: SpecValidator): readonly FieldProblem[] {
-  return toFieldProblems(errors ?? [], 'body', problemsMax);
 }
 
 export function invalidChange(fields: readonly FieldProblem[]): WindlassError {

@@ -14,7 +14,7 @@ import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { clusterDeadlineMs, fromCluster, requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
-import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
+import { listSchemaProblems, type SpecValidator } from '../common/use-cases/spec-validator.ts';
 import { readLiveDeployment } from './cluster.ts';
 import { checkCreation } from './create.ts';
 import type { DeploymentDeps } from './dependencies.ts';

@@ -29,8 +29,8 @@ import {
 import type { Caller } from '../common/http/caller.ts';
 import { toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
+import { listSchemaProblems, type SpecValidator } from '../common/use-cases/spec-validator.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
-import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';
 import { checkSize, classifyOwners } from './policy.ts';
