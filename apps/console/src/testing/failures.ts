@@ -25,7 +25,7 @@ const readinessProbe = { tcpSocket: { port: 80 } };
 export const crashing = {
   readinessProbe,
   labels: { 'pod-crash-loop.stage.kwok.x-k8s.io': 'true' },
-  // The simulated pod is ready for a moment before it crashes.
+  // The probe already keeps the pod from becoming ready. This delay is only a second safeguard.
   minReadySeconds: 300,
 };
 

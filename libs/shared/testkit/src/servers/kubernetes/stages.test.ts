@@ -13,8 +13,8 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function generateConfig(stage: string): string {
-  writeFileSync(join(folder, 'stages/pod/general/stage.yaml'), stage);
+function generateConfig(stage: string, name = 'stage.yaml'): string {
+  writeFileSync(join(folder, 'stages/pod/general', name), stage);
   const file = join(folder, 'kwok.yaml');
   writeKwokConfig(file, {
     stagesDir: join(folder, 'stages'),
@@ -37,6 +37,14 @@ describe('writeKwokConfig', () => {
     );
     expect(config).toContain('name: pod-crash-loop\n');
     expect(config).toContain('"kind":"ClusterLogs"');
+  });
+
+  const startLines = ['{{ $now := Now }}', 'status: "True"', 'ready: true'];
+  it.each(startLines)('rejects a stage pod-ready without %s', (missing) => {
+    const template = startLines.filter((line) => line !== missing).join('\n');
+    expect(() => generateConfig(`${delays}${template}`, 'pod-ready.yaml')).toThrow(
+      `no longer contains ${missing}`,
+    );
   });
 
   it('rejects stages with unknown delays', () => {

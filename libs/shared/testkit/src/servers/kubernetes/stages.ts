@@ -108,10 +108,17 @@ function adaptStart(text: string): string {
   const startedAt = `{{ $now := ternary Now (${earlier}) $crashes }}`;
   // A container that crashes on startup never passes its readiness probe.
   const isReady = '{{ $isReady := not (and $crashes (index .spec.containers 0).readinessProbe) }}';
-  return text
-    .replace('{{ $now := Now }}', () => `${crashes}${startedAt}${isReady}`)
-    .replaceAll('status: "True"', () => 'status: "{{ if $isReady }}True{{ else }}False{{ end }}"')
-    .replace('ready: true', () => 'ready: {{ $isReady }}');
+  const replacements = [
+    ['{{ $now := Now }}', `${crashes}${startedAt}${isReady}`],
+    ['status: "True"', 'status: "{{ if $isReady }}True{{ else }}False{{ end }}"'],
+    ['ready: true', 'ready: {{ $isReady }}'],
+  ] as const;
+  let adapted = text;
+  for (const [original, replacement] of replacements) {
+    assert(adapted.includes(original), `KWOK's stage pod-ready no longer contains ${original}`);
+    adapted = adapted.replaceAll(original, () => replacement);
+  }
+  return adapted;
 }
 
 /** Additional conditions for one of KWOK's stages. */

@@ -4,6 +4,7 @@
 #
 # Without a readiness probe, it is ready while it runs. The count goes up with each new start.
 # For pods with the label pod-crash-loop.stage.kwok.x-k8s.io: "true", or with an image tag that ends in -crash.
+# The first match expression selects these pods, and must be the same in all three stages. YAML anchors can't span documents.
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
 metadata:
