@@ -92,8 +92,10 @@ describe.skipIf(hasSettings)('the README', () => {
     expect(steps).not.toHaveLength(0);
     for (const step of steps) {
       const [command, ...shown] = step.trimEnd().split('\n');
-      // One of the commands shows a failure.
-      const output = await runOnStack(`${command} || true`);
+      // The only error shown is a failed rollout. `why` exits with 0, even if it explains a failure.
+      const showsError = shown.some((line) => line.startsWith('error: '));
+      const output = await runOnStack(`code=0; ${command} || code=$?; echo "[exited with $code]"`);
+      expect(output).toContain(`[exited with ${showsError ? 1 : 0}]`);
       // An ellipsis stands for text that is left out.
       for (const text of shown.flatMap((line) => line.split('…'))) expect(output).toContain(text);
     }
