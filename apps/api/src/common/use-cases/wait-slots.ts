@@ -8,8 +8,10 @@ import { toClaimant } from '../http/claimant.ts';
 import { createSlots, describeLimit } from '../http/slots.ts';
 import type { Command, Wait } from './command.ts';
 
-/** The state is checked at least this often, because the feed may have missed a change. */
-const pollMs = 1_000;
+/** The state is also checked without a change in the feed, for example for a revoked role. */
+const pollMsMin = 1_000;
+/** All waits together poll at most this often. Otherwise, one team's waits would take all CPU time. */
+const pollsPerSecondMax = 100;
 /** Pause between checks, so that a busy rollout doesn't cause one query per pod. */
 const spacingMs = 10;
 
@@ -59,6 +61,7 @@ export function createWaitSlots(options: {
   const { feed, monotonicMs, waitsMax } = options;
   const limits = { max: waitsMax, perUserMax: Math.ceil(waitsMax / 4) };
   const slots = createSlots(limits);
+  let waiting = 0;
 
   return { reserve, tryReserve };
 
@@ -95,14 +98,20 @@ export function createWaitSlots(options: {
     const deadlineAtMs =
       monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
     using changes = watchChanges(feed, identifier, [signal, options.stopping]);
-    while (!(await isDone())) {
-      const leftMs = deadlineAtMs - monotonicMs();
-      if (changes.isAborted()) return 'interrupted';
-      if (leftMs <= 0) return 'timeout';
-      await idleDuring(changes.next(Math.min(leftMs, pollMs)));
-      if (signal.aborted) return 'interrupted';
+    waiting += 1;
+    try {
+      while (!(await isDone())) {
+        const leftMs = deadlineAtMs - monotonicMs();
+        if (changes.isAborted()) return 'interrupted';
+        if (leftMs <= 0) return 'timeout';
+        const pollMs = Math.max(pollMsMin, (waiting / pollsPerSecondMax) * 1_000);
+        await idleDuring(changes.next(Math.min(leftMs, pollMs)));
+        if (signal.aborted) return 'interrupted';
+      }
+      return 'done';
+    } finally {
+      waiting -= 1;
     }
-    return 'done';
   }
 }
 
