@@ -295,21 +295,25 @@ spec:
               value: "3"
             - name: STATUS_SYNC_INTERVAL
               value: "30"
+            - name: PROBES_PORT
+              value: "8001"
           ports:
             - name: http
               containerPort: 8000
+            - name: probes
+              containerPort: 8001
           # Not /health: it fails while a component restarts, and the kubelet would then stop the healthy components
           # too.
           livenessProbe:
             httpGet:
               path: /info
-              port: http
+              port: probes
             periodSeconds: 10
             failureThreshold: 6
           readinessProbe:
             httpGet:
               path: /ready
-              port: http
+              port: probes
             periodSeconds: 5
           # Kubernetes still sends new connections for a moment after the pod starts to stop.
           lifecycle:

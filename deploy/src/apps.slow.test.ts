@@ -40,6 +40,7 @@ type App = {
   readonly name: AppName;
   readonly url: string;
   readonly graceSeconds: number;
+  /** The URLs that the kubelet would call. */
   readonly probes: readonly string[];
   readonly container: RunningContainer;
   /** The program that `helm test` runs. */
@@ -69,10 +70,13 @@ beforeAll(async () => {
     testKubernetes({ kubedb: true }),
   ]);
   kubectl = createKubectl(cluster.kubeconfigPath);
-  const ports = await freePorts(appCharts.length);
+  const [probesPort = 0, ...ports] = await freePorts(appCharts.length + 1);
   const rendered = await Promise.all(
     appCharts.map((name, index) =>
-      render(name, { namespace: cluster.namespace, set: buildValues(name, ports[index] ?? 0) }),
+      render(name, {
+        namespace: cluster.namespace,
+        set: buildValues(name, ports[index] ?? 0, probesPort),
+      }),
     ),
   );
   permissions = rendered.flat().filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
@@ -89,7 +93,7 @@ afterAll(async () => {
   folder.remove();
 });
 
-function buildValues(name: AppName, port: number): readonly string[] {
+function buildValues(name: AppName, port: number, probesPort: number): readonly string[] {
   const own = [
     `http.port=${port}`,
     'http.host=127.0.0.1',
@@ -106,6 +110,7 @@ function buildValues(name: AppName, port: number): readonly string[] {
     case 'api':
       return [
         ...common,
+        `http.probesPort=${probesPort}`,
         `settings.DEFAULT_NAMESPACE=${cluster.namespace}`,
         'settings.TRUSTED_PROXIES={127.0.0.1/32}',
         `rbac.namespaces={${cluster.namespace}}`,
@@ -140,16 +145,17 @@ async function start(name: AppName, manifests: readonly Manifest[], port: number
       '/etc/windlass/KUBECONFIG': await createKubeconfig(only(manifests, 'ServiceAccount')),
     },
   });
-  const paths = [container.livenessProbe, container.readinessProbe].map(
-    (probe) => probe?.httpGet?.path ?? '',
-  );
+  const probes = [container.livenessProbe, container.readinessProbe].map((probe) => {
+    const probed = container.ports?.find((each) => each.name === probe?.httpGet?.port);
+    return `http://127.0.0.1:${probed?.containerPort}${probe?.httpGet?.path}`;
+  });
   const { command = [], args = [] } = only(manifests, 'Pod').spec?.containers?.[0] ?? {};
   return {
     name,
     test: [...command.slice(1), ...args.slice(0, -1)],
     url: `http://127.0.0.1:${port}`,
     graceSeconds: getPodSpec(deployment).terminationGracePeriodSeconds ?? 0,
-    probes: paths,
+    probes,
     container: running,
   };
 }
@@ -210,10 +216,16 @@ async function untilSuccess(id: unknown): Promise<void> {
 describe('a release', { timeout: 300_000 }, () => {
   it.each(appCharts)('%s passes the probes of its chart', async (name) => {
     const { url, probes, container } = getApp(name);
-    for (const path of [...probes, '/metrics']) {
-      const responds = async () => (await fetch(`${url}${path}`)).status === 200;
+    for (const probe of [...probes, `${url}/metrics`]) {
+      const responds = async () => (await fetch(probe)).status === 200;
       const outcome = await eventually(responds, { deadlineMs: settlingMs }).catch(() => false);
-      expect({ path, outcome, log: container.output() }).toMatchObject({ outcome: true });
+      expect({ probe, outcome, log: container.output() }).toMatchObject({ outcome: true });
+    }
+  });
+
+  it('probes the API on a port that users have no reason to connect to', async () => {
+    for (const probe of getApp('api').probes) {
+      expect((await fetch(new URL('/api/v1/ping', probe))).status).toBe(404);
     }
   });
 

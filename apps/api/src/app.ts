@@ -22,6 +22,7 @@ import {
   drainConnections,
   type Listening,
   listen,
+  serveProbes,
 } from '@windlass/http';
 import type { KubeClient } from '@windlass/kube';
 import type { Health, Lifetime } from '@windlass/lifecycle';
@@ -233,8 +234,20 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     closeHttpServer(server, settings.shutdownGraceMs * closeShare),
   );
   lifetime.onStop('http-connections', () => drainConnections(server));
+  await serveProbesPort(deps);
   log.info('api_listening', { url: listening.url, auth_mode: settings.authMode });
   return { ...listening, readTeams: teams.read, usableBus: messaging.usableBus };
+}
+
+/**
+ * Node.js accepts one connection per port and turn of its event loop. On the port of the users, the
+ * kubelet's probe would wait behind each connection of a busy team, and the pod would be restarted.
+ */
+async function serveProbesPort(deps: ApiDeps): Promise<void> {
+  const { httpHost, probesPort } = deps.settings;
+  if (probesPort === null) return;
+  const settings = { httpHost, httpPort: probesPort };
+  await serveProbes({ ...deps, app: 'api', settings }, deps.health);
 }
 
 function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInstance {

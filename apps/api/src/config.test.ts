@@ -44,6 +44,10 @@ describe('the settings', () => {
     expect(listProblems(env)).toEqual([problem]);
   });
 
+  it('reject the same port for users and for probes', () => {
+    expect(listProblems({ HTTP_PORT: '8001', PROBES_PORT: '8001' })).toEqual(['PROBES_PORT']);
+  });
+
   it('report all problems at once', () => {
     const env = {
       HTTP_HOST: '0.0.0.0',

@@ -28,6 +28,17 @@ import { consoleRegionProblems, consoleSettings } from './site/console/settings.
 /** Shorter secrets are too easy to guess. */
 const sharedSecretLengthMin = 16;
 
+const probeSettings = {
+  probesPort: setting.integer({
+    env: 'PROBES_PORT',
+    optional: true,
+    min: 0,
+    max: 65_535,
+    description:
+      "A second port, which only serves probes and metrics. Connections to this port don't wait behind those of users.",
+  }),
+};
+
 const accessSettings = {
   authMode: setting.oneOf({
     env: 'AUTH_MODE',
@@ -287,6 +298,7 @@ export const settings = defineSettings(
   'REST API of the deployment manager: accepts requests, stores them, and passes them to the worker.',
   {
     ...httpSettings({ port: 8000 }),
+    ...probeSettings,
     ...accessSettings,
     ...consoleSettings,
     ...safetySettings,
@@ -303,6 +315,11 @@ export const settings = defineSettings(
   {
     refine: (rule) => [
       rule(['authMode', 'httpHost', 'trustedProxies', 'proxySharedSecret'], headerModeProblems),
+      rule(['httpPort', 'probesPort'], ({ httpPort, probesPort }) =>
+        probesPort === httpPort && httpPort !== 0
+          ? [{ env: 'PROBES_PORT', message: `must differ from HTTP_PORT, which is ${httpPort}` }]
+          : [],
+      ),
       rule(['trustedProxies'], addressProblems),
       rule(['imageAllowList'], imagePatternProblems),
       rule(['authMode', 'jwtIssuers'], ({ authMode, jwtIssuers }) =>

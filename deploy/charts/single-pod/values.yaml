@@ -33,6 +33,8 @@ http:
   # All addresses of the pod, IPv4 and IPv6. It also works on a kernel without IPv6.
   host: "::"
   port: 8000
+  # For the kubelet's probes, so that they don't wait behind the connections of users. The Service doesn't have this port.
+  probesPort: 8001
 
 # Settings of the app, with the names of their environment variables, such as LOG_LEVEL: warn. Lists can be YAML lists.
 settings:

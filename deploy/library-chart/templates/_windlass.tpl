@@ -317,12 +317,20 @@ containers:
         value: {{ .Values.http.host | quote }}
       - name: HTTP_PORT
         value: {{ .Values.http.port | quote }}
+      {{- with .Values.http.probesPort }}
+      - name: PROBES_PORT
+        value: {{ . | quote }}
+      {{- end }}
       - name: SHUTDOWN_GRACE_MS
         value: {{ printf "%ds" (int64 .Values.shutdown.graceSeconds) }}
       {{- include "windlass.env" . | trim | nindent 6 }}
     ports:
       - name: http
         containerPort: {{ .Values.http.port }}
+      {{- with .Values.http.probesPort }}
+      - name: probes
+        containerPort: {{ . }}
+      {{- end }}
     {{- include "windlass.probes" . | nindent 4 }}
     {{- if gt (int64 .Values.shutdown.preStopSeconds) 0 }}
     lifecycle:
@@ -373,21 +381,22 @@ volumes:
 {{- end -}}
 
 {{- define "windlass.probes" -}}
+{{- $port := ternary "probes" "http" (not (empty .Values.http.probesPort)) -}}
 {{- /*
 The app has up to a minute to start. If it can't start, it exits. /health would fail while a component of the single
 pod restarts, and the kubelet would then stop the healthy components too.
 */}}
 startupProbe:
-  httpGet: {path: /info, port: http}
+  httpGet: {path: /info, port: {{ $port }}}
   periodSeconds: 2
   failureThreshold: 30
 livenessProbe:
-  httpGet: {path: /info, port: http}
+  httpGet: {path: /info, port: {{ $port }}}
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 3
 readinessProbe:
-  httpGet: {path: /ready, port: http}
+  httpGet: {path: /ready, port: {{ $port }}}
   periodSeconds: 5
   timeoutSeconds: 5
   failureThreshold: 2

@@ -48,6 +48,7 @@ export function testHelmVersion(helm: HelmName): void {
     expect(getEnvironment(getContainer(deployment))).toEqual({
       HTTP_HOST: '::',
       HTTP_PORT: '8000',
+      PROBES_PORT: '8001',
       SHUTDOWN_GRACE_MS: '20s',
       // From the downward API.
       POD_NAMESPACE: '',

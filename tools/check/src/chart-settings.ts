@@ -26,6 +26,7 @@ const chartNotes: Readonly<Record<string, string>> = {
   'settings.NATS_URL': 'default `nats://nats:4222`',
   'secrets.DATABASE_URL': 'default `{secret: windlass-database, key: url}`',
   'http.host': 'default `::`',
+  'http.probesPort': 'default `8001`',
   listenHost: 'default `::`',
   'shutdown.graceSeconds': 'default `10` for lockmgr',
   'lock.locksMax': 'default `150000`',
@@ -44,6 +45,7 @@ const ownValues: Readonly<Record<string, string | null>> = {
   POD_NAMESPACE: null,
   HTTP_HOST: 'http.host',
   HTTP_PORT: 'http.port',
+  PROBES_PORT: 'http.probesPort',
   SHUTDOWN_GRACE_MS: 'shutdown.graceSeconds',
 };
 

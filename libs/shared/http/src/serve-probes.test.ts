@@ -9,14 +9,7 @@ it('serves probes and metrics until the app stops', async () => {
   const { url } = await serveProbes(
     {
       app: 'demo',
-      settings: {
-        httpHost: '127.0.0.1',
-        httpPort: 0,
-        logLevel: 'error',
-        logFormat: 'json',
-        otlpEndpoint: null,
-        shutdownGraceMs: 1_000,
-      },
+      settings: { httpHost: '127.0.0.1', httpPort: 0 },
       lifetime: {
         signal: new AbortController().signal,
         onStop: (name, hook) => hooks.set(name, hook),

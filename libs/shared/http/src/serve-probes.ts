@@ -1,26 +1,25 @@
-/** The server for apps without their own routes: probes and metrics. */
+/** A server that only has probes and metrics. */
 import type { AppContext, BootSettings, Health } from '@windlass/lifecycle';
 import { closeHttpServer } from './close.ts';
 import type { ProbeOptions } from './probes.ts';
 import { createHttpServer, type Listening, listen } from './server.ts';
 
-/** The app's `httpSettings` from @windlass/config. */
-export type ProbesSettings = BootSettings & {
-  readonly httpHost: string;
-  readonly httpPort: number;
+type ProbesContext = Pick<AppContext<BootSettings>, 'app' | 'lifetime' | 'log' | 'metrics'> & {
+  /** As in `httpSettings` from @windlass/config. */
+  readonly settings: { readonly httpHost: string; readonly httpPort: number };
 };
 
 /** Short, because probes and scrapes can be interrupted. */
 const closeDeadlineMs = 1_000;
 
 /**
- * Listens until the app stops. Start this first, so that probes get responses while the rest of the
- * app starts and stops. Rejects if the address isn't available.
+ * Listens until the app stops. An app without another HTTP server starts this first, so that probes
+ * get responses while the rest of the app starts and stops. Rejects if the address isn't available.
  *
  * @param info more data for `/actuator/info`
  */
 export async function serveProbes(
-  { app, settings, lifetime, log, metrics }: AppContext<ProbesSettings>,
+  { app, settings, lifetime, log, metrics }: ProbesContext,
   health: Health,
   info?: ProbeOptions['info'],
   hasStarted?: ProbeOptions['hasStarted'],

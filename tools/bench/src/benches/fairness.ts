@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
-import { eventually } from '@windlass/testkit';
+import { eventually, freePorts } from '@windlass/testkit';
 import {
   createLargeDeployments,
   findLargePage,
@@ -39,9 +39,12 @@ export async function benchFairness(): Promise<void> {
   await platform.startApp('worker');
   await platform.startApp('watcher');
   const limitMebibytes = readMemoryLimit();
+  const [probesPort] = await freePorts(1);
+  const probesUrl = `http://127.0.0.1:${probesPort}`;
   // In a container, Node.js limits its heap to half of the memory.
   const { url, pid } = await platform.startApp('api', {
     QUOTA_DEPLOYMENTS_MAX: '0',
+    PROBES_PORT: String(probesPort),
     NODE_OPTIONS: `--max-old-space-size=${limitMebibytes / 2}`,
   });
   await platform.stopControllers();
@@ -49,16 +52,23 @@ export async function benchFairness(): Promise<void> {
   await eventually(() => deploy(url, quietMember, { identifier: 'first.quiet' }));
 
   const noise = makeNoise(platform, url, await createLargeDeployments(url));
-  const [held, changesMs, livenessMs, readinessMs] = await Promise.all([
+  const [held, changesMs, livenessMs, readinessMs, connectionsMs] = await Promise.all([
     noise,
     repeatDuring(noise, (index) => deploy(url, quietMember, { identifier: `web-${index}.quiet` })),
+    repeatDuring(noise, () => probe(`${probesUrl}/health`)),
+    repeatDuring(noise, () => probe(`${probesUrl}/ready`)),
     repeatDuring(noise, () => probe(`${url}/health`)),
-    repeatDuring(noise, () => probe(`${url}/ready`)),
   ]);
   const changeMs = Math.max(...changesMs);
   const probeMs = Math.max(...livenessMs, ...readinessMs);
   const mebibytes = processMemory(pid).highestMebibytes;
-  const results = { 'change-ms': changeMs, 'probe-ms': probeMs, mebibytes, ...held };
+  const results = {
+    'change-ms': changeMs,
+    'probe-ms': probeMs,
+    'connection-ms': Math.max(...connectionsMs),
+    mebibytes,
+    ...held,
+  };
   for (const [name, ours] of Object.entries(results))
     printResult({ name: `fairness.${name}`, ours, peer: null });
 
@@ -85,8 +95,8 @@ async function makeNoise({ database }: Platform, url: string, requestId: string)
   await sendChanges(url, changes);
   await untilSucceeded(database, 'burst', changes);
   const requests = await readMetric(url, 'windlass_http_requests_in_flight');
-  // The quiet team, the two probes and this read have at most one request each.
-  return { waits: countWaits(), unread: requests - countWaits() - 4 };
+  // The quiet team, the three probes and this read have at most one request each.
+  return { waits: countWaits(), unread: requests - countWaits() - 5 };
 }
 
 /** Returns the milliseconds of each call. */

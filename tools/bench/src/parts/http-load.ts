@@ -8,8 +8,8 @@ export type HttpRequest = {
   readonly body: string;
 };
 
-/** If a response takes longer, the benchmark fails. In `fairness`, a connection can wait for 30 s. */
-const responseDeadlineMs = 90_000;
+/** If a response takes longer, the benchmark fails. */
+const responseDeadlineMs = 30_000;
 
 /**
  * @param createRequest returns the request with this number, from 0 to count - 1
