@@ -164,7 +164,12 @@ async function runOnStack(
   try {
     const run = await runNemesis({
       processes,
-      schedule: planSchedule(faults, durationMs, random.child('schedule')),
+      schedule: planSchedule(
+        faults,
+        durationMs,
+        options.gapSeconds * 1_000,
+        random.child('schedule'),
+      ),
       workload,
       durationMs,
       settleMs: options.settleMinutes * 60_000,

@@ -10,6 +10,7 @@ describe('parseOptions', () => {
       seed: 42,
       minutes: 10,
       rate: 6,
+      gapSeconds: 6,
       settleMinutes: 5,
       ...outages,
     };
@@ -18,7 +19,15 @@ describe('parseOptions', () => {
 
   it('parses the command that it prints', () => {
     const outages = { outageSecondsMin: 60, outageSecondsMax: 180 };
-    const options = { stack: 'b', seed: 7, minutes: 0.5, rate: 2.5, settleMinutes: 1, ...outages };
+    const options = {
+      stack: 'b',
+      seed: 7,
+      minutes: 0.5,
+      rate: 2.5,
+      gapSeconds: 20,
+      settleMinutes: 1,
+      ...outages,
+    };
     const argv = formatCommand(options).split(' -- ')[1]?.split(' ') ?? [];
     expect(parseOptions(argv, 'default')).toEqual(options);
   });

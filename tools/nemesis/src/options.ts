@@ -7,6 +7,8 @@ export type Options = {
   readonly minutes: number;
   /** Requests per second. */
   readonly rate: number;
+  /** The average time between two faults. */
+  readonly gapSeconds: number;
   readonly settleMinutes: number;
   /** How long a server is frozen or kept down: minimum and maximum. */
   readonly outageSecondsMin: number;
@@ -14,7 +16,7 @@ export type Options = {
 };
 
 export const usage = `Usage: npm run nemesis -- [--seed=42] [--minutes=10] [--stack=default] [--rate=6] [--settle-minutes=5]
-                          [--outage-seconds-min=5] [--outage-seconds-max=40]
+                          [--gap-seconds=6] [--outage-seconds-min=5] [--outage-seconds-max=40]
 
 Tests a running stack under faults, and checks its guarantees. By default, --stack is the environment variable STACK.`;
 
@@ -22,6 +24,7 @@ const limits = {
   seed: { default: 42, min: 0, max: 2 ** 32, whole: true },
   minutes: { default: 10, min: 0.1, max: 240, whole: false },
   rate: { default: 6, min: 0.1, max: 100, whole: false },
+  'gap-seconds': { default: 6, min: 1, max: 600, whole: true },
   'settle-minutes': { default: 5, min: 0.1, max: 60, whole: false },
   'outage-seconds-min': { default: 5, min: 1, max: 600, whole: true },
   'outage-seconds-max': { default: 40, min: 1, max: 600, whole: true },
@@ -36,6 +39,7 @@ export function parseOptions(argv: readonly string[], defaultStack: string): Opt
       seed: { type: 'string' },
       minutes: { type: 'string' },
       rate: { type: 'string' },
+      'gap-seconds': { type: 'string' },
       'settle-minutes': { type: 'string' },
       'outage-seconds-min': { type: 'string' },
       'outage-seconds-max': { type: 'string' },
@@ -64,6 +68,7 @@ export function parseOptions(argv: readonly string[], defaultStack: string): Opt
     seed: number('seed'),
     minutes: number('minutes'),
     rate: number('rate'),
+    gapSeconds: number('gap-seconds'),
     settleMinutes: number('settle-minutes'),
     outageSecondsMin,
     outageSecondsMax,
@@ -74,7 +79,7 @@ export function formatCommand(options: Options): string {
   const { seed, minutes, stack, rate, settleMinutes, outageSecondsMin, outageSecondsMax } = options;
   return [
     `npm run nemesis -- --seed=${seed} --minutes=${minutes} --stack=${stack} --rate=${rate}`,
-    `--settle-minutes=${settleMinutes}`,
+    `--gap-seconds=${options.gapSeconds} --settle-minutes=${settleMinutes}`,
     `--outage-seconds-min=${outageSecondsMin} --outage-seconds-max=${outageSecondsMax}`,
   ].join(' ');
 }

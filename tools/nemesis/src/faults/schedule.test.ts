@@ -18,9 +18,17 @@ const faults = [
   fault('freeze postgres', true),
 ];
 const durationMs = 600_000;
-const plan = (seed: number) => planSchedule(faults, durationMs, seededRandom(seed));
+const gapMs = 6_000;
+const plan = (seed: number) => planSchedule(faults, durationMs, gapMs, seededRandom(seed));
 
 describe('planSchedule', () => {
+  it('leaves at least half of the average gap between two faults', () => {
+    const times = planSchedule(faults, durationMs, 20_000, seededRandom(1)).map(({ atMs }) => atMs);
+    const gaps = times.map((atMs, index) => atMs - (times[index - 1] ?? 0));
+    expect(gaps.length).toBeGreaterThan(10);
+    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(10_000);
+  });
+
   it('is the same for the same seed, and differs between seeds', () => {
     expect(plan(42)).toEqual(plan(42));
     expect(plan(42)).not.toEqual(plan(43));
@@ -45,7 +53,7 @@ describe('planSchedule', () => {
       return { ...each, holdMs };
     });
     for (let seed = 0; seed < 20; seed += 1) {
-      const schedule = planSchedule(long, durationMs, seededRandom(seed));
+      const schedule = planSchedule(long, durationMs, gapMs, seededRandom(seed));
       const gaps = schedule.slice(1).map((entry, at) => entry.atMs - (schedule[at]?.atMs ?? 0));
       expect(Math.max(...gaps)).toBeLessThan(10_000);
     }
@@ -53,7 +61,7 @@ describe('planSchedule', () => {
 
   it('consists of outages if there are no other faults', () => {
     const outages = faults.filter(({ isOutage }) => isOutage);
-    expect(planSchedule(outages, durationMs, seededRandom(1)).length).toBeGreaterThan(10);
+    expect(planSchedule(outages, durationMs, gapMs, seededRandom(1)).length).toBeGreaterThan(10);
   });
 
   it('never has two outages at once, and reverts every fault within the run', () => {
@@ -76,6 +84,7 @@ describe('planSchedule', () => {
       for (const { atMs, holdMs, fault: each } of planSchedule(
         worker,
         durationMs,
+        gapMs,
         seededRandom(seed),
       )) {
         expect(atMs).toBeGreaterThanOrEqual(freeAtMs.get(each.component) ?? 0);
@@ -85,6 +94,6 @@ describe('planSchedule', () => {
   });
 
   it('is empty without faults', () => {
-    expect(planSchedule([], durationMs, seededRandom(1))).toEqual([]);
+    expect(planSchedule([], durationMs, gapMs, seededRandom(1))).toEqual([]);
   });
 });

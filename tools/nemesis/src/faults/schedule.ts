@@ -16,18 +16,20 @@ export type ScheduledFault = {
   readonly fault: Fault;
 };
 
-/** Time between two faults: long enough for work to resume, short enough to hit recoveries. */
-const gapMs = { min: 3_000, max: 9_000 };
-/** Pause after an outage, before the next one starts. */
-const outagePauseMs = 8_000;
 /** No faults start in the last seconds, because they would hardly have an effect. */
 const quietEndMs = 5_000;
 
+/**
+ * @param averageGapMs between two faults. Short gaps hit recoveries, and long gaps let work resume.
+ *   After an outage, the next outage waits for the longest gap.
+ */
 export function planSchedule(
   faults: readonly Fault[],
   durationMs: number,
+  averageGapMs: number,
   random: Random,
 ): readonly ScheduledFault[] {
+  const gapMs = { min: averageGapMs * 0.5, max: averageGapMs * 1.5 };
   const schedule: ScheduledFault[] = [];
   const outages = createBag(faults.filter((fault) => fault.isOutage));
   const others = createBag(faults.filter((fault) => !fault.isOutage));
@@ -47,7 +49,7 @@ export function planSchedule(
     const plannedMs = random.integer(fault.holdMs.min, fault.holdMs.max);
     const holdMs = Math.min(plannedMs, durationMs - atMs);
     schedule.push({ number: schedule.length + 1, atMs, holdMs, fault });
-    if (fault.isOutage) outageFreeAtMs = atMs + holdMs + outagePauseMs;
+    if (fault.isOutage) outageFreeAtMs = atMs + holdMs + gapMs.max;
     if (fault.component !== null) freeAtMs.set(fault.component, atMs + holdMs);
     atMs += random.integer(gapMs.min, gapMs.max);
   }
