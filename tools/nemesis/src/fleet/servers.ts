@@ -19,7 +19,11 @@ export type Servers = StreamServers & {
 };
 
 /** The servers stop when this process exits. */
-export async function startServers(data: string, logs: string): Promise<Servers> {
+export async function startServers(
+  data: string,
+  logs: string,
+  kwokObjects: readonly object[] = [],
+): Promise<Servers> {
   const serverOptions = (name: string) => ({
     dataDir: join(data, name),
     logFile: join(logs, `${name}.log`),
@@ -29,7 +33,7 @@ export async function startServers(data: string, logs: string): Promise<Servers>
   const [postgres, nats, kubernetes, kinesis, dynamodb] = await Promise.all([
     startRestartable(startPostgres, serverOptions('postgres')),
     startRestartable(startNats, serverOptions('nats')),
-    startKubernetes(serverOptions('kubernetes')),
+    startKubernetes({ ...serverOptions('kubernetes'), kwokObjects }),
     startKinesis(serverOptions('kinesis')),
     startDynamodb({ ...serverOptions('dynamodb'), inMemory: true }),
   ]);

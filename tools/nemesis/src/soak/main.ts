@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { getErrorMessage } from '@windlass/base';
+import { getErrorMessage, required } from '@windlass/base';
 import { startTokenIssuer, type TokenIssuer, temporaryFolder } from '@windlass/testkit';
 import { createFleet } from '../fleet/fleet.ts';
 import { connectLoad } from '../fleet/load.ts';
@@ -17,10 +17,11 @@ import { violationLines } from '../report.ts';
 import { migrate, readVersion } from '../upgrade/versions.ts';
 import type { Violation } from '../workloads/workload.ts';
 import { findTrend } from './growth.ts';
+import { audience } from './login.ts';
 import { drawTrends, formatTrends } from './report.ts';
 import { shortenIntervals } from './short-intervals.ts';
 import { runSoak } from './soak.ts';
-import { audience } from './visitors.ts';
+import { createTeam, startEchoServer } from './team.ts';
 
 const exitCodes = { ok: 0, violations: 1, usage: 2 } as const;
 /** A slope needs several rounds. Only a run of at least `default` replaces the published chart. */
@@ -55,7 +56,11 @@ async function main(): Promise<number> {
 async function soak(minutes: number, data: string, logs: string, results: string) {
   const log = (line: string) => console.log(`${formatClock(performance.now())} ${line}`);
   log(`starting the servers and apps in ${data}`);
-  const [servers, issuer] = await Promise.all([startServers(data, logs), startTokenIssuer()]);
+  const kwokObjects = await startEchoServer();
+  const [servers, issuer] = await Promise.all([
+    startServers(data, logs, kwokObjects),
+    startTokenIssuer(),
+  ]);
   await migrate(readVersion(repository), servers.databaseUrl);
   const sourcesFile = join(data, 'sources.json');
   const sources = [...shortenIntervals()].map(([path, text]) => [pathToFileURL(path), text]);
@@ -67,12 +72,14 @@ async function soak(minutes: number, data: string, logs: string, results: string
   });
   const fleet = await createFleet({ servers, data, logs, preload, getSettings });
   await Promise.all(members.map((member) => fleet.replace(member, repository)));
-  // The single pod needs tokens, so only the visitors use it.
+  // The single pod needs tokens, so the nemesis's workloads don't use it.
   const addresses = { ...fleet, apiUrls: fleet.apiUrls.slice(0, 1) };
   const load = await connectLoad(servers, addresses, join(logs, 'nemesis.log'));
+  const api = { apiUrl: required(fleet.apiUrls.at(-1), "the single pod's API"), issuer };
+  await createTeam(load.kube, api);
   const seriesFile = join(results, 'series.json');
   log(`the measurements go to ${seriesFile}`);
-  const run = await runSoak({ minutes, servers, fleet, load, issuer, data, seriesFile, log });
+  const run = await runSoak({ minutes, servers, fleet, load, api, data, seriesFile, log });
   const trends = run.series.map((series) => findTrend(series, run.minutes));
   for (const line of formatTrends(trends)) console.log(`  ${line}`);
   const isComplete = run.minutes >= minutesLimits.default;

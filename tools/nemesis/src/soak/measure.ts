@@ -7,6 +7,7 @@ import type { Fleet, RunningMember } from '../fleet/fleet.ts';
 import type { Servers } from '../fleet/servers.ts';
 import { queryOnce } from '../workloads/query.ts';
 import { activityRetentionMs } from './short-intervals.ts';
+import { teamNamespaces } from './team.ts';
 
 /** By subject, and then by measure. */
 export type Sample = Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -65,9 +66,9 @@ async function waitForRest({ databaseUrl, kubeconfigPath }: Servers): Promise<vo
   while (performance.now() < endMs && !(await isIdle())) await sleep(1_000);
   // Kubernetes keeps events for an hour, and lists them ever more slowly until then.
   const { send, close } = kubeRequester(kubeconfigPath);
-  await eventually(() => send('DELETE', '/api/v1/namespaces/default/events'), deadline).finally(
-    close,
-  );
+  const deleteEvents = (namespace: string) =>
+    eventually(() => send('DELETE', `/api/v1/namespaces/${namespace}/events`), deadline);
+  await Promise.all(['default', ...teamNamespaces].map(deleteEvents)).finally(close);
   await sleep(idleMs);
 }
 
@@ -98,6 +99,7 @@ const resources = [
     (each) => `api/v1/${each}`,
   ),
   'apis/apps/v1/deployments',
+  'apis/networking.k8s.io/v1/ingresses',
   'apis/batch/v1/jobs',
   'apis/batch/v1/cronjobs',
   ...['postgres', 'redis'].map((each) => `apis/ops.kubedb.com/v1alpha1/${each}opsrequests`),

@@ -30,6 +30,16 @@ const constants = {
 };
 
 /**
+ * Clients keep idle connections almost as long as the server allows, which would be longer than a
+ * round. A sample would then count the most requests that were in flight at once as sockets.
+ */
+const keepAlive = {
+  file: 'libs/shared/http/src/limits.ts',
+  from: 'keepAliveTimeoutMs: 75_000',
+  to: 'keepAliveTimeoutMs: 3_000',
+};
+
+/**
  * The new text of each changed file, by its absolute path.
  *
  * @throws AssertionError if a constant no longer exists
@@ -41,5 +51,5 @@ export function shortenIntervals(): ReadonlyMap<string, string> {
       return { file, from, to: `${from}${value} ?? ` };
     }),
   );
-  return changeSources(changes);
+  return changeSources([...changes, keepAlive]);
 }

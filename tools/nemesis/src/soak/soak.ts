@@ -5,22 +5,25 @@
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, required, seededRandom } from '@windlass/base';
-import type { TokenIssuer } from '@windlass/testkit';
 import type { Fleet } from '../fleet/fleet.ts';
 import type { Load } from '../fleet/load.ts';
 import { reshardRecords } from '../fleet/records.ts';
 import type { Servers } from '../fleet/servers.ts';
 import type { Violation } from '../workloads/workload.ts';
+import type { Clients } from './clients.ts';
+import { createConnections } from './connections.ts';
 import type { Series } from './growth.ts';
+import type { Api } from './login.ts';
 import { takeSample } from './measure.ts';
-import { createVisitors, type Visitors } from './visitors.ts';
+import { createPreviews } from './previews.ts';
+import { createVisitors } from './visitors.ts';
 
 export type Soak = {
   readonly minutes: number;
   readonly servers: Servers;
   readonly fleet: Fleet;
   readonly load: Load;
-  readonly issuer: TokenIssuer;
+  readonly api: Api;
   readonly data: string;
   /** Rewritten after each round, so that an interrupted run has results too. */
   readonly seriesFile: string;
@@ -47,13 +50,13 @@ export async function runSoak(soak: Soak) {
   const series = new Map<string, Series>();
   const idleRounds = new Map<string, number>();
   const violations: Violation[] = [];
-  let recent: (readonly Visitors[])[] = [];
+  let recent: (readonly Clients[])[] = [];
   for (let round = 1; getMinute() < minutes && violations.length === 0; round += 1) {
     const { workloads, counts, fault } = await runRound(soak, round);
     recent = [...recent, workloads].slice(-clearedRounds);
     await Promise.all(recent.flat().map(({ clear }) => clear()));
     // Not during a round: for a few seconds, the apps may reject tokens with the new key.
-    await soak.issuer.rotate();
+    await soak.api.issuer.rotate();
     log(`round ${round}, ${fault}: ${counts.map((each) => each.join(' ')).join(', ')}`);
     for (const [subject, count] of counts) {
       idleRounds.set(subject, count > 0 ? 0 : (idleRounds.get(subject) ?? 0) + 1);
@@ -76,15 +79,20 @@ export async function runSoak(soak: Soak) {
 }
 
 async function runRound(soak: Soak, round: number) {
-  const { fleet, issuer, load, servers } = soak;
+  const { api, fleet, load, servers } = soak;
   const random = seededRandom(seed).child(`round ${round}`);
   const runId = `soak${round}`;
   // Long enough for a round with a slow restart.
   const exp = Math.ceil(Date.now() / 1_000) + 300;
-  const token = await issuer.issue('nemesis', { sub: runId, exp });
+  const token = await api.issuer.issue('nemesis', { sub: runId, exp });
   const ofNemesis = await load.createWorkloads({ runId, random, rates, token });
-  const apiUrl = required(fleet.apiUrls.at(-1), "the single pod's API");
-  const workloads = [...ofNemesis, createVisitors({ apiUrl, issuer, runId, random })];
+  const workloads = [
+    ...ofNemesis,
+    createVisitors(api, runId, random),
+    createConnections('shells', api, runId),
+    createConnections('tunnels', api, runId),
+    createPreviews(api, runId),
+  ];
   const counters = workloads.map(({ name, countFromNow }) => ({ name, read: countFromNow() }));
   const faults = Object.entries({
     ...servers.restarts,
