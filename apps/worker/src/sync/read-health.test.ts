@@ -1,6 +1,6 @@
 import type { KubeClient } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { readHealth, readHealthQuickly } from './read-health.ts';
 
 const owned = (name: string, owner: string, more: object = {}) => ({
@@ -55,6 +55,16 @@ it('finds the reason for a stuck rollout even if the namespace has many others',
     reason: 'FailedMount',
     message: expect.stringContaining('web-1-a: FailedMount'),
   });
+});
+
+it.each([
+  ['its pod exists', [owned('web-1-a', 'web-1', { status: { phase: 'Pending' } })], 1],
+  ['its pod is missing', [], 2],
+])('only lists the events that can explain a rollout if %s', async (_, pods, listsCount) => {
+  const kube = createFakeCluster({ replicasets: [owned('web-1', 'web')], pods });
+  const list = vi.spyOn(kube, 'list');
+  await readHealth(kube, stuck('web'), new AbortController().signal);
+  expect(list.mock.calls.filter(([{ plural }]) => plural === 'events')).toHaveLength(listsCount);
 });
 
 it('finds a single failing pod among hundreds', async () => {

@@ -8,6 +8,7 @@ import {
   findOwnPods,
   findUnstablePods,
   Health,
+  hasMissingPods,
   isComplete,
   needsPods,
   type RolloutHealth,
@@ -116,15 +117,19 @@ export async function readRollout(
   return { input: { ...related, events: found }, podsVersion: podList.resourceVersion };
 }
 
-/** Reads them per object, because a namespace may have thousands of other events. */
+/**
+ * Reads the events per object, because a namespace may have thousands of other events. For each
+ * list, the API server still scans all of those in etcd, so only the lists that matter are read.
+ */
 async function readEvents(
   kube: KubeClient,
   namespace: string,
   input: RolloutInput & { readonly deployment: Deployment },
   signal: AbortSignal,
 ): Promise<readonly KubeEvent[]> {
-  const newest = findNewestPods(input.deployment, input);
-  const owners = isComplete(input.deployment) ? [] : [input.deployment, newest.replicaSet];
+  const { deployment } = input;
+  const newest = findNewestPods(deployment, input);
+  const owners = hasMissingPods(deployment, newest) ? [deployment, newest.replicaSet] : [];
   const unstable = findUnstablePods(newest.pods, Date.now()).slice(0, podsWithEventsMax);
   const lists = await Promise.all(
     [...owners, ...unstable].flatMap((object) => {

@@ -6,5 +6,11 @@ export { findNewestPods, findOwnPods } from './newest-pods.ts';
 export { findUnstablePods } from './pod-problem.ts';
 export { isProbeRedirect } from './probe-redirect.ts';
 export { isCrash, mayBeRepaired } from './problem.ts';
-export { assessOutgoingPods, assessRollout, isComplete, needsPods } from './rollout-health.ts';
+export {
+  assessOutgoingPods,
+  assessRollout,
+  hasMissingPods,
+  isComplete,
+  needsPods,
+} from './rollout-health.ts';
 export * from './types.ts';

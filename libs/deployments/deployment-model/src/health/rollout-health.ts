@@ -299,13 +299,18 @@ function condition(deployment: Deployment, type: string): ObjectCondition | unde
   return deployment.status?.conditions?.find((candidate) => candidate.type === type);
 }
 
+/** Only then can the events of the Deployment and of its replica set change the health. */
+export function hasMissingPods(deployment: Deployment, newest: NewestPods): boolean {
+  return !isComplete(deployment) && newest.pods.length < getReplicaCounts(deployment).desired;
+}
+
 /** If new pods are missing: the newest warning about the replica set or the deployment. */
 function explainMissingPods(
   deployment: Deployment,
   newest: NewestPods,
   events: readonly KubeEvent[],
 ): PodProblem | null {
-  if (newest.pods.length >= getReplicaCounts(deployment).desired) return null;
+  if (!hasMissingPods(deployment, newest)) return null;
   const warning =
     (newest.replicaSet === null ? null : findNewestWarning(newest.replicaSet, events)) ??
     findNewestWarning(deployment, events);
