@@ -47,8 +47,9 @@ async function main(): Promise<number> {
   const violations = await soak(minutes, data, logs, results).catch((error): Violation[] => [
     { rule: 'failed', subject: 'soak', detail: getErrorMessage(error), fields: {} },
   ]);
-  if (violations.length === 0) return exitCodes.ok;
+  // Also after a success, because growth within the tolerance can still need an explanation.
   cpSync(logs, results, { recursive: true });
+  if (violations.length === 0) return exitCodes.ok;
   for (const line of violationLines(violations, results)) console.log(line);
   return exitCodes.violations;
 }

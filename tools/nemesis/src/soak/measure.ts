@@ -1,5 +1,5 @@
 /** Reads everything that must not keep growing. */
-import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, kubeRequester } from '@windlass/testkit';
@@ -51,10 +51,12 @@ export async function takeSample(servers: Servers, fleet: Fleet, data: string): 
   const apps = fleet.list().map(async (each) => [each.name, await measureApp(each, data)]);
   const statement = [rowsText, [activityRetentionMs, historyTables]] as const;
   const [[found] = []] = await queryOnce<{ rows: string }>(servers.databaseUrl, [statement]);
+  const objects = await eventually(() => listObjects(servers), deadline);
+  writeFileSync(join(data, 'logs/objects.txt'), objects.join('\n'));
   return {
     ...Object.fromEntries(await Promise.all(apps)),
     postgres: { 'rows past retention': Number(found?.rows) },
-    kubernetes: { objects: await eventually(() => countObjects(servers), deadline) },
+    kubernetes: { objects: objects.length },
   };
 }
 
@@ -106,8 +108,13 @@ const resources = [
 ];
 
 /** What the apps or their operator create, and might leave behind after a deletion. */
-async function countObjects({ kubeconfigPath }: Servers): Promise<number> {
+async function listObjects({ kubeconfigPath }: Servers): Promise<readonly string[]> {
   const { send, close } = kubeRequester(kubeconfigPath);
   const lists = await Promise.all(resources.map((each) => send('GET', `/${each}`))).finally(close);
-  return lists.reduce((sum, { text }) => sum + JSON.parse(text).items.length, 0);
+  return lists.flatMap(({ text }, index) => {
+    const items: readonly { metadata: Record<string, string> }[] = JSON.parse(text).items;
+    return items.map(
+      ({ metadata }) => `${resources[index]} ${metadata.namespace}/${metadata.name}`,
+    );
+  });
 }
