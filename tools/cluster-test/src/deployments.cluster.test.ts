@@ -260,9 +260,10 @@ describe.concurrent('a deployment', () => {
       await poll(async () => expect(await get('me')).toContain('"shop"'));
       const { exitCode } = await windlass.apply({ deployment: name, ...spec });
       skip(exitCode === 0, 'Anybody can write to the volumes of this cluster.');
-      await deploy(name, { ...spec, ...(await readSuggestedFields(name)) }, 0);
-      expect(await print('why', name)).not.toContain('was denied');
-      await remove(name);
+      const identifier = `${name}.shop`;
+      await deploy(name, { ...spec, ...(await readSuggestedFields(identifier)) }, 0);
+      expect(await print('why', identifier)).not.toContain('was denied');
+      await remove(identifier);
     },
   );
 
