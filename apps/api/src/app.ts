@@ -241,7 +241,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
 
 /**
  * Node.js accepts one connection per port and turn of its event loop. On the port of the users, the
- * kubelet's probe would wait behind each connection of a busy team, and the pod would be restarted.
+ * kubelet's probe would wait behind each connection of a busy team, and the pod could be restarted.
  */
 async function serveProbesPort(deps: ApiDeps): Promise<void> {
   const { httpHost, probesPort } = deps.settings;

@@ -119,7 +119,7 @@ export async function readRollout(
 
 /**
  * Reads the events per object, because a namespace may have thousands of other events. For each
- * list, the API server still scans all of those in etcd, so only the lists that matter are read.
+ * list, the API server still scans all events of the namespace, so each list is expensive.
  */
 async function readEvents(
   kube: KubeClient,
