@@ -137,25 +137,26 @@ it('checks the claims, follows a new key, and needs no issuer after a restart', 
 it('denies nothing in audit mode, but logs each kind of violation once', async () => {
   const env = { CLIENT_AUTH_MODE: 'audit', LOCK_LOCKS_MAX: '10' };
   const { calls, get, issuer, node, withToken } = await start(env);
+  const readLog = () => readFileSync(node.logFile, 'utf8');
+  // In audit mode, a node is ready before it can verify a token.
+  await eventually(() => expect(readLog()).toContain('issuer_keys_loaded'), patiently);
+
   const token = await issuer.issue('blog');
   await get('invalid');
-  const { sessionId } = await calls.openSession({}, withToken(token));
+  const { sessionId } = await calls.openSession({ ttlMs: 120_000 }, withToken(token));
+  // The tenant's share is one lock.
+  for (const key of ['shop/a', 'shop/b', 'blog/a']) {
+    await calls.acquire(
+      { sessionId, sequence: nextSequence(), acquire: { key, mode: 2 } },
+      withToken(token),
+    );
+  }
   const readViolations = () =>
-    readFileSync(node.logFile, 'utf8')
+    readLog()
       .split('\n')
       .filter((line) => line.includes('client_violation'))
       .map((line) => JSON.parse(line));
-  await eventually(async () => {
-    for (const key of ['shop/a', 'shop/b']) {
-      await calls.acquire(
-        { sessionId, sequence: nextSequence(), acquire: { key, mode: 2 } },
-        withToken(token),
-      );
-    }
-    await calls.acquire(
-      { sessionId, sequence: nextSequence(), acquire: { key: `blog/${performance.now()}` } },
-      withToken(token),
-    );
+  await eventually(() => {
     expect(readViolations()).toMatchObject([
       { mode: 'audit', reason: 'token', address: '127.0.0.1' },
       { reason: 'key', identity: 'oidc:blog-app', key: 'shop/a' },
