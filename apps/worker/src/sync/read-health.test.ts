@@ -41,10 +41,15 @@ const stuck = (name: string): Deployment => ({
   status: { observedGeneration: 1, replicas: 1, updatedReplicas: 1 },
 });
 
+const creating = { name: 'web', state: { waiting: { reason: 'ContainerCreating' } } };
+const creatingPod = owned('web-1-a', 'web-1', {
+  status: { phase: 'Pending', containerStatuses: [creating] },
+});
+
 it('finds the reason for a stuck rollout even if the namespace has many others', async () => {
   const kube = createFakeCluster({
     replicasets: [owned('web-1', 'web')],
-    pods: [owned('web-1-a', 'web-1', { status: { phase: 'Pending' } })],
+    pods: [creatingPod],
     events: [
       ...Array.from({ length: 1_000 }, (_, index) => warning(`other-${index}`, 'BackOff')),
       warning('web-1-a', 'FailedMount'),
@@ -58,8 +63,9 @@ it('finds the reason for a stuck rollout even if the namespace has many others',
 });
 
 it.each([
-  ['its pod exists', [owned('web-1-a', 'web-1', { status: { phase: 'Pending' } })], 1],
-  ['its pod is missing', [], 2],
+  ['its pod is missing', [], 0],
+  ['no kubelet has its pod yet', [owned('web-1-a', 'web-1', { status: { phase: 'Pending' } })], 0],
+  ['the kubelet creates its container', [creatingPod], 1],
 ])('only lists the events that can explain a rollout if %s', async (_, pods, listsCount) => {
   const kube = createFakeCluster({ replicasets: [owned('web-1', 'web')], pods });
   const list = vi.spyOn(kube, 'list');

@@ -6,9 +6,8 @@ import {
   findEvidence,
   findNewestPods,
   findOwnPods,
-  findUnstablePods,
+  findPodsNeedingEvents,
   Health,
-  hasMissingPods,
   isComplete,
   needsPods,
   type RolloutHealth,
@@ -31,7 +30,7 @@ const podsMax = 5_000;
 /** Pods whose events are read, with one list per pod. The others usually have the same problem. */
 const podsWithEventsMax = 3;
 /** Kubernetes combines repeated events into one. */
-const eventsPerObjectMax = 50;
+const eventsPerPodMax = 50;
 
 export type HealthAssessment = {
   readonly health: RolloutHealth;
@@ -118,7 +117,7 @@ export async function readRollout(
 }
 
 /**
- * Reads the events per object, because a namespace may have thousands of other events. For each
+ * Reads the events per pod, because a namespace may have thousands of other events. For each
  * list, the API server still scans all events of the namespace, so each list is expensive.
  */
 async function readEvents(
@@ -127,19 +126,15 @@ async function readEvents(
   input: RolloutInput & { readonly deployment: Deployment },
   signal: AbortSignal,
 ): Promise<readonly KubeEvent[]> {
-  const { deployment } = input;
-  const newest = findNewestPods(deployment, input);
-  const owners = hasMissingPods(deployment, newest) ? [deployment, newest.replicaSet] : [];
-  const unstable = findUnstablePods(newest.pods, Date.now()).slice(0, podsWithEventsMax);
+  const newest = findNewestPods(input.deployment, input);
   const lists = await Promise.all(
-    [...owners, ...unstable].flatMap((object) => {
-      const uid = object?.metadata.uid;
-      if (uid === undefined) return [];
-      // A pod's normal events show why the kubelet has stopped a container.
-      const type = owners.some((owner) => owner === object) ? 'type=Warning,' : '';
-      const fieldSelector = `${type}involvedObject.uid=${uid}`;
-      return [kube.list(events, { namespace, fieldSelector, limit: eventsPerObjectMax, signal })];
-    }),
+    findPodsNeedingEvents(newest.pods, Date.now())
+      .slice(0, podsWithEventsMax)
+      .map(({ metadata: { uid = '' } }) => {
+        // Not only warnings: normal events show why the kubelet has stopped a container.
+        const fieldSelector = `involvedObject.uid=${uid}`;
+        return kube.list(events, { namespace, fieldSelector, limit: eventsPerPodMax, signal });
+      }),
   );
   return lists.flatMap(({ items }) => items);
 }

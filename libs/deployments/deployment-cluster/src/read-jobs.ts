@@ -3,6 +3,7 @@ import { compareText } from '@windlass/base';
 import {
   findJobPod,
   formatJobSelector,
+  needsJobEvents,
   type ObservedJob,
   readJobResult,
 } from '@windlass/deployment-model';
@@ -62,7 +63,7 @@ async function observeJob(
 ): Promise<ObservedJob> {
   const pod = findJobPod(job, allPods);
   const result = readJobResult(job, allPods, nowMs);
-  if (result.state !== 'pending') return { job, pod, result };
+  if (result.state !== 'pending' || !needsJobEvents(job, pod)) return { job, pod, result };
   const fieldSelector = `involvedObject.uid=${(pod ?? job).metadata.uid}`;
   const eventList = await kube.list(events, { fieldSelector, ...scope });
   return { job, pod, result: readJobResult(job, allPods, nowMs, eventList.items) };

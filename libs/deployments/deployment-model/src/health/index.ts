@@ -3,13 +3,12 @@
 export * from './crash-log.ts';
 export * from './evidence.ts';
 export { findNewestPods, findOwnPods } from './newest-pods.ts';
-export { findUnstablePods } from './pod-problem.ts';
+export { findPodsNeedingEvents } from './pod-problem.ts';
 export { isProbeRedirect } from './probe-redirect.ts';
 export { isCrash, mayBeRepaired } from './problem.ts';
 export {
   assessOutgoingPods,
   assessRollout,
-  hasMissingPods,
   isComplete,
   needsPods,
 } from './rollout-health.ts';

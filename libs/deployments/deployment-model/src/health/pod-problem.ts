@@ -86,9 +86,9 @@ export function findWorstPodProblem(
 }
 
 /** The pods whose events can change the health, those with the worst problems first. */
-export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly Pod[] {
+export function findPodsNeedingEvents(pods: readonly Pod[], nowMs: number): readonly Pod[] {
   return pods
-    .filter((pod) => !isTerminated(pod))
+    .filter((pod) => hasKubeletReport(pod) && !isTerminated(pod))
     .flatMap((pod) => {
       const problem = findPodProblem(pod, [], nowMs);
       if (problem !== null) return [{ pod, rank: getProblemRank(problem) }];
@@ -99,6 +99,14 @@ export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly 
     })
     .toSorted((left, right) => left.rank - right.rank)
     .map(({ pod }) => pod);
+}
+
+/**
+ * Until the kubelet has reported a container, the pod only waits for the scheduler or the kubelet.
+ * The pod's conditions explain that wait, so its events add nothing.
+ */
+export function hasKubeletReport({ status }: Pod): boolean {
+  return (status?.containerStatuses ?? []).length > 0;
 }
 
 /** Until when healthy pods need rechecks. Undefined if they need none. */
@@ -200,8 +208,7 @@ function hasStartedContainer({ status }: Pod): boolean {
 
 /** True if the pod was assigned to a node, whose kubelet hasn't reported any container in time. */
 function isFirstReportOverdue(pod: Pod, nowMs: number): boolean {
-  const containers = pod.status?.containerStatuses ?? [];
-  if (!pod.spec?.nodeName || containers.length > 0) return false;
+  if (!pod.spec?.nodeName || hasKubeletReport(pod)) return false;
   const scheduledMs = Date.parse(findPodCondition(pod, 'PodScheduled')?.lastTransitionTime ?? '');
   return nowMs > scheduledMs + firstReportMsMax;
 }

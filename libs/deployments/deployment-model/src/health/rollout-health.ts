@@ -18,7 +18,6 @@
  * | Progressing, Degraded after a grace period | a new pod has a problem that probably needs action | from the pod, in the order of problem.ts |
  * | Progressing, Degraded after the deadline | a new pod has a problem that may be transient | from the pod, such as `Starting`, `NotReady`, `Evicted` |
  * | Progressing, Degraded after the deadline | no pod is ready, and an old one is on a lost node | `NodeNotResponding` |
- * | Progressing, Degraded after the deadline | new pods are missing, and there is a warning about it | from the event |
  * | Degraded | the deadline for progress has passed | `ProgressDeadlineExceeded` |
  * | Progressing, Degraded after the deadline | not all replicas are new and available yet | `UpdatingReplicas`, `TerminatingOldReplicas`, `WaitingForReplicas` |
  *
@@ -33,7 +32,6 @@ import {
   type ObjectCondition,
   type Pod,
 } from '@windlass/kube-model';
-import { findNewestWarning } from './events.ts';
 import { findNewestPods, findOwnPods, getName, type NewestPods } from './newest-pods.ts';
 import {
   findBlockedDeletion,
@@ -102,8 +100,7 @@ function incompleteHealth(
     findEvictionLoop(newest.pods, nowMs) ??
     findWorstPodProblem(newest.pods, input.events, nowMs, ownPods) ??
     // Old pods on a lost node only matter while no other pod is ready.
-    (loss?.isDown ? loss.problem : null) ??
-    explainMissingPods(deployment, newest, input.events);
+    (loss?.isDown ? loss.problem : null);
   const pastDeadline = findExceededDeadline(newest, deployment);
   const isOutage = loss?.isOutage === true || isLongUnavailable(deployment, newest, nowMs);
   if (problem !== null) {
@@ -297,24 +294,6 @@ function toProblem(failure: ObjectCondition): PodProblem {
 
 function condition(deployment: Deployment, type: string): ObjectCondition | undefined {
   return deployment.status?.conditions?.find((candidate) => candidate.type === type);
-}
-
-/** Only then can the events of the Deployment and of its replica set change the health. */
-export function hasMissingPods(deployment: Deployment, newest: NewestPods): boolean {
-  return !isComplete(deployment) && newest.pods.length < getReplicaCounts(deployment).desired;
-}
-
-/** If new pods are missing: the newest warning about the replica set or the deployment. */
-function explainMissingPods(
-  deployment: Deployment,
-  newest: NewestPods,
-  events: readonly KubeEvent[],
-): PodProblem | null {
-  if (!hasMissingPods(deployment, newest)) return null;
-  const warning =
-    (newest.replicaSet === null ? null : findNewestWarning(newest.replicaSet, events)) ??
-    findNewestWarning(deployment, events);
-  return warning === null ? null : { ...warning, stuck: false };
 }
 
 /** Shortens a message to the limit, without cutting a character in half. */

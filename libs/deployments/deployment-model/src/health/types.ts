@@ -14,7 +14,7 @@ export type RolloutInput = {
   readonly replicaSets: readonly ReplicaSet[];
   /** The pods of the replica sets. Others are ignored. */
   readonly pods: readonly Pod[];
-  /** The events of the deployment, its replica sets and their pods. Others are ignored. */
+  /** The events of the deployment's pods. Others are ignored. */
   readonly events: readonly KubeEvent[];
 };
 

@@ -10,7 +10,7 @@ import {
   type Pod,
 } from '@windlass/kube-model';
 import { findNewestWarning } from '../health/events.ts';
-import { findPodProblem } from '../health/pod-problem.ts';
+import { findPodProblem, hasKubeletReport } from '../health/pod-problem.ts';
 import { getGracePeriodEndMs, type PodProblem } from '../health/problem.ts';
 
 export const jobStates = ['pending', 'running', 'succeeded', 'failed'] as const;
@@ -95,6 +95,16 @@ export function findJobPod({ metadata }: Job, pods: readonly Pod[]): Pod | undef
     pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid),
   );
   return own.find((pod) => !isTerminated(pod)) ?? own[0];
+}
+
+/**
+ * Whether events can explain why a pending Job hasn't started. While the Job only waits for its
+ * controller, the scheduler or the kubelet, they can't.
+ */
+export function needsJobEvents({ status }: Job, pod: Pod | undefined): boolean {
+  if (pod !== undefined) return hasKubeletReport(pod);
+  // The controller also sets the start time if Kubernetes has rejected the pod.
+  return status?.startTime !== undefined && !status.active;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { formatCases } from '@windlass/diagnosis/testing';
 import type { Job, KubeEvent, Pod, PodTemplate } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
-import { readJobResult, toJobSpec, toStopPatch } from './index.ts';
+import { needsJobEvents, readJobResult, toJobSpec, toStopPatch } from './index.ts';
 
 const options = { main: 'web', requestId: 'r', type: 'run', command: ['migrate'] } as const;
 const own = { 'windlass.dev/request': 'r', 'windlass.dev/job-type': 'run' };
@@ -144,6 +144,23 @@ describe('readJobResult', () => {
     };
     const states = [29_000, 30_000].map((nowMs) => readJobResult(job, [], nowMs, [rejected]).state);
     expect(states).toEqual(['pending', 'failed']);
+  });
+
+  it('only needs events after the controller or the kubelet has tried to start the pod', () => {
+    const withStatus = (status: NonNullable<Job['status']>): Job => ({ ...job, status });
+    expect({
+      unseen: needsJobEvents(job, undefined),
+      rejected: needsJobEvents(withStatus({ startTime: at(0) }), undefined),
+      created: needsJobEvents(withStatus({ startTime: at(0), active: 1 }), undefined),
+      unscheduled: needsJobEvents(job, { metadata, status: { phase: 'Pending' } }),
+      reported: needsJobEvents(job, noImage),
+    }).toEqual({
+      unseen: false,
+      rejected: true,
+      created: false,
+      unscheduled: false,
+      reported: true,
+    });
   });
 
   it('outlasts the pod', () => {
