@@ -111,18 +111,25 @@ it('names PostgreSQL, and not the network, while its primary is lost', async () 
 
 it('fails over with the API ready throughout, and loses no accepted change', async () => {
   const before = await readAppliedChange();
+  // The API only keeps the newest 100 revisions, so the older ones must be read early.
+  const stored = new Set<number>();
+  const readStoredChanges = async () => {
+    const field = `substring(spec::text FROM '"terminationGracePeriodSeconds": ([0-9]+)')`;
+    const rows = await query(`SELECT ${field} FROM revisions WHERE identifier LIKE 'load%'`);
+    for (const row of rows.split('\n')) stored.add(Number(row));
+  };
   await until(async () => {
     expect((await findPrimary()).node).not.toBe(victim);
+    await readStoredChanges();
     // Accepted by the new primary, and applied through the remaining servers of NATS.
     expect(await readAppliedChange()).toBeGreaterThan(before + 60);
   }, 420_000);
   const { accepted, changes, failures, slowestMs } = await load.finish();
   console.log(`${accepted.length} of ${changes} changes accepted, slowest ${slowestMs} ms`);
 
-  const field = `substring(spec::text FROM '"terminationGracePeriodSeconds": ([0-9]+)')`;
-  const stored = await query(`SELECT ${field} FROM revisions WHERE identifier LIKE 'load%'`);
+  await readStoredChanges();
   expect(accepted[0]).toBeLessThan(before);
-  expect(accepted.filter((count) => !stored.split('\n').includes(String(count)))).toEqual([]);
+  expect(accepted.filter((count) => !stored.has(count))).toEqual([]);
   await until(async () => expect(await readAppliedChange()).toBe(accepted.at(-1)));
 
   // The other requests went to the lost pod, before Kubernetes took it out of the Service.
