@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       # Each gets its own runner: the soak test would mistake other load for a leak.
       matrix:
-        test: [nemesis, search, soak, upgrade]
+        test: [nemesis, search, simulation, soak, upgrade]
     runs-on: ubuntu-24.04
     timeout-minutes: 100
     steps:
@@ -37,6 +37,9 @@ jobs:
         run: |
           npx nx run windlass:servers
           SEARCH_MINUTES=30 npx vitest run apps/cli/src/search.slow
+      - name: Simulate each scenario with 1,000 seeds
+        if: matrix.test == 'simulation'
+        run: npm run sim -- --scenario=all --seeds=1000
       - name: Look for leaks
         if: matrix.test == 'soak'
         run: make soak MINUTES=60
