@@ -30,12 +30,13 @@ import {
   installForTeams,
   installWindlass,
 } from './teams.test-support.ts';
+import { until } from './until.test-support.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
 
 /** The limits of "What can be lost" in docs/databases/backups.md. */
 const lossMsMax = { failover: 1_000, region: 6 * 60_000 };
 const warningMsMax = 6 * 60_000;
-const slowly = { timeout: 480_000, interval: 5_000 };
+const waitMs = 480_000;
 const inOrder = { concurrent: false, timeout: 900_000 };
 
 const shopKey = { id: 'shop', folder: 'shop-prod' };
@@ -78,8 +79,8 @@ it('backs up new databases without being asked', async () => {
     blog.succeed('db', 'create', posts, '--engine=postgres', ...small),
   ]);
   writer = await startWriter('before', 1);
-  await expect.poll(() => listCompletedBackups(orders), slowly).toHaveLength(1);
-  await expect.poll(() => listCompletedBackups(posts), slowly).toHaveLength(1);
+  await until(async () => expect(await listCompletedBackups(orders)).toHaveLength(1), waitMs);
+  await until(async () => expect(await listCompletedBackups(posts)).toHaveLength(1), waitMs);
 });
 
 describe('a database with three instances', { concurrent: true }, () => {
@@ -89,7 +90,7 @@ describe('a database with three instances', { concurrent: true }, () => {
     const primary = await findPrimary(orders);
     killedAtMs = Date.parse(await readServerTime());
     await kubectl('-n', 'shop-prod', 'delete', primary, '--grace-period=1');
-    await expect.poll(() => findPrimary(orders), slowly).not.toBe(primary);
+    await until(async () => expect(await findPrimary(orders)).not.toBe(primary), waitMs);
     await waitForRowsAfter(await readServerTime());
 
     const acknowledged = await writer.finish();
@@ -193,13 +194,15 @@ describe('the database of another team', { concurrent: true }, () => {
     // The first upload that fails.
     await query(posts, 'SELECT pg_switch_wal()');
     const failedAtMs = Date.now();
-    await expect
-      .poll(readStatus, slowly)
-      .toMatch(/Uploads to the backup store|not being backed up/);
+    await until(
+      async () =>
+        expect(await readStatus()).toMatch(/Uploads to the backup store|not being backed up/),
+      waitMs,
+    );
     console.log(`The warning took ${Math.round((Date.now() - failedAtMs) / 1_000)} s.`);
     expect.soft(Date.now() - failedAtMs).toBeLessThan(warningMsMax);
     await setReachable(blogKey, true);
-    await expect.poll(readStatus, slowly).toContain('No issues found');
+    await until(async () => expect(await readStatus()).toContain('No issues found'), waitMs);
   });
 
   it("fails to restore the first team's archive from its own store", inOrder, async () => {
@@ -276,7 +279,7 @@ it('adopts the database that has survived, with its backups and without a restar
   const started = await query(posts, 'SELECT pg_postmaster_start_time()');
   const admin = await connectWindlass();
   const readStatus = async () => (await admin.run('status')).stdout;
-  await expect.poll(readStatus, slowly).toContain('windlass db adopt');
+  await until(async () => expect(await readStatus()).toContain('windlass db adopt'), waitMs);
   const command = /windlass (db adopt [^`]*)/.exec(await readStatus())?.[1] ?? '';
   blog = await connectMember('blog-prod');
   await expect(blog.succeed('db', 'create', posts, '--engine=postgres')).rejects.toThrow('adopt');
@@ -307,7 +310,7 @@ async function restoreInConsole(database: string, time: string, copy: string): P
     await dialog.getByLabel('New name').fill(copy);
     await dialog.getByText('would accept').waitFor();
     await dialog.getByRole('button', { name: 'Restore', exact: true }).click();
-    await page.getByText('Completed.').waitFor({ timeout: slowly.timeout });
+    await page.getByText('Completed.').waitFor({ timeout: waitMs });
   } finally {
     await browser.close();
   }
@@ -320,13 +323,13 @@ function readServerTime(): Promise<string> {
 /** Waits for a few seconds of rows. */
 async function waitForRowsAfter(time: string): Promise<void> {
   const count = `SELECT count(*) FROM numbers WHERE at > '${time}'`;
-  await expect.poll(async () => Number(await query(orders, count)), slowly).toBeGreaterThan(50);
+  await until(async () => expect(Number(await query(orders, count))).toBeGreaterThan(50), waitMs);
 }
 
 async function waitUntilRestorable(user: Windlass, database: string, atMs: number): Promise<void> {
   const readEnd = async () =>
     Date.parse((await request(user, `databases/${database}/backups`)).latestRestoreAt);
-  await expect.poll(readEnd, slowly).toBeGreaterThan(atMs);
+  await until(async () => expect(await readEnd()).toBeGreaterThan(atMs), waitMs);
 }
 
 /** A GET request as the member of a team. Returns the body, also for an error. */

@@ -7,11 +7,12 @@ import { kubectl } from './cluster.ts';
 import { listCompletedBackups, listObjects, query, readNumbers } from './database-objects.ts';
 import { settings } from './settings.ts';
 import { connectMember, installForTeams } from './teams.test-support.ts';
+import { until } from './until.test-support.ts';
 import type { Windlass } from './windlass.ts';
 
 const namespace = 'shop-prod';
 const key = { id: 'shop', folder: namespace };
-const slowly = { timeout: 480_000, interval: 5_000 };
+const waitMs = 480_000;
 const inOrder = { concurrent: false, timeout: 900_000 };
 const small = ['--engine=postgres', '--cpu=200m', '--memory=256Mi', '--storage=1Gi'];
 
@@ -117,7 +118,10 @@ describe('a quiet database', { concurrent: true }, () => {
       '--type=merge',
       '--patch={"spec":{"suspend":true}}',
     );
-    await expect.poll(readSchedules, slowly).toMatchObject([{ spec: { suspend: false } }]);
+    await until(
+      async () => expect(await readSchedules()).toMatchObject([{ spec: { suspend: false } }]),
+      waitMs,
+    );
   });
 
   it('is restored to a time after its last transaction', inOrder, async () => {
@@ -134,7 +138,7 @@ describe('a quiet database', { concurrent: true }, () => {
   it('gets its deleted schedule back', inOrder, async () => {
     const [schedule] = await readSchedules();
     await kubectl('-n', namespace, 'delete', `scheduledbackup/${schedule?.metadata.name}`);
-    await expect.poll(readSchedules, slowly).toHaveLength(1);
+    await until(async () => expect(await readSchedules()).toHaveLength(1), waitMs);
   });
 
   it('has a warning when its backups are turned off', inOrder, async () => {
@@ -202,16 +206,18 @@ describe('a single instance', { concurrent: true }, () => {
 
   async function resizeTooFar(): Promise<void> {
     await shop.succeed('db', 'resize', maps, '--cpu=250m', '--memory=4000Gi', '--no-wait');
-    await expect
-      .poll(() => listObjects(maps, 'pods'), slowly)
-      .toMatchObject([{ status: { phase: 'Pending' } }]);
+    await until(
+      async () =>
+        expect(await listObjects(maps, 'pods')).toMatchObject([{ status: { phase: 'Pending' } }]),
+      waitMs,
+    );
   }
 });
 
 async function createWithBackup(database: string, ...args: readonly string[]): Promise<void> {
   // A second backup would make the damaged segments unnecessary.
   await shop.succeed('db', 'create', database, ...small, '--backup-schedule=0 0 29 2 *', ...args);
-  await expect.poll(() => listCompletedBackups(database), slowly).toHaveLength(1);
+  await until(async () => expect(await listCompletedBackups(database)).toHaveLength(1), waitMs);
   await query(database, 'CREATE TABLE numbers (n int)');
 }
 
@@ -220,7 +226,7 @@ async function archiveRow(database: string, n: number): Promise<string> {
   await query(database, `INSERT INTO numbers VALUES (${n})`);
   const segment = await query(database, 'SELECT pg_walfile_name(pg_switch_wal())');
   const isArchived = `SELECT last_archived_wal >= '${segment}' FROM pg_stat_archiver`;
-  await expect.poll(() => query(database, isArchived), { ...slowly, interval: 1_000 }).toBe('t');
+  await until(async () => expect(await query(database, isArchived)).toBe('t'), waitMs);
   return segment;
 }
 
