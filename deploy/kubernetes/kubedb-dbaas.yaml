@@ -302,6 +302,13 @@ spec:
               containerPort: 8000
             - name: probes
               containerPort: 8001
+          # Five minutes, because on a busy node the pod only gets the CPU that it requests.
+          startupProbe:
+            httpGet:
+              path: /info
+              port: probes
+            periodSeconds: 2
+            failureThreshold: 150
           # Not /health: it fails while a component restarts, and the kubelet would then stop the healthy components
           # too.
           livenessProbe:

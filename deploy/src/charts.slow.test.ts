@@ -216,7 +216,15 @@ describe('the single pod', () => {
     for (const manifests of [plain, await render('single-pod')]) {
       const { startupProbe, livenessProbe } = getContainer(only(manifests, 'Deployment'));
       expect(livenessProbe?.httpGet?.path).toBe('/info');
-      expect(startupProbe?.httpGet?.path ?? '/info').toBe('/info');
+      expect(startupProbe?.httpGet?.path).toBe('/info');
+    }
+  });
+
+  it('has five minutes to start, with or without Helm', async () => {
+    for (const manifests of [plain, await render('single-pod')]) {
+      const { startupProbe } = getContainer(only(manifests, 'Deployment'));
+      const { periodSeconds = 0, failureThreshold = 0 } = startupProbe ?? {};
+      expect(periodSeconds * failureThreshold).toBeGreaterThanOrEqual(300);
     }
   });
 

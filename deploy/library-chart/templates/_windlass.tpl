@@ -383,13 +383,14 @@ volumes:
 {{- define "windlass.probes" -}}
 {{- $port := ternary "probes" "http" (not (empty .Values.http.probesPort)) -}}
 {{- /*
-The app has up to a minute to start. If it can't start, it exits. /health would fail while a component of the single
-pod restarts, and the kubelet would then stop the healthy components too.
+The app has five minutes to start, because on a busy node it only gets the CPU that it requests. If it can't start, it
+exits. /health would fail while a component of the single pod restarts, and the kubelet would then stop the healthy
+components too.
 */}}
 startupProbe:
   httpGet: {path: /info, port: {{ $port }}}
   periodSeconds: 2
-  failureThreshold: 30
+  failureThreshold: 150
 livenessProbe:
   httpGet: {path: /info, port: {{ $port }}}
   periodSeconds: 10

@@ -132,7 +132,7 @@ spec:
           startupProbe:
             httpGet: {path: /actuator/health/startup, port: http}
             periodSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 150
           livenessProbe:
             httpGet: {path: /actuator/health, port: http}
             periodSeconds: 10
