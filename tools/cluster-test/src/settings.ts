@@ -44,7 +44,7 @@ export const images = {
   traefik: env.TRAEFIK_IMAGE || 'traefik:v3.7.1',
   prometheus: env.PROMETHEUS_IMAGE || 'prom/prometheus:v2.42.0',
   alertmanager: env.ALERTMANAGER_IMAGE || 'prom/alertmanager:v0.25.0',
-  metricsServer: env.METRICS_SERVER_IMAGE || 'registry.k8s.io/metrics-server/metrics-server:v0.9.0',
+  metricsServer: env.METRICS_SERVER_IMAGE || 'registry.k8s.io/metrics-server/metrics-server:v0.8.1',
   /** With the tag 1.0. Undefined: podman builds examples/shop. */
   shop: env.SHOP_IMAGE || undefined,
   /** Undefined: podman builds examples/leader-election. */
