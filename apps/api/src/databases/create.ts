@@ -146,13 +146,12 @@ function requireValidSpec(
   source: Restore | null,
 ): void {
   // Compares the spec with itself, because rules such as "storage can only grow" only apply to
-  // changes. Parameters count as new, unless the backup's database has them.
+  // changes. The parameters and the memory count as new, unless the backup's database has them.
   const original = source?.database?.spec ?? defaultSpec;
   const target = { engine, operator: offer?.driver.operator ?? null };
   const change = { ...spec, version: null };
-  const problems = [
-    ...findChangeProblems(target, { ...spec, config: original.config }, change, null),
-  ];
+  const before = { ...spec, config: original.config, memory: original.memory };
+  const problems = [...findChangeProblems(target, before, change, null)];
   if (version !== undefined && source?.from.archive === undefined) {
     const message = checkDatabaseVersion(
       offer?.offers ?? null,

@@ -254,6 +254,15 @@ describe('an operation', () => {
     expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field: 'config.port' }] } });
   });
 
+  it('is rejected if it has too little memory, also when it creates the database', async () => {
+    const rejection = { status: 400, body: { errors: [{ field: 'memory', limit: '64Mi' }] } };
+    expect(await create('jan', { name: 'tiny', memory: '4Mi' })).toMatchObject(rejection);
+    await create('jan', { name: 'tiny' });
+    expect(await operate('jan', 'tiny', { type: 'resize', memory: '4Mi' })).toMatchObject(
+      rejection,
+    );
+  });
+
   it('can be cancelled before it starts, but only by its owner', async () => {
     const { body } = await create('hugo', { name: 'maybe' });
     const cancel = (user: string) =>

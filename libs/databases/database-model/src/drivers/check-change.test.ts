@@ -23,6 +23,11 @@ it.each<[Engine, Operator, SpecChange, readonly string[]]>([
   ],
   ['redis', 'kubedb', { synchronous: false, extensions: [] }, []],
   ['redis', 'kubedb', { config: { include: '/run/secrets/token' } }, ['config.include']],
+  ['postgres', 'kubedb', { config: { archive_command: 'id' } }, ['config.archive_command']],
+  ['postgres', 'kubedb', { config: { log_directory: '.' } }, ['config.log_directory']],
+  ['mysql', 'kubedb', { config: { general_log_file: 'my.cnf' } }, ['config.general_log_file']],
+  ['postgres', 'cloudnative-pg', { memory: '16Mi' }, ['memory']],
+  ['redis', 'kubedb', { memory: '64Mi' }, []],
   ['postgres', 'cloudnative-pg', { config: { archive_timeout: '30s' } }, []],
   ['postgres', 'cloudnative-pg', { config: { archive_timeout: '0' } }, ['config.archive_timeout']],
   [
@@ -34,6 +39,15 @@ it.each<[Engine, Operator, SpecChange, readonly string[]]>([
 ])('%s on %s: %o has problems in %o', (engine, operator, change, fields) => {
   const problems = checkChange(getDriver(engine, operator), defaultSpec, change);
   expect(problems.map(({ field }) => field)).toEqual(fields);
+});
+
+it('lets a database keep its existing memory, even below the minimum', () => {
+  const spec = { ...defaultSpec, memory: '32Mi' };
+  const driver = getDriver('redis', 'kubedb');
+  expect(checkChange(driver, spec, { cpu: '1', memory: '32Mi' })).toEqual([]);
+  expect(checkChange(driver, spec, { memory: '1Mi' })).toEqual([
+    { field: 'memory', message: 'must be at least 64Mi, not 1Mi', limit: '64Mi' },
+  ]);
 });
 
 it('lets a database keep its existing parameters', () => {

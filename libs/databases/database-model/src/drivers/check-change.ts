@@ -29,6 +29,7 @@ export function checkChange(
       limit,
     });
   }
+  problems.push(...checkMemory(spec, change));
   const unsupported = listUnsupportedFields(driver, change);
   for (const field of unsupported) {
     problems.push({ field, message: 'must be left out: only CloudNativePG supports it' });
@@ -62,6 +63,16 @@ export function listUnsupportedFields(
 export function hasNoEffect({ unsupportedFields }: Driver, change: SpecChange): boolean {
   const count = unsupportedFields.filter((field) => field in change).length;
   return count > 0 && count === Object.keys(change).length;
+}
+
+/** Less is almost always `Mi` in place of `Gi`, and a resize would restart the pods with it. */
+const memoryMin = '64Mi';
+
+/** A database that already has less, for example after an adoption, may keep its size. */
+function checkMemory(spec: DatabaseSpec, { memory }: SpecChange): readonly SpecProblem[] {
+  if (memory === undefined || memory === spec.memory || !isLarger(memoryMin, memory)) return [];
+  const message = `must be at least ${memoryMin}, not ${memory}`;
+  return [{ field: 'memory', message, limit: memoryMin }];
 }
 
 function checkLogin(spec: DatabaseSpec, change: SpecChange): readonly SpecProblem[] {
