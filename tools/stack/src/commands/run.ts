@@ -77,13 +77,28 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
   const readyAfter = formatDuration(Date.now() - startedMs);
   if (isNew) printSuccess(`Windlass is ready (${readyAfter})`);
   else print('Windlass is ready.');
-  if (settings.tour && isNew) {
-    print('Here is a tour of its features. The addresses follow at the end.');
-    await runTour(folder, state, settings);
+  try {
+    if (settings.tour && isNew) await showTour(folder, state, settings);
+  } finally {
+    print();
+    for (const line of addressLines(folder, state)) print(line);
   }
-  print();
-  for (const line of addressLines(folder, state)) print(line);
   return 0;
+}
+
+async function showTour(
+  folder: StackFolder,
+  state: StackState,
+  settings: StackSettings,
+): Promise<void> {
+  print('Here is a tour of its features. The addresses follow at the end.');
+  try {
+    await runTour(folder, state, settings);
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error;
+    const stop = makeCommand(folder.stack, 'stop');
+    throw new CommandFailure(`${error.message} The stack keeps running until you run ${stop}.`);
+  }
 }
 
 /**
