@@ -257,8 +257,8 @@ function logFailure(log: Log, error: WindlassError, request: FastifyRequest): vo
 
 /**
  * Creates a serializer compiler for Fastify, with the schemas that the app shared with addSchema.
- * Each schema is compiled only once. Most responses are the same problem document, and compiling it
- * for every route added a second of CPU time to the API's start.
+ * Each schema is compiled only once, for its first response. Compiling all of them added more than
+ * a second of CPU time to the API's start.
  */
 function createSerializerCompiler(sharedSchemas: unknown, options?: Options): SerializerCompiler {
   const schemas = Object.entries(isObject(sharedSchemas) ? sharedSchemas : {}).map(
@@ -271,8 +271,10 @@ function createSerializerCompiler(sharedSchemas: unknown, options?: Options): Se
   const compiled = new Map<string, Serializer>();
   return (route: RouteDefinition) => {
     const text = JSON.stringify(route.schema);
-    const serializer = compiled.get(text) ?? compile(route);
-    compiled.set(text, serializer);
-    return serializer;
+    return (body) => {
+      const serialize = compiled.get(text) ?? compile(route);
+      compiled.set(text, serialize);
+      return serialize(body);
+    };
   };
 }

@@ -35,11 +35,14 @@ function appendErrorsInPlace(code: string): string {
 const commonOptions: Options = {
   // Reports all errors at once. The size of the body limits their number.
   allErrors: true,
-  code: { process: appendErrorsInPlace },
+  // ajv's optimizer only makes the code shorter, and takes a third of the time to compile it.
+  code: { process: appendErrorsInPlace, optimize: false },
   // Adds the schema to each error, because it has the description of its pattern.
   verbose: true,
   removeAdditional: false,
   useDefaults: true,
+  // Strict mode already rejects unknown keywords. The meta-schema would only slow down the start.
+  validateSchema: false,
   strict: true,
   // Off, because `anyOf: [{ required: ['a'] }, { required: ['b'] }]` is valid.
   strictRequired: false,
