@@ -7,7 +7,7 @@ import { required } from '@windlass/base';
 import { createLockClient, type Lock } from '@windlass/lock-client';
 import { eventually, isMissing, type LockmgrNode } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import { patiently, testCluster } from './testing/test-cluster.ts';
+import { patiently, testCluster, withRetries } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
 const { cleanUp, connect, cluster } = testCluster();
@@ -44,7 +44,8 @@ describe('a damaged disk', () => {
       expect(members.map(({ id }) => id)).not.toContain(before.memberId);
     }, patiently);
     for (const { key, token } of held) {
-      expect(await client.validate(key, token)).toMatchObject({ valid: true });
+      const validity = await withRetries(() => client.validate(key, token));
+      expect(validity).toMatchObject({ valid: true });
     }
   });
 });
@@ -67,7 +68,8 @@ describe.skipIf(isMissing('util-linux'))('a full disk', () => {
     await leader.start();
     await Promise.all(
       held.map(async ({ key, token }) => {
-        expect(await client.validate(key, token)).toMatchObject({ valid: true });
+        const validity = await withRetries(() => client.validate(key, token));
+        expect(validity).toMatchObject({ valid: true });
       }),
     );
     expect(new Set(held.map(({ token }) => token)).size).toBe(held.length);

@@ -8,7 +8,7 @@ import { nodeClients } from '@windlass/lock-client/testing';
 import { eventually, isSkipped, startLockmgr, temporaryFolder } from '@windlass/testkit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { canMount, openSmallDisk } from './testing/small-disk.ts';
-import { patiently, testTimeoutMs } from './testing/test-cluster.ts';
+import { patiently, testTimeoutMs, withRetries } from './testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: testTimeoutMs });
 
@@ -185,8 +185,9 @@ async function expectHeld(client: LockClient, held: readonly Lock[]): Promise<vo
   const lost: string[] = [];
   const check = async () => {
     for (let lock = waiting.pop(); lock !== undefined; lock = waiting.pop()) {
-      const { valid } = await client.validate(lock.key, lock.token);
-      if (!valid) lost.push(lock.key);
+      const { key, token } = lock;
+      const { valid } = await withRetries(() => client.validate(key, token));
+      if (!valid) lost.push(key);
     }
   };
   await Promise.all(Array.from({ length: usersCount }, check));

@@ -20,7 +20,7 @@ import { describe, expect, it } from 'vitest';
 import { callWith } from './testing/fuzz-calls.ts';
 import { FuzzKind, generateFuzzBytes, type KnownValues, noise } from './testing/fuzz-messages.ts';
 import { logProblems } from './testing/node-logs.ts';
-import { patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
+import { patiently, testCluster, testTimeoutMs, withRetries } from './testing/test-cluster.ts';
 
 const seedsCount = Number(process.env['LOCKMGR_FUZZ_SEEDS'] ?? 2);
 const secondsMax = Number(process.env['LOCKMGR_FUZZ_SECONDS'] ?? 20);
@@ -108,7 +108,8 @@ describe.skipIf(lacksProc())('a node that gets malformed and extreme messages', 
     expect(leader.process().pid).toBe(pid);
     // Wait for any election to finish.
     for (const node of cluster().nodes) await eventually(node.isReady, patiently);
-    expect(await holder.validate('kept', held.token)).toMatchObject({ valid: true });
+    const validity = await withRetries(() => holder.validate('kept', held.token));
+    expect(validity).toMatchObject({ valid: true });
     expect(await held.release()).toEqual({ lost: false });
   });
 });

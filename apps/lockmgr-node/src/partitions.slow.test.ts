@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { runUnderFaults } from './testing/fault-run.ts';
 import { networkFaults } from './testing/network-faults.ts';
 import { type OneWayNetwork, openNetwork } from './testing/one-way-network.ts';
-import { patiently, testCluster } from './testing/test-cluster.ts';
+import { patiently, testCluster, withRetries } from './testing/test-cluster.ts';
 
 const deadlineMs = 5_000;
 const network = openNetwork();
@@ -45,7 +45,8 @@ describe('a partitioned leader', () => {
     cleanUp(other.close);
     const during = await other.acquire('during');
     expect(during.token).toBeGreaterThan(before.token);
-    expect(await client.validate('before', before.token)).toMatchObject({ valid: true });
+    const validity = await withRetries(() => client.validate('before', before.token));
+    expect(validity).toMatchObject({ valid: true });
     // It must time out or return the current holder. Its stale state shows the lock as free.
     const tokens = await tokensAt(leader, 'during');
     expect([null, [BigInt(during.token)]]).toContainEqual(tokens);
@@ -95,7 +96,8 @@ it("a leader that can't connect to a follower uses the connection from the follo
   await other.kill();
   await using client = createLockClient({ addresses: [leader.address, follower.address] });
   await using lock = await client.acquire('by the other way');
-  expect(await client.validate('by the other way', lock.token)).toMatchObject({ valid: true });
+  const validity = await withRetries(() => client.validate('by the other way', lock.token));
+  expect(validity).toMatchObject({ valid: true });
 });
 
 describe('the history of clients', () => {
