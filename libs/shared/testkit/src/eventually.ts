@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * Pause between two attempts: a tenth of the time so far. So tests don't wait much longer than
  * necessary, and long waits leave the processor to the tested code.
  */
-const pauseMs = { min: 20, max: 100 };
+const pauseMs = { min: 20, max: 250 };
 /**
  * On an overloaded machine, programs can take half a minute to start. Must be less than the timeout
  * of a test, or else the reason for the failure gets lost.
