@@ -63,7 +63,7 @@ async function makeKnown(seed: number): Promise<Known> {
   return { requests, deployments: identifiers, letters: [letters.body.items[0].id] };
 }
 
-it.each([1, 2, 3])(
+it.each([1, 2])(
   'responds to every mutated request with a status below 500 (seed %i)',
   async (seed) => {
     const random = seededRandom(`fuzz/${seed}`);

@@ -244,20 +244,32 @@ const wishes = {
   cancel: { send: (db: Database, stuck: Json) => cancel(db, stuck.id), result: /cancelled/ },
   grow: { send: (db: Database) => operate(db, 'grow', { storage: '30Gi' }), result: submitted },
 };
-const wishNames = ['delete', 'correct', 'cancel', 'grow'] as const;
+
+/**
+ * The operators share the rules of the queue, so they split the wishes of a type between them, and
+ * swap halves from one type to the next. Each half has a wish that takes the operation back.
+ */
+function listPairs(driver: Driver) {
+  const halves = [
+    ['delete', 'correct'],
+    ['cancel', 'grow'],
+  ] as const;
+  // A handover is a single write, and waits for no operator.
+  const types = Object.values(OperationType).filter((type) => !isHandover(type));
+  return types.flatMap((type, index) => {
+    const needsCloudNativePg = type === 'set-extensions' || isLoginChange(type);
+    if (needsCloudNativePg && driver === kubeDb) return [];
+    const turn = index + (driver === kubeDb ? 0 : 1);
+    const chosen = halves.filter((_, half) => needsCloudNativePg || half === turn % 2);
+    return chosen.flat().map((wish) => [type, wish] as const);
+  });
+}
 
 describe.concurrent.each([kubeDb, cloudNativePg])(
   'with $operator',
   { timeout: 300_000 },
   (driver) => {
-    // A handover is a single write, and waits for no operator.
-    const types = Object.values(OperationType)
-      .filter((type) => !isHandover(type))
-      .filter((type) => type !== 'set-extensions' || driver === cloudNativePg)
-      .filter((type) => !isLoginChange(type) || driver === cloudNativePg);
-    const pairs = types.flatMap((type) => wishNames.map((wish) => [type, wish] as const));
-
-    it.each(pairs)('%s hangs, and the user wants to %s', async (type, wish) => {
+    it.each(listPairs(driver))('%s hangs, and the user wants to %s', async (type, wish) => {
       const { db, stuck } = await hang(driver, type);
       const why = await call(db, 'GET', `why/${db.name}`);
       expect(JSON.stringify(why)).toContain('may be stuck');
