@@ -87,8 +87,7 @@ describe.skipIf(hasSettings)('the README', () => {
     expect(readExamples('README.md', 'yaml')).toEqual([file]);
   });
 
-  // It mostly waits for a rollout to fail, so the stack of the next test starts meanwhile.
-  it.concurrent('the commands of the first example print what is shown', { timeout }, async () => {
+  it('the commands of the first example print what is shown', { timeout }, async () => {
     const steps = readExamples('README.md', 'console').join('').split(/^\$ /m).slice(1);
     expect(steps).not.toHaveLength(0);
     for (const step of steps) {
@@ -102,7 +101,15 @@ describe.skipIf(hasSettings)('the README', () => {
     }
   });
 
-  it.concurrent('the tour of regions in the guide works as written', { timeout }, async () => {
+  it('"The first five minutes" works as written', { timeout }, async () => {
+    let output = '';
+    for (const example of shellExamples('README.md')) output += await runOnStack(example);
+    expect(output).not.toMatch(/^warning: deployment /m);
+    expect(output).toContain('second with token');
+    expect(output).toMatch(/^kds-consumer-0 +30 +3 +10 /m);
+  });
+
+  it('the tour of regions in the guide works as written', { timeout }, async () => {
     const guide = 'docs/locks/regions.md';
     const tour = await runOnStack(findExample(guide, 'make run STACK=regions'));
     expect(tour).toContain(`ken can't delete it: "You are a responder in shop.`);
@@ -110,14 +117,6 @@ describe.skipIf(hasSettings)('the README', () => {
     const installed = await runOnStack(findExample(guide, 'helm install lockmgr-us-east'));
     expect(installed).toMatch(/lockmgr-us-east +lockmgr +3\/3/);
     expect(installed).toMatch(/lockmgr-us-west +lockmgr +3\/3/);
-  });
-
-  it('"The first five minutes" works as written', { timeout }, async () => {
-    let output = '';
-    for (const example of shellExamples('README.md')) output += await runOnStack(example);
-    expect(output).not.toMatch(/^warning: deployment /m);
-    expect(output).toContain('second with token');
-    expect(output).toMatch(/^kds-consumer-0 +30 +3 +10 /m);
   });
 
   it('the tour of shards in the guide works as written', { timeout }, async () => {
