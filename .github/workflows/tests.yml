@@ -22,7 +22,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
-      # Debian 12 has the PostgreSQL 15, PgBouncer, Redis, Java 17, Maven and Chromium that .ci/run installs.
+      # Debian 12 has the PostgreSQL 15, PgBouncer, Prometheus, Redis, Java 17, Maven and Chromium that .ci/run installs.
       image: node:24-bookworm
       # The tests kill processes, which init must reap, and mount a small disk.
       options: --init --privileged --shm-size=1g

@@ -35,8 +35,8 @@ export const compilerFlags = [
 ];
 
 /**
- * Without optimizations, for KWOK and promtool. They link the types and clients of all Kubernetes
- * APIs, but run almost none of this code. etcd needs none of these packages.
+ * Without optimizations, for KWOK. It links the types and clients of all Kubernetes
+ * APIs, but runs almost none of this code. etcd needs none of these packages.
  */
 const UNOPTIMIZED = [
   'github.com/antlr4-go/...',

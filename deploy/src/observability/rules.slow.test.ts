@@ -1,8 +1,8 @@
 /** Runs the generated rules through the incidents of ../testing/incidents.ts, with promtool. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run, succeed, temporaryFolder } from '@windlass/testkit';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { isMissing, run, temporaryFolder } from '@windlass/testkit';
+import { afterAll, beforeEach, expect, it } from 'vitest';
 import { repositoryDir } from '../testing/charts.ts';
 import { type Incident, incidents } from '../testing/incidents.ts';
 import {
@@ -17,26 +17,21 @@ import {
 } from '../testing/time-series.ts';
 import { graphs } from './graphs.ts';
 
-const promtool = join(repositoryDir, 'tools/bin/promtool');
+const lacksPromtool = isMissing('prometheus');
 const rulesFile = join(repositoryDir, 'deploy/observability/rules.yaml');
 const interval = `${scrapeSeconds}s`;
-/** `make test-slow` compiles promtool beforehand. Otherwise, the first call takes minutes to do so. */
-const compileDeadlineMs = 900_000;
-/** All incidents take 18 s of CPU time, and promtool shares the cores with other tests. */
+/** All incidents take up to a minute of CPU time, and promtool shares the cores with other tests. */
 const runDeadlineMs = 400_000;
 
 const folder = temporaryFolder();
-beforeAll(
-  () => succeed(promtool, ['--version'], { deadlineMs: compileDeadlineMs }),
-  compileDeadlineMs,
-);
+beforeEach(({ skip }) => skip(lacksPromtool));
 afterAll(folder.remove);
 
 /** The output of promtool if it fails; otherwise empty. */
 async function runPromtool(command: readonly string[], content: object): Promise<string> {
   const file = join(folder.path, 'input.yaml');
   writeFileSync(file, JSON.stringify(content));
-  const { exitCode, stdout, stderr } = await run(promtool, [...command, file], {
+  const { exitCode, stdout, stderr } = await run('promtool', [...command, file], {
     deadlineMs: runDeadlineMs,
   });
   return exitCode === 0 ? '' : `exit code ${exitCode}\n${stdout}${stderr}`;

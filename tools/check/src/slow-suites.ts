@@ -4,14 +4,10 @@
  */
 import { globSync } from 'node:fs';
 
-/**
- * By suite, how the paths of its files start. All other files belong to the control plane.
- * The suites run in this order. The streams come first, because their tests mostly wait, and so
- * leave CPU time for compiling the programs of the later suites.
- */
+/** By suite, how the paths of its files start. All other files belong to the control plane. */
 const pathPrefixes = {
-  streams: ['apps/lease-consumer/', 'libs/streams/'],
   locks: ['apps/lockmgr-node/', 'libs/locks/'],
+  streams: ['apps/lease-consumer/', 'libs/streams/'],
   charts: ['deploy/'],
   tools: [
     'tools/',

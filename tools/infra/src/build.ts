@@ -69,8 +69,7 @@ export async function buildPart(
   const { go } = pinnedParts[part];
   if (go === undefined) throw new Error(`${part} can't be compiled`);
   const moduleDir = join(infraModuleDir, go.ownModule ?? '');
-  const tags = go.tags === undefined ? [] : [`-tags=${go.tags.join()}`];
-  const build = { ...context, moduleDir, flags: [...chooseFlags(part, context.env), ...tags] };
+  const build = { ...context, moduleDir, flags: chooseFlags(part, context.env) };
   await checkGo(build);
   const packages = [...new Set(go.packages)];
   const estimate = createEstimate(await estimateCosts(build, packages));
@@ -93,8 +92,7 @@ export async function buildPart(
 
 /** If Kubernetes was compiled, Go's cache has most of KWOK's packages, but only with its flags. */
 function chooseFlags(part: InfraPart, env: NodeJS.ProcessEnv): readonly string[] {
-  const isQuick =
-    part === 'promtool' || (part === 'kwok' && !existsSync(infraDir('kubernetes', env)));
+  const isQuick = part === 'kwok' && !existsSync(infraDir('kubernetes', env));
   return isQuick ? quickCompilerFlags : compilerFlags;
 }
 

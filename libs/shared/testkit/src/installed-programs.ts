@@ -51,6 +51,7 @@ const finders = {
   'openjdk-17-jdk-headless': findJavaCompiler,
   'postgresql-15': findDebianPostgres,
   pgbouncer: findPgBouncer,
+  prometheus: () => findOnPath('promtool', process.env),
   'python3-venv': findPython,
   'redis-server': findRedis,
   'util-linux': () => findProgram('prlimit'),

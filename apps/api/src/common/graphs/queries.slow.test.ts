@@ -1,14 +1,12 @@
 /** Runs the queries on Prometheus' own engine. Each series has one sample per minute, from time 0. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run, temporaryFolder } from '@windlass/testkit';
+import { isMissing, run, temporaryFolder } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { toDeploymentPodPattern, toNumberedPattern } from './pod-names.ts';
 import { buildQuery, type Metric, type Selection } from './queries.ts';
 
-const promtool = join(import.meta.dirname, '../../../../../tools/bin/promtool');
-/** `make test-slow` compiles promtool beforehand. Otherwise, the first call takes minutes to do so. */
-const deadlineMs = 900_000;
+const lacksPromtool = isMissing('prometheus');
 
 const web: Selection = {
   namespace: 'shop',
@@ -153,12 +151,12 @@ function toRuleTest(name: string, { metric, selection, stepSeconds = 30, series,
   return { name, interval: '1m', input_series: inputs, promql_expr_test: checks };
 }
 
-it('each query returns the usage of its own resource', { timeout: deadlineMs }, async () => {
+it.skipIf(lacksPromtool)('each query returns the usage of its own resource', async () => {
   const folder = temporaryFolder();
   onTestFinished(folder.remove);
   const file = join(folder.path, 'tests.yaml');
   const tests = Object.entries(cases).map(([name, each]) => toRuleTest(name, each));
   writeFileSync(file, JSON.stringify({ tests }));
-  const { exitCode, stdout, stderr } = await run(promtool, ['test', 'rules', file], { deadlineMs });
+  const { exitCode, stdout, stderr } = await run('promtool', ['test', 'rules', file]);
   expect(exitCode === 0 ? '' : `exit code ${exitCode}\n${stdout}${stderr}`).toBe('');
 });

@@ -24,7 +24,6 @@ const programs = {
   grpcurl: ['grpcurl'],
   helm: ['helm'],
   helm3: ['helm3'],
-  promtool: ['promtool'],
   cnpg: ['manager'],
   barman: ['barman-plugin'],
   oauth2: ['oauth2-proxy'],
@@ -38,7 +37,6 @@ export type GoSource = {
   readonly packages: readonly string[];
   /** The folder of its go.mod in tools/infra, if it needs other versions than the main module. */
   readonly ownModule?: string;
-  readonly tags?: readonly string[];
   /** YAML files that are needed at run time: target folders, each with its folder in the module. */
   readonly yaml?: { readonly module: string; readonly folders: Readonly<Record<string, string>> };
 };
@@ -68,14 +66,6 @@ export const pinnedParts: Readonly<
   grpcurl: { conda: condaFile, go: { packages: ['github.com/fullstorydev/grpcurl/cmd/grpcurl'] } },
   helm: { conda: condaFile, go: { packages: ['helm.sh/helm/v4/cmd/helm'] } },
   helm3: { conda: 'environment-helm3.yml', go: { packages: ['helm.sh/helm/v3/cmd/helm'] } },
-  promtool: {
-    go: {
-      packages: ['github.com/prometheus/prometheus/cmd/promtool'],
-      ownModule: 'promtool',
-      // Leaves out service discovery, with the clients of many cloud providers.
-      tags: ['remove_all_sd'],
-    },
-  },
   cnpg: {
     go: {
       packages: ['github.com/cloudnative-pg/cloudnative-pg/cmd/manager'],
