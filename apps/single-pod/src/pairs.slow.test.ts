@@ -245,31 +245,36 @@ const wishes = {
   grow: { send: (db: Database) => operate(db, 'grow', { storage: '30Gi' }), result: submitted },
 };
 
+/** Each half has a wish that takes the operation back. */
+const firstHalf = ['delete', 'correct'] as const;
+const secondHalf = ['cancel', 'grow'] as const;
+
 /**
- * The operators share the rules of the queue, so they split the wishes of a type between them, and
- * swap halves from one type to the next. Each half has a wish that takes the operation back.
+ * Both operators have the same queue, so each wish is tested with only one of them. From one type of
+ * operation to the next, the operators swap their halves of the wishes.
  */
-function listPairs(driver: Driver) {
-  const halves = [
-    ['delete', 'correct'],
-    ['cancel', 'grow'],
-  ] as const;
-  // A handover is a single write, and waits for no operator.
-  const types = Object.values(OperationType).filter((type) => !isHandover(type));
-  return types.flatMap((type, index) => {
-    const needsCloudNativePg = type === 'set-extensions' || isLoginChange(type);
-    if (needsCloudNativePg && driver === kubeDb) return [];
-    const turn = index + (driver === kubeDb ? 0 : 1);
-    const chosen = halves.filter((_, half) => needsCloudNativePg || half === turn % 2);
-    return chosen.flat().map((wish) => [type, wish] as const);
-  });
+function listWishes(
+  driver: Driver,
+  type: OperationType,
+  position: number,
+): readonly (keyof typeof wishes)[] {
+  const needsCloudNativePg = type === 'set-extensions' || isLoginChange(type);
+  if (needsCloudNativePg) return driver === cloudNativePg ? [...firstHalf, ...secondHalf] : [];
+  const driverOfFirstHalf = position % 2 === 0 ? kubeDb : cloudNativePg;
+  return driver === driverOfFirstHalf ? firstHalf : secondHalf;
 }
 
 describe.concurrent.each([kubeDb, cloudNativePg])(
   'with $operator',
   { timeout: 300_000 },
   (driver) => {
-    it.each(listPairs(driver))('%s hangs, and the user wants to %s', async (type, wish) => {
+    // A handover is a single write, and waits for no operator.
+    const types = Object.values(OperationType).filter((type) => !isHandover(type));
+    const pairs = types.flatMap((type, position) =>
+      listWishes(driver, type, position).map((wish) => [type, wish] as const),
+    );
+
+    it.each(pairs)('%s hangs, and the user wants to %s', async (type, wish) => {
       const { db, stuck } = await hang(driver, type);
       const why = await call(db, 'GET', `why/${db.name}`);
       expect(JSON.stringify(why)).toContain('may be stuck');
