@@ -35,7 +35,7 @@ function appendErrorsInPlace(code: string): string {
 const commonOptions: Options = {
   // Reports all errors at once. The size of the body limits their number.
   allErrors: true,
-  // ajv's optimizer only makes the code shorter, and takes a third of the time to compile it.
+  // ajv's optimizer only shortens the generated code, and slows down the start.
   code: { process: appendErrorsInPlace, optimize: false },
   // Adds the schema to each error, because it has the description of its pattern.
   verbose: true,

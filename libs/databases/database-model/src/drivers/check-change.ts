@@ -65,7 +65,7 @@ export function hasNoEffect({ unsupportedFields }: Driver, change: SpecChange): 
   return count > 0 && count === Object.keys(change).length;
 }
 
-/** Less is almost always `Mi` in place of `Gi`, and a resize would restart the pods with it. */
+/** A smaller size is almost always a typo, such as `4Mi` for `4Gi`, which would stop the database. */
 const memoryMin = '64Mi';
 
 /** A database that already has less, for example after an adoption, may keep its size. */
