@@ -38,6 +38,7 @@ import {
   toConnectionProblem,
 } from './raw-responses.ts';
 import { checkUnsafeValues } from './request-problems.ts';
+import { reuseCompiler } from './reuse-compiler.ts';
 import { securityHeaders } from './security-headers.ts';
 import { limitResponseTime, serializePipelinedRequests } from './slow-readers.ts';
 import {
@@ -134,9 +135,10 @@ function createFastify(options: HttpServerOptions, limits: HttpLimits): FastifyI
     },
     schemaController: {
       compilersFactory: {
-        buildValidator: (schemas: SharedSchemas) =>
+        buildValidator: reuseCompiler((schemas: SharedSchemas) =>
           createValidatorCompiler(schemas, options.ajv ?? {}),
-        buildSerializer: createSerializerCompiler,
+        ),
+        buildSerializer: reuseCompiler(createSerializerCompiler),
       },
     },
     clientErrorHandler: (error, socket) => {
