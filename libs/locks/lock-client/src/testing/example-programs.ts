@@ -20,7 +20,10 @@ const examplesFolder = join(packageFolder, 'examples');
 const protoFolder = join(root, 'proto');
 const protoFile = 'windlass/lock/v1/lock.proto';
 
-/** The same flags as for the pinned servers, so Go's own packages are already in the cache. */
+/**
+ * The same flags as for the pinned servers, so Go's own packages are already in the cache. So is
+ * gRPC, as long as the example's go.mod has the same versions as that of tools/infra.
+ */
 const goFlags = '-gcflags=all=-dwarf=false';
 
 /** For short runs, the optimizing compiler and the parallel collector only cost CPU time. */
