@@ -1,5 +1,5 @@
 /** Runs real PostgreSQL servers for a limited number of databases, so users can connect. */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunningPostgres, startPostgres } from '@windlass/testkit';
 import { Client } from 'pg';
@@ -40,6 +40,8 @@ export function toServerName(namespace: string, name: string): string {
 
 /** Maximum number of databases with a real server. Each needs about 50 MB. */
 const serversMax = 20;
+/** The server whose files each new database starts with. `toServerName` never returns this name. */
+const templateName = 'template';
 /** For a database that has just started on this machine. */
 const connectDeadlineMs = 10_000;
 
@@ -47,6 +49,27 @@ const connectDeadlineMs = 10_000;
 export function createServers(folder: string): Servers {
   const running = new Map<string, RunningPostgres>();
   const saved = (backup: string) => join(folder, 'backups', backup);
+  const start = (name: string) =>
+    startPostgres({
+      dataDir: join(folder, name),
+      port: 0,
+      logFile: join(folder, `${name}.log`),
+      walLevel: 'replica',
+    });
+  let template: Promise<void> | null = null;
+  /** Copying the files of an empty server takes a fraction of the CPU time of initdb. */
+  const createData = async (name: string): Promise<void> => {
+    template ??= start(templateName).then((server) => server.stop());
+    await template.catch((error: unknown) => {
+      template = null;
+      throw error;
+    });
+    // An interrupted copy must not look like a database.
+    const unfinished = join(folder, 'unfinished', name);
+    rmSync(unfinished, { recursive: true, force: true });
+    await copy(join(folder, templateName), unfinished);
+    renameSync(unfinished, join(folder, name));
+  };
   const stop = async (name: string): Promise<void> => {
     const server = running.get(name);
     running.delete(name);
@@ -56,9 +79,8 @@ export function createServers(folder: string): Servers {
     run: async (name, credentials) => {
       if (!running.has(name)) {
         if (running.size >= serversMax) return null;
-        const dataDir = join(folder, name);
-        const logFile = join(folder, `${name}.log`);
-        running.set(name, await startPostgres({ dataDir, port: 0, logFile, walLevel: 'replica' }));
+        if (!existsSync(join(folder, name))) await createData(name);
+        running.set(name, await start(name));
       }
       const server = running.get(name);
       if (server === undefined) return null;
