@@ -1,6 +1,6 @@
 /**
- * Tests the four scenarios end to end, with a real StatefulSet and a real consumer process for each
- * of its pods, on kinesis-local, dynalite and NATS.
+ * Tests a real StatefulSet with a real consumer process for each of its pods, on kinesis-local,
+ * dynalite and NATS. The README's test runs the four scenarios of the guide on a whole stack.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -20,13 +20,7 @@ import { standInEnv } from '@windlass/testkit/streams';
 import { readConsumers } from '@windlass/tool-stack';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { connectFleet } from './fleet/read-fleet.ts';
-import {
-  type Fleet,
-  scaleShards,
-  scaleWorkers,
-  scenarios,
-  untilAgreed,
-} from './fleet/scenarios.ts';
+import { type Fleet, scaleShards, scaleWorkers, untilAgreed } from './fleet/scenarios.ts';
 import { streamsSettings } from './fleet/settings.ts';
 import { kubectl } from './pods/kubectl.ts';
 
@@ -94,16 +88,17 @@ afterAll(async () => {
 }, startDeadlineMs);
 
 describe('the fleet follows shards and replicas without a restart', () => {
-  it.each([...scenarios.slice(0, 3), { shards: 60, workers: 1, expected: 60 }])(
-    '$shards shards, $workers workers: $expected',
-    async ({ expected, shards, workers }) => {
-      const before = readConsumers(fleet.settings.consumersFile)[0];
+  it(
+    '60 shards, 1 worker: 60',
+    async () => {
+      const [shards, workers] = [60, 1];
+      const running = () => readConsumers(fleet.settings.consumersFile);
+      const [before] = running();
       await Promise.all([scaleShards(fleet, shards), scaleWorkers(fleet, workers)]);
       await untilAgreed(fleet, shards, workers);
       const { coordinator } = await fleet.metadata();
-      expect(coordinator?.maxLeasesPerWorker).toBe(expected);
+      expect(coordinator?.maxLeasesPerWorker).toBe(60);
       // A worker that has left the table may still run for a moment.
-      const running = () => readConsumers(fleet.settings.consumersFile);
       await eventually(() => Promise.resolve(running().length === workers), {
         deadlineMs: scenarioTimeoutMs / 5,
       });

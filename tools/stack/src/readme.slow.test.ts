@@ -121,6 +121,7 @@ describe.skipIf(hasSettings)('the README', () => {
 
   it('the tour of shards in the guide works as written', { timeout }, async () => {
     const output = await runOnStack(findExample('docs/streams/README.md', 'make test-shards'));
+    expect(output.match(/^✓ \d+(?=: changed)/gm)).toEqual(['✓ 20', '✓ 6', '✓ 80', '✓ 10']);
     // Fewer than 60 if closed shards are among them, because each counts for all its children.
     expect(output).toMatch(/\d+ shards are not being read.*\n.*needs 4 running workers/);
   });
