@@ -57,9 +57,12 @@ import {
 import { applyFile, obey, remove, userSteps, versionSteps } from './testing/search/users.ts';
 
 const searchMs = Number(process.env['SEARCH_MINUTES'] ?? 0) * 60_000;
-const firstSeed = Number(process.env['SEARCH_SEED'] ?? (searchMs > 0 ? randomInt(2 ** 30) : 1));
-/** Most steps wait, so several searches run at once, each in its own namespace. */
-const seeds = [0, 1, 2, 3].map((offset) => firstSeed + offset);
+const firstSeed = Number(process.env['SEARCH_SEED'] ?? (searchMs > 0 ? randomInt(2 ** 30) : 3));
+/**
+ * Most steps wait, so several searches run at once, each in its own namespace. The short run has
+ * the seeds 3 and 4, whose mixes together contain every kind of step.
+ */
+const seeds = (searchMs > 0 ? [0, 1, 2, 3] : [0, 1]).map((offset) => firstSeed + offset);
 const referenceSeeds = seeds.slice(0, knownSequences.length);
 /** Damage makes the target of a rollback uncertain, so some searches leave it out (swarm testing). */
 const mixes = [
