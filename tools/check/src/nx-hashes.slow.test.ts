@@ -99,7 +99,11 @@ function readHashes(folder: string): Readonly<Record<string, string>> {
   const { status, stdout, stderr } = spawnSync(nx, ['run', 'windlass:watched'], {
     cwd: folder,
     encoding: 'utf8',
-    env: { ...Object.fromEntries(env), NX_SOCKET_DIR: join(folder, '.nx') },
+    env: {
+      ...Object.fromEntries(env),
+      NX_SOCKET_DIR: join(folder, '.nx'),
+      NX_ISOLATE_PLUGINS: 'false',
+    },
   });
   expect(status, `${stdout}${stderr}`).toBe(0);
   const record = JSON.parse(readFileSync(join(folder, '.nx/cache/run.json'), 'utf8'));

@@ -18,6 +18,16 @@ const level = required(levels[process.argv[2] ?? ''], 'lint, test or test-slow a
 /** Only stops a run that hangs, early enough to name the task before CI's limit of 90 minutes. */
 const deadlineMs = 70 * 60_000;
 const recordFile = '.nx/cache/run.json';
+const nxSettings = {
+  // .env is for the local stack.
+  NX_LOAD_DOT_ENV_FILES: 'false',
+  // Without a process for each plugin, Nx starts in half the time.
+  NX_ISOLATE_PLUGINS: 'false',
+  FORCE_COLOR: '0',
+  NO_COLOR: '1',
+  // Speeds up tsc and the linter.
+  GOGC: '200',
+};
 
 const root = resolve(import.meta.dirname, '../../..');
 process.chdir(root);
@@ -54,10 +64,8 @@ async function runTarget(target: string): Promise<boolean> {
     const done = files === null ? '' : `, ${files.length} files done`;
     console.log(`  ${target}: running for ${formatDuration(performance.now() - startedMs)}${done}`);
   }, level.progressIntervalMs);
-  // .env is for the local stack. GOGC speeds up tsc and the linter.
-  const settings = { NX_LOAD_DOT_ENV_FILES: 'false', FORCE_COLOR: '0', NO_COLOR: '1', GOGC: '200' };
   const nx = spawn('nx', ['run', `windlass:${target}`, '--nxBail=false', '--parallel=100%'], {
-    env: { ...process.env, ...toolEnvironment(root), ...settings },
+    env: { ...process.env, ...toolEnvironment(root), ...nxSettings },
     stdio: ['ignore', log, log],
   });
   // Nx stops its tasks, and they stop their child processes.
