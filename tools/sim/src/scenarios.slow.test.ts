@@ -10,7 +10,7 @@ import { startSeedRunner } from './seed-runner.ts';
 /** As in `make test-slow`. With shorter runs, a bug needs more seeds and more CPU time. */
 const ticks = 10_000;
 
-/** `make test-slow` runs hundreds of seeds in a separate step. */
+/** `make test-slow` runs more seeds in a separate step. */
 const seedsCount = 2;
 
 /**
