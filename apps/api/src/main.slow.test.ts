@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import {
   eventually,
   fewerCollectionsFlag,
+  getAppProgram,
   plainEnv,
   testNats,
   testPostgres,
@@ -10,7 +11,7 @@ import {
 import { describe, expect, it } from 'vitest';
 import { startTestApi } from './testing/test-api.ts';
 
-const main = new URL('./main.ts', import.meta.url).pathname;
+const main = await getAppProgram('api');
 const create = '/api/v1/deployments/requests/create';
 
 type Process = {

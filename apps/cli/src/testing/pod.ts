@@ -3,13 +3,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   fewerCollectionsFlag,
+  getAppProgram,
   plainEnv,
   type TestNats,
   type TestPostgres,
   waitForReadyApi,
 } from '@windlass/testkit';
-
-const podFile = new URL('../../../single-pod/src/main.ts', import.meta.url).pathname;
 
 export type Pod = { readonly url: string; readonly stop: () => Promise<void> };
 
@@ -31,7 +30,8 @@ export async function startPod(
     ADMIN_USERS: 'admin',
     ...settings,
   };
-  const child = spawn(process.execPath, [fewerCollectionsFlag, podFile], { env });
+  const program = await getAppProgram('single-pod');
+  const child = spawn(process.execPath, [fewerCollectionsFlag, program], { env });
   const stop = async () => {
     if (child.kill()) await once(child, 'exit');
   };

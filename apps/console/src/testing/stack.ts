@@ -11,6 +11,7 @@ import {
   eventually,
   fewerCollectionsFlag,
   freePorts,
+  getAppProgram,
   locateServers,
   ownServer,
   plainEnv,
@@ -109,17 +110,13 @@ type App = {
 };
 
 /** It keeps its port, so that an open page finds it again. */
-export function createApp(name: string, port: number, env: Env): App {
+export function createApp(name: 'api' | 'single-pod', port: number, env: Env): App {
   const url = `http://127.0.0.1:${port}`;
   let kill = async () => {};
   const start = async () => {
-    const child = spawn(
-      process.execPath,
-      [fewerCollectionsFlag, join(root, 'apps', name, 'src/main.ts')],
-      {
-        env: { ...plainEnv(), ...env, HTTP_PORT: String(port), LOG_LEVEL: 'warn' },
-      },
-    );
+    const child = spawn(process.execPath, [fewerCollectionsFlag, await getAppProgram(name)], {
+      env: { ...plainEnv(), ...env, HTTP_PORT: String(port), LOG_LEVEL: 'warn' },
+    });
     const exited = once(child, 'exit');
     kill = async () => {
       child.kill('SIGKILL');

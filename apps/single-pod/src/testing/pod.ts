@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import {
   fewerCollectionsFlag,
+  getAppProgram,
   plainEnv,
   type TestKubernetes,
   type TestNats,
@@ -9,7 +10,7 @@ import {
   waitForReadyApi,
 } from '@windlass/testkit';
 
-const main = new URL('../main.ts', import.meta.url).pathname;
+const main = await getAppProgram('single-pod');
 
 export type Pod = {
   readonly name: string;

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { brokerVariable, requestFromBroker } from './broker-client.ts';
 import { bundleProgram } from './bundle-program.ts';
 
-type App = 'lockmgr-node' | 'lease-consumer';
+type App = 'api' | 'single-pod' | 'lockmgr-node' | 'lease-consumer';
 
 const root = new URL('../../../../../', import.meta.url);
 

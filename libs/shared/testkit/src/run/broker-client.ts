@@ -14,6 +14,8 @@ export type BrokerResponses = {
   /** The cluster of the run, with the stand-in for KubeDB. */
   readonly kubedb: { readonly kubeconfigPath: string };
   /** Each of these apps as one file, which is built when the first test requests it. */
+  readonly api: { readonly program: string };
+  readonly 'single-pod': { readonly program: string };
   readonly 'lockmgr-node': { readonly program: string };
   readonly 'lease-consumer': { readonly program: string };
 };

@@ -110,6 +110,8 @@ function createProviders(
       await start('kubedb', launch);
       return { kubeconfigPath };
     }),
+    api: once(() => bundleApp('api')),
+    'single-pod': once(() => bundleApp('single-pod')),
     'lockmgr-node': once(() => bundleApp('lockmgr-node')),
     'lease-consumer': once(() => bundleApp('lease-consumer')),
   };

@@ -8,14 +8,21 @@ const banner =
   "import { createRequire as makeRequire } from 'node:module';\n" +
   'const require = makeRequire(import.meta.url);';
 
-/** These packages read .proto files next to their code. A test's bundle reads them in place. */
-const protoFolders: Plugin = {
-  name: 'proto-folders',
+/** Some modules read files next to their code. A test's bundle reads these files in place. */
+const ownFolders: Plugin = {
+  name: 'own-folders',
   setup(build) {
-    const filter = /(?:@grpc\/reflection|grpc-health-check)\/build\//;
-    build.onLoad({ filter }, async ({ path }) => ({
+    const packages =
+      /(?:@grpc\/reflection\/build|grpc-health-check\/build|@fastify\/swagger-ui)\/.*\.js$/;
+    build.onLoad({ filter: packages }, async ({ path }) => ({
       contents: `const __dirname = ${JSON.stringify(dirname(path))};${await readFile(path, 'utf8')}`,
     }));
+    // The console, the documents and the command line.
+    build.onLoad({ filter: /apps\/api\/src\/site\/.*\.ts$/ }, async ({ path }) => {
+      const source = await readFile(path, 'utf8');
+      const folder = JSON.stringify(dirname(path));
+      return { contents: source.replaceAll('import.meta.dirname', () => folder), loader: 'ts' };
+    });
   },
 };
 
@@ -38,7 +45,7 @@ export async function bundleProgram(
     target: 'node24',
     logLevel: 'silent',
     banner: { js: banner },
-    plugins: [...plugins, protoFolders],
+    plugins: [...plugins, ownFolders],
   });
   await rename(unfinished, outfile);
 }
