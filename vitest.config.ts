@@ -10,7 +10,7 @@ import { isMissing } from './libs/shared/testkit/src/installed-programs.ts';
 import {
   fewerCollectionsEnv,
   fewerCollectionsFlag,
-} from './libs/shared/testkit/src/servers/garbage-collection.ts';
+} from './libs/shared/testkit/src/servers/cpu-savings.ts';
 import { listFilesOfOtherSuites } from './tools/check/src/slow-suites.ts';
 
 // Tests use their own servers, whatever the shell or make's command line names.

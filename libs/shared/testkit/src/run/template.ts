@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { fewerCollectionsFlag } from '../servers/garbage-collection.ts';
+import { fewerCollectionsFlag } from '../servers/cpu-savings.ts';
 import { plainEnv } from '../servers/keeper.ts';
 import { queryOnce, withDatabaseName } from './query.ts';
 

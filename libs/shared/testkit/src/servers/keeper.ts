@@ -13,7 +13,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { withFewerCollections } from './garbage-collection.ts';
+import { withCpuSavings } from './cpu-savings.ts';
 import type { FromKeeper, ProcessSpec, ToKeeper } from './keeper-messages.ts';
 import { killLeftover } from './leftovers.ts';
 import { signalTree } from './process-tree.ts';
@@ -58,7 +58,7 @@ export async function startProcess(spec: StartSpec): Promise<ServerProcess> {
     signalled: [],
   });
   keeper.channel.channel?.ref();
-  send(keeper, { kind: 'start', id, spec: withFewerCollections(processSpec) });
+  send(keeper, { kind: 'start', id, spec: withCpuSavings(processSpec) });
   const pid = await start.promise;
   const signalAll = (signal: NodeJS.Signals) => sendToTree(keeper, id, signal);
   return {
