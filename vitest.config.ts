@@ -72,7 +72,7 @@ const otherSuites = suite === undefined ? [] : listFilesOfOtherSuites(suite, imp
 
 /** The longest files of each level. If one of them started late, the run would wait for it alone. */
 const longestTests =
-  /\/(?:console|keycloak|two-groups|region-changes|fan-out-reader|outages|examples|rules|apps|databases)\.slow|\/crash\.integration/;
+  /\/(?:console|keycloak|generated-clients|two-groups|region-changes|lost-volumes|fan-out-reader|outages|examples|rules|apps|deploy-command|databases|advice)\.slow|\/crash\.integration/;
 
 const rank = ({ moduleId }: TestSpecification) => (longestTests.test(moduleId) ? 0 : 1);
 
@@ -84,8 +84,10 @@ class SlowTestsFirst extends BaseSequencer {
 }
 
 function withServers(name: string, groupOrder: number, files: string, ...except: string[]) {
-  // On two cores, a fourth slow file starves the others, until their servers miss deadlines.
-  const workers = availableParallelism() + (files === slowTests ? 1 : 2);
+  // On two cores, a fourth slow file starves the others, until their servers miss deadlines. The
+  // files of the streams are the exception, because they mostly wait for Kinesis and for leases.
+  const needsMuchCpu = files === slowTests && suite !== 'streams';
+  const workers = availableParallelism() + (needsMuchCpu ? 1 : 2);
   const test = {
     ...common,
     name,
