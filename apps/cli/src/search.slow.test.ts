@@ -63,7 +63,7 @@ const firstSeed = Number(process.env['SEARCH_SEED'] ?? (searchMs > 0 ? randomInt
  * the seeds 3 and 4, whose mixes together contain every kind of step.
  */
 const seeds = (searchMs > 0 ? [0, 1, 2, 3] : [0, 1]).map((offset) => firstSeed + offset);
-const referenceSeeds = seeds.slice(0, knownSequences.length);
+const referenceSeeds = knownSequences.map((_sequence, offset) => firstSeed + offset);
 /** Damage makes the target of a rollback uncertain, so some searches leave it out (swarm testing). */
 const mixes = [
   [...userSteps, ...versionSteps, ...templateSteps, ...otherSteps, ...outageSteps],
