@@ -59,9 +59,9 @@ async function checkClient(name: string, program: string): Promise<string> {
 
 describe('a generated client keeps the fields that are not set', { timeout: deadlineMs }, () => {
   it('Go, by oapi-codegen', async () => {
-    await execute(
-      'go tool oapi-codegen -generate types,client -package main -o client.go openapi.json',
-    );
+    // `go tool` would ignore the compiler's flags, and so compile Go's own packages again.
+    const generator = 'go run github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen';
+    await execute(`${generator} -generate types,client -package main -o client.go openapi.json`);
     expect(await checkClient('go', 'go run .')).toBe('202\n202\n202\n');
   });
 
