@@ -12,8 +12,8 @@ import { locksAndStreams } from './testing/areas/locks-and-streams.ts';
 import { logs } from './testing/areas/logs.ts';
 import { overview } from './testing/areas/overview.ts';
 import { previews } from './testing/areas/previews.ts';
-import { findDefects, openSecondTab, sees, seesSoon } from './testing/browser.ts';
-import { button, link, loaded, open, stack, start } from './testing/context.ts';
+import { findDefects, loaded, openSecondTab, sees, seesSoon } from './testing/browser.ts';
+import { button, link, open, stack, start } from './testing/context.ts';
 import { laggingShard, stuckLock, untilState } from './testing/failures.ts';
 import { startProvider } from './testing/provider.ts';
 import { startProxy } from './testing/proxy.ts';
@@ -222,11 +222,9 @@ function accessibility(): void {
     const defects: string[] = [];
     for (const path of [...lists, 'databases/orders-pointer', 'deployments/checkout-pointer']) {
       await page.goto(`${stack.api.url}/console/${path}`);
-      await loaded(page);
       defects.push(...(await findDefects(page)).map((defect) => `/${path}: ${defect}`));
     }
     await button(page, /^Roll back/).click();
-    await loaded(page);
     await page.getByRole('dialog').waitFor();
     expect([...defects, ...(await findDefects(page))]).toEqual([]);
   });

@@ -52,6 +52,12 @@ export async function seesSoon(where: Page | Locator, text: RegExp): Promise<voi
   await page.evaluate((id) => clearInterval(id), timer);
 }
 
+/** Waits for the page's own script and data. The header and the navigation appear before both. */
+export async function loaded(page: Page): Promise<void> {
+  await page.locator('main h1').waitFor();
+  await sees(page, /^(?!.*Loading…)/s);
+}
+
 export function byPointer(target: Locator): Promise<void> {
   return target.click();
 }
@@ -86,8 +92,12 @@ export async function defectsIn(page: Page, colorScheme: 'light' | 'dark'): Prom
   ];
 }
 
-/** Light on a phone, and dark on a desktop. scripts/pictures checks the other two. */
+/**
+ * Checks the page once it has loaded: light on a phone, and dark on a desktop. scripts/pictures
+ * checks the other two combinations.
+ */
 export async function findDefects(page: Page): Promise<readonly string[]> {
+  await loaded(page);
   const defects: string[] = [];
   for (const [colorScheme, size] of [
     ['light', phone],

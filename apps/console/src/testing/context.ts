@@ -2,7 +2,7 @@
 import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
-import { byKeyboard, byPointer, desktop, newPage, phone, sees } from './browser.ts';
+import { byKeyboard, byPointer, desktop, newPage, phone } from './browser.ts';
 import { type Stack, startStack, waitOptions } from './stack.ts';
 
 /** The tests of one part of the console. */
@@ -33,11 +33,6 @@ export async function open(
   });
   await page.goto(url.startsWith('http') ? url : `${stack.api.url}/console/${url}`);
   return page;
-}
-
-export async function loaded(page: Page): Promise<void> {
-  await page.locator('main h1').waitFor();
-  await sees(page, /^(?!.*Loading…)/s);
 }
 
 export const link = (where: Page | Locator, name: string) =>

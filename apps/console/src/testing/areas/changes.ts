@@ -2,8 +2,8 @@ import { bodyOf } from '@windlass/api-client';
 import { eventually } from '@windlass/testkit';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { byKeyboard, byPointer, findDefects, sees, seesSoon } from '../browser.ts';
-import { type Area, button, confirm, link, loaded, open, stack } from '../context.ts';
+import { byKeyboard, byPointer, findDefects, loaded, sees, seesSoon } from '../browser.ts';
+import { type Area, button, confirm, link, open, stack } from '../context.ts';
 import { untilState } from '../failures.ts';
 import { waitOptions } from '../stack.ts';
 
