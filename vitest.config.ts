@@ -48,6 +48,9 @@ const common = {
   env: { FORCE_COLOR: '0', ...fewerCollectionsEnv },
   execArgv: [fewerCollectionsFlag],
   expect: { poll: { timeout: 20_000 } },
+  // The summary of `make test` has a failure's message without its diff. By default, that message
+  // shortens a value of more than 40 characters to something like `[ Array(1) ]`.
+  chaiConfig: { truncateThreshold: 1_000 },
   // Files share a process, and so the modules that are loaded already: that saves more than half of the
   // work. A test that changes something of the process puts it back.
   isolate: false,
