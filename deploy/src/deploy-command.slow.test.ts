@@ -3,7 +3,7 @@
  */
 import { readFileSync, rmSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { locateServers, succeed, testKubernetes } from '@windlass/testkit';
+import { eventually, locateServers, succeed, testKubernetes } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { parseManifests, render, repositoryDir } from './testing/charts.ts';
 import { createKubectl, type Kubectl } from './testing/kubectl.ts';
@@ -61,7 +61,10 @@ it('deploys, restarts and deletes only its own objects', async () => {
   await expect(make('restart', 'APP=none')).rejects.toThrow('Found nothing to restart');
 
   await make('clean');
-  await expect(make('status')).rejects.toThrow('For this machine, add CLUSTER=local');
+  // Kubernetes deletes the pods in the background.
+  await eventually(() =>
+    expect(make('status')).rejects.toThrow('For this machine, add CLUSTER=local'),
+  );
   const left =
     'deployments,statefulsets,jobs,services,networkpolicies,configmaps,secrets,roles,rolebindings,poddisruptionbudgets,pvc';
   const names = await kubectl(['get', left, '-n', namespace, '-o', 'name']);

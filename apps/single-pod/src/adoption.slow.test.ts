@@ -344,7 +344,10 @@ it('uses the short name of name.namespace in the cluster', { timeout: 240_000 },
   expect(await kubectl('get service cart --ignore-not-found')).toBe('');
   await call('POST', `${identifier}/unadopt?wait=applied`);
   await rollOut('POST', `${identifier}/adopt`, { namespace });
-  expect((await call('GET', `${identifier}/pods`)).items).toHaveLength(1);
+  // A rollout is healthy while the pod that it has replaced is still terminating.
+  await eventually(async () =>
+    expect((await call('GET', `${identifier}/pods`)).items).toHaveLength(1),
+  );
 });
 
 it('keeps the files of each version, also without Windlass', { timeout: 240_000 }, async () => {
