@@ -129,7 +129,7 @@ describe('a database with three instances', { concurrent: true }, () => {
     expect(await request(shop, 'databases/none.shop-prod')).toMatchObject({ status: 404 });
   });
 
-  it("doesn't let another team list, read or restore the backups", inOrder, async () => {
+  it("doesn't let another team list, read or restore the backups", inOrder, async ({ expect }) => {
     const { archive } = await request(shop, `databases/${orders}/backups`);
     const [backup] = await listCompletedBackups(orders);
     const { name } = required(backup, 'the backup').metadata;
@@ -187,7 +187,7 @@ describe('a database with three instances', { concurrent: true }, () => {
 });
 
 describe('the database of another team', { concurrent: true }, () => {
-  it('has a warning while its bucket is unreachable', inOrder, async () => {
+  it('has a warning while its bucket is unreachable', inOrder, async ({ expect }) => {
     const readStatus = async () => (await blog.run('status')).stdout;
     await setReachable(blogKey, false);
     await query(posts, 'CREATE TABLE kept AS SELECT 1');

@@ -55,7 +55,7 @@ describe('one replica', { concurrent: true }, () => {
     await fromShop("CREATE TABLE kept AS SELECT 'row' AS value");
   });
 
-  it('reconfigures, and restarts only if a parameter needs it', inOrder, async () => {
+  it('reconfigures, and restarts only if a parameter needs it', inOrder, async ({ expect }) => {
     const started = await fromShop(startTime);
     await db('reconfigure', 'orders', '--config=work_mem=8MB');
     expect.soft(await fromShop('SHOW work_mem')).toBe('8MB');

@@ -87,7 +87,7 @@ export function testRoles(endToEnd: EndToEnd, getPod: () => EndToEndPod): void {
     }
   });
 
-  it('names the missing role, before any question or change', async () => {
+  it('names the missing role, before any question or change', async ({ expect }) => {
     const { id } = JSON.parse(await windlass(`get db ledger -n ${team} -o json`));
     const byId = ['responder', 'deployer', [`db verify ${id}`]] as const;
     const prompt = (question: string) => Promise.reject(new Error(`It has asked: ${question}`));
