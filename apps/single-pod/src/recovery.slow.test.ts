@@ -398,6 +398,12 @@ describe('a database that was created with kubectl', { timeout: 300_000 }, () =>
     expect(await operate('ledger/unadopt', {})).toMatchObject(done);
     const release = { ...otherKey, labels: { 'app.kubernetes.io/instance': 'ledger' } };
     await kube.create(secrets, { metadata: release }, options);
+    // An operator that still works on the repair would create the deleted Secret again.
+    await eventually(async () => {
+      const resource = await kube.get(driver.resource, otherKey);
+      const observedGeneration = resource.metadata.generation;
+      expect(resource).toMatchObject({ status: { observedGeneration } });
+    }, longWait);
     const deletion = await call(
       'DELETE',
       `databases/ledger.${other}?data=delete&wait=ended`,

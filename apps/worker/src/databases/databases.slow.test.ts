@@ -85,6 +85,12 @@ describe.concurrent('a database', { timeout: 300_000 }, () => {
       status: 'failed',
       reason: "The resource already has 9Gi, and volumes can't shrink.",
     });
+    // An operator that still works on the edit would create the deleted volumes again.
+    await eventually(async () => {
+      const resource = await fetchResource(database);
+      const observedGeneration = resource.metadata.generation;
+      expect(resource).toMatchObject({ status: { observedGeneration } });
+    });
     expect((await databases.finished(await databases.start('orders', 'delete'))).status).toBe(
       'done',
     );

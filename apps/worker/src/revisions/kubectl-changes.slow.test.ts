@@ -42,6 +42,19 @@ describe('a deletion after kubectl delete --cascade=orphan', () => {
     return found;
   }
 
+  /** The garbage collector does this too, but only for the dependents that it has already seen. */
+  async function removeOwners(identifier: string): Promise<void> {
+    const { kube, namespace } = fixture;
+    const patch = { metadata: { ownerReferences: null } };
+    for (const resource of kinds) {
+      const { items } = await kube.listAll(resource, { namespace });
+      for (const { name = '' } of items.map(({ metadata }) => metadata)) {
+        if (!name.startsWith(identifier)) continue;
+        await kube.mergePatch(resource, { namespace, name }, patch, { fieldManager: 'test' });
+      }
+    }
+  }
+
   it('removes the orphans, except one that another tool has taken over', async () => {
     const { kube, namespace } = fixture;
     const name = 'orphaned';
@@ -55,6 +68,7 @@ describe('a deletion after kubectl delete --cascade=orphan', () => {
       jobs: [{ name: 'nightly', schedule: '0 3 * * *', command: ['true'] }],
     });
     expect(await fixture.finished(created)).toMatchObject({ status: 'SUCCESS' });
+    await removeOwners(name);
     await kube.delete(deployments, { namespace, name }, { propagationPolicy: 'Orphan' });
     await eventually(async () => expect(await fixture.find(name)).toBeNull());
     const path = '/metadata/labels/app.kubernetes.io~1managed-by';
@@ -77,6 +91,7 @@ describe('changes with kubectl are kept', () => {
     const { namespace } = fixture;
     const identifier = 'undone';
     await fixture.finished(await fixture.create(identifier, { image: 'nginx:good' }));
+    await waitForReplicaSet(identifier, 'nginx:good');
     const bad = await fixture.change(identifier, 'UPDATE', (spec) => ({
       ...spec,
       image: 'nginx:bad',
@@ -203,6 +218,7 @@ describe('changes with kubectl are kept', () => {
     await fixture.finished(
       await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, ...broken })),
     );
+    await waitForReplicaSet(identifier, 'nginx:bad');
     await fixture.finished(await fixture.change(identifier, 'ROLLBACK'));
     await undoRollout(fixture, identifier, 'nginx:bad');
     await shows('nginx:bad');
@@ -212,6 +228,15 @@ describe('changes with kubectl are kept', () => {
     expect(template?.metadata?.labels).not.toHaveProperty('canary');
   });
 });
+
+/** Kubernetes creates no replica set for a template that is replaced before its controller sees it. */
+function waitForReplicaSet(name: string, image: string): Promise<void> {
+  const scope = { namespace: fixture.namespace, labelSelector: `app.kubernetes.io/name=${name}` };
+  return eventually(async () => {
+    const { items } = await fixture.kube.listAll(replicaSets, scope);
+    expect(items.map(({ spec }) => spec?.template?.spec?.containers[0]?.image)).toContain(image);
+  });
+}
 
 /** Like `kubectl rollout undo`: restores template and annotations of the previous replica set. */
 async function undoRollout(

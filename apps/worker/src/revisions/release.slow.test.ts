@@ -199,8 +199,11 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
   it('fails early if Kubernetes rejects its pod, as a quota does', async ({ expect }) => {
     const request = await fixture.create('podless', { release, serviceAccountName: 'missing' });
     expect((await fixture.finished(request)).error?.message).toMatch(/could not start: .*missing/);
-    const { conditions } = (await listJobs(request))[0]?.status ?? {};
-    expect(conditions).toContainEqual(expect.objectContaining({ type: 'Failed' }));
+    // The worker already acts on the earlier condition FailureTarget.
+    await eventually(async () => {
+      const { conditions } = (await listJobs(request))[0]?.status ?? {};
+      expect(conditions).toContainEqual(expect.objectContaining({ type: 'Failed' }));
+    }, wait);
   });
 
   it('does not start for a change that Kubernetes rejects', async ({ expect }) => {

@@ -263,6 +263,12 @@ describe('after PostgreSQL has lost its latest changes, in a failover or a resto
   it.each([1, 5])('a change based on the outdated spec fails (%i revisions lost)', async (lost) => {
     const name = `restored-${lost}`;
     const { id, revision } = await fixture.finished(await fixture.create(name));
+    // Until the deployment has settled, a recheck could catch up with the cluster before the change.
+    await eventually(async () => {
+      await fixture.wakeSync(name);
+      const row = await fixture.requests.getDeployment({ userId: 'ada' }, name);
+      expect(row?.health).toBe('Healthy');
+    });
     const metadata = { annotations: { 'windlass.dev/revision': String(revision + lost) } };
     const key = { namespace: fixture.namespace, name };
     await fixture.kube.mergePatch(deployments, key, { metadata }, { fieldManager: 'windlass' });

@@ -19,10 +19,11 @@ const rolloutDeadlineMs = 45_000;
 const timeout = 200_000;
 
 let fixture: WorkerFixture;
+let stopWorker: () => Promise<void>;
 
 beforeAll(async () => {
   fixture = await workerFixture();
-  fixture.start();
+  stopWorker = fixture.start();
 });
 afterAll(async () => {
   await fixture?.close();
@@ -38,13 +39,14 @@ describe('the state of the cluster', { timeout }, () => {
   it('is known again as soon as a worker reads the cluster', async () => {
     await fixture.finished(await fixture.create('read-again'));
     await rowWhen('read-again', ({ unreadSince }) => unreadSince === null);
+    // A running worker would renew the reading within a second.
+    await stopWorker();
     await fixture.observed.recordReading(1);
     await eventually(async () =>
       expect((await findRow('read-again'))?.unreadSince).toBeInstanceOf(Date),
     );
-    const stop = fixture.start();
+    stopWorker = fixture.start();
     await eventually(async () => expect((await findRow('read-again'))?.unreadSince).toBeNull());
-    await stop();
   });
 
   it('shows why pods crash', async () => {
