@@ -34,7 +34,7 @@ function startProcess(env: Readonly<Record<string, string>>): Process {
     });
   }
   const exited = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
-    child.once('exit', (code, signal) => resolve({ code, signal }));
+    child.once('close', (code, signal) => resolve({ code, signal }));
   });
   return {
     output: () => output,

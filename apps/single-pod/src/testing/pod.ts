@@ -60,7 +60,7 @@ export function startPod(
   return {
     name,
     output: () => output,
-    exited: new Promise((resolve) => child.once('exit', resolve)),
+    exited: new Promise((resolve) => child.once('close', resolve)),
     signal: (signal) => void child.kill(signal),
     url: () => {
       readyUrl ??= waitForReadyApi(() => output);
