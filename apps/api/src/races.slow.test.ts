@@ -19,9 +19,7 @@ describe('one request per (user, request id)', () => {
   it('with 50 concurrent clients', async () => {
     const headers = { 'x-request-id': 'raced' };
     const body = { identifier: 'raced', image: 'nginx:1.27' };
-    const responses = await Promise.all(
-      Array.from({ length: 50 }, () => api.call('racer', 'POST', create, { body, headers })),
-    );
+    const responses = await race(() => api.call('racer', 'POST', create, { body, headers }));
     const statuses = responses.map(({ status }) => status).sort((left, right) => left - right);
     expect(statuses).toEqual([...Array.from({ length: 49 }, () => 200), 202]);
     expect(new Set(responses.map((response) => response.body.id)).size).toBe(1);
@@ -32,13 +30,11 @@ describe('one request per (user, request id)', () => {
 
   it('with 50 concurrent clients and different payloads: one wins, the others get an error', async () => {
     const headers = { 'x-request-id': 'raced-apart' };
-    const responses = await Promise.all(
-      Array.from({ length: 50 }, (_, index) =>
-        api.call('racer', 'POST', create, {
-          body: { identifier: `raced-apart-${index}`, image: 'nginx:1.27' },
-          headers,
-        }),
-      ),
+    const responses = await race((index) =>
+      api.call('racer', 'POST', create, {
+        body: { identifier: `raced-apart-${index}`, image: 'nginx:1.27' },
+        headers,
+      }),
     );
     expect(responses.filter(({ status }) => status === 202)).toHaveLength(1);
     expect(responses.filter(({ status }) => status === 422)).toHaveLength(49);
@@ -46,9 +42,7 @@ describe('one request per (user, request id)', () => {
 
   it('with 50 concurrent users and one identifier: one gets it', async () => {
     const body = { identifier: 'contested', image: 'nginx:1.27' };
-    const responses = await Promise.all(
-      Array.from({ length: 50 }, (_, index) => api.call(`user-${index}`, 'POST', create, { body })),
-    );
+    const responses = await race((index) => api.call(`user-${index}`, 'POST', create, { body }));
     expect(responses.filter(({ status }) => status === 202)).toHaveLength(1);
     expect(responses.filter(({ status }) => status === 409)).toHaveLength(49);
   });
