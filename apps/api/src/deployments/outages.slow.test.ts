@@ -10,7 +10,6 @@ import {
 } from '../testing/worker-stand-in.ts';
 
 const token = 'a-token-for-prometheus';
-const headers = { prefer: 'wait=10' };
 const crashing = {
   health: 'Degraded',
   healthReason: 'CrashLoopBackOff',
@@ -58,7 +57,7 @@ async function deploy(name: string, namespace: string, variable: object) {
 }
 
 async function why(user: string, name: string): Promise<Diagnosis> {
-  return (await api.call(user, 'GET', `/api/v1/why/${name}`, { headers })).body.items[0];
+  return (await api.call(user, 'GET', `/api/v1/why/${name}`)).body.items[0];
 }
 
 it('names the database, unless the deployment was unhealthy first', async () => {
@@ -70,7 +69,7 @@ it('names the database, unless the deployment was unhealthy first', async () => 
 
 it.each(['why/feed', 'overview'])('%s only names a database that the caller sees', async (path) => {
   const read = async (user: string) =>
-    JSON.stringify((await api.call(user, 'GET', `/api/v1/${path}`, { headers })).body);
+    JSON.stringify((await api.call(user, 'GET', `/api/v1/${path}`)).body);
   await eventually(async () => {
     expect(await read('viewer')).toContain('feed is failing, and its database orders in shop');
   });

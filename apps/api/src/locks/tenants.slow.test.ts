@@ -18,7 +18,6 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 240_000 });
 
 const adminToken = 'a-token-of-operators';
 const patiently = { deadlineMs: 45_000 };
-const headers = { prefer: 'wait=10' };
 const issuer = await startTokenIssuer();
 /** More than the API reads for one page. They sort between `shop-staging/` and `shop/`. */
 const previews = Array.from({ length: 25 }, (_, index) => `shop-t${index + 10}`);
@@ -88,10 +87,7 @@ async function otherApi(env: Readonly<Record<string, string>>): Promise<TestApi>
 /** Retries during an election, and while the API's limit of pages is reached. */
 async function call(user: string, path: string, body?: object, at = api) {
   const answered = await eventually(async () => {
-    const response = await at.call(user, body ? 'POST' : 'GET', `/api/v1${path}`, {
-      body,
-      headers,
-    });
+    const response = await at.call(user, body ? 'POST' : 'GET', `/api/v1${path}`, { body });
     expect(response.body.detail ?? '').not.toMatch(/unavailable|unreachable|different pages/);
     return response;
   }, patiently);

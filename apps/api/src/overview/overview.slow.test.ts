@@ -60,13 +60,10 @@ async function failOperation(name: string): Promise<void> {
   });
 }
 
-/** On a busy machine, a part can miss its 500 ms. */
+/** On a busy machine, a part can miss its deadline. */
 function fetchOverview(user: string, from = api, query = ''): Promise<Overview> {
   return eventually(async () => {
-    const headers = { prefer: 'wait=10' };
-    const overview: Overview = (
-      await from.call(user, 'GET', `/api/v1/overview${query}`, { headers })
-    ).body;
+    const overview: Overview = (await from.call(user, 'GET', `/api/v1/overview${query}`)).body;
     expect(overview.problems.flatMap(({ causes }) => causes)).not.toContain(
       'The health check timed out',
     );

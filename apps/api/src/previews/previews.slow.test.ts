@@ -61,7 +61,7 @@ async function addPool(name: string, count = 1): Promise<void> {
 /** @param request such as `GET deployments/web` */
 function send(preview: Lent | null, request: string, body?: object, user = 'ada') {
   const [method = '', path = ''] = request.split(' ');
-  const headers = { prefer: 'wait=10', ...(preview && { 'x-preview-id': preview.id }) };
+  const headers = preview ? { 'x-preview-id': preview.id } : {};
   return api.call(user, method, `/api/v1/${path}`, { body, headers });
 }
 

@@ -73,9 +73,7 @@ it('shows viewers and admins when consumers read, why they fail, and when they s
     },
   ]);
   expect((await api.call('alice', 'GET', '/api/v1/streams')).status).toBe(403);
-  const { body: overview } = await api.call('viewer', 'GET', '/api/v1/overview', {
-    headers: { prefer: 'wait=10' },
-  });
+  const { body: overview } = await api.call('viewer', 'GET', '/api/v1/overview');
   expect(overview.problems).toContainEqual(
     expect.objectContaining({ kind: 'stream', name: 'waits' }),
   );

@@ -25,8 +25,6 @@ type Role = (typeof roles)[number];
 
 const image = 'nginx:1.27';
 const deadLettered = { kind: 'failure', deadLetter: true } as const;
-/** Gives diagnoses enough time on a busy machine. */
-const headers = { prefer: 'wait=30' };
 let api: TestApi;
 let routes: readonly string[];
 
@@ -61,7 +59,7 @@ function setRoles(changed: Readonly<Record<string, Role>> = {}): Promise<void> {
 /** @param request such as `GET deployments/web` */
 function send(user: string, request: string, body?: object): Promise<Response> {
   const [method = '', path = ''] = request.split(' ');
-  return api.call(user, method, `/api/v1/${path}`, { body, headers });
+  return api.call(user, method, `/api/v1/${path}`, { body });
 }
 
 /** The role that a 403 asks for, or else the status. */
@@ -108,7 +106,7 @@ describe('every route', () => {
       return 'allowed';
     }
     const named = route.replace('why/{name}', `why/${resources.name}`);
-    const response = await callRoute(api, user, named, { ...resources, id, headers });
+    const response = await callRoute(api, user, named, { ...resources, id });
     const laterRejection = /if the lock manager|Only admins can unadopt|No earlier version/;
     const isAllowed =
       [200, 202, 204, 409, 503].includes(response.status) ||

@@ -215,6 +215,8 @@ function caller(url: string): TestApi['call'] {
       method,
       redirect: 'manual',
       headers: {
+        // On a busy machine, the overview and `why` need more than their default of 500 ms.
+        prefer: 'wait=10',
         ...(user === null ? {} : { 'x-user-id': user }),
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...headers,

@@ -235,9 +235,7 @@ describe('without a cluster', () => {
       expect(response.body).toMatchObject({ health: 'Unknown', healthReason: 'NotRead' });
       return response;
     });
-    const { parts } = (
-      await own.call('alice', 'GET', '/api/v1/overview', { headers: { prefer: 'wait=10' } })
-    ).body;
+    const { parts } = (await own.call('alice', 'GET', '/api/v1/overview')).body;
     expect(parts).toContainEqual(expect.objectContaining({ summary: '1 in total, 1 unknown' }));
     expect(during.headers.get('etag')).not.toBe(before.headers.get('etag'));
     await own.stop();
