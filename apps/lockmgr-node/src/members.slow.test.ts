@@ -19,7 +19,12 @@ async function atLeader() {
 
 describe('a running cluster', () => {
   it('adds a node, then removes it again', async () => {
-    const { name, address } = await cluster().launchExtra();
+    const { name, address, leads } = await cluster().launchExtra();
+    /** The new node can win an election, but `atLeader` only knows the first three. */
+    const atOldLeader = async () => {
+      if (await leads()) await connect(address).operators.transferLeadership({}, { deadlineMs });
+      return atLeader();
+    };
     // It forwards calls to the leader before it is a member.
     await eventually(async () => {
       const { locks, operators } = connect(address);
@@ -28,10 +33,10 @@ describe('a running cluster', () => {
       expect(status).toMatchObject({ role: 'forming', leader: { role: 'leader' } });
     }, patiently);
     const add = async () =>
-      (await atLeader()).operators.addMember({ name, address }, { deadlineMs });
+      (await atOldLeader()).operators.addMember({ name, address }, { deadlineMs });
     await eventually(add, patiently);
     await eventually(async () => {
-      const { members } = await atLeader();
+      const { members } = await atOldLeader();
       expect(members.map(({ role }) => role)).toEqual([1, 1, 1, 1]);
     }, patiently);
     // The call can be retried.
@@ -43,7 +48,7 @@ describe('a running cluster', () => {
     }, patiently);
     const matches: bigint[] = [];
     await eventually(async () => {
-      const { members, operators } = await atLeader();
+      const { members, operators } = await atOldLeader();
       if (!members.some((member) => member.name === name)) return;
       const removed = await operators.removeMember({ name }, { deadlineMs });
       expect(removed.members.map((member) => member.name)).not.toContain(name);

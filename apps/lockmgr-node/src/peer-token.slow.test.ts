@@ -11,7 +11,7 @@ import { createLockClient, type LockClient } from '@windlass/lock-client';
 import { skipOutages, useLocks } from '@windlass/lock-client/testing';
 import { encodeSessionRequest } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
-import { eventually, type LockmgrNode } from '@windlass/testkit';
+import { eventually, type LockmgrNode, stableLeaderEnv } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { rollingRestart } from './testing/process-faults.ts';
 import { nextSequence, patiently, testCluster, testTimeoutMs } from './testing/test-cluster.ts';
@@ -27,6 +27,7 @@ const sessionsPerAddress = 100;
 const { cleanUp, connect, cluster } = testCluster(() =>
   Promise.resolve({
     nodeEnv: () => ({
+      ...stableLeaderEnv,
       PEER_TOKEN: peerToken,
       GRPC_HOST: '::',
       LOCK_SESSIONS_MAX: String(10 * sessionsPerAddress),
@@ -133,7 +134,8 @@ describe('a cluster with PEER_TOKEN', () => {
     await eventually(async () => {
       const { leader, followers } = await cluster().roles();
       const { locks } = connect(followers[0].address);
-      const { sessionId } = await locks.openSession({}, { deadlineMs });
+      // If it expired during a later test, it would free a place in the quota of sessions.
+      const { sessionId } = await locks.openSession({ ttlMs: 300_000 }, { deadlineMs });
       const key = `taken-${sessionId}`;
       const acquire = { key };
       await locks.acquire({ sessionId, sequence: nextSequence(), acquire }, { deadlineMs });
@@ -208,7 +210,7 @@ describe('clients of a cluster with PEER_TOKEN', () => {
     });
     const library = createLockClient({ addresses: cluster().addresses });
     cleanUp(library.close);
-    await expect(library.acquire('a', { waitMs: 1_000 })).rejects.toMatchObject({
+    await expect(library.acquire('a', { waitMs: 5_000 })).rejects.toMatchObject({
       message: expect.stringContaining('LOCK_SESSIONS_MAX'),
     });
     // An authenticated node may name the client of a forwarded call or stream.

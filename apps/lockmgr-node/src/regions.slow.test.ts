@@ -9,6 +9,7 @@ import {
   runExample,
   runTypescript,
   shellExamples,
+  stableLeaderEnv,
   startRegions,
   temporaryFolder,
 } from '@windlass/testkit';
@@ -21,7 +22,7 @@ const clients: LockClient[] = [];
 let regions: LockmgrRegions<Region> | null = null;
 
 beforeAll(async () => {
-  regions = await startRegions({ sizes: { east: 3, south: 1, west: 1 } });
+  regions = await startRegions({ sizes: { east: 3, south: 1, west: 1 }, env: stableLeaderEnv });
 }, 200_000);
 
 afterAll(async () => {

@@ -26,6 +26,7 @@ import { createMetrics } from '@windlass/telemetry';
 import {
   eventually,
   type LockmgrRegions,
+  stableLeaderEnv,
   startRegions,
   startTokenIssuer,
   type TokenIssuer,
@@ -48,8 +49,7 @@ beforeAll(async () => {
     env: {
       ...issuer.env,
       ADMIN_TOKEN: adminToken,
-      // An election would fail calls that are expected to succeed.
-      RAFT_ELECTION_TIMEOUT_MS: '1500',
+      ...stableLeaderEnv,
       // A tenth is 5 holds, 20 sessions, 20 watches, and 2 waiters per lock.
       LOCK_LOCKS_MAX: '50',
       LOCK_SESSIONS_MAX: '200',
@@ -60,7 +60,11 @@ beforeAll(async () => {
     },
     regionEnv: (region) => (region === 'west' ? { CLIENT_AUTH_GLOBAL_TENANTS: '*/*' } : {}),
   });
-  // East leads the GLOBAL locks, so that the calls of west come from another region.
+  await makeEastLead();
+});
+
+/** East leads the GLOBAL locks, so that the calls of west come from another region. */
+async function makeEastLead(): Promise<void> {
   const { close: disconnect, operators } = nodeClients(getAddress('west'));
   const admin = { authorization: `Bearer ${adminToken}` };
   const metadata = { ...admin, 'windlass-group': 'regions' };
@@ -70,7 +74,7 @@ beforeAll(async () => {
     throw new Error('west was the leader');
   }, patiently);
   disconnect();
-});
+}
 
 afterAll(async () => {
   await regions.stop();
@@ -316,6 +320,8 @@ it('gives a tenant a tenth of the watches', async () => {
 });
 
 it("trusts the clients of another region only as far as the leader's setting says", async () => {
+  // West may have won an election during the earlier tests.
+  await makeEastLead();
   const scope = LockScope.Global;
   await (await connect({ address: getAddress('east'), scope }, 'local')).open();
   // West itself allows it.

@@ -5,7 +5,13 @@ import { required } from '@windlass/base';
 import { GrpcError, grpcClient, loadClientCredentials } from '@windlass/grpc';
 import { LockCode, LockErrorSchema, LockService } from '@windlass/proto/lock/v1';
 import { createMetrics } from '@windlass/telemetry';
-import { eventually, type LockmgrCluster, startLockmgr, temporaryFolder } from '@windlass/testkit';
+import {
+  eventually,
+  type LockmgrCluster,
+  stableLeaderEnv,
+  startLockmgr,
+  temporaryFolder,
+} from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { patiently, testTimeoutMs, withRetries } from '../testing/test-cluster.ts';
 
@@ -22,7 +28,7 @@ const waitMs = testTimeoutMs;
 const waiting = { deadlineMs: testTimeoutMs };
 
 beforeAll(async () => {
-  cluster = await startLockmgr({ nodes: 3, dataDir: folder.path });
+  cluster = await startLockmgr({ nodes: 3, dataDir: folder.path, env: stableLeaderEnv });
 });
 
 afterAll(async () => {
@@ -106,7 +112,15 @@ describe('a lock that is granted after its call was cancelled', () => {
         node.acquire({ sessionId: holder, sequence, acquire }, soon),
       );
       const call = { sessionId, sequence, acquire };
-      await expect(node.acquire(call, { deadlineMs: 300 })).rejects.toBeInstanceOf(GrpcError);
+      const cancel = new AbortController();
+      const failure = node
+        .acquire(call, { ...waiting, signal: cancel.signal })
+        .catch((error: unknown) => error);
+      await eventually(async () => {
+        expect((await node.get({ key }, soon)).lock?.waiterCount).toBe(1);
+      }, patiently);
+      cancel.abort();
+      expect(await failure).toBeInstanceOf(GrpcError);
       const release = { key, token: required(grant, 'the grant').token };
       await withRetries(() => node.release({ sessionId: holder, release }, soon));
       expect(await holders(key)).toEqual([sessionId]);

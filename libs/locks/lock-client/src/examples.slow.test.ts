@@ -70,7 +70,9 @@ describe('the examples', () => {
   });
 
   it('grpcurl: a lock with manual calls', async () => {
-    expect(await run(grpcurlExample(), address())).toMatch(
+    // The script doesn't retry, so an election would fail it.
+    await using single = await startLockmgr({ nodes: 1 });
+    expect(await run(grpcurlExample(), single.addresses[0] ?? '')).toMatch(
       /^session [1-9]\d*\ntoken [1-9]\d*\nvalid true\nreleased\n$/,
     );
   });

@@ -244,13 +244,16 @@ describe('three nodes', () => {
     const held = await client.acquire('forwarded');
     const beforeMs = performance.now() + held.remainingMs;
     await eventually(() => {
-      expect(performance.now() + held.remainingMs).toBeGreaterThan(beforeMs);
+      expect(performance.now() + held.remainingMs).toBeGreaterThan(beforeMs + 1_000);
     }, patiently);
 
     const { close, operators } = nodeClients(next.address);
     onTestFinished(close);
-    const { memberId } = await operators.status({}, patiently);
-    await operators.transferLeadership({ id: memberId }, patiently);
+    // Retried, because the leader gives up on a transfer to a busy node.
+    await eventually(async () => {
+      const { memberId, role } = await operators.status({}, patiently);
+      if (role !== 'leader') await operators.transferLeadership({ id: memberId }, patiently);
+    }, patiently);
     await using _other = await client.acquire('next');
     expect(await held.release()).toEqual({ lost: false });
   });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   eventually,
   type LockmgrCluster,
+  stableLeaderEnv,
   startLockmgr,
   startTokenIssuer,
   temporaryFolder,
@@ -18,7 +19,7 @@ const folder = temporaryFolder();
 let cluster: LockmgrCluster;
 
 beforeAll(async () => {
-  cluster = await startLockmgr({ nodes: 3, env: issuer.env });
+  cluster = await startLockmgr({ nodes: 3, env: { ...issuer.env, ...stableLeaderEnv } });
 });
 afterAll(async () => {
   await Promise.all([cluster.stop(), issuer.stop()]);

@@ -56,6 +56,7 @@ export {
   type LockmgrCluster,
   type LockmgrNode,
   type LockmgrOptions,
+  stableLeaderEnv,
   startLockmgr,
 } from './servers/lockmgr.ts';
 export { startNats } from './servers/nats.ts';

@@ -23,6 +23,12 @@ const stopDeadlineMs = 25_000;
 /** If a probe on loopback takes longer, it is retried. */
 const probeDeadlineMs = 1_000;
 
+/**
+ * Settings for tests whose calls aren't retried. By default, a leader that pauses for 150 ms can be
+ * replaced, which fails its calls and resets what it only keeps in memory.
+ */
+export const stableLeaderEnv = { RAFT_ELECTION_TIMEOUT_MS: '1500' } as const;
+
 export type LockmgrOptions = {
   /** 1, 3 or 5. */
   readonly nodes: number;
