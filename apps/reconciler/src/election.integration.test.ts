@@ -63,7 +63,8 @@ it('wins as a tenant with mutual TLS, and ends the term of a leader with the old
   const term = await winElection({ settings, store, log }, signal);
   await eventually(() => expect(old?.signal.aborted).toBe(true));
   await old?.resign();
-  expect(await store.leader()).toMatchObject({ instanceId: 'new', term: term?.id });
+  // A resignation would clear this time. On a busy machine, the lease may have expired by now.
+  expect(await store.leader()).toMatchObject({ term: term?.id, leasedUntil: expect.any(Date) });
   await term?.resign();
 });
 

@@ -10,7 +10,13 @@ import {
 } from '@windlass/kinesis';
 import { createStream, must, reshardTo, type Stream } from '@windlass/kinesis/testing';
 import { disaggregate, type Shard, type UserRecord } from '@windlass/stream-model';
-import { type OwnServer, ownServer, type RunningKinesis, startKinesis } from '@windlass/testkit';
+import {
+  eventually,
+  type OwnServer,
+  ownServer,
+  type RunningKinesis,
+  startKinesis,
+} from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parsePayload } from './payload.ts';
 import { type ProduceOptions, produce } from './produce.ts';
@@ -105,12 +111,15 @@ describe('produce', () => {
       const stream = await newStream(streamName, 3);
       const ending = new AbortController();
       const options = { ...defaults, streamName, aggregateCount, ratePerSecond: 500 };
-      const producing = produce(connection, { ...options, recordsMax: null }, ending.signal);
+      const onProgress = vi.fn<(records: number) => void>();
+      const unlimited = { ...options, recordsMax: null };
+      const producing = produce(connection, unlimited, ending.signal, onProgress);
       const steps: number[] = [];
       const onStep = (shardCount: number) => steps.push(shardCount);
       expect(must(await reshardTo(stream, 10, { ...wait, onStep })).openShardCount).toBe(10);
       expect(must(await reshardTo(stream, 4, { ...wait, onStep })).openShardCount).toBe(4);
       expect(steps).toEqual([6, 10, 5, 4]);
+      await eventually(() => expect(onProgress.mock.lastCall?.[0]).toBeGreaterThan(500));
       ending.abort();
       const report = must(await producing);
       expect(report.records).toBeGreaterThan(500);

@@ -152,12 +152,18 @@ describe.skipIf(lacksProc()).concurrent('like flock', () => {
 
 describe.concurrent('--at-least', () => {
   it('keeps the lock silently after the command has failed, also after SIGUSR1', async () => {
-    const script = 'trap "exit 7" USR1; date +%s%3N; kill -USR1 $PPID; sleep 100 & wait';
-    const run = await startScript(['short', '--at-least', '4s'], script);
+    const script = 'trap "exit 7" USR1; echo started; kill -USR1 $PPID; sleep 100 & wait';
+    // The rival goes first, so that the test knows a time just before the grant.
+    const held = await rival.acquire('short');
+    const run = start(['short', '--wait', '2m', '--at-least', '4s', '--', 'sh', '-c', script]);
+    await eventually(() => expect(run.output.stderr).toMatch(/Waiting.*\n/));
+    const { stderr } = run.output;
+    const beforeGrantMs = performance.now();
+    await held.release();
+    await eventually(() => expect(run.output.stdout).toBe('started\n'));
     await rival.acquire('short');
-    // The command starts a moment after the grant.
-    expect(Date.now() - Number(run.output.stdout)).toBeGreaterThan(2_500);
-    expect(await run.exited).toMatchObject({ code: 7, stderr: '' });
+    expect(performance.now() - beforeGrantMs).toBeGreaterThan(3_900);
+    expect(await run.exited).toMatchObject({ code: 7, stderr });
   });
 
   it.each(['signal', 'loss'])("ends after a %s, with the command's exit code", async (key) => {
@@ -169,7 +175,8 @@ describe.concurrent('--at-least', () => {
     if (key === 'loss') await rival.forceRelease(key, { reason: 'a test' });
     else process.kill(Number.parseInt(output.stdout, 10), 'SIGTERM');
     expect((await exited).code).toBe(7);
-    expect(await rival.tryAcquire(key)).not.toBeNull();
+    // windlass waits only a second for the release. This deadline ends before its session would.
+    await eventually(() => rival.tryAcquire(key), { deadlineMs: 10_000 });
   });
 });
 

@@ -262,22 +262,32 @@ describe('takeDueRechecks', () => {
   it('returns unsettled deployments to one caller, with growing delays, until they change or settle', async () => {
     await db.rows('UPDATE deployments SET recheck_at = NULL');
     await created('unsettled');
+    let sinceMs = performance.now();
+    /** The clock keeps running between the write and this read. */
+    const expectDelay = async (seconds: number) => {
+      const left = await dueIn('unsettled');
+      const elapsedSeconds = (performance.now() - sinceMs) / 1_000;
+      expect(left).toBeLessThanOrEqual(seconds);
+      expect(left).toBeGreaterThanOrEqual(Math.round(seconds - elapsedSeconds));
+    };
     await db.store.recordObserved(observing('unsettled', 10));
-    expect(await dueIn('unsettled')).toBe(2);
-    expect(await db.store.takeDueRechecks(10)).toEqual([]);
+    await expectDelay(2);
     for (const seconds of [4, 8, 16]) {
+      sinceMs = performance.now();
       await makeDue('unsettled');
       const taken = await Promise.all([db.store.takeDueRechecks(10), db.store.takeDueRechecks(10)]);
       expect(taken.flat()).toMatchObject([
         { namespace: 'default', identifier: 'unsettled', adopted: null },
       ]);
-      expect(await dueIn('unsettled')).toBe(seconds);
+      await expectDelay(seconds);
       const sameObject = observing('unsettled', 10, { healthVersion: String(100 + seconds) });
       await db.store.recordObserved(sameObject);
-      expect(await dueIn('unsettled')).toBe(seconds);
+      await expectDelay(seconds);
     }
+    expect(await db.store.takeDueRechecks(10)).toEqual([]);
+    sinceMs = performance.now();
     await db.store.recordObserved(observing('unsettled', 200));
-    expect(await dueIn('unsettled')).toBe(2);
+    await expectDelay(2);
     await db.store.recordObserved(observing('unsettled', 300, { isSettled: true }));
     expect(await dueIn('unsettled')).toBeNull();
   });

@@ -48,7 +48,9 @@ describe('a server that is killed under load', { timeout }, () => {
       }
       return outcomes;
     })();
-    for (const until of [500, 1_500]) {
+    for (const [round, until] of [500, 1_500].entries()) {
+      // Without a new connection, the second kill would only prolong the first outage.
+      await eventually(() => expect(worker.logged('nats_connected')).toHaveLength(round + 1));
       await eventually(() => expect(handled.size).toBeGreaterThan(until), { deadlineMs: 60_000 });
       await server.current().process.kill();
       await server.restart();

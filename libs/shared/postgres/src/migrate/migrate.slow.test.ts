@@ -137,14 +137,20 @@ INSERT INTO second VALUES (1 / 0);
 
   it('continues after its process was killed during a migration', async () => {
     const path = await directory({
-      '20260101000000_slow': 'CREATE TABLE slow (id int); SELECT pg_sleep(3);\n',
+      '20260101000000_slow':
+        'CREATE TABLE slow (id int); SELECT pg_advisory_xact_lock(1); SELECT pg_sleep(3);\n',
       '20260102000000_next': 'INSERT INTO slow VALUES (1);\n',
     });
     const env = { ...plainEnv(), DATABASE_URL: database.url, MIGRATIONS_DIR: path };
+    // The lock holds the script until the kill. Its sleep then overlaps with the next run.
+    const holder = new Client({ connectionString: database.url });
+    await holder.connect();
+    await holder.query('BEGIN; SELECT pg_advisory_xact_lock(1)');
     const child = execFile(process.execPath, [command], { env });
-    const sleeping = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'`;
-    await eventually(async () => (await rows(sleeping)).length > 0, { deadlineMs: timeout });
+    const waiting = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory'`;
+    await eventually(async () => (await rows(waiting)).length > 0, { deadlineMs: timeout });
     child.kill('SIGKILL');
+    await holder.end();
     await run({ directory: path });
     expect(await rows('SELECT id FROM slow')).toEqual([{ id: 1 }]);
   });
