@@ -61,9 +61,10 @@ it('wins as a tenant with mutual TLS, and ends the term of a leader with the old
     locksKeyFile: secure.env.LOCKS_KEY_FILE,
   };
   const term = await winElection({ settings, store, log }, signal);
+  expect(await store.leader()).toMatchObject({ instanceId: 'new', term: term?.id });
   await eventually(() => expect(old?.signal.aborted).toBe(true));
   await old?.resign();
-  // A resignation would clear this time. On a busy machine, the lease may have expired by now.
+  // The old leader must not clear the new lease, which may have expired on a busy machine.
   expect(await store.leader()).toMatchObject({ term: term?.id, leasedUntil: expect.any(Date) });
   await term?.resign();
 });
