@@ -134,7 +134,7 @@ describe('a cluster with PEER_TOKEN', () => {
     await eventually(async () => {
       const { leader, followers } = await cluster().roles();
       const { locks } = connect(followers[0].address);
-      // If it expired during a later test, it would free a place in the quota of sessions.
+      // A session that expires during a later test would free a place in that test's quota.
       const { sessionId } = await locks.openSession({ ttlMs: 300_000 }, { deadlineMs });
       const key = `taken-${sessionId}`;
       const acquire = { key };
