@@ -18,7 +18,7 @@ help:
 	@awk -F ':.*## ' '/^##@/ { print "\n" substr($$0, 5) } /^[a-z-]+:.*## / { printf "  make %-18s  %s\n", $$1, $$2 }' Makefile
 
 ##@ Start and stop
-run: ## Start Windlass on this machine (SINGLE_POD=1: four of the apps in one process)
+run: ## Start Windlass on this machine (ONLY=locks or streams: one system; SINGLE_POD=1: four of the apps in one process)
 	$(do) run
 stop: ## Stop everything on this machine
 	$(do) stop

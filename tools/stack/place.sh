@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 command=$1
 
 # As for all settings, the environment comes before .env. Values are read as Node.js does: without quotes and comments.
-for name in CLUSTER NAMESPACE STACK KUBECONFIG SINGLE_POD; do
+for name in CLUSTER NAMESPACE STACK KUBECONFIG SINGLE_POD ONLY; do
   if eval "[ -z \"\${$name+set}\" ]" && [ -f .env ]; then
     value=$(sed -n "s/^ *\(export  *\)*$name *= *//p" .env | tail -n 1 |
       sed -e 's/^"\([^"]*\)".*/\1/' -e t -e "s/^'\([^']*\)'.*/\1/" -e t -e 's/#.*//' -e 's/[[:space:]]*$//')

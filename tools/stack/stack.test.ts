@@ -44,9 +44,12 @@ function program(name: string, script: string): void {
   chmodSync(join(bin, name), 0o755);
 }
 
-async function make(command: string): Promise<{ exitCode: number; output: string }> {
+async function make(
+  command: string,
+  variables: Record<string, string> = {},
+): Promise<{ exitCode: number; output: string }> {
   const script = join(checkout, 'tools/stack/stack.sh');
-  const env = { PATH: bin, HOME: checkout };
+  const env = { PATH: bin, HOME: checkout, ...variables };
   try {
     const { stdout } = await promisify(execFile)('/bin/sh', [script, command], { env });
     return { exitCode: 0, output: stdout };
@@ -143,6 +146,22 @@ describe('the first make run', { timeout }, () => {
     expect(read('compile')).not.toContain('./kubernetes');
     // This npm installs nothing, as on a platform without the optional package.
     expect(output).toContain("npm didn't install Node.js 24 for");
+  });
+
+  it('needs no Go for locks', async () => {
+    symlinkSync(process.execPath, join(bin, 'node'));
+    program('npm', `echo installed > ${checkout}/npm-ran`);
+    await make('run', { ONLY: 'locks' });
+    expect(existsSync(join(checkout, 'npm-ran'))).toBe(true);
+  });
+
+  it('compiles only NATS for streams', async () => {
+    symlinkSync(process.execPath, join(bin, 'node'));
+    program('micromamba', `[ $1 != create ] || echo micromamba >> ${checkout}/calls`);
+    program('go', `[ $1 != list ] || echo "$*" >> ${checkout}/calls`);
+    program('npm', 'until [ -s calls ] || [ ! -e package.json ]; do /bin/sleep 0.02; done');
+    await make('run', { ONLY: 'streams' });
+    expect(readFileSync(join(checkout, 'calls'), 'utf8')).toMatch(/^list .*nats-server\/v2\n$/);
   });
 
   it('installs everything anew after an interruption, one command at a time', async () => {

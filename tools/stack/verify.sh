@@ -9,7 +9,7 @@ missing=0
 if [ "${1-}" = cluster ]; then
   stack=optional cluster=needed what='All requirements are met. To deploy Windlass, run: make build-and-deploy'
 else
-  stack=needed cluster=optional what='All requirements are met. To start Windlass, run: make run'
+  stack=needed cluster=optional what='All requirements are met. To start Windlass, run: make run'${ONLY:+ ONLY=$ONLY}
 fi
 
 # number TEXT: the first version number in the text, such as 1.26.8
@@ -67,7 +67,8 @@ check make needed 3.81 "install GNU make, with your system's package manager" ma
 check node "$stack" 20 "install Node.js 20 or later; the project then installs its own version 24" node --version
 check npm "$stack" 9 "it comes with Node.js" npm --version
 # Go 1.21 and later download the version that go.mod requires.
-check go "$stack" 1.21 "install Go $go_version or later; the first start compiles some of the local servers" go version
+if [ "${ONLY-}" = locks ]; then go=optional; else go=$stack; fi
+check go "$go" 1.21 "install Go $go_version or later; the first start compiles some of the local servers" go version
 check micromamba optional any "with it, the first start downloads Kubernetes, and is minutes faster" micromamba --version
 echo
 echo "To install Windlass in a cluster (see docs/operations/cluster.md). The local stack doesn't need these:"

@@ -1,6 +1,6 @@
 /**
  * Tests a real StatefulSet with a real consumer process for each of its pods, on kinesis-local,
- * dynalite and NATS. The README's test runs the four scenarios of the guide on a whole stack.
+ * dynalite and NATS. The stack's test of the guides runs the four scenarios of the guide on a whole stack.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';

@@ -228,11 +228,15 @@ export function parseBase(text: string, source: string): string {
 }
 
 function findLocalUrl(checkout: string, env: Io['env']): string {
-  const { name: stack, ports } = readLocalStack(checkout, env);
+  const { makeOption, ports } = readLocalStack(checkout, env);
   const port = ports['api'];
+  const command = `\`make run${makeOption}\``;
+  if (port === 0) {
+    const started = 'This command needs the API, but the local stack was started without it.';
+    throw new Failure('unreachable', `${started} Add it with ${command}.`);
+  }
   if (typeof port === 'number') return `http://127.0.0.1:${port}`;
-  const command = stack === 'default' ? 'make run' : `make run STACK=${stack}`;
-  const message = `The local stack isn't running. Start it with \`${command}\`.`;
+  const message = `The local stack isn't running. Start it with ${command}.`;
   const compose =
     'For Docker Compose, set WINDLASS_URL=http://localhost:8000 and WINDLASS_USER=admin.';
   throw new Failure('unreachable', message, { notes: [compose] });

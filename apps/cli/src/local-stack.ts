@@ -6,8 +6,9 @@ import { isObject } from '@windlass/base';
 import type { Io } from './io.ts';
 
 type LocalStack = {
-  readonly name: string;
-  /** By component. Empty if the stack isn't running. */
+  /** What selects the stack in a make command, such as ` STACK=b`. Empty for the default stack. */
+  readonly makeOption: string;
+  /** By component, with 0 for those that weren't started. Empty if the stack has never run. */
   readonly ports: Readonly<Record<string, unknown>>;
 };
 
@@ -18,5 +19,6 @@ export function readLocalStack(checkout: string, env: Io['env']): LocalStack {
   const name = (env['STACK'] ?? defaults['STACK']) || 'default';
   const file = join(checkout, '.windlass', name, 'state.json');
   const ports: unknown = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')).plan?.ports : {};
-  return { name, ports: isObject(ports) ? ports : {} };
+  const makeOption = name === 'default' ? '' : ` STACK=${name}`;
+  return { makeOption, ports: isObject(ports) ? ports : {} };
 }

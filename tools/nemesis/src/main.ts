@@ -6,6 +6,7 @@ import { connectKube } from '@windlass/kube';
 import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import {
+  describePartialStack,
   getComponentApp,
   getLockAddresses,
   runningState,
@@ -57,6 +58,10 @@ async function main(): Promise<number> {
   if (state === null || unready !== null) {
     const remedy = `Start it with \`make run STACK=${options.stack}\`.`;
     print(`The stack ${options.stack} isn't ready: ${unready ?? 'it has no state'}. ${remedy}`);
+    return exitCodes.usage;
+  }
+  if (state.plan.only !== null) {
+    print(`The nemesis needs all systems. ${describePartialStack(options.stack, state.plan.only)}`);
     return exitCodes.usage;
   }
   return runOnStack(options, folder, {

@@ -44,6 +44,10 @@ const OUTPUT_CHARACTERS_MAX = 4_000;
 class Failure extends Error {}
 
 const command = process.argv[2] ?? '';
+/** ONLY=locks needs no other server, and ONLY=streams only NATS. */
+const only = process.env.ONLY ?? '';
+const isStart = command === 'run' || command === 'setup';
+const needsServers = isStart && (only === '' || only.includes('streams'));
 for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) {
   process.once(signal, () => process.exit(128 + constants.signals[signal]));
 }
@@ -55,7 +59,7 @@ try {
 }
 
 async function prepare() {
-  if (command === 'run' || command === 'setup') checkGo();
+  if (needsServers) checkGo();
   if (!NEEDS_PACKAGES.test(command)) {
     if (isInstalled() && existsSync(GENERATED_STAMP)) return;
     // Nothing can be running, unless the packages were removed after a start.
@@ -63,7 +67,7 @@ async function prepare() {
   }
   await lockCheckout();
   const why = findLockMismatch();
-  const isFirstStart = why !== null && ['run', 'setup'].includes(command) && !wasBuiltOnce();
+  const isFirstStart = why !== null && needsServers && !wasBuiltOnce();
   const caches = isFirstStart ? warmCaches() : null;
   try {
     if (why !== null) await install(why);
@@ -129,7 +133,7 @@ function checkGo() {
   const version = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
   throw new Failure(
     `${problem}. Install Go ${version} or later, which is needed to build the local servers. ` +
-      'Run `make verify` to check all requirements.',
+      '`make run ONLY=locks` works without it. Run `make verify` to check all requirements.',
   );
 }
 
@@ -243,6 +247,7 @@ function getLockFile(name) {
  */
 function warmCaches() {
   const usesConda = (process.env.WINDLASS_INFRA ?? 'auto') === 'auto' && isOnPath('micromamba');
+  const needsCluster = only === '';
   const stopping = new AbortController();
   setTimeout(() => stopping.abort(), WARM_UP_DEADLINE_MS).unref();
   const start = (program, args) => runInBackground(program, args, stopping.signal);
@@ -253,16 +258,17 @@ function warmCaches() {
   // many sources of the cluster are downloaded by another process.
   const list = ['list', '-deps', '-f', '', ...flags];
   const nats = start('go', [...list, '-export', NATS]);
-  const sources = start('go', [...list, ...cluster]);
-  const compiled = nats.then(() => start('go', [...list, '-export', ...cluster]));
+  const startForCluster = (program, args) => (needsCluster ? start(program, args) : null);
+  const sources = startForCluster('go', [...list, ...cluster]);
+  const compiled = nats.then(() => startForCluster('go', [...list, '-export', ...cluster]));
   // micromamba creates an empty environment even if it only downloads.
   const unusedPrefix = join(tmpdir(), `windlass-conda-${randomUUID()}`);
   const args = [...micromambaArguments('environment.yml', unusedPrefix), '--download-only'];
-  const download = usesConda ? start('micromamba', args) : null;
+  const download = usesConda ? startForCluster('micromamba', args) : null;
   return {
     /** Waits for what the stack needs first. Stopping it would lose the work in progress. */
     waitForFirst: async () => {
-      const what = usesConda ? ', and downloading programs from conda-forge' : '';
+      const what = download === null ? '' : ', and downloading programs from conda-forge';
       const progress = showProgress(() => `Compiling NATS${what}`);
       await Promise.all([nats, download]);
       progress.end();

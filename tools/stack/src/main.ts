@@ -20,6 +20,7 @@ import { listExportedServers } from './exported-servers.ts';
 import { printError, warn } from './print.ts';
 import { type StackSettings, settingsFor, stackSettings } from './settings.ts';
 import { repositoryDir, type StackFolder, stackFolder } from './state/folder.ts';
+import { readKnownState } from './state/state-file.ts';
 
 /** Exit code for an invalid command line. */
 const exitUsage = 2;
@@ -53,7 +54,10 @@ try {
   process.exit(1);
 }
 
-function checkStart({ singlePod, watchers, workers }: StackSettings): void {
+function checkStart({ only, singlePod, streams, watchers, workers }: StackSettings): void {
+  if (only?.includes('streams') === true && streams === 'off') {
+    throw new CommandFailure("ONLY=streams can't be combined with STREAMS=off.");
+  }
   if (singlePod && (workers > 1 || watchers > 1)) {
     throw new CommandFailure("WORKERS and WATCHERS can't be combined with SINGLE_POD or REPLICAS.");
   }
@@ -62,6 +66,13 @@ function checkStart({ singlePod, watchers, workers }: StackSettings): void {
   warn(
     `Ignoring the exported ${ignored}. Name your own servers on make's command line or in .env.`,
   );
+}
+
+/** A stack that was started with ONLY keeps its systems, unless ONLY names others. */
+async function restart(folder: StackFolder, settings: StackSettings): Promise<number> {
+  const only = settings.only ?? readKnownState(folder.stateFile)?.plan.only ?? null;
+  const again = settingsFor(folder, { ...settings, only, tour: false });
+  return (await stop(folder)) || run(folder, again);
 }
 
 async function perform(
@@ -85,7 +96,7 @@ async function perform(
       return stop(folder);
     case 'restart':
       if (settings.app !== null) return restartApp(folder, settings, settings.app);
-      return (await stop(folder)) || run(folder, { ...settings, tour: false });
+      return restart(folder, settings);
     case 'status':
       return status(folder);
     case 'logs':

@@ -72,6 +72,22 @@ describe('listPortRequests', () => {
   });
 });
 
+describe('ONLY', () => {
+  const listPorts = (env: Record<string, string>) =>
+    listPortRequests(settingsFor(stackFolder('b'), settings(env))).map(({ name }) => name);
+
+  it('leaves out the other systems, whatever their settings are', () => {
+    const others = { LOCKMGRS: '1', REPLICAS: '2', KUBECONFIG: '/theirs' };
+    expect(listPorts({ ...others, ONLY: 'locks' })).toEqual(['lockmgr', 'lockmgr-http']);
+    const forStreams = ['nats', 'kinesis', 'dynamodb', 'streams'];
+    expect(listPorts({ ...others, ONLY: 'streams' })).toEqual(forStreams);
+  });
+
+  it('names the systems that it accepts', () => {
+    expect(() => settings({ ONLY: 'databases' })).toThrow('locks or streams');
+  });
+});
+
 describe('several workers and watchers', () => {
   it('each get a port near that of the first copy', () => {
     const requests = listPortRequests(

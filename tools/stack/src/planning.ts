@@ -21,6 +21,7 @@ import {
   type ServerChoice,
   type StackPlan,
 } from './state/plan.ts';
+import { hasSystem } from './systems.ts';
 
 /** Distance between the ports of an app's copies: 8081, 8091, … */
 const copyPortStep = 10;
@@ -53,39 +54,21 @@ export function listPortRequests(
     dynamodb: settings.dynamodbPort,
     streams: settings.streamsPort,
   };
-  const aws = awsChoice(settings).kind;
-  const { singlePod } = settings;
-  /** Ports that this start doesn't need. The single pod has the port of the API. */
-  const absent: Partial<Record<PortName, boolean>> = {
-    app: !singlePod,
-    api: singlePod,
-    worker: singlePod,
-    watcher: singlePod,
-    reconciler: singlePod,
-    operator: settings.kubeconfig !== null,
-    postgres: settings.databaseUrl !== null,
-    nats: settings.natsUrl !== null,
-    kubernetes: settings.kubeconfig !== null,
-    lockmgr: settings.lockmgrAddress !== null,
-    'lockmgr-http': settings.lockmgrAddress !== null,
-    kinesis: aws === 'external' || !hasStreams(settings),
-    dynamodb: aws === 'external' || !hasStreams(settings),
-    streams: !hasStreams(settings),
-  };
+  const needed = findNeededPorts(settings);
   const request = (name: PortName): PortRequest => ({
     name,
     preferred: set[name] ?? preferredPorts[name],
     explicit: set[name] !== null,
     variable: `${(name === 'app' ? 'api' : name).replaceAll('-', '_').toUpperCase()}_PORT`,
   });
-  const names = portNames.filter((name) => absent[name] !== true);
-  const lockManagers = absent.lockmgr === true ? [1] : lockManagerCounts(settings, lockCluster);
+  const names = portNames.filter((name) => needed[name]);
+  const lockManagers = needed.lockmgr ? lockManagerCounts(settings, lockCluster) : [1];
   const lockManagersTotal = lockManagers.reduce((sum, count) => sum + count, 0);
   const requests = [
     ...names.map(request),
-    ...listCopyPortRequests(request('app'), 'app', singlePod ? settings.replicas : 1),
-    ...listCopyPortRequests(request('worker'), 'worker', singlePod ? 1 : settings.workers),
-    ...listCopyPortRequests(request('watcher'), 'watcher', singlePod ? 1 : settings.watchers),
+    ...listCopyPortRequests(request('app'), 'app', needed.app ? settings.replicas : 1),
+    ...listCopyPortRequests(request('worker'), 'worker', needed.worker ? settings.workers : 1),
+    ...listCopyPortRequests(request('watcher'), 'watcher', needed.watcher ? settings.watchers : 1),
     ...listCopyPortRequests(request('lockmgr'), 'lockmgr', lockManagersTotal),
     ...listCopyPortRequests(request('lockmgr-http'), 'lockmgr', lockManagersTotal, httpPortName),
     ...listRegionPortRequests(request('lockmgr'), lockManagers),
@@ -94,6 +77,48 @@ export function listPortRequests(
     const port = lockCluster?.[each.name];
     return port === undefined ? each : { ...each, preferred: port, explicit: true, isFixed: true };
   });
+}
+
+function findNeededPorts(settings: StackSettings): Readonly<Record<PortName, boolean>> {
+  // The name of the user's cluster doesn't matter here.
+  const { aws, kubernetes, lockmgr, nats, postgres } = chooseServers(settings, settings.kubeconfig);
+  const hasApps = settings.only === null;
+  const hasSeparateApps = hasApps && !settings.singlePod;
+  const hasStandIns = hasStreams(settings) && aws.kind === 'own';
+  return {
+    // The single pod has the port of the API.
+    app: hasApps && settings.singlePod,
+    api: hasSeparateApps,
+    worker: hasSeparateApps,
+    watcher: hasSeparateApps,
+    reconciler: hasSeparateApps,
+    operator: kubernetes.kind === 'own',
+    postgres: postgres.kind === 'own',
+    nats: nats.kind === 'own',
+    kubernetes: kubernetes.kind === 'own',
+    lockmgr: lockmgr.kind === 'own',
+    'lockmgr-http': lockmgr.kind === 'own',
+    kinesis: hasStandIns,
+    dynamodb: hasStandIns,
+    streams: hasStreams(settings),
+  };
+}
+
+/** @param clusterName names the user's cluster and context, if KUBECONFIG is set */
+export function chooseServers(
+  settings: StackSettings,
+  clusterName: string | null,
+): Pick<StackPlan, 'postgres' | 'nats' | 'kubernetes' | 'lockmgr' | 'aws'> {
+  const { databaseUrl, lockmgrAddress, natsUrl, only } = settings;
+  const none = { kind: 'none' } as const;
+  return {
+    postgres: only === null ? choice(databaseUrl && withoutSecrets(databaseUrl)) : none,
+    kubernetes: only === null ? choice(clusterName) : none,
+    lockmgr: hasSystem(only, 'locks') ? choice(lockmgrAddress && lockmgrAddress.join(',')) : none,
+    // The apps of the whole stack need NATS too.
+    nats: hasSystem(only, 'streams') ? choice(natsUrl && withoutSecrets(natsUrl)) : none,
+    aws: hasSystem(only, 'streams') ? awsChoice(settings) : none,
+  };
 }
 
 /** The number of lock managers in each region. */
@@ -181,13 +206,10 @@ export async function makePlan(
   if (!chosen.ok) return fail(chosen.error);
   return ok({
     ...toPlanPorts(chosen.value),
-    postgres: choice(settings.databaseUrl && withoutSecrets(settings.databaseUrl)),
-    nats: choice(settings.natsUrl && withoutSecrets(settings.natsUrl)),
-    kubernetes: choice(clusterName),
-    lockmgr: choice(settings.lockmgrAddress && settings.lockmgrAddress.join(',')),
-    operator: settings.operator ?? 'kubedb',
+    ...chooseServers(settings, clusterName),
+    only: settings.only,
+    operator: settings.operator,
     natsSyncsAlways: settings.natsSync === 'always',
-    aws: awsChoice(settings),
     streams: hasStreams(settings),
   });
 }
@@ -203,8 +225,8 @@ function awsChoice(settings: StackSettings): ServerChoice {
 }
 
 /** No streams in the user's own cluster: the pods would need an image that they can pull. */
-function hasStreams({ kubeconfig, streams }: StackSettings): boolean {
-  return streams !== 'off' && kubeconfig === null;
+function hasStreams({ kubeconfig, only, streams }: StackSettings): boolean {
+  return hasSystem(only, 'streams') && streams !== 'off' && kubeconfig === null;
 }
 
 /** One line that explains why a port isn't available. */

@@ -41,6 +41,13 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
     form: 'up to 31 characters of a-z, 0-9 and -, starting with a letter or digit',
     description: 'Name of the stack. Each one has its own servers, data, ports and logs.',
   }),
+  only: setting.list({
+    env: 'ONLY',
+    optional: true,
+    itemPattern: /^(?:locks|streams)$/,
+    itemForm: 'locks or streams',
+    description: 'Start only this system, without PostgreSQL and Kubernetes.',
+  }),
   tour: setting.boolean({
     env: 'TOUR',
     default: true,
@@ -190,14 +197,14 @@ export type StackSettings = InferSettings<typeof stackSettings>;
 
 /**
  * Adapts the settings to this stack. If KUBECONFIG is the file of the stack's own cluster, the user
- * has no other cluster.
+ * has no other cluster. With ONLY, the stack uses no cluster at all.
  */
 export function settingsFor(folder: StackFolder, settings: StackSettings): StackSettings {
-  const { kubeconfig, replicas, singlePod } = settings;
+  const { kubeconfig, only, replicas, singlePod } = settings;
   const isOwn = kubeconfig !== null && resolve(kubeconfig) === folder.kubeconfig;
   return {
     ...settings,
-    kubeconfig: isOwn ? null : kubeconfig,
+    kubeconfig: isOwn || only !== null ? null : kubeconfig,
     singlePod: singlePod || replicas > 1,
   };
 }

@@ -35,7 +35,7 @@ async function readFleet(fleet: Fleet): Promise<FleetSeen> {
   const [metadata, leases, pods, metrics] = await Promise.all([
     fleet.metadata(),
     fleet.leases(),
-    readPods(settings),
+    settings.replicasFile === null ? readPods(settings) : null,
     readFleetMetrics(settings),
   ]);
   return { metadata, leases, pods, consumers, metrics, lag: parseLag(metrics) };

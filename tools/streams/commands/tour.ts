@@ -37,7 +37,10 @@ async function tour(fleet: Fleet): Promise<number> {
   const metrics = createMetrics('tour');
   const bus = await connectNats({ ...toNatsOptions(settings), name: 'tour', log, metrics });
   try {
-    const [first, ...others] = steps;
+    const [first, ...allOthers] = steps;
+    // Without Kubernetes, another number of workers would restart them all.
+    const canScale = settings.replicasFile === null;
+    const others = allOthers.filter(({ workers }) => canScale || workers === first.workers);
     await step(fleet, first);
     const { applicationName, natsSubjectPrefix, streamName } = settings;
     const stream = recordStreamName(natsSubjectPrefix, applicationName, streamName);

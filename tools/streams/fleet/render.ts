@@ -116,7 +116,8 @@ export function countOwners(owners: readonly (string | null)[]): ReadonlyMap<str
 export type FleetSeen = {
   readonly metadata: Metadata;
   readonly leases: readonly Lease[];
-  readonly pods: string;
+  /** Null without Kubernetes. */
+  readonly pods: string | null;
   readonly consumers: readonly ConsumerRow[];
   readonly metrics: string;
   readonly lag: ReadonlyMap<string, number>;
@@ -136,8 +137,7 @@ export function fleetLines(seen: FleetSeen): readonly string[] {
     `${restarts} restarts`,
   ]);
   return [
-    'PODS',
-    ...seen.pods.split('\n').map(indented),
+    ...(seen.pods === null ? [] : ['PODS', ...seen.pods.split('\n').map(indented)]),
     ...(processes.length === 0 ? [] : ['CONSUMERS', ...formatTable(processes).map(indented)]),
     'METADATA',
     ...metadataLines(seen.metadata, seen.metrics).map(indented),

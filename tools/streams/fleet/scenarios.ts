@@ -3,6 +3,7 @@ import type { Result } from '@windlass/base';
 import type { KinesisFailure } from '@windlass/kinesis';
 import { reshardTo } from '@windlass/kinesis/testing';
 import { maxLeasesPerWorker } from '@windlass/stream-model';
+import { readReplicas, writeReplicas } from '@windlass/tool-stack';
 import { kubectl } from '../pods/kubectl.ts';
 import { pollUntilOk } from './poll.ts';
 import { type FleetConnections, readFleetMetrics } from './read-fleet.ts';
@@ -62,15 +63,20 @@ export async function scaleShards({ settings, stream }: Fleet, count: number): P
   if (!changed.ok) throw new Error(`resharding to ${count}: ${changed.error.message}`);
 }
 
-/** Runs `kubectl scale`, as a user would. */
+/** With Kubernetes, runs `kubectl scale`, as a user would. */
 export async function scaleWorkers({ settings }: Fleet, count: number): Promise<void> {
-  const { namespace, statefulSetName } = settings;
+  const { namespace, replicasFile, statefulSetName } = settings;
+  if (replicasFile !== null) {
+    writeReplicas(replicasFile, count);
+    return;
+  }
   const set = `statefulset/${statefulSetName}`;
   await kubectl('scale', set, '-n', namespace, `--replicas=${count}`);
 }
 
 export async function readWorkerCount({ settings }: Fleet): Promise<number> {
-  const { namespace, statefulSetName } = settings;
+  const { namespace, replicasFile, statefulSetName } = settings;
+  if (replicasFile !== null) return readReplicas(replicasFile);
   const replicas = 'jsonpath={.spec.replicas}';
   const set = `statefulset/${statefulSetName}`;
   return Number(await kubectl('get', set, '-n', namespace, '-o', replicas));

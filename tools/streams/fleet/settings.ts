@@ -89,6 +89,11 @@ export const streamsSettings = defineSettings(
       optional: true,
       description: 'File with the list of the consumer processes. Unset: they run in their pods.',
     }),
+    replicasFile: setting.string({
+      env: 'REPLICAS_FILE',
+      optional: true,
+      description: 'File with the number of consumers. Unset: their StatefulSet has it.',
+    }),
   },
 );
 

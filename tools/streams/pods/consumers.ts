@@ -19,7 +19,8 @@ const probeMs = 300;
 const startMsMax = 15_000;
 
 export type ConsumersOptions = {
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Called for each new process. */
+  readonly getEnvironment: () => Readonly<Record<string, string | undefined>>;
   readonly logs: string;
   /** The list of all processes. Rewritten at each change. */
   readonly consumersFile: string;
@@ -103,10 +104,10 @@ export class Consumers {
   }
 
   async #start(pod: string, uid: string): Promise<void> {
-    const { environment, logs, note } = this.#options;
+    const { getEnvironment, logs, note } = this.#options;
     this.#starting.add(pod);
     const logFile = join(logs, `${pod}.log`);
-    const started = await startConsumer({ pod, uid, logFile, environment });
+    const started = await startConsumer({ pod, uid, logFile, environment: getEnvironment() });
     this.#starting.delete(pod);
     this.#processes.set(pod, started);
     note(`${pod}: started, pid ${started.pid}, port ${started.port}`);

@@ -56,7 +56,7 @@ export function readConfig(
   }
   const addresses = given.length > 0 ? given : localAddresses(env);
   if (addresses.length === 0) {
-    const orStack = env['WINDLASS_CHECKOUT'] ? ', or start the local stack with `make run`' : '';
+    const orStack = suggestLocalStack(env);
     problems.push(`LOCKS_ADDRESS: set it to the host:port of the lock manager${orStack}`);
   }
   const isLocal = given.length === 0;
@@ -111,6 +111,13 @@ function findLockProxy([first = '']: readonly string[], env: Environment): URL |
 function localAddresses(env: Environment): readonly string[] {
   const checkout = env['WINDLASS_CHECKOUT'];
   return checkout ? stackAddresses(readLocalStack(checkout, env).ports) : [];
+}
+
+function suggestLocalStack(env: Environment): string {
+  const checkout = env['WINDLASS_CHECKOUT'];
+  if (!checkout) return '';
+  const { makeOption } = readLocalStack(checkout, env);
+  return `, or start a local one with \`make run ONLY=locks${makeOption}\``;
 }
 
 /** The lock managers of a stack's first region. */

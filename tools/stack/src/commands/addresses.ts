@@ -4,11 +4,18 @@ import { formatTable } from '@windlass/base';
 import { acceptsAnyUser, localAdmin } from '../components/environment.ts';
 import { exampleTeams, formatMembers } from '../components/example-teams.ts';
 import { lockManagerAddresses } from '../components/lock-managers.ts';
+import { withStandIns } from '../components/streams.ts';
 import { withoutSecrets } from '../planning.ts';
 import { loopbackHost } from '../ports/probe.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
-import { appComponentNames, httpPortName, type StackPlan } from '../state/plan.ts';
+import {
+  appComponentNames,
+  httpPortName,
+  type ServerChoice,
+  type StackPlan,
+} from '../state/plan.ts';
 import type { StackState } from '../state/state-file.ts';
+import { describePartialStack } from '../systems.ts';
 
 export function getApiUrl(state: StackState): string {
   return `http://${loopbackHost}:${state.plan.ports.api}`;
@@ -48,27 +55,74 @@ function describeDatabase({ stateFile }: StackFolder, url: string | null): strin
 
 export function addressLines(folder: StackFolder, state: StackState): string[] {
   const { plan, connections } = state;
-  const api = getApiUrl(state);
-  const named = (choice: typeof plan.postgres, own: string | null) =>
-    choice.kind === 'external' ? choice.shown : (own ?? 'not running');
-  return formatTable([
-    ['console', `${api}/console/`],
-    ['command line', `${windlassCommand(folder.stack)} status`],
-    ['API', `${api}/api/v1`],
-    ['Swagger UI', `${api}/swagger/index.html`],
-    ...userRows(plan),
-    ['PostgreSQL', named(plan.postgres, describeDatabase(folder, connections.databaseUrl))],
-    ['NATS', named(plan.nats, connections.natsUrl)],
-    ['locks (gRPC)', named(plan.lockmgr, lockManagerAddresses(plan).join(','))],
-    ['kubeconfig', named(plan.kubernetes, connections.kubeconfig)],
+  const table = formatTable([
+    ...(plan.only === null ? apiRows(folder, state) : []),
+    ...serverRows('PostgreSQL', plan.postgres, describeDatabase(folder, connections.databaseUrl)),
+    ...serverRows('NATS', plan.nats, connections.natsUrl),
+    ...serverRows('locks (gRPC)', plan.lockmgr, lockManagerAddresses(plan).join(',')),
+    ...serverRows('kubeconfig', plan.kubernetes, connections.kubeconfig),
     ...streamRows(plan),
-    ['metrics', `${api}/metrics`],
-    ...appComponentNames(plan)
-      .filter((name) => name !== 'api' && name !== 'app')
-      .map((name) => [
-        '',
-        `http://${loopbackHost}:${plan.ports[httpPortName(name)]}/metrics (${name})`,
-      ]),
+    ...metricsRows(state),
     ['logs', relative(repositoryDir, folder.logs)],
   ]);
+  if (plan.only === null) return table;
+  return [
+    ...table,
+    ...describeLockClient(folder.stack, plan),
+    ...describeStreamClient(state),
+    '',
+    describePartialStack(folder.stack, plan.only),
+  ];
+}
+
+function apiRows({ stack }: StackFolder, state: StackState): string[][] {
+  const api = getApiUrl(state);
+  return [
+    ['console', `${api}/console/`],
+    ['command line', `${windlassCommand(stack)} status`],
+    ['API', `${api}/api/v1`],
+    ['Swagger UI', `${api}/swagger/index.html`],
+    ...userRows(state.plan),
+  ];
+}
+
+function serverRows(label: string, choice: ServerChoice, own: string | null): string[][] {
+  if (choice.kind === 'none') return [];
+  return [[label, choice.kind === 'external' ? choice.shown : (own ?? 'not running')]];
+}
+
+function metricsRows(state: StackState): string[][] {
+  const { plan } = state;
+  const others = appComponentNames(plan)
+    .filter((name) => name !== 'api' && name !== 'app')
+    .map((name) => `http://${loopbackHost}:${plan.ports[httpPortName(name)]}/metrics (${name})`);
+  const urls = plan.only === null ? [`${getApiUrl(state)}/metrics`, ...others] : others;
+  return urls.map((url, index) => [index === 0 ? 'metrics' : '', url]);
+}
+
+function describeLockClient(stack: string, plan: StackPlan): string[] {
+  if (plan.lockmgr.kind !== 'own') return [];
+  return [
+    '',
+    'To run a command with a lock:',
+    '',
+    `  ${windlassCommand(stack)} lock run report -- printenv WINDLASS_LOCK_TOKEN`,
+    '',
+    'To take locks in your own program, set this variable, and follow docs/locks/README.md:',
+    '',
+    `  export LOCKS_ADDRESS=${lockManagerAddresses(plan).join(',')}`,
+  ];
+}
+
+function describeStreamClient({ plan }: StackState): string[] {
+  if (plan.aws.kind !== 'own') return [];
+  const { KINESIS_IS_STAND_IN: _onlyForScripts, ...variables } = withStandIns({}, plan.ports);
+  return [
+    '',
+    'To read the stream in your own program, set these variables, and follow docs/streams/nodejs.md:',
+    '',
+    ...Object.entries(variables).map(([name, value]) => `  export ${name}=${value}`),
+    '',
+    'To read the records that the workers have stored in NATS, follow docs/streams/README.md.',
+  ];
 }

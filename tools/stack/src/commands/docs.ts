@@ -15,7 +15,8 @@ export function docs(folder: StackFolder): number {
   const state = runningState(folder);
   print();
   const start = makeCommand(folder.stack, 'run');
-  if (state === null) print(`Swagger UI: available while the stack runs (${start})`);
-  else print(`Swagger UI: ${getApiUrl(state)}/swagger/index.html`);
+  const hasApi = state !== null && state.plan.only === null;
+  if (hasApi) print(`Swagger UI: ${getApiUrl(state)}/swagger/index.html`);
+  else print(`Swagger UI: available while the whole stack runs (${start})`);
   return 0;
 }

@@ -9,8 +9,10 @@ import { makeCommand } from '../print.ts';
 import { repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
 import { CommandFailure } from './failure.ts';
+import { rejectPartialStack } from './whole-stack.ts';
 
 export function leader(folder: StackFolder, clear: boolean): number {
+  rejectPartialStack(folder, 'reconciler');
   const connections = runningState(folder)?.connections;
   if (connections === undefined) {
     const start = makeCommand(folder.stack, 'run');

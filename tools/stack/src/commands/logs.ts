@@ -11,6 +11,7 @@ import { getComponentApp, type PartName, partNames } from '../state/plan.ts';
 import { readKnownState } from '../state/state-file.ts';
 import { logBytesMax, noteMark, supervisorName } from '../supervisor/log-files.ts';
 import { CommandFailure } from './failure.ts';
+import { rejectPartialStack } from './whole-stack.ts';
 
 export type LogsOptions = {
   /** Null for all components. */
@@ -66,6 +67,8 @@ function logNames(folder: StackFolder, component: string | null): string[] {
   const names = present.filter((name) => name.endsWith('.log')).map((name) => name.slice(0, -4));
   if (component === null) return names.sort();
   if (names.includes(component)) return [component];
+  const isApp = getComponentApp(component) !== null;
+  if (isApp) rejectPartialStack(folder, component);
   const known = names.length > 0 ? ` Choose one of: ${names.sort().join(', ')}` : '';
   throw new CommandFailure(`Stack ${folder.stack} has no log for ${component}.${known}`);
 }

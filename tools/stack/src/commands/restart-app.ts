@@ -8,6 +8,7 @@ import { appNames, getComponentApp, partNames } from '../state/plan.ts';
 import { runningState } from '../state/stack.ts';
 import { CommandFailure } from './failure.ts';
 import { waitUntilReady } from './wait-ready.ts';
+import { rejectPartialStack } from './whole-stack.ts';
 
 /** From the signal until the supervisor reports the exit: the app's grace period, plus a margin. */
 const stopDeadlineMs = 20_000;
@@ -21,6 +22,8 @@ export async function restartApp(
   const state = runningState(folder);
   const names = state?.components.map(({ name }) => name) ?? appNames;
   const known = names.filter((name) => getComponentApp(name) !== null);
+  const isMissingApp = getComponentApp(requested) !== null && !known.includes(requested);
+  if (isMissingApp) rejectPartialStack(folder, requested);
   const app = resolveComponent(known, requested);
   if (!known.includes(app)) {
     throw new CommandFailure(`APP=${requested} is not an app. Choose one of: ${known.join(', ')}`);

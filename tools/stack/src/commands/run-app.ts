@@ -24,6 +24,7 @@ import { runInForeground } from './foreground.ts';
 import { bringUp } from './run.ts';
 import { runStandaloneLockManager } from './run-standalone-lock-manager.ts';
 import { waitForStart } from './wait-for-start.ts';
+import { rejectPartialStack } from './whole-stack.ts';
 
 /** The supervised copy exits within its own grace period, or is killed. */
 const handoverDeadlineMs = 20_000;
@@ -40,6 +41,7 @@ export async function runApp(
   const running = runningState(folder)?.components;
   const singlePod = app === 'app';
   if (running?.some(({ name }) => name === app) === false) {
+    rejectPartialStack(folder, app);
     const mode = singlePod ? 'separate apps' : 'the single pod';
     const stop = makeCommand(folder.stack, 'stop');
     throw new CommandFailure(`The stack is running ${mode}. Run ${stop} first.`);
@@ -51,7 +53,7 @@ export async function runApp(
   }
   writeHold(folder.holds, app, ownIdentity());
   try {
-    await bringUp(folder, { ...settings, singlePod }, 'infrastructure');
+    await bringUp(folder, { ...settings, singlePod, only: null }, 'infrastructure');
     wakeSupervisor(folder);
     const isNeeded = (name: string) =>
       getComponentApp(name) === null && (needsCluster(app) || !needsCluster(name));

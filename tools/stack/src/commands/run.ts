@@ -19,6 +19,7 @@ import { BuildError, ensureParts } from '@windlass/tool-infra';
 import { toLockCluster } from '../components/lock-managers.ts';
 import { describeCluster, hasOwnKubectl } from '../kubectl.ts';
 import {
+  chooseServers,
   describePortProblem,
   listPortRequests,
   lockClusterProblem,
@@ -44,10 +45,11 @@ import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { readKnownState, type StackState } from '../state/state-file.ts';
 import { supervisorName } from '../supervisor/log-files.ts';
 import { errorMessage } from '../system-errors.ts';
+import { addSystems, hasAllSystems } from '../systems.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
 import { CommandFailure } from './failure.ts';
-import { cleanUp } from './stop.ts';
+import { cleanUp, stopSupervisor } from './stop.ts';
 import { waitForStart } from './wait-for-start.ts';
 
 const startPollMs = 50;
@@ -60,18 +62,16 @@ const buildDeadlineMs = 300_000;
 const exitInterrupted = 130;
 
 /** Resolves with the exit code. */
-export async function run(folder: StackFolder, settings: StackSettings): Promise<number> {
+export async function run(folder: StackFolder, requested: StackSettings): Promise<number> {
+  const settings = await stopIfIncomplete(folder, requested);
   const isNew = await bringUp(folder, settings, 'everything');
   process.once('SIGINT', () => {
     const see = ['status', 'stop'].map((command) => makeCommand(folder.stack, command));
     print(`\nThe stack keeps running in the background. See ${see.join(' and ')}.`);
     process.exit(exitInterrupted);
   });
-  const [state] = await Promise.all([
-    waitForStart(folder, settings),
-    build('console', 'apps/console/scripts/build.ts'),
-    build('package of the command line', 'tools/check/src/bundle/pack-cli.ts'),
-  ]);
+  const building = settings.only === null ? buildClients() : null;
+  const [state] = await Promise.all([waitForStart(folder, settings), building]);
   // stack.sh notes the time before it installs anything.
   const startedMs = Number(process.env['WINDLASS_STARTED_MS'] ?? performance.timeOrigin);
   const readyAfter = formatDuration(Date.now() - startedMs);
@@ -84,6 +84,26 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
     for (const line of addressLines(folder, state)) print(line);
   }
   return 0;
+}
+
+/**
+ * A supervisor's plan can't change. So if the running stack lacks a requested system, it is stopped,
+ * and the next start has the systems of both. The data stays on disk.
+ *
+ * @returns the settings for that start
+ */
+async function stopIfIncomplete(
+  folder: StackFolder,
+  requested: StackSettings,
+): Promise<StackSettings> {
+  const running = runningState(folder);
+  if (running === null || hasAllSystems(running.plan.only, requested.only)) return requested;
+  const settings = { ...requested, only: addSystems(running.plan.only, requested.only) };
+  // The running systems stay available during downloads, and if one of them fails.
+  await ensurePrograms(settings, chooseOperator(settings, running));
+  print('Restarting the stack to add the missing systems. Its data is kept.');
+  await stopSupervisor(running.supervisor, folder);
+  return settings;
 }
 
 async function showTour(
@@ -163,7 +183,8 @@ async function startStack(
   const otherStacksPorts = readOtherStacksPorts(folder);
   const hasServer = async (port: number) =>
     !otherStacksPorts.has(port) && (await acceptsConnections(port));
-  for (const line of await describeOtherServers(settings, hasServer)) print(line);
+  const otherServers = plan.only === null ? await describeOtherServers(settings, hasServer) : [];
+  for (const line of otherServers) print(line);
   setInfrastructureOnly(folder.holds, what === 'infrastructure');
   startSupervisor(folder, plan);
   const until = performance.now() + supervisorDeadlineMs;
@@ -200,6 +221,7 @@ function warnAboutChangedSettings(folder: StackFolder, settings: StackSettings):
   if (settings.kubeconfig !== null && plan.kubernetes.kind === 'own') {
     warn(`The stack is using its own cluster. Run ${restart} to switch to the one in KUBECONFIG.`);
   }
+  if (settings.only !== null) return;
   const running = appComponentNames(plan).map(getComponentApp);
   const isSinglePod = running.includes('app');
   if (settings.singlePod !== isSinglePod) {
@@ -224,8 +246,12 @@ function warnAboutChangedSettings(folder: StackFolder, settings: StackSettings):
 }
 
 /** A stack keeps its operator, because another one couldn't manage the existing databases. */
-function chooseOperator({ operator, stack }: StackSettings, last: StackState | null): OperatorName {
+function chooseOperator(
+  { only, operator, stack }: StackSettings,
+  last: StackState | null,
+): OperatorName | null {
   const present = last?.plan.operator ?? null;
+  if (only !== null) return present;
   if (operator !== null && present !== null && operator !== present) {
     throw new CommandFailure(
       `OPERATOR=${operator}: the databases of this stack are managed by ${present}. ` +
@@ -240,18 +266,21 @@ function chooseOperator({ operator, stack }: StackSettings, last: StackState | n
  * cluster is compiled later, while everything else already runs.
  */
 async function ensurePrograms(
-  { databaseUrl, natsUrl, kubeconfig, stack }: StackSettings,
-  operator: OperatorName,
+  settings: StackSettings,
+  operator: OperatorName | null,
 ): Promise<void> {
+  const { kubeconfig, stack } = settings;
   // Otherwise Kubernetes might be compiled first, only to run kubectl.
   if (kubeconfig !== null && !kubeconfig.split(delimiter).some((file) => existsSync(file))) {
     throw badKubeconfig(stack, kubeconfig, 'no such file');
   }
-  const compiled: InfraPart[] = natsUrl === null ? ['nats'] : [];
-  if (kubeconfig === null && operator === 'cloudnative-pg') compiled.push('cnpg');
+  const { kubernetes, nats, postgres } = chooseServers(settings, kubeconfig);
+  const compiled: InfraPart[] = nats.kind === 'own' ? ['nats'] : [];
+  if (kubernetes.kind === 'own' && operator === 'cloudnative-pg') compiled.push('cnpg');
   // With micromamba, PostgreSQL comes together with Kubernetes.
-  const installed: InfraPart[] = databaseUrl === null || kubeconfig === null ? ['postgres'] : [];
-  if (kubeconfig !== null && !hasOwnKubectl()) installed.push('kubernetes');
+  const needsPostgres = postgres.kind === 'own' || kubernetes.kind === 'own';
+  const installed: InfraPart[] = needsPostgres ? ['postgres'] : [];
+  if (kubernetes.kind === 'external' && !hasOwnKubectl()) installed.push('kubernetes');
   const options = { output: process.stdout };
   try {
     await Promise.all([ensureParts(installed, options), ensureParts(compiled, options)]);
@@ -333,6 +362,14 @@ function startSupervisor(folder: StackFolder, plan: StackPlan): void {
   });
   launcher.unref();
   closeSync(log);
+}
+
+/** The API serves both. */
+async function buildClients(): Promise<void> {
+  await Promise.all([
+    build('console', 'apps/console/scripts/build.ts'),
+    build('package of the command line', 'tools/check/src/bundle/pack-cli.ts'),
+  ]);
 }
 
 /** Only warns if it fails, because everything else works without it. */

@@ -9,6 +9,7 @@ import { readConsumers } from '../state/consumers.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readState } from '../state/state-file.ts';
 import { statusView } from '../state/view.ts';
+import { describePartialStack } from '../systems.ts';
 
 export function status(folder: StackFolder): number {
   const state = readState(folder.stateFile);
@@ -21,6 +22,10 @@ export function status(folder: StackFolder): number {
   for (const line of view.lines) print(line);
   // Without the supervisor, this list may be out of date.
   if (isAlive(state.supervisor)) for (const line of consumerLines(folder)) print(line);
+  const { only } = state.plan;
+  if (only !== null && isAlive(state.supervisor)) {
+    print(`\n${describePartialStack(folder.stack, only)}`);
+  }
   return view.allHealthy ? 0 : 1;
 }
 

@@ -52,7 +52,11 @@ export async function cleanUp(
   return { stopped: leftovers.length - survivors.length, survivors: survivors.length };
 }
 
-async function stopSupervisor(supervisor: ProcessIdentity, folder: StackFolder): Promise<void> {
+/** Stops the supervisor and its components. Apps in terminals keep running. */
+export async function stopSupervisor(
+  supervisor: ProcessIdentity,
+  folder: StackFolder,
+): Promise<void> {
   const until = performance.now() + supervisorDeadlineMs;
   const shown = new Set<string>();
   signalProcess(supervisor, 'SIGTERM');

@@ -5,14 +5,16 @@
  */
 import { join } from 'node:path';
 import { ownIdentity } from '@windlass/testkit';
-import { streamsEnvironment } from '../components/streams.ts';
+import { getReplicasFile, streamsEnvironment } from '../components/streams.ts';
 import { makeCommand, print } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackSettings } from '../settings.ts';
+import { readReplicas } from '../state/consumers.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readHold, removeHold, writeHold } from '../state/holds.ts';
 import { runningState, wakeSupervisor } from '../state/stack.ts';
 import type { StackState } from '../state/state-file.ts';
+import { hasSystem } from '../systems.ts';
 import { CommandFailure } from './failure.ts';
 import { inTerminal, runMainFile } from './foreground.ts';
 
@@ -67,8 +69,7 @@ export async function runLeaseConsumer(
     const env = {
       STREAM_NAME: 'test-stream',
       APPLICATION_NAME: 'kds-consumer',
-      STATEFULSET_NAME: statefulSet,
-      STATEFULSET_NAMESPACE: process.env['STREAMS_NAMESPACE'] ?? 'kds-test',
+      ...workerCountEnvironment(folder, state, statefulSet),
       ...scriptEnvironment(folder, state),
       ...(process.env['LOG_FORMAT'] === undefined ? { LOG_FORMAT: '' } : {}),
       WORKER_ID: worker,
@@ -80,11 +81,20 @@ export async function runLeaseConsumer(
   }
 }
 
+/** The settings from which a consumer learns the number of workers. */
+function workerCountEnvironment(folder: StackFolder, { plan }: StackState, statefulSet: string) {
+  if (plan.kubernetes.kind === 'none') {
+    return { WORKER_COUNT: String(readReplicas(getReplicasFile(folder))) };
+  }
+  const namespace = process.env['STREAMS_NAMESPACE'] ?? 'kds-test';
+  return { STATEFULSET_NAME: statefulSet, STATEFULSET_NAMESPACE: namespace };
+}
+
 function stateWithStreams(folder: StackFolder): StackState {
   const state = runningState(folder);
-  if (state === null) {
-    const start = makeCommand(folder.stack, 'run');
-    throw new CommandFailure(`The stack is not running. Start it with ${start}.`);
+  if (state === null || !hasSystem(state.plan.only, 'streams')) {
+    const start = makeCommand(folder.stack, 'run ONLY=streams');
+    throw new CommandFailure(`Streams are not running. Start them with ${start}.`);
   }
   if (state.plan.streams) return state;
   throw new CommandFailure(

@@ -22,6 +22,7 @@ function createPlan(apiPort: number): StackPlan {
   return {
     ports: { ...ports, ...unused },
     moved: [],
+    only: null,
     postgres: own,
     nats: own,
     kubernetes: own,

@@ -51,6 +51,7 @@ export function appComponents(context: AppContext): Component[] {
     const app = getComponentApp(name);
     return app === null ? [] : [appComponent(name, app, context)];
   });
+  if (context.plan.only !== null) return apps;
   return [migrations(context), ...operator(context), ...apps];
 }
 
@@ -79,7 +80,8 @@ function listDependencies(app: AppName, { servers }: AppContext): readonly strin
 function operator(context: AppContext): Component[] {
   const { plan, servers } = context;
   const port = plan.ports.operator;
-  return port === 0 ? [] : [operatorComponent(plan.operator, port, [servers.cluster], context)];
+  if (port === 0 || plan.operator === null) return [];
+  return [operatorComponent(plan.operator, port, [servers.cluster], context)];
 }
 
 /** @param port of the operator's probes */

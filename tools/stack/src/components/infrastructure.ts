@@ -19,11 +19,15 @@ export type Infrastructure = {
   readonly storage: readonly string[];
   /** Name of the component that is ready when the cluster responds. */
   readonly cluster: string;
+  /** Names of the servers for which the lease consumers wait. */
+  readonly forStreams: readonly string[];
   /** Addresses of the servers that are up. The cluster's own address is known from the start. */
   readonly connections: () => Connections;
   /** Stops what is left of the servers after their components have stopped. */
   readonly close: () => Promise<void>;
 };
+
+type ServerName = 'postgres' | 'nats' | 'kubernetes' | 'lockmgr';
 
 const postgresName = 'postgres';
 const natsName = 'nats';
@@ -44,25 +48,30 @@ export async function infrastructure(
     natsUrl: null,
     kubeconfig: cluster?.kubeconfig ?? null,
   };
+  const ownPostgres = postgres(folder, plan, (url) => {
+    reached.databaseUrl = url;
+  });
+  const ownNats = nats(folder, plan, (url) => {
+    reached.natsUrl = url;
+  });
+  const choose = (name: ServerName, own: readonly Component[]) => {
+    const { kind } = plan[name];
+    if (kind === 'none') return [];
+    return kind === 'own' ? own : [external(name, folder)];
+  };
   const components = [
-    plan.postgres.kind === 'own'
-      ? postgres(folder, plan, (url) => {
-          reached.databaseUrl = url;
-        })
-      : external(postgresName, folder),
-    plan.nats.kind === 'own'
-      ? nats(folder, plan, (url) => {
-          reached.natsUrl = url;
-        })
-      : external(natsName, folder),
-    ...(cluster?.components ?? [external(kubernetesName, folder)]),
+    ...choose(postgresName, [ownPostgres]),
+    ...choose(natsName, [ownNats]),
+    ...choose(kubernetesName, cluster?.components ?? []),
     // The stack's own lock managers are apps.
-    ...(plan.lockmgr.kind === 'own' ? [] : [external(lockManagerName, folder)]),
+    ...choose(lockManagerName, []),
   ];
+  const clusterName = cluster === null ? kubernetesName : apiServer;
   return {
     components,
     storage: [postgresName, natsName],
-    cluster: cluster === null ? kubernetesName : apiServer,
+    cluster: clusterName,
+    forStreams: plan.only === null ? [postgresName, natsName, clusterName] : [natsName],
     connections: () => ({ ...reached }),
     close: async () => cluster?.close(),
   };

@@ -70,8 +70,8 @@ function kinesis(folder: StackFolder, plan: StackPlan): Component {
     ...server(kinesisName, port, logFile),
     launch: async (signal) => {
       const dataDir = join(folder.data, kinesisName);
-      const { process } = await startKinesis({ dataDir, port, logFile, signal, keepsData: true });
-      return toInstance(process);
+      const running = await startKinesis({ dataDir, port, logFile, signal, keepsData: true });
+      return { ...toInstance(running.process), stop: running.stop };
     },
     probe: (signal) => probeHttp(`http://${loopbackHost}:${port}/healthcheck`, signal),
   };
@@ -107,6 +107,7 @@ export function streamsEnvironment(
       CONSUMERS_FILE: getConsumersFile(folder),
       LOGS_FOLDER: folder.logs,
       HOLDS_FOLDER: folder.holds,
+      REPLICAS_FILE: plan.kubernetes.kind === 'none' ? getReplicasFile(folder) : '',
     },
   });
 }
@@ -114,6 +115,11 @@ export function streamsEnvironment(
 /** Written by the process that runs the consumers. */
 export function getConsumersFile(folder: StackFolder): string {
   return join(folder.path, 'consumers.json');
+}
+
+/** Has the number of consumers in a stack without Kubernetes. */
+export function getReplicasFile(folder: StackFolder): string {
+  return join(folder.path, 'consumer-replicas');
 }
 
 /**

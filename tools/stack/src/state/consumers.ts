@@ -1,5 +1,5 @@
-/** The file that lists the processes of the lease consumers. tools/streams/pods writes it. */
-import { existsSync, readFileSync } from 'node:fs';
+/** The files about the processes of the lease consumers. tools/streams writes them. */
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 
 export type ConsumerRow = {
   readonly pod: string;
@@ -14,6 +14,16 @@ export function readConsumers(file: string | null): readonly ConsumerRow[] {
   if (file === null || !existsSync(file)) return [];
   const rows: unknown = JSON.parse(readFileSync(file, 'utf8'));
   return Array.isArray(rows) ? rows.filter(isConsumerRow) : [];
+}
+
+/** The desired number of consumers in a stack without Kubernetes. */
+export function readReplicas(file: string): number {
+  return Number(readFileSync(file, 'utf8'));
+}
+
+export function writeReplicas(file: string, replicas: number): void {
+  writeFileSync(`${file}.next`, `${replicas}\n`);
+  renameSync(`${file}.next`, file);
 }
 
 function isConsumerRow(row: unknown): row is ConsumerRow {

@@ -1,4 +1,5 @@
 /** The plan of a start: the stack's ports, and which of the user's servers it uses. */
+import type { Only } from '../systems.ts';
 
 /** The listeners for which the stack chooses a port. */
 export const portNames = [
@@ -34,12 +35,15 @@ export type CopiedApp = Exclude<AppName, 'api' | 'reconciler'>;
 export const operatorNames = ['kubedb', 'cloudnative-pg'] as const;
 export type OperatorName = (typeof operatorNames)[number];
 
-/** The stack's own server, or the user's. `shown` is its address without secrets. */
+/** The stack's own server, the user's, or none. `shown` is its address without secrets. */
 export type ServerChoice =
   | { readonly kind: 'own' }
-  | { readonly kind: 'external'; readonly shown: string };
+  | { readonly kind: 'external'; readonly shown: string }
+  | { readonly kind: 'none' };
 
 export type StackPlan = {
+  /** tools/bin/kubectl looks for this list in the state file. */
+  readonly only: Only;
   /**
    * Ports by component. 0 means that the stack doesn't listen, for example because the user has
    * this server. `api` is also the port of the single pod, which serves the API. Further copies of
@@ -57,8 +61,11 @@ export type StackPlan = {
   readonly nats: ServerChoice;
   readonly kubernetes: ServerChoice;
   readonly lockmgr: ServerChoice;
-  /** Not used with the user's own cluster, which has its own operator or none. */
-  readonly operator: OperatorName;
+  /**
+   * Null until a start has chosen one. Not used with the user's own cluster, which has its own
+   * operator or none.
+   */
+  readonly operator: OperatorName | null;
   /** The stack's own NATS writes each message to disk before it acknowledges it. */
   readonly natsSyncsAlways: boolean;
   /** Kinesis and DynamoDB. */

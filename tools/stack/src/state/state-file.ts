@@ -61,7 +61,7 @@ export type StackState = {
 };
 
 /** Increases with every change of the format. Files of other versions can't be read. */
-export const stateVersion = 4;
+export const stateVersion = 5;
 
 /** The state. Null if the stack was never started. Throws if the file has another version. */
 export function readState(path: string): StackState | null {

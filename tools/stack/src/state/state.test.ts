@@ -53,6 +53,7 @@ const state: StackState = {
       streams: 11,
     },
     moved: [],
+    only: null,
     postgres: { kind: 'own' },
     nats: { kind: 'external', shown: 'nats://there:4222/' },
     kubernetes: { kind: 'own' },

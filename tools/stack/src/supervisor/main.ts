@@ -52,7 +52,7 @@ const context = { folder, plan, connections: servers.connections };
 const components: readonly Component[] = [
   ...servers.components,
   ...appComponents({ ...context, servers }),
-  ...streamsComponents({ ...context, servers: [...servers.storage, servers.cluster] }),
+  ...streamsComponents({ ...context, servers: servers.forStreams }),
 ];
 
 log(`supervisor ${own.pid} started`);

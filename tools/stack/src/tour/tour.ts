@@ -21,6 +21,7 @@ import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import type { StackState } from '../state/state-file.ts';
 import { errorMessage } from '../system-errors.ts';
+import { hasSystem } from '../systems.ts';
 import { createTourApi, TourFailure, tourAccess } from './api.ts';
 import { tourDatabases } from './databases.ts';
 import { tourLocks } from './locks.ts';
@@ -47,10 +48,11 @@ export async function runTour(
   state: StackState,
   settings: StackSettings,
 ): Promise<void> {
-  const context = await showDeploymentsTour(state, settings);
+  const { only } = state.plan;
+  const context = only === null ? await showDeploymentsTour(state, settings) : null;
   if (context !== null) await showRolesTour(context, state, settings);
   if (context !== null && state.plan.ports.operator > 0) await showDatabasesTour(context, settings);
-  await showLocksTour(state, settings);
+  if (hasSystem(only, 'locks')) await showLocksTour(state, settings);
   if (state.plan.streams) await showStreamsTour(folder, state);
 }
 

@@ -1,4 +1,4 @@
-/** Follows the README, and the tours that it links to, as a new user does, on a stack of its own. */
+/** Follows the quick start and the tours of the guides as a new user does, on a stack of its own. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { required } from '@windlass/base';
@@ -8,7 +8,8 @@ import { repositoryDir, stackFolder } from './state/folder.ts';
 import { runningState } from './state/stack.ts';
 
 const timeout = 1_200_000;
-const stack = 'test-readme';
+const quickStart = 'docs/getting-started/quick-start.md';
+const stack = 'test-guides';
 const regionsStack = 'test-regions';
 const env = {
   ...process.env,
@@ -49,18 +50,74 @@ function findExample(document: string, command: string): string {
 // It could name the user's own servers, or ports that are in use.
 const hasSettings = isSkipped(
   existsSync(join(repositoryDir, '.env')),
-  "The README's test needs a checkout without .env.",
+  'The test of the quick start needs a checkout without .env.',
 );
 
-describe.skipIf(hasSettings)('the README', () => {
-  let started: string;
-  beforeAll(async () => {
-    await clean();
-    started = await shell('make run TOUR=0');
-  }, timeout);
+/** The output of a command that must fail. */
+function readFailure(command: string): Promise<string> {
+  return shell(`exec 2>&1; if ${command}; then exit 1; fi`);
+}
+
+const listComponents = () => getState().components.map(({ name }) => name);
+
+async function takeLock(): Promise<number> {
+  return Number(await shell('windlass lock run kept -- printenv WINDLASS_LOCK_TOKEN'));
+}
+
+/** The time of the application's first start, which its table in DynamoDB has. */
+async function readCreationTime(): Promise<string> {
+  const [coordinator] = JSON.parse(await shell('make --silent metadata FORMAT=json'));
+  return required(coordinator.created_at, 'the creation time');
+}
+
+// The tests share the stack, which grows from one system to all of them.
+describe.skipIf(hasSettings)('the local stack', () => {
+  beforeAll(clean, timeout);
   afterAll(clean, timeout);
 
-  it('make run starts separate apps on its own servers, and prints the addresses once', () => {
+  it('ONLY=locks starts the lock manager alone, without programs from the cache', {
+    timeout,
+  }, async () => {
+    const output = await shell(
+      `XDG_CACHE_HOME=${join(stackFolder(stack).path, 'cache')} WINDLASS_INFRA=path make run ONLY=locks`,
+    );
+    expect(listComponents()).toEqual(['lockmgr', 'lockmgr-2', 'lockmgr-3']);
+    expect(output).toContain('A late write by ada is rejected');
+    expect(output).toContain(`export LOCKS_ADDRESS=127.0.0.1:${getState().plan.ports.lockmgr},`);
+  });
+
+  it.for([
+    ['windlass status', 'run'],
+    [`kubectl --kubeconfig .windlass/${stack}/data/kubernetes/kubeconfig get pods`, 'run'],
+    ['make leader', 'run'],
+    ['make run-api', 'run'],
+    ['make metadata', 'run ONLY=streams'],
+  ] as const)(
+    '%s names the command that starts what it needs',
+    { timeout },
+    async ([command, start]) => {
+      expect(await readFailure(command)).toContain(`\`make ${start} STACK=${stack}\``);
+    },
+  );
+
+  it('ONLY=streams adds streams, which scale without Kubernetes', { timeout }, async () => {
+    const output = await shell('make run ONLY=streams');
+    const others = listComponents().filter((name) => !name.startsWith('lockmgr'));
+    expect(others).toEqual(['nats', 'kinesis', 'dynamodb', 'streams']);
+    expect(output).toContain('are in JetStream, each one once');
+    const { kinesis } = getState().plan.ports;
+    expect(output).toContain(`export AWS_ENDPOINT_URL_KINESIS=http://127.0.0.1:${kinesis}\n`);
+    expect(await shell('make test-workers N=2')).toMatch(/^✓ 15: changed/m);
+  });
+
+  it('a plain make run adds the rest, and keeps the data', { timeout }, async () => {
+    const token = await takeLock();
+    const createdAt = await readCreationTime();
+    const started = await shell('make run TOUR=0');
+    // A new cluster would derive a much higher token from the clock.
+    expect(await takeLock()).toBe(token + 1);
+    expect(await readCreationTime()).toBe(createdAt);
+
     expect(started).toContain('Ignoring the exported DATABASE_URL, KUBECONFIG, NATS_URL.');
     for (const app of ['api', 'worker', 'watcher', 'reconciler']) {
       expect(started).toContain(`✓ ${app} `);
@@ -82,13 +139,21 @@ describe.skipIf(hasSettings)('the README', () => {
     await expectWorkers('running');
   });
 
-  it('the file on the first screen is the one that the commands apply', () => {
+  it('the file in the README is the one that the quick start applies', () => {
     const file = readFileSync(join(repositoryDir, 'examples/billing.yaml'), 'utf8');
     expect(readExamples('README.md', 'yaml')).toEqual([file]);
   });
 
-  it('the commands of the first example print what is shown', { timeout }, async () => {
-    const steps = readExamples('README.md', 'console').join('').split(/^\$ /m).slice(1);
+  it('the commands of the quick start print what is shown', { timeout }, async () => {
+    // The consumers may still be agreeing on the number of workers after the restart.
+    const agreed = /^kds-consumer-0 +30 +3 +10 /m;
+    await eventually(async () => agreed.test(await shell('make metadata')), {
+      deadlineMs: 120_000,
+    });
+    const printed = await runOnStack(shellExamples(quickStart).join(''));
+    expect(printed).toContain('"status":"CREATED","revision":1');
+    expect(printed).toMatch(/^external +127\.0\.0\.1:\d+$.*^username +postgres$/ms);
+    const steps = readExamples(quickStart, 'console').join('').split(/^\$ /m).slice(1);
     expect(steps).not.toHaveLength(0);
     for (const step of steps) {
       const [command, ...shown] = step.trimEnd().split('\n');
@@ -96,17 +161,10 @@ describe.skipIf(hasSettings)('the README', () => {
       const showsError = shown.some((line) => line.startsWith('error: '));
       const output = await runOnStack(`code=0; ${command} || code=$?; echo "[exited with $code]"`);
       expect(output).toContain(`[exited with ${showsError ? 1 : 0}]`);
+      expect(output).not.toMatch(/^warning: deployment /m);
       // An ellipsis stands for text that is left out.
       for (const text of shown.flatMap((line) => line.split('…'))) expect(output).toContain(text);
     }
-  });
-
-  it('"The first five minutes" works as written', { timeout }, async () => {
-    let output = '';
-    for (const example of shellExamples('README.md')) output += await runOnStack(example);
-    expect(output).not.toMatch(/^warning: deployment /m);
-    expect(output).toContain('second with token');
-    expect(output).toMatch(/^kds-consumer-0 +30 +3 +10 /m);
   });
 
   it('the tour of regions in the guide works as written', { timeout }, async () => {
@@ -120,7 +178,7 @@ describe.skipIf(hasSettings)('the README', () => {
   });
 
   it('the tour of shards in the guide works as written', { timeout }, async () => {
-    const output = await runOnStack(findExample('docs/streams/README.md', 'make test-shards'));
+    const output = await runOnStack(findExample('docs/streams/scale.md', 'make test-shards'));
     expect(output.match(/^✓ \d+(?=: changed)/gm)).toEqual(['✓ 20', '✓ 6', '✓ 80', '✓ 10']);
     // Fewer than 60 if closed shards are among them, because each counts for all its children.
     expect(output).toMatch(/\d+ shards are not being read.*\n.*needs 4 running workers/);
