@@ -1,11 +1,9 @@
 /** What the tests do with a page: open it, use it by pointer or keyboard, and check it with axe. */
 import { eventually } from '@windlass/testkit';
-import axe from 'axe-core';
+import { defectsIn, desktop, phone } from '@windlass/testkit/pages';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { waitOptions } from './stack.ts';
 
-export const phone = { width: 360, height: 740 };
-export const desktop = { width: 1_440, height: 900 };
 /** More than the number of controls on any page. */
 const tabsMax = 150;
 
@@ -77,23 +75,8 @@ export async function byKeyboard(target: Locator): Promise<void> {
   throw new Error(`the keyboard doesn't reach ${String(target)}`);
 }
 
-/** Returns axe violations and horizontal overflow. Leaves the colour scheme set. */
-export async function defectsIn(page: Page, colorScheme: 'light' | 'dark'): Promise<string[]> {
-  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
-  await page.emulateMedia({ colorScheme });
-  await page.locator(`html[data-mantine-color-scheme=${colorScheme}]`).waitFor();
-  const { violations } = await page.evaluate<axe.AxeResults>(`
-    Promise.allSettled(document.getAnimations().map((each) => each.finished))
-      .then(() => axe.run({ resultTypes: ['violations'] }))`);
-  const isTooWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
-  return [
-    ...violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)),
-    ...(isTooWide ? ['wider than the screen'] : []),
-  ];
-}
-
 /**
- * Checks the page once it has loaded: light on a phone, and dark on a desktop. scripts/pictures
+ * Checks the page once it has loaded: light on a phone, and dark on a desktop. tools/pictures
  * checks the other two combinations.
  */
 export async function findDefects(page: Page): Promise<readonly string[]> {

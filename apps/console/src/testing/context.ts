@@ -1,8 +1,9 @@
 /** The servers and the browser that all tests share, and how they find things on a page. */
 import { findChromium } from '@windlass/testkit';
+import { desktop, phone } from '@windlass/testkit/pages';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
-import { byKeyboard, byPointer, desktop, newPage, phone } from './browser.ts';
+import { byKeyboard, byPointer, newPage } from './browser.ts';
 import { type Stack, startStack, waitOptions } from './stack.ts';
 
 /** The tests of one part of the console. */

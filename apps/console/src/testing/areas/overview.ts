@@ -1,6 +1,7 @@
+import { phone } from '@windlass/testkit/pages';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { byKeyboard, phone, sees, seesSoon } from '../browser.ts';
+import { byKeyboard, sees, seesSoon } from '../browser.ts';
 import {
   type Area,
   button,

@@ -1,5 +1,6 @@
 /**
- * Takes screenshots of the built console for review: `npm run pictures -- [--both] [--quick] [scene…]`.
+ * Takes screenshots of the built console for review:
+ * `npm run console -w tools/pictures -- [--both] [--quick] [scene…]`.
  * Each scene is taken light on a desktop and dark on a phone. `--both` takes both colour schemes
  * in each size, and `--quick` skips the checks, which take most of the time.
  * It fails if a scene can't be set up, if axe finds a violation, or if a page is too wide.
@@ -9,9 +10,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { required } from '@windlass/base';
 import { findChromium } from '@windlass/testkit';
+import { defectsIn, desktop, phone } from '@windlass/testkit/pages';
 import { type Browser, chromium, type Page, type Route } from 'playwright-core';
-import type { ConsoleSettings } from '../../src/session/settings.ts';
-import { defectsIn, desktop, phone } from '../../src/testing/browser.ts';
 import { NOW_MS } from './deployments.ts';
 import { toLogStream } from './logs.ts';
 import { defaultResponses } from './responses.ts';
@@ -19,7 +19,7 @@ import type { Scene } from './scene.ts';
 import { scenes } from './scenes.ts';
 
 const ORIGIN = 'https://us-east.example';
-const dist = join(import.meta.dirname, '../../dist');
+const dist = join(import.meta.dirname, '../../../../apps/console/dist');
 const output = join(import.meta.dirname, '../../../../.windlass/pictures');
 /** Longer pages only repeat their rows. */
 const HEIGHT_MAX = 1_500;
@@ -27,14 +27,14 @@ const HEIGHT_MAX = 1_500;
 const STEP_TIMEOUT_MS = 20_000;
 const PAGES_AT_ONCE = 3;
 
-const regions: ConsoleSettings['regions'] = [
+const regions = [
   { name: 'us-east', url: `${ORIGIN}/console/` },
   { name: 'us-west', url: 'https://us-west.example' },
 ];
 
 function serveFile(route: Route, { signIn: kind }: Scene): Promise<void> {
   const path = new URL(route.request().url()).pathname.replace('/console', '');
-  const settings: ConsoleSettings = { signIn: { kind: kind ?? 'proxy' }, regions };
+  const settings = { signIn: { kind: kind ?? 'proxy' }, regions };
   if (path === '/settings.json') return route.fulfill({ json: settings });
   return route.fulfill({ path: join(dist, path.startsWith('/assets/') ? path : 'index.html') });
 }
@@ -83,7 +83,7 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
   await page.goto(`${ORIGIN}/console${path}`);
   await page.locator('h1', { hasNotText: 'Loading…' }).waitFor();
   if (outage === 'hangs') return;
-  const filled = () => page.waitForFunction(() => !document.body.innerText.includes('Loading…'));
+  const filled = () => page.waitForFunction("!document.body.innerText.includes('Loading…')");
   await filled();
   if (outage === 'late') {
     await fail();
@@ -107,7 +107,7 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
 
 /** Returns the defects of the scene, each with the name of its picture. */
 async function takePictures(page: Page, name: string): Promise<string[]> {
-  await page.evaluate(() => document.fonts.ready);
+  await page.evaluate('document.fonts.ready');
   await page.mouse.move(0, 0);
   const hasDialog = await page.getByRole('dialog').isVisible();
   const defects: string[] = [];
@@ -118,7 +118,7 @@ async function takePictures(page: Page, name: string): Promise<string[]> {
     const toFile = (scheme: string) => `${name}.${viewport.width}.${scheme}.png`;
     await page.setViewportSize(viewport);
     if (!hasDialog) {
-      const height = await page.evaluate(() => document.documentElement.scrollHeight);
+      const height = await page.evaluate<number>('document.documentElement.scrollHeight');
       await page.setViewportSize({ ...viewport, height: Math.min(height, HEIGHT_MAX) });
     }
     for (const scheme of options.both ? [other, checked] : [checked]) {
