@@ -18,6 +18,7 @@ li { margin: 8px 0; }
 code { font: 0.875em ui-monospace, monospace; padding: 1px 4px; background: var(--code); }
 pre { padding: 12px; overflow-x: auto; background: var(--code); }
 pre code { padding: 0; }
+blockquote { margin: 16px 0; padding: 1px 16px; border-left: 4px solid #d29922; background: var(--code); }
 table { display: block; overflow-x: auto; border-collapse: collapse; }
 th, td { padding: 8px 16px 8px 0; text-align: left; vertical-align: top; border-bottom: 1px solid var(--line); }
 /* On a phone, the cells of a row are below each other. */

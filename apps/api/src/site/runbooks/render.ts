@@ -12,6 +12,13 @@ export function renderPage(file: string, markdown: string): string {
         const html = this.parser.parseInline(tokens);
         return `<h${depth} id="${toAnchor(html)}">${html}</h${depth}>\n`;
       },
+      // GitHub's syntax for a callout.
+      blockquote({ tokens }) {
+        const html = this.parser.parse(tokens).replace('[!WARNING]', '<strong>Warning:</strong>');
+        return `<blockquote>${html}</blockquote>\n`;
+      },
+      // Drawing a diagram would need a script.
+      code: ({ lang }) => (lang === 'mermaid' ? '' : false),
       // Images aren't served.
       image: () => '',
       link({ href, tokens }) {

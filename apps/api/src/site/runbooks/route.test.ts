@@ -42,7 +42,13 @@ it('serves every page and section that can be reached from a runbook or a guide'
   expect(broken).toEqual([]);
 }, 60_000);
 
-it('omits images', () => {
+it('shows a callout as a warning', () => {
+  const page = renderPage('a.md', '> [!WARNING]\n> It is lost.');
+  expect(page).toContain('<blockquote><p><strong>Warning:</strong>\nIt is lost.</p>');
+});
+
+it('omits images and diagrams', () => {
+  expect(renderPage('a.md', '```mermaid\nflowchart LR\n```')).not.toContain('flowchart');
   expect(renderPage('console.md', '![x](images/a.png)')).not.toContain('<img');
 });
 
