@@ -135,3 +135,16 @@ it('finds links to missing sections, and guides that are not in the index', () =
     'docs/locks/b.md: is not in docs/README.md',
   ]);
 });
+
+it('finds lists of limits in guides, and callouts that are not warnings', () => {
+  const text = '## Limits\n> [!NOTE]\n> [!WARNING]';
+  const files = {
+    'docs/README.md': '[a](locks/a.md) [b](reference/b.md)',
+    'docs/locks/a.md': text,
+    'docs/reference/b.md': text,
+  };
+  expect(findings(files)).toEqual([
+    'docs/locks/a.md:1: lists limits: move them to the reference',
+    'docs/locks/a.md:2: has a callout that is not a warning',
+  ]);
+});
