@@ -68,9 +68,10 @@ build() {
   images=
   version=${migrations#*:}
   image "$app"
-  for name in single-pod api worker watcher reconciler lease-consumer; do
+  for name in single-pod api worker watcher reconciler lockmgr-node lease-consumer; do
     image "windlass/$name:$version" --build-arg "APP=$name"
   done
+  # The default of the chart lockmgr, when it is installed on its own.
   image lockmgr:latest --build-arg APP=lockmgr-node
   image "$migrations" -f deploy/images/migrations.Dockerfile
   stand_in kinesis-local 0.6.2 main.js

@@ -1,14 +1,8 @@
 /** Checks that the files of deploy/ match each other, without a server. */
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import {
-  infraModuleDir,
-  pinnedParts,
-  pinnedVersion,
-  succeed,
-  temporaryFolder,
-} from '@windlass/testkit';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { infraModuleDir, pinnedParts, pinnedVersion } from '@windlass/testkit';
+import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import {
   appCharts,
@@ -19,6 +13,7 @@ import {
 } from './testing/charts.ts';
 import { readCompose } from './testing/compose.ts';
 import { readDockerfile, type Stage } from './testing/dockerfile.ts';
+import { simulateMakeBuild } from './testing/make-build.ts';
 import { getContainer, getPodSpec, type Manifest, only } from './testing/manifest.ts';
 
 const deployDir = join(repositoryDir, 'deploy');
@@ -108,27 +103,17 @@ function hasTemplate({ spec }: Manifest): boolean {
 }
 
 it('`make build` builds all images that the charts and the manifests name', async () => {
-  const folder = temporaryFolder();
-  onTestFinished(folder.remove);
-  for (const program of ['docker', 'kind']) {
-    writeFileSync(join(folder.path, program), '#!/bin/sh\necho "$0 $@"\n', { mode: 0o755 });
-  }
-  const PATH = [folder.path, process.env['PATH']].join(delimiter);
-  const env = { ...process.env, PATH, CLUSTER: 'kind' };
-  const calls = await succeed('sh', ['deploy/deploy.sh', 'build'], { cwd: repositoryDir, env });
-
-  const ofCharts = chartNames.map((chart) => {
-    const { repository, tag } = parse(read(`deploy/charts/${chart}/values.yaml`)).image;
-    return `${repository}:${tag || root.version}`;
-  });
+  const { built, loaded } = await simulateMakeBuild();
+  const readValues = (chart: ChartName) => parse(read(`deploy/charts/${chart}/values.yaml`));
+  const ofCharts = [...chartNames.map(readValues), readValues('platform').lockmgr].map(
+    ({ image }) => `${image.repository}:${image.tag || root.version}`,
+  );
   const manifests = globSync('**/*.yaml', { cwd: join(deployDir, 'kubernetes') });
   const isPublic = (image: string) => /^(nats|postgres):/.test(image);
   const ofManifests = manifests.flatMap(readImages).filter((image) => !isPublic(image));
   const named = [...new Set([...ofCharts, ...ofManifests])].toSorted();
-  const built = [...calls.matchAll(/docker build -t (\S+)/g)].map(([, image = '']) => image);
   expect(built.toSorted()).toEqual(named);
-  const [, loaded = ''] = /kind load docker-image (.*)/.exec(calls) ?? [];
-  expect(loaded.split(' ').toSorted()).toEqual(named);
+  expect(loaded.toSorted()).toEqual(named);
 });
 
 describe('the manifests', () => {

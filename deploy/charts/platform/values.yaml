@@ -96,6 +96,8 @@ reconciler:
   fullnameOverride: windlass-reconciler
 lockmgr:
   nameOverride: windlass-lockmgr
+  # The image of a release, with the chart's appVersion as its tag, as for the other parts.
+  image: { repository: windlass/lockmgr-node, tag: "" }
   # A pod needs a token, and can only use the keys that start with `<its namespace>/`. See docs/locks/tenants.md.
   clientAuth: { enabled: true, readers: [] }
   secrets:
