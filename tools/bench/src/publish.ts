@@ -1,6 +1,7 @@
 /**
- * `all`: runs the command of each section of docs/benchmarks.md, and writes its figures and the
- * chart. The page itself has the labels and the targets.
+ * `all`: runs the command of each section of docs/internals/benchmark-notes.md, and writes its
+ * figures. The notes have the labels and the targets. The chart and the figures of the users' page,
+ * docs/benchmarks.md, are derived from the notes.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,13 +12,14 @@ import { UsageError } from './parts/bench-options.ts';
 import { repository } from './parts/image.ts';
 import { type BenchResult, findSkipReason, parseResults } from './parts/report.ts';
 
+const notes = join(repository, 'docs/internals/benchmark-notes.md');
 const page = join(repository, 'docs/benchmarks.md');
 const chart = join(repository, 'docs/images/benchmarks.svg');
 const commandLine = /^`npm run bench -- (.+?)`.*/m;
 
 /** @param only names of benchmarks; default: all */
 export async function publish(only: readonly string[]): Promise<void> {
-  const sections = readFileSync(page, 'utf8').split(/^(?=## )/m);
+  const sections = readFileSync(notes, 'utf8').split(/^(?=## )/m);
   const names = sections.flatMap((section) => findCommand(section).slice(0, 1));
   const unknown = only.find((name) => !names.includes(name));
   if (unknown !== undefined) throw new UsageError(`${unknown} is not one of ${names.join(', ')}`);
@@ -34,7 +36,8 @@ export async function publish(only: readonly string[]): Promise<void> {
       `\`npm run bench -- $1\`, ${stamp}.`,
     );
     const text = sections.join('').replace(/(?<=^Machine: ).*/m, `${output.split('\n')[0]}.`);
-    writeFileSync(page, text);
+    writeFileSync(notes, text);
+    writeFileSync(page, copyFigures(readFileSync(page, 'utf8'), text));
     writeFileSync(chart, drawChart(text));
   }
 }
@@ -76,21 +79,38 @@ function toCells({ ours, peer, ratio, low, high, cpuUs, peerCpuUs }: BenchResult
   ];
 }
 
-/** One bar for each row with `rate:` or `time:`, and a label, in its comment. */
-function drawChart(text: string): string {
+/** Gives the users' page the dates and the machine of the notes, and each row its result's figures. */
+export function copyFigures(pageText: string, notesText: string): string {
+  const dates = new Set(notesText.match(/(?<=^`npm run bench -- .+`, )[\d-]+/gm));
+  const machine = required(notesText.match(/(?<=^Machine: ).*/m)?.[0], 'the machine');
+  return pageText
+    .replace(/^Measured on .*/m, `Measured on ${[...dates].toSorted().join(' and ')}: ${machine}`)
+    .replaceAll(/^(\|[^|]*<!-- (\S+) --> \|).*/gm, (_, label, name) => {
+      const row = notesText.split('\n').find((line) => line.includes(`<!-- ${name} `));
+      const cells = required(row, `the result ${name}`).replaceAll('**', '').split('|');
+      const [ours, peer = '', ratioWithInterval = ''] = cells.slice(3).map((cell) => cell.trim());
+      return `${label} ${ours} | ${peer} | ${ratioWithInterval.split(' ')[0]} |`;
+    });
+}
+
+/**
+ * One bar for each row with `rate:` or `time:`, and a label, in its comment. A bar is only blue if
+ * its whole interval is faster than the peer.
+ */
+export function drawChart(text: string): string {
   const rows = [...text.matchAll(/ (rate|time): (.+) -->.*\| \**([\d.]+)\** \((\S+) to (\S+)\)/g)];
   const bars = rows.map(([, kind, label, ...figures], index) => {
     const [speed = 0, ...ends] = figures.map((each) => Number(each) ** (kind === 'time' ? -1 : 1));
-    const [width, from = 0, to = 0] = [speed, ...ends].map((each) => Math.round(each * 80));
-    return `<g transform="translate(340 ${48 + index * 28})"><text x="-324" y="15">${label}</text>
-  <rect width="${width}" height="20" fill="${speed > 1 ? '#54aeff' : '#afb8c1'}"/><path d="M${from} 10H${to}" stroke="#1f2328"/>
-  <text x="${Math.max(from, to, 80) + 8}" y="15">${speed.toFixed(2)}×</text></g>`;
+    const [width, from = 0, to = 0] = [speed, ...ends].map((each) => Math.round(each * 120));
+    return `<g transform="translate(490 ${48 + index * 28})"><text x="-474" y="15">${label}</text>
+  <rect width="${width}" height="20" fill="${Math.min(...ends) > 1 ? '#54aeff' : '#afb8c1'}"/><path d="M${from} 10H${to}" stroke="#1f2328"/>
+  <text x="${Math.max(from, to, 120) + 8}" y="15">${speed.toFixed(2)}×</text></g>`;
   });
   const height = 56 + bars.length * 28;
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 860 ${height}" font-family="system-ui, sans-serif" font-size="14">
 <rect width="860" height="${height}" fill="#fff"/>
 <text x="16" y="28" font-weight="600">Speed relative to the peer, with 95 % confidence intervals (higher is better)</text>
 ${bars.join('\n')}
-<path d="M420 40V${height - 8}" stroke="#59636e" stroke-dasharray="3 3"/>
+<path d="M610 40V${height - 8}" stroke="#59636e" stroke-dasharray="3 3"/>
 </svg>\n`;
 }

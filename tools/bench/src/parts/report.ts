@@ -11,7 +11,7 @@ export type BenchResult = {
   readonly peer: number | null;
 } & Partial<Record<'ratio' | 'low' | 'high' | 'cpuUs' | 'peerCpuUs', number>>;
 
-/** As Markdown, so that docs/benchmarks.md can include it. */
+/** As Markdown, so that docs/internals/benchmark-notes.md can include it. */
 export function printTable(title: string, rows: readonly Row[]): void {
   const columns = Object.keys(rows[0] ?? {});
   const cells = rows.map((row) => columns.map((column) => cell(row[column])));

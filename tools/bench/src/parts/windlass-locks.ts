@@ -15,7 +15,7 @@ export async function startLocks(): Promise<LockServers> {
   return toLockServers(await startLockmgr({ nodes: 3, env: chartEnv }));
 }
 
-/** With etcd's election timeout, which docs/locks/operate.md recommends for nodes that stall. */
+/** With etcd's election timeout, as docs/reference/locks.md recommends for nodes that stall. */
 export async function startLocksForLimits(): Promise<LockServers> {
   const env = { ...chartEnv, RAFT_ELECTION_TIMEOUT_MS: '1000' };
   return toLockServers(await startLockmgr({ nodes: 3, env }));
