@@ -71,11 +71,12 @@ function kubectl(command: string): Promise<string> {
   return shell(`${locateServers().path('kubectl')} -n $ns ${command}`);
 }
 
-/** Runs the first example of the guide that contains this text. */
+/** Runs the first example of the guides or the reference that contains this text. */
 function step(text: string): Promise<string> {
-  const example = shellExamples('docs/deployments/adopt.md').find((each) => each.includes(text));
-  if (example === undefined)
-    throw new Error(`docs/deployments/adopt.md has no example with ${text}`);
+  const pages = ['deployments/adopt', 'deployments/unadopt', 'reference/deployments'];
+  const examples = pages.flatMap((page) => shellExamples(`docs/${page}.md`));
+  const example = examples.find((each) => each.includes(text));
+  if (example === undefined) throw new Error(`No page on adoption has an example with ${text}`);
   // Not every machine has jq. This one only knows the filter of the guide.
   const program =
     "const { spec, namespace } = require('./$2'); JSON.stringify({ ...spec, namespace })";

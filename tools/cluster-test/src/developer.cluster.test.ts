@@ -1,6 +1,6 @@
 /**
- * A team member follows "From Compose to a URL" behind Traefik. Only the admin's steps use kubectl.
- * The tests build on each other.
+ * A team member follows "From Compose to a URL" and the guides that continue it, behind Traefik.
+ * Only the admin's steps use kubectl. The tests build on each other.
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -52,7 +52,7 @@ afterAll(async () => {
 });
 
 it('installs the command line from the API, and logs in', async () => {
-  const login = `${findBlock('windlass login')} --token-stdin < token.txt`;
+  const login = `${findScript('windlass login')} --token-stdin < token.txt`;
   await expect.poll(() => laptop.succeed(login), slowly).toMatch(/teams +shop/);
   expect(await laptop.succeed('realpath "$(command -v windlass)"')).toContain(laptop.home);
 });
@@ -90,15 +90,18 @@ it('serves the shop at its domain, over HTTPS', async () => {
   const { certificate, key } = await authority.issue(shopHost, [shopHost]);
   laptop.write('tls.crt', certificate);
   laptop.write('tls.key', key);
-  edit('windlass.yaml', /ingress: .*/, findBlock('tlsSecret'));
-  await follow('tls.crt');
+  // This cluster has no issuer.
+  await laptop.succeed(findBlock('tls.crt', 'deployments/certificates'));
+  const field = capture(findBlock('tlsSecret', 'deployments/certificates'), /(tlsSecret: \S+)/);
+  edit('windlass.yaml', /ingress: \{/, `ingress: { ${field},`);
+  await follow('--from-env-file');
   expect(await follow('get deployment web')).toMatch(/^Certificate +valid .*\d{4}-\d\d-\d\d/m);
-  await expect.poll(() => follow('curl'), slowly).toContain(capture(findBlock('curl'), /# (.*)/));
+  await expect.poll(() => follow('curl https'), slowly).toContain(findBlock('3 shipped'));
 
   await laptop.succeed(
     `curl -fX POST -H 'Authorization: Bearer sesame' https://${shopHost}/orders`,
   );
-  await expect.poll(() => follow('curl'), slowly).toContain('4 orders, 4 shipped');
+  await expect.poll(() => follow('curl https'), slowly).toContain('4 orders, 4 shipped');
 });
 
 it('redirects plain HTTP to HTTPS', async () => {
@@ -130,12 +133,12 @@ it('deploys a change from the pipeline', async () => {
   edit('shop.toml', /Windlass/, 'new');
   for (const file of ['windlass.yaml', 'shop.toml', 'token.txt'])
     runner.write(file, laptop.read(file));
-  const { env, jobs } = parse(findBlock('runs-on'));
+  const { env, jobs } = parse(findBlock('runs-on', 'deployments/pipelines'));
   const steps: readonly { run?: string }[] = jobs.deploy.steps;
   const commands = steps.map(({ run = '' }) => run).filter((run) => !run.includes('docker '));
   const variables = `WINDLASS_URL=${env.WINDLASS_URL} WINDLASS_TOKEN=$(cat token.txt) GITHUB_SHA=1.0`;
   await runner.succeed([`export ${variables}`, ...commands].join('\n'));
-  await expect.poll(() => follow('curl'), slowly).toContain('The new shop');
+  await expect.poll(() => follow('curl https'), slowly).toContain('The new shop');
 });
 
 it('opens a shell with a terminal', async () => {
@@ -204,7 +207,8 @@ it("alerts the team when its worker crashes, until it's rolled back", async () =
   await expect.poll(findLatest, slowly).toMatchObject({ ...alert, status: 'firing' });
 
   // `why` exits with 1 if it finds a problem.
-  const output = await laptop.succeed(`set +e\n${findBlock('windlass why')}`);
+  const commands = findBlock('windlass why', 'deployments/crashes').replaceAll('cart', 'worker');
+  const output = await laptop.succeed(`set +e\n${commands}`);
   expect(output).toMatch(/bin\/typo.*is healthy/s);
   await expect.poll(findLatest, slowly).toMatchObject({ ...alert, status: 'resolved' });
 });
@@ -269,15 +273,20 @@ function createSecret(name: string, stringData: object): Promise<void> {
 }
 
 /** The first code block that contains the text. Only the image's repository is replaced. */
-function findBlock(text: string): string {
-  const guide = read('docs/getting-started/from-compose.md');
+function findBlock(text: string, page = 'getting-started/from-compose'): string {
+  const guide = read(`docs/${page}.md`);
   const blocks = guide.match(/(?<=^```\w+\n).*?(?=\n```)/gms);
   const block = blocks?.find((each) => each.includes(text));
   return required(block, `a block with "${text}"`).replaceAll('ghcr.io/acme/shop', repository);
 }
 
+/** A block of the main guide, after the variables that its reader has set. */
+function findScript(text: string): string {
+  return `${findBlock('export SERVER')}\n${findBlock(text)}`;
+}
+
 function follow(text: string): Promise<string> {
-  return laptop.succeed(findBlock(text));
+  return laptop.succeed(findScript(text));
 }
 
 /** Starts with plain HTTP, which the laptop's proxy doesn't forward. */

@@ -1,7 +1,7 @@
 /** The guide and the workflow, as a deployer, on a real single pod. The tests build on each other. */
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, runExample, shellExamples } from '@windlass/testkit';
+import { eventually, readExamples, runExample, shellExamples } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { createEndToEnd } from '../testing/end-to-end.ts';
@@ -135,5 +135,23 @@ describe('a preview', { timeout: 240_000 }, () => {
   it('can be the target of promote', async () => {
     const promoted = await readJson(`promote web --from ${production} --preview pr-481`);
     expect(promoted).toMatchObject({ namespace: `${pool}-1`, spec: { image: 'shop:prod' } });
+  });
+
+  it('opens from the production file of "From Compose to a URL", with its secret', async () => {
+    const guide = 'docs/getting-started/from-compose.md';
+    const file = readExamples(guide, 'yaml').find((each) => each.startsWith('# windlass.yaml'));
+    writeFileSync(join(shop, 'windlass.yaml'), file ?? '');
+    const script = shellExamples(guide).find((each) => each.includes('preview up')) ?? '';
+    await run('preview down pr-481');
+    await eventually(async () => (await run('get previews')).stdout.includes(' free '), {
+      deadlineMs: 90_000,
+    });
+
+    const output = await runExample(script, { cwd: shop, env: { ...env, REPOSITORY: 'shop' } });
+    expect(output).toBe(`https://pr-1.${pool}.example.net/\n`);
+    expect(await readJson('get deployment web --preview pr-1')).toMatchObject({
+      image: 'shop:1.0',
+    });
+    expect((await run('secret list --preview pr-1')).stdout).toMatch(/^shop .*API_KEY$/m);
   });
 });

@@ -29,7 +29,7 @@ export type LogEvent =
   | { readonly kind: 'line'; readonly text: string }
   /** The log of this pod has broken off. The other logs continue. */
   | { readonly kind: 'warning'; readonly pod: string; readonly message: string }
-  /** The last event. `reason` is `finished` if the logs have ended; see docs/deployments/api.md for the others. */
+  /** The last event. `reason` is `finished` if the logs have ended; docs/reference/deployments.md has the others. */
   | { readonly kind: 'end'; readonly reason: string; readonly message: string };
 
 /** @throws ApiProblem if the API returns an error; ApiUnreachable if the connection fails or breaks */

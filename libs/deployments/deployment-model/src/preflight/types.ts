@@ -70,7 +70,7 @@ export type Surroundings = {
   readonly reported?: readonly Warning[];
 };
 
-/** The kinds of harm that a user can accept. docs/deployments/preflight.md explains them. */
+/** The kinds of harm that a user can accept. docs/reference/deployments.md explains them. */
 export const risks = ['outage', 'data-loss', 'data-swap', 'host-swap'] as const;
 export type Risk = (typeof risks)[number];
 
