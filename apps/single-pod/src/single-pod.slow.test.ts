@@ -6,6 +6,7 @@ import { connectKube, type KubeClient, namespaces } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import {
   eventually,
+  isMissing,
   runExample,
   runTypescript,
   shellExamples,
@@ -136,12 +137,14 @@ describe('two single pods', { timeout: 600_000 }, () => {
   });
 
   it.each([
-    { documents: ['README.md'], user: 'ada', isRepeatable: true },
+    { documents: ['docs/getting-started/quick-start.md'], user: 'ada', isRepeatable: true },
     { documents: ['docs/deployments/README.md', 'docs/deployments/applications.md'], user: 'eve' },
-    { documents: ['docs/deployments/api.md'], user: 'alice' },
+    { documents: ['docs/deployments/api.md', 'docs/deployments/events.md'], user: 'alice' },
     {
+      // The runbooks' examples use the database that the guide creates.
       documents: [
-        ...['README', 'changes', 'backups'].map((page) => `docs/databases/${page}.md`),
+        'docs/databases/changes.md',
+        'docs/reference/databases.md',
         'docs/runbooks/drift-storm.md',
         'docs/runbooks/operation-stuck.md',
         'docs/runbooks/dead-letters.md',
@@ -159,6 +162,7 @@ describe('two single pods', { timeout: 600_000 }, () => {
       as: 'X-User-ID: alice',
       json: 'Content-Type: application/json',
     };
+    documents.forEach(saveExampleFiles);
     const examples = documents
       .flatMap(shellExamples)
       .filter((each) => /curl|kubectl|windlass /.test(each))
@@ -180,8 +184,6 @@ describe('two single pods', { timeout: 600_000 }, () => {
         .replaceAll(/X-User-ID: (…|admin)/g, 'X-User-ID: alice')
         .replaceAll('.windlass/default/data/kubernetes/kubeconfig', kubeconfigPath)
         .replaceAll(' -n shop', '')
-        // The runbooks' examples use the database that the guides create.
-        .replaceAll(/\bbooks\b/g, 'orders')
         .replaceAll(/^kubectl/gm, `kubectl -n ${namespace}`)
         .replaceAll('orders-x7k2p-0123456789ab', `${requests.at(-1)?.[1]}`)
         .replaceAll('orders-x7k2p', `${orders.resourceName}`);
@@ -250,7 +252,7 @@ describe('two single pods', { timeout: 600_000 }, () => {
       );
     await expectNamespaces('ada', [changed, lost]);
 
-    const [example = ''] = shellExamples('docs/operations/teams.md');
+    const [example = ''] = shellExamples('docs/reference/teams.md');
     const script = example
       .replace('http://localhost:8000', `${await pods[0]?.url()}`)
       .replace('"shop"', `"${changed}"`);
@@ -277,6 +279,18 @@ describe('two single pods', { timeout: 600_000 }, () => {
     expect(output).toMatch(/^healthy\n\S+ \{/);
     const { body } = await call('GET', '/deployments/web', undefined, 'grace');
     expect(body.replicas).toBe(3);
+  });
+
+  // The package brings psql.
+  it.skipIf(isMissing('postgresql-15'))('run the guides to databases and restores', async () => {
+    const documents = ['README', 'restore', 'restore-tests'].map(
+      (page) => `docs/databases/${page}.md`,
+    );
+    documents.forEach(saveExampleFiles);
+    const script = documents.flatMap(shellExamples).join('').replaceAll(' -n shop', '');
+    const env = { WINDLASS_URL: `${await pods[0]?.url()}`, WINDLASS_USER: 'barbara' };
+    const output = await runExample(script, { cwd: folder.path, env });
+    expect(output).toMatch(/Emma.*DROP TABLE.*Emma.*books verified.*every 7 days/s);
   });
 
   it('return the connection of a database, and store its password nowhere', async () => {
@@ -425,4 +439,11 @@ async function everyRow(url: string): Promise<string> {
   } finally {
     await client.end();
   }
+}
+
+/** Writes each block that follows "Save this as `NAME`" into the folder where the examples run. */
+function saveExampleFiles(document: string): void {
+  const text = readFileSync(new URL(`../../../${document}`, import.meta.url), 'utf8');
+  const files = text.matchAll(/Save this as `([^`]+)`.*?^```\w+\n(.*?)^```$/gms);
+  for (const [, name = '', content = ''] of files) writeFileSync(join(folder.path, name), content);
 }

@@ -33,7 +33,7 @@ import {
 import { until } from './until.test-support.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
 
-/** The limits of "What can be lost" in docs/databases/backups.md. */
+/** The limits of "Know what can be lost" in docs/reference/databases.md. */
 const lossMsMax = { failover: 1_000, region: 6 * 60_000 };
 const warningMsMax = 6 * 60_000;
 const waitMs = 480_000;

@@ -61,6 +61,7 @@ export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
 export async function createStore(document: string, target: string, { id }: BucketKey) {
   const replace = {
     'namespace=shop-prod': `namespace=${target}`,
+    'namespace=shop\n': `namespace=${target}\n`,
     'https://s3.example.com': `http://${id}.${namespace}.svc`,
     YOUR_KEY_ID: id,
     YOUR_SECRET_KEY: `${id}-secret`,

@@ -1,4 +1,4 @@
-/** What `synchronous: true` needs from the rest of the spec. See docs/databases/synchronous.md. */
+/** What `synchronous: true` needs from the rest of the spec. See docs/reference/databases.md. */
 import type { SpecProblem } from '@windlass/base';
 import type { SpecChange } from './operations.ts';
 import type { DatabaseSpec } from './types.ts';
