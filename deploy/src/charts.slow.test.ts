@@ -194,7 +194,7 @@ it('the commands in the documentation match the charts', async () => {
 });
 
 it('the guide to regions installs the lock manager in two regions', async () => {
-  const examples = shellExamples('docs/locks/regions.md');
+  const examples = shellExamples('docs/locks/try-regions.md');
   const example = examples.find((each) => each.includes('helm install lockmgr-us-east')) ?? '';
   const script = example
     .replaceAll('helm install', 'helm template')

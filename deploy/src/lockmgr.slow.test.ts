@@ -361,7 +361,7 @@ describe('a release', () => {
         await expect(
           run('upgrade', 'lockmgr-us-east', chartDir('lockmgr'), ...rename),
         ).rejects.toThrow("would delete the nodes' token");
-        // For larger volumes, as in docs/locks/operate.md.
+        // For larger volumes, as in docs/locks/volumes.md.
         const orphan = ['delete', 'statefulset', 'lockmgr', '--cascade=orphan'];
         await kubectl([...orphan, '-n', cluster.namespace]);
         const larger = [...set, '--set', 'persistence.size=16Gi'];

@@ -106,7 +106,7 @@ async function restart(regions: readonly Region[]): Promise<void> {
 }
 
 it(
-  'can be added, removed, and created again, as in docs/locks/regions.md',
+  'can be added, removed, and created again, as documented',
   async () => {
     const ports = await freePorts(names.length);
     const regionPorts = new Map(names.map((name, index) => [name, ports[index] ?? 0]));

@@ -110,7 +110,7 @@ describe('global locks', { timeout: 200_000 }, () => {
       import { createLockClient } from '@windlass/lock-client';
       const invoice = 42;
       const saveInvoice = async (...written) => console.log(...written);
-      ${example.replace('lockmgr:9090', getCluster('west').addresses[0] ?? '')}
+      ${example.replace('lockmgr.lockmgr-us-east.svc:9090', getCluster('west').addresses[0] ?? '')}
       await locks.close();`;
     expect(await runTypescript('docs/locks/regions.md', complete)).toMatch(/^42 [1-9]\d*\n$/);
   });

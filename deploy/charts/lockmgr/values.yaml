@@ -78,7 +78,7 @@ service:
 listenHost: "::"
 
 # One volume per pod, for the log and two snapshots. Latency matters more than size, because every commit waits for
-# fdatasync. To change it later, see docs/locks/operate.md.
+# fdatasync. To change it later, see docs/locks/volumes.md.
 persistence:
   size: 4Gi
   # Default: the cluster's default class.

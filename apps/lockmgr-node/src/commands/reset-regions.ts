@@ -1,6 +1,6 @@
 /**
  * The recovery command for a global group that has lost its quorum. It waits until the old group's
- * locks have expired. The node then starts empty at its next start. See docs/locks/regions.md.
+ * locks have expired. The node then starts empty at its next start. See docs/reference/locks.md.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '@windlass/base';

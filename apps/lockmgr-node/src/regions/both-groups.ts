@@ -27,7 +27,7 @@ export function inBothGroups(own: MemberCalls, global: MemberCalls, region: stri
       if (isForwarded(context)) return added;
       const name = memberName(region, request.name);
       const names = (await readMembers(global, context)).map((member) => member.name);
-      // A new region changes the quorum, so an operator adds it explicitly (docs/locks/regions.md).
+      // A new region changes the quorum, so an operator adds it (docs/locks/add-region.md).
       const isRegionMember = names.some((each) => each.startsWith(memberName(region, '')));
       if (!isRegionMember || names.includes(name)) return added;
       await global

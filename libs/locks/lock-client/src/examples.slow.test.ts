@@ -6,11 +6,13 @@ import {
   type SecureLockmgr,
   startLockmgr,
   startSecureLockmgr,
+  temporaryFolder,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createLockClient } from './index.ts';
 import {
   type ExampleProgram,
+  followJavaGuide,
   goExample,
   grpcurlExample,
   javaExample,
@@ -115,6 +117,17 @@ describe('the examples', () => {
         'OpenSession RenewSession Acquire Validate CloseSession',
       );
       expect((await others.get(key)).lock).toMatchObject({ holders: [], waiters: [] });
+    });
+  });
+
+  describe.skipIf(lacksJava)('docs/locks/java.md', { timeout: firstBuildMs }, () => {
+    it('has a project whose two runs take turns, with rising tokens', async () => {
+      const folder = temporaryFolder();
+      onTestFinished(folder.remove);
+      const output = await followJavaGuide(folder.path, address());
+      expect(output).toMatch(/^(?:(ada|bob) has the lock, with token \d+\n\1 is done\n){4}$/);
+      const tokens = (output.match(/\d+/g) ?? []).map(Number);
+      expect(tokens).toEqual([...new Set(tokens)].toSorted((left, right) => left - right));
     });
   });
 

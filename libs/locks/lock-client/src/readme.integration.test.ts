@@ -1,5 +1,5 @@
 /** The TypeScript examples for users of locks do what their documents say. */
-import { type LockmgrCluster, runTypescript, startLockmgr } from '@windlass/testkit';
+import { type LockmgrCluster, readExamples, runTypescript, startLockmgr } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { createLockClient } from './index.ts';
 
@@ -16,12 +16,20 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-it('README.md: a task with a lock and its token', async () => {
+it('the quick start: a task with a lock and its token', async () => {
   const complete = (example = '') => `
     const invoice = 42;
     const saveInvoice = async (...written) => console.log(...written);
     ${example.replaceAll('127.0.0.1:9090', address)}`;
-  expect(await runTypescript('README.md', complete)).toMatch(/^42 [1-9]\d*\n$/);
+  const output = await runTypescript('docs/getting-started/quick-start.md', complete);
+  expect(output).toMatch(/^42 [1-9]\d*\n$/);
+});
+
+it('docs/locks/nodejs.md: two tasks take turns', async () => {
+  const guide = 'docs/locks/nodejs.md';
+  const [program = ''] = readExamples(guide, 'ts');
+  const output = await runTypescript(guide, () => program.replace('127.0.0.1:9090', address));
+  expect(output).toMatch(/^(?:(ada|bob) has the lock, with token \d+\n\1 is done\n){2}$/);
 });
 
 it('README.md of the client: all functions, and a resource that checks tokens', async () => {

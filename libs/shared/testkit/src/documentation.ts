@@ -18,7 +18,7 @@ export function shellExamples(document: string): readonly string[] {
 /** The text of each code block in this language. A `console` block has commands and their output. */
 export function readExamples(
   document: string,
-  language: 'sh' | 'ts' | 'yaml' | 'console',
+  language: 'sh' | 'ts' | 'yaml' | 'console' | 'java' | 'xml',
 ): readonly string[] {
   const text = readFileSync(new URL(document, root), 'utf8');
   const examples = text.matchAll(new RegExp(`^( *)\`\`\`${language}\\n(.*?)^ *\`\`\`$`, 'gms'));

@@ -4,11 +4,22 @@
  */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import {
+  cp,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { cacheDir, locateServers } from '@windlass/testkit';
+import { required } from '@windlass/base';
+import { cacheDir, locateServers, readExamples, runExample } from '@windlass/testkit';
 
 /** On two free cores, gRPC takes a minute to compile. Packages are downloaded, too. */
 const buildDeadlineMs = 600_000;
@@ -108,6 +119,28 @@ export async function javaExample(): Promise<ExampleProgram> {
   });
   const classPath = `${folder}/target/classes:${folder}/target/dependency/*`;
   return { command: 'java', args: [...jvmFlags, '-cp', classPath, 'com.example.locks.Main'] };
+}
+
+/**
+ * Follows docs/locks/java.md in an empty folder, and returns the output of its check. The lock
+ * manager at `address` stands in for the one that the page installs.
+ */
+export async function followJavaGuide(folder: string, address: string): Promise<string> {
+  const find = (language: 'sh' | 'xml' | 'java', text: string) => {
+    const examples = readExamples('docs/locks/java.md', language);
+    return required(
+      examples.find((each) => each.includes(text)),
+      `the example with ${text}`,
+    );
+  };
+  const [clone, project] = [join(folder, 'clone'), join(folder, 'lock-demo')];
+  await mkdir(clone);
+  await runExample(find('sh', 'mkdir ../lock-demo'), { cwd: clone, env: { checkout: root } });
+  await writeFile(join(project, 'pom.xml'), find('xml', '<project'));
+  await writeFile(join(project, 'src/main/java/com/example/Main.java'), find('java', 'class Main'));
+  const options = { cwd: project, env: { JDK_JAVA_OPTIONS: jvmFlags.join(' ') } };
+  await execute('sh', ['-c', find('sh', 'mvn ')], project, options.env);
+  return runExample(find('sh', 'java -cp').replace('127.0.0.1:19090', address), options);
 }
 
 /** Returns the folder of an example that was built from the current sources. */
