@@ -73,7 +73,7 @@ describe('the scenarios', () => {
 });
 
 it('the guide has all scenarios, each with its command', () => {
-  const examples = shellExamples('docs/streams/README.md');
+  const examples = shellExamples('docs/streams/scale.md');
   const example = examples.find((each) => each.startsWith('make metadata'));
   const lines = scenarios.map(({ shards, workers, expected }) => {
     const change = workers === 3 ? `test-shards N=${shards}` : `test-workers N=${workers}`;

@@ -13,7 +13,7 @@ import type { Metadata } from './tables.ts';
 
 export type Fleet = FleetConnections & { readonly settings: StreamsSettings };
 
-/** The four scenarios of docs/streams/README.md. Each one starts with 30 shards and 3 workers. */
+/** The four scenarios of docs/streams/scale.md. Each one starts with 30 shards and 3 workers. */
 export const scenarios = [
   { shards: 30, workers: 3, expected: 10 },
   { shards: 60, workers: 3, expected: 20 },

@@ -1,5 +1,7 @@
 /** Uses the library like a program without NATS, with real servers. */
+import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { PutRecordsCommand } from '@aws-sdk/client-kinesis';
 import { assert } from '@windlass/base';
 import { connectKinesis, type KinesisConnection, streamDirectory } from '@windlass/kinesis';
@@ -9,6 +11,7 @@ import { connectDynamodb, ensureTable } from '@windlass/lease-table';
 import {
   eventually,
   ownServer,
+  readExamples,
   runTypescript,
   startDynamodb,
   startKinesis,
@@ -206,6 +209,53 @@ describe('the README’s processor that buffers records', () => {
     expect(stored.reduce((sum, count) => sum + count, 0)).toBe(20);
   });
 });
+
+describe('the program of docs/streams/nodejs.md', () => {
+  it('prints the records, shares the shards with a second worker, and takes them back', async () => {
+    const name = await newStream(4);
+    await put(name, 10);
+    const first = startGuideWorker(name, 'first');
+    await eventually(() => expect(first.count(/^shardId-/gm)).toBe(10), longWait);
+    const second = startGuideWorker(name, 'second');
+    await eventually(() => expect(second.count(/^took /gm)).toBe(2), longWait);
+    expect(await second.stop('SIGINT')).toBe(0);
+    await eventually(() => expect(first.count(/^took /gm)).toBe(6), longWait);
+    expect(await first.stop('SIGTERM')).toBe(0);
+    expect(second.count(/^shardId-/gm)).toBe(0);
+  });
+});
+
+/** The endpoints come from the environment, as in the guide. */
+function startGuideWorker(streamName: string, workerName: string) {
+  const [example = ''] = readExamples('docs/streams/nodejs.md', 'ts');
+  const program = example.replaceAll(/'(?:orders|billing)'/g, `'${streamName}'`);
+  const { AWS_ENDPOINT_URL_DYNAMODB, AWS_ENDPOINT_URL_KINESIS } = process.env;
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', program], {
+    cwd: import.meta.dirname,
+    env: {
+      AWS_ENDPOINT_URL_DYNAMODB,
+      AWS_ENDPOINT_URL_KINESIS,
+      AWS_REGION: region,
+      AWS_ACCESS_KEY_ID: credentials.accessKeyId,
+      AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
+      WORKER_NAME: workerName,
+    },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const closed = once(child, 'close');
+  let output = '';
+  child.stdout.on('data', (text) => (output += text));
+  return {
+    count: (lines: RegExp) => output.match(lines)?.length ?? 0,
+    /** Returns the exit code. */
+    stop: async (signal: NodeJS.Signals) => {
+      child.kill(signal);
+      await closed;
+      return child.exitCode;
+    },
+  };
+}
 
 type Seen = {
   readonly records: Set<string>;

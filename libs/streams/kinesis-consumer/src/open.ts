@@ -46,7 +46,7 @@ export type KinesisConsumerOptions = {
   readonly worker: string;
   /** Called each time this worker gets a lease. Returns the processor for the shard. */
   readonly processorOf: (shardId: string) => ShardProcessor;
-  /** How many workers there should be. Use fixedReplicas if the number doesn't change. */
+  /** The most workers that get shards. With an autoscaler, pass its maximum to fixedReplicas. */
   readonly replicas: ReplicaSource;
   /**
    * Called if the worker can't continue: a table or the stream was deleted, another process has the
@@ -232,7 +232,8 @@ function guard<Value>(callback: (value: Value) => unknown): (value: Value) => vo
 const noHints: Hints = { send: () => undefined, onHint: () => () => undefined };
 
 /**
- * A fixed number of workers, for programs without a StatefulSet.
+ * A fixed upper limit on the workers, for programs without a StatefulSet. The running workers divide
+ * the shards evenly, and any beyond the limit stay idle.
  *
  * @throws WindlassError `validation-failed` unless the count is an integer of at least 1
  */
