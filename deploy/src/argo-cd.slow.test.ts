@@ -20,6 +20,7 @@ import {
 import type { Manifest } from './testing/manifest.ts';
 
 const installationGuide = 'docs/getting-started/install.md';
+const argoGuide = 'docs/operations/argo-cd.md';
 const allParts = 'global.locks=true,global.streams=true,lease-consumer.consumer.stream.name=a';
 
 type Example = readonly [chart: ChartName, name: string, options: RenderOptions];
@@ -54,7 +55,7 @@ const examples: readonly Example[] = [
   ...chartNames.flatMap(listExamples),
   ...listExamples('platform'),
   ['platform', 'high availability', { values: ['../../high-availability/values.yaml'] }],
-  readGuideExample(installationGuide, 'JWT_ISSUERS'),
+  readGuideExample('docs/reference/installation.md', 'className'),
   readGuideExample('docs/operations/teams.md', 'teams:'),
 ];
 
@@ -74,7 +75,7 @@ it('no template reads the clock, or distinguishes an upgrade from an installatio
 });
 
 describe("the guide's Application", () => {
-  const { source, destination } = readYamlExample(installationGuide, 'kind: Application').spec;
+  const { source, destination } = readYamlExample(argoGuide, 'kind: Application').spec;
   const setJson = toAssignments(source.helm.valuesObject);
   let objects: readonly Manifest[] = [];
 

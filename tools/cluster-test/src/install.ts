@@ -78,11 +78,12 @@ export const serverImages = (['postgres', 'nats'] as const).flatMap((name) =>
   images[name] ? `--set=${name}.image=${images[name]}` : [],
 );
 
-/** The first values in the installation guide that contain `text`. */
+/** The first values in the installation guide, or else in its reference, that contain `text`. */
 export function readDocumentedValues(text: string): ReturnType<typeof parse> {
-  const guide = readFileSync(join(root, installationGuide), 'utf8');
+  const pages = [installationGuide, 'docs/reference/installation.md'];
+  const guide = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('');
   const block = guide.match(/(?<=^```yaml\n).*?(?=^```)/gms)?.find((each) => each.includes(text));
-  assert(block !== undefined, `${installationGuide} has values with "${text}"`);
+  assert(block !== undefined, `${pages.join(' or ')} has values with "${text}"`);
   return parse(block);
 }
 
@@ -146,7 +147,7 @@ const admin = ['--set', 'settings.ADMIN_USERS=admin'];
 
 /** Also upgrades. Needs `installTables`. The user `admin` is an admin. */
 export async function installSinglePod(...args: readonly string[]): Promise<void> {
-  await runDocumented('docs/operations/separate-charts.md', 'windlass $charts/windlass ', {
+  await runDocumented('docs/operations/single-pod.md', 'windlass $charts/windlass ', {
     helm: { windlass: [...admin, ...args] },
   });
 }

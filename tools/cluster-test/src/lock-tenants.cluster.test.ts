@@ -106,7 +106,7 @@ async function createTeam(namespace: string): Promise<Team> {
 
 /** One region. Also upgrades. */
 async function installLocks(...args: readonly string[]): Promise<void> {
-  await runDocumented('docs/operations/separate-charts.md', 'install_region()', {
+  await runDocumented('docs/reference/installation.md', 'install_region()', {
     replace: { 'install_region us-west us-east': '' },
     helm: { [release]: ['--set=region.peers=null', ...args] },
   });

@@ -31,10 +31,10 @@ beforeAll(async () => {
   const installLocks = async () => {
     // The cluster may have only one node.
     const shared = ['--set=settings.ALLOW_SHARED_KUBERNETES_NODE=true'];
-    await runDocumented('docs/operations/separate-charts.md', 'install_region()', {
+    await runDocumented('docs/reference/installation.md', 'install_region()', {
       helm: { [east]: shared, [west]: shared },
     });
-    await runDocumented('docs/operations/separate-charts.md', 'lockmgr-regions');
+    await runDocumented('docs/reference/installation.md', 'lockmgr-regions');
     await Promise.all([east, west].map(rolledOut));
   };
   const installApi = async () => {
@@ -65,8 +65,8 @@ it('serves new clients before and after the new nodes are added', async () => {
     await kubectl('-n', 'windlass', 'rollout', 'status', 'deployment/windlass', podTimeout);
     await expectNodes(3);
 
-    await runWithCall('docs/locks/regions.md', 'eu/lockmgr-0', {
-      'eu/lockmgr-0': 'us-east/lockmgr-3',
+    await runWithCall('docs/locks/add-region.md', 'eu/lockmgr-0', {
+      'eu/lockmgr-0 eu/lockmgr-1 eu/lockmgr-2': 'us-east/lockmgr-3',
     });
     await poll(async () => {
       expect((await windlass.run('status')).stdout).toMatch(

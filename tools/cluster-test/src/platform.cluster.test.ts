@@ -152,7 +152,7 @@ it('upgrades with a new migration, and leaves the servers running', async () => 
 
 it('finds its passwords and records after an uninstall', async () => {
   const before = await readRecords();
-  await runDocumented('docs/getting-started/install.md', 'helm uninstall');
+  await runDocumented('docs/reference/installation.md', 'helm uninstall');
   await kubectl(...own, 'wait', '--for=delete', 'pod/postgres-0', 'pod/nats-0', podTimeout);
   await install();
   expect(await readRecords()).toEqual(before);

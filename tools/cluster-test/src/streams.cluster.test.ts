@@ -31,7 +31,7 @@ beforeAll(async () => {
   ];
   await Promise.all([
     installSinglePod(),
-    runDocumented('docs/operations/separate-charts.md', `${release} $charts`, {
+    runDocumented('docs/reference/installation.md', `${release} $charts`, {
       helm: { [release]: values },
       replace: { 'eu-west-1': standInAws.region },
     }),

@@ -1,4 +1,4 @@
-/** Reads a namespace's team from its label and annotations. Pure. Read next: docs/operations/teams.md. */
+/** Reads a namespace's team from its label and annotations. Pure. Read next: docs/reference/teams.md. */
 import { parseNameList, type TeamRole, teamRoles } from '@windlass/base';
 import type { ObjectMeta } from '@windlass/kube-model';
 import type { PreviewPool, TeamMember, TeamNamespace } from '@windlass/postgres';

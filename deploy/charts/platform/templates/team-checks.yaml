@@ -24,7 +24,7 @@
 {{- end -}}
 
 {{- if and $teams .Values.worker.files.KUBECONFIG -}}
-  {{- fail "teams: the chart can't create namespaces in the cluster of worker.files.KUBECONFIG. Create them there, as in docs/operations/teams.md" -}}
+  {{- fail "teams: the chart can't create namespaces in the cluster of worker.files.KUBECONFIG. Create them there, as in docs/reference/teams.md" -}}
 {{- end -}}
 
 {{- range include "windlass-platform.accounts" . | splitList " " | compact -}}

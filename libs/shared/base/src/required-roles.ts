@@ -1,6 +1,6 @@
 /**
  * The lowest role for each request. The API enforces these tables, and the console and the command
- * line use them to explain what a member can't do. Read next: docs/operations/roles.md.
+ * line use them to explain what a member can't do. Read next: docs/reference/teams.md.
  */
 import type { TeamRole } from './team-roles.ts';
 

@@ -1,4 +1,4 @@
-/** Short forms of user IDs. See "Short names" in docs/operations/roles.md. */
+/** Short forms of user IDs. See "Short names" in docs/reference/teams.md. */
 import { isUuid } from './ids.ts';
 
 /** The guides install Windlass here, and the platform chart adds the accounts of people. */

@@ -1,6 +1,6 @@
 /**
  * A copy of the namespaces that belong to teams. Workers write it and the API reads it, so the API
- * knows the teams during an outage of the cluster. Read next: docs/operations/teams.md.
+ * knows the teams during an outage of the cluster. Read next: docs/reference/teams.md.
  */
 import type { TeamRole } from '@windlass/base';
 import { bindAll } from './bind.ts';

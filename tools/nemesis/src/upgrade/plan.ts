@@ -1,4 +1,7 @@
-/** The steps of the upgrade test, in the order of UPGRADING.md, and what runs after each. Pure. */
+/**
+ * The steps of the upgrade test, and what runs after each. Pure. Their order is that of
+ * docs/reference/installation.md.
+ */
 import { type Member, members } from '../fleet/members.ts';
 
 export type Age = 'old' | 'new';
