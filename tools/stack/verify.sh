@@ -71,7 +71,7 @@ if [ "${ONLY-}" = locks ]; then go=optional; else go=$stack; fi
 check go "$go" 1.21 "install Go $go_version or later; the first start compiles some of the local servers" go version
 check micromamba optional any "with it, the first start downloads Kubernetes, and is minutes faster" micromamba --version
 echo
-echo "To install Windlass in a cluster (see docs/operations/cluster.md). The local stack doesn't need these:"
+echo "To install Windlass in a cluster (see docs/getting-started/install.md). The local stack doesn't need these:"
 check docker "$cluster" any "install Docker to build images, or Podman with the command docker" docker version --format '{{.Client.Version}}'
 check kubectl "$cluster" any "install it, or use tools/bin/kubectl" kubectl version --client
 check helm optional 3 "install Helm 3 or 4, or use tools/bin/helm" helm version --short

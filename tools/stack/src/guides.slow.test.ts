@@ -168,7 +168,7 @@ describe.skipIf(hasSettings)('the local stack', () => {
   });
 
   it('the tour of regions in the guide works as written', { timeout }, async () => {
-    const guide = 'docs/locks/regions.md';
+    const guide = 'docs/locks/try-regions.md';
     const tour = await runOnStack(findExample(guide, 'make run STACK=regions'));
     expect(tour).toContain(`ken can't delete it: "You are a responder in shop.`);
     expect(tour).toContain('Acquired the lock across all regions');

@@ -315,7 +315,7 @@ describe('docs/reference/make.md', () => {
 describe('.env.example', () => {
   it('has the settings of the single pod, with their defaults', () => {
     const read = (path: string) => readFileSync(join(repositoryDir, path), 'utf8');
-    const rows = [...read('docs/operations/single-pod.md').matchAll(/^\| `(\w+)` +\| `(\d+)`/gm)];
+    const rows = [...read('docs/reference/installation.md').matchAll(/^\| `(\w+)` +\| `(\d+)`/gm)];
     expect(rows).toHaveLength(3);
     for (const [, name, value] of rows)
       expect(read('.env.example')).toContain(`${name}=${value}\n`);

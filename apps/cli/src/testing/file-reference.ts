@@ -98,7 +98,7 @@ A file for \`windlass apply\` has one YAML document for each deployment or datab
 ${exampleFile}
 \`\`\`
 
-Below, \`*\` marks a required field, \`[…]\` a list, and \`{…}\` an object. [Your editor](../getting-started/cli.md#in-your-editor) can show all nested fields.
+Below, \`*\` marks a required field, \`[…]\` a list, and \`{…}\` an object. [Your editor](clients.md#validate-files-in-your-editor) can show all nested fields.
 For \`shared\`, \`items\` and \`\${NAME}\`, see [environments](../deployments/environments.md).
 
 ## Deployment

@@ -4,10 +4,10 @@ import { createProgram } from '../program/program.ts';
 
 const introduction = `# CLI reference
 
-This is the help of each command. [The guide](../getting-started/cli.md) explains how to install and configure \`windlass\`. In a checkout, it is \`tools/bin/windlass\`.
+This is the help of each command. [The guide](../getting-started/cli.md) explains how to install \`windlass\`. For contexts, namespaces and exit codes, see [Command line and console](clients.md).
 
 \`--timeout\` is how long a command waits for its change, by default 15m. With \`--no-wait\`, it returns as soon as the change is accepted.
-\`--accept-risk\` continues even if the change [would cause an outage, swap or empty data, or replace all hosts](../deployments/preflight.md).
+\`--accept-risk\` continues even if the change [would cause an outage, swap or empty data, or replace all hosts](deployments.md#pass-the-preflight-check).
 
 This page is generated. After a change, run \`npx vitest run --project unit apps/cli -u\`.
 `;

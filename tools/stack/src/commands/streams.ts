@@ -98,6 +98,6 @@ function stateWithStreams(folder: StackFolder): StackState {
   }
   if (state.plan.streams) return state;
   throw new CommandFailure(
-    'Streams are disabled in this stack by STREAMS or KUBECONFIG. See docs/setup.md.',
+    'Streams are disabled in this stack by STREAMS or KUBECONFIG. See docs/reference/make.md.',
   );
 }
