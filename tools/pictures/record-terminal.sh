@@ -37,4 +37,4 @@ make clean run TOUR=0 STREAMS=off
 keyboard=.windlass/$STACK/keyboard
 mkfifo "$keyboard"
 termtosvg docs/images/terminal.svg --command 'sh tools/pictures/record-terminal.sh play' \
-  --screen-geometry 120x18 --template window_frame --max-frame-duration 1500 --loop-delay 8000 0<>"$keyboard"
+  --screen-geometry 100x20 --template window_frame --max-frame-duration 1500 --loop-delay 8000 0<>"$keyboard"

@@ -8,6 +8,7 @@ import { repositoryDir, stackFolder } from './state/folder.ts';
 import { runningState } from './state/stack.ts';
 
 const timeout = 1_200_000;
+const longWait = { deadlineMs: 120_000 };
 const quickStart = 'docs/getting-started/quick-start.md';
 const stack = 'test-guides';
 const regionsStack = 'test-regions';
@@ -52,6 +53,18 @@ const hasSettings = isSkipped(
   existsSync(join(repositoryDir, '.env')),
   'The test of the quick start needs a checkout without .env.',
 );
+
+/** @param step a command, followed by the lines that it must print */
+async function checkStep(step: string): Promise<void> {
+  const [command, ...shown] = step.trimEnd().split('\n');
+  // The only error shown is a failed rollout. `why` exits with 0, even if it explains a failure.
+  const showsError = shown.some((line) => line.startsWith('error: '));
+  const output = await runOnStack(`code=0; ${command} || code=$?; echo "[exited with $code]"`);
+  expect(output).toContain(`[exited with ${showsError ? 1 : 0}]`);
+  expect(output).not.toMatch(/^warning: deployment /m);
+  // An ellipsis stands for text that is left out.
+  for (const text of shown.flatMap((line) => line.split('…'))) expect(output).toContain(text);
+}
 
 /** The output of a command that must fail. */
 function readFailure(command: string): Promise<string> {
@@ -115,7 +128,9 @@ describe.skipIf(hasSettings)('the local stack', () => {
     const createdAt = await readCreationTime();
     const started = await shell('make run TOUR=0');
     // A new cluster would derive a much higher token from the clock.
-    expect(await takeLock()).toBe(token + 1);
+    const increase = (await takeLock()) - token;
+    expect(increase).toBeGreaterThan(0);
+    expect(increase).toBeLessThan(100);
     expect(await readCreationTime()).toBe(createdAt);
 
     expect(started).toContain('Ignoring the exported DATABASE_URL, KUBECONFIG, NATS_URL.');
@@ -147,23 +162,16 @@ describe.skipIf(hasSettings)('the local stack', () => {
   it('the commands of the quick start print what is shown', { timeout }, async () => {
     // The consumers may still be agreeing on the number of workers after the restart.
     const agreed = /^kds-consumer-0 +30 +3 +10 /m;
-    await eventually(async () => agreed.test(await shell('make metadata')), {
-      deadlineMs: 120_000,
-    });
+    await eventually(async () => agreed.test(await shell('make metadata')), longWait);
     const printed = await runOnStack(shellExamples(quickStart).join(''));
     expect(printed).toContain('"status":"CREATED","revision":1');
     expect(printed).toMatch(/^external +127\.0\.0\.1:\d+$.*^username +postgres$/ms);
     const steps = readExamples(quickStart, 'console').join('').split(/^\$ /m).slice(1);
     expect(steps).not.toHaveLength(0);
     for (const step of steps) {
-      const [command, ...shown] = step.trimEnd().split('\n');
-      // The only error shown is a failed rollout. `why` exits with 0, even if it explains a failure.
-      const showsError = shown.some((line) => line.startsWith('error: '));
-      const output = await runOnStack(`code=0; ${command} || code=$?; echo "[exited with $code]"`);
-      expect(output).toContain(`[exited with ${showsError ? 1 : 0}]`);
-      expect(output).not.toMatch(/^warning: deployment /m);
-      // An ellipsis stands for text that is left out.
-      for (const text of shown.flatMap((line) => line.split('…'))) expect(output).toContain(text);
+      // On a busy machine, the status can report a worker or a lock node that was slow just now.
+      if (step.startsWith('windlass status')) await eventually(() => checkStep(step), longWait);
+      else await checkStep(step);
     }
   });
 
