@@ -11,6 +11,7 @@ import { findSuggestions } from '../testing/suggestions.ts';
 const { folder, start, stop, kubectl } = createEndToEnd();
 const shop = join(folder.path, 'examples/shop');
 const up = `preview up pr-481 -f ${shop}/shop.yaml --secret shop=-`;
+const firstGuide = 'docs/getting-started/from-compose.md';
 const [opening = '', inspecting = '', closing = ''] = shellExamples('docs/deployments/previews.md');
 let pool: string;
 let production: string;
@@ -56,6 +57,11 @@ afterAll(async () => {
   await stop();
 });
 
+function saveGuideFile(): void {
+  const file = readExamples(firstGuide, 'yaml').find((each) => each.startsWith('# windlass.yaml'));
+  writeFileSync(join(shop, 'windlass.yaml'), file ?? '');
+}
+
 describe('a preview', { timeout: 240_000 }, () => {
   it('opens as in the guide, and prints only its URL', async () => {
     expect(await runExample(opening, { cwd: folder.path, env })).toBe(`${url}\n`);
@@ -100,12 +106,16 @@ describe('a preview', { timeout: 240_000 }, () => {
 
   it('is updated and renewed by the workflow', async () => {
     const before = await readJson('get preview pr-481');
-    const workflow = parse(readFileSync(join(shop, 'preview.yml'), 'utf8'));
+    saveGuideFile();
+    const [, workflow] = readExamples('docs/deployments/pipelines.md', 'yaml').map((text) =>
+      parse(text),
+    );
     const steps: { run?: string }[] = workflow.jobs.preview.steps;
     const scripts = steps.flatMap((step) => step.run ?? []);
     // GitHub would paste the value of an expression into the script.
     expect(scripts.join('\n')).not.toMatch(/\$\{\{| -n /);
     const job = {
+      IMAGE: 'shop',
       PREVIEW: 'pr-481',
       PREVIEW_ENV: 'API_KEY=changed',
       GITHUB_SHA: '3f1c9a2',
@@ -138,10 +148,8 @@ describe('a preview', { timeout: 240_000 }, () => {
   });
 
   it('opens from the production file of "From Compose to a URL", with its secret', async () => {
-    const guide = 'docs/getting-started/from-compose.md';
-    const file = readExamples(guide, 'yaml').find((each) => each.startsWith('# windlass.yaml'));
-    writeFileSync(join(shop, 'windlass.yaml'), file ?? '');
-    const script = shellExamples(guide).find((each) => each.includes('preview up')) ?? '';
+    saveGuideFile();
+    const script = shellExamples(firstGuide).find((each) => each.includes('preview up')) ?? '';
     await run('preview down pr-481');
     await eventually(async () => (await run('get previews')).stdout.includes(' free '), {
       deadlineMs: 90_000,
