@@ -70,8 +70,8 @@ function kinesis(folder: StackFolder, plan: StackPlan): Component {
     ...server(kinesisName, port, logFile),
     launch: async (signal) => {
       const dataDir = join(folder.data, kinesisName);
-      const running = await startKinesis({ dataDir, port, logFile, signal, keepsData: true });
-      return { ...toInstance(running.process), stop: running.stop };
+      const { process } = await startKinesis({ dataDir, port, logFile, signal, keepsData: true });
+      return toInstance(process);
     },
     probe: (signal) => probeHttp(`http://${loopbackHost}:${port}/healthcheck`, signal),
   };

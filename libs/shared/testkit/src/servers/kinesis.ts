@@ -8,10 +8,9 @@
  *
  * Below dataDir: its pid file, and `streams.json` if it keeps its data.
  */
-import { mkdirSync, statSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { plainEnv, startProcess } from './keeper.ts';
 import { freePorts, portOrFree } from './ports.ts';
@@ -21,18 +20,13 @@ import type { ServerOptions, ServerProcess } from './types.ts';
 /** A start takes 0.4 s on an idle machine. */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
-const dataFileName = 'streams.json';
-/** Each write contains all data, so it must not happen too often. */
-const saveIntervalMs = 5_000;
-const saveDeadlineMs = 2 * saveIntervalMs;
-const savePollMs = 250;
 /** The account's shard limit. AWS's default of 50 is too low for the tests. */
 const shardsMax = 10_000;
 
 export type KinesisOptions = ServerOptions & {
   /**
-   * True: the data is written to dataDir every few seconds, and read at the next start. `stop`
-   * waits for the next write, but a crash loses the latest changes. Default: false, which keeps it in memory only.
+   * True: the data is written to dataDir every few seconds and at `stop`, and read at the next
+   * start. A crash loses the latest changes. Default: false, which keeps it in memory only.
    */
   readonly keepsData?: boolean;
   /** How long a stream stays CREATING, UPDATING or DELETING after a change. Default: 100. */
@@ -86,28 +80,8 @@ async function startOnce(options: KinesisOptions): Promise<RunningKinesis> {
     signal: options.signal,
     check: () => isHealthy(`${url}/healthcheck`),
   });
-  const stop = async () => {
-    if (options.keepsData === true) await untilSaved(join(options.dataDir, dataFileName));
-    await server.stop();
-  };
+  const stop = async () => void (await server.stop());
   return { url, port, region, process: server, stop };
-}
-
-/**
- * Waits until the server has written its data once more, because it doesn't do that when it stops.
- * It writes the file in place, so the file must also have stopped changing.
- */
-async function untilSaved(file: string): Promise<void> {
-  const readTime = () => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
-  const untilMs = performance.now() + saveDeadlineMs;
-  const before = readTime();
-  let previous = before;
-  while (performance.now() < untilMs) {
-    await sleep(savePollMs);
-    const current = readTime();
-    if (current !== before && current === previous) return;
-    previous = current;
-  }
 }
 
 function settings(transitionMs: number): Record<string, string> {
@@ -123,12 +97,13 @@ function settings(transitionMs: number): Record<string, string> {
   };
 }
 
+/** Each write contains all data, so it must not happen too often. */
 function getPersistenceSettings(dataDir: string): Record<string, string> {
   mkdirSync(dataDir, { recursive: true });
   return {
     SHOULD_PERSIST_DATA: 'true',
     PERSIST_PATH: dataDir,
-    PERSIST_FILE_NAME: dataFileName,
-    PERSIST_INTERVAL: `${saveIntervalMs}ms`,
+    PERSIST_FILE_NAME: 'streams.json',
+    PERSIST_INTERVAL: '10s',
   };
 }
