@@ -1,5 +1,9 @@
 /** Checks the pods of `helm test`, which call the `/ready` of a release. */
-import { describe, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { run } from '@windlass/testkit';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { chartNames, render } from './testing/charts.ts';
 import { only } from './testing/manifest.ts';
 
@@ -28,6 +32,21 @@ describe('`helm test`', () => {
       expect(spec?.containers?.[0]?.args?.at(-1)).toContain(end);
     },
   );
+
+  it('waits for a release that is not ready yet', async () => {
+    const statuses = [503, 200];
+    const server = createServer((_request, response) => {
+      response.writeHead(statuses.shift() ?? 500).end('{}');
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/ready`;
+
+    const { spec } = only(await render('lockmgr'), 'Pod');
+    const [script = ''] = spec?.containers?.[0]?.args ?? [];
+    const { stdout } = await run(process.execPath, ['--eval', script, url]);
+    expect(stdout).toBe('503 {}\n200 {}\n');
+  });
 
   it.each(charts)(
     'has resources in %s, because a ResourceQuota rejects pods without them',

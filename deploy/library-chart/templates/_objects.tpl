@@ -154,10 +154,23 @@ spec:
       command: [node, --eval]
       args:
         - |
-          const response = await fetch(process.argv[1], { signal: AbortSignal.timeout(10_000) });
-          const text = await response.text();
-          console.log(response.status, text);
-          process.exitCode = response.ok && !text.includes('"postgres":"unavailable"') ? 0 : 1;
+          async function isReady() {
+            try {
+              const response = await fetch(process.argv[1], { signal: AbortSignal.timeout(10_000) });
+              const text = await response.text();
+              console.log(response.status, text);
+              return response.ok && !text.includes('"postgres":"unavailable"');
+            } catch (error) {
+              console.log(String(error.cause ?? error));
+              return false;
+            }
+          }
+          // Right after an installation, the lock nodes may have no leader yet, and DNS may have an old address.
+          const deadline = Date.now() + 60_000;
+          while (!(await isReady())) {
+            if (Date.now() > deadline) process.exit(1);
+            await new Promise((resolve) => setTimeout(resolve, 2_000));
+          }
         - http://{{ include "windlass.fullname" . }}.{{ include "windlass.namespace" . }}:{{ $port }}/ready
       {{- /* A ResourceQuota rejects pods without them. The program needs 62 MiB, and 0.3 s of CPU time. */}}
       resources:
