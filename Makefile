@@ -84,9 +84,9 @@ monitor: ## Watch consumers, leases and lag
 	$(do) monitor
 metadata: ## Show the metadata table (FORMAT=json: as JSON)
 	$(do) metadata
-test-shards: ## Change the number of shards (N=60)
+test-shards: ## Change the number of shards (N=60), with three consumers
 	$(do) test-shards
-test-workers: ## Change the number of consumers (N=5)
+test-workers: ## Change the number of consumers (N=5), with 30 shards
 	$(do) test-workers
 test-all: ## Test four combinations of shards and consumers
 	$(do) test-all

@@ -113,11 +113,20 @@ describe.skipIf(hasSettings)('the local stack', () => {
     },
   );
 
+  it('says how to get the lock manager back if adding streams fails', { timeout }, async () => {
+    const failed = await readFailure('make run ONLY=streams KINESIS_PORT=2024 NATS_PORT=2024');
+    expect(failed).toContain(`The stack is stopped now. Run \`make restart STACK=${stack}\``);
+    expect(await readFailure('windlass lock run kept -- true')).toContain('`make run ONLY=locks');
+    await shell('make restart');
+    expect(listComponents()).toEqual(['lockmgr', 'lockmgr-2', 'lockmgr-3']);
+  });
+
   it('ONLY=streams adds streams, which scale without Kubernetes', { timeout }, async () => {
     const output = await shell('make run ONLY=streams');
     const others = listComponents().filter((name) => !name.startsWith('lockmgr'));
     expect(others).toEqual(['nats', 'kinesis', 'dynamodb', 'streams']);
     expect(output).toContain('are in JetStream, each one once');
+    expect(output).not.toContain('Tour of locks');
     const { kinesis } = getState().plan.ports;
     expect(output).toContain(`export AWS_ENDPOINT_URL_KINESIS=http://127.0.0.1:${kinesis}\n`);
     expect(await shell('make test-workers N=2')).toMatch(/^✓ 15: changed/m);

@@ -113,7 +113,8 @@ function localAddresses(env: Environment): readonly string[] {
   return checkout ? stackAddresses(readLocalStack(checkout, env).ports) : [];
 }
 
-function suggestLocalStack(env: Environment): string {
+/** The end of a sentence. Empty outside a checkout. */
+export function suggestLocalStack(env: Environment): string {
   const checkout = env['WINDLASS_CHECKOUT'];
   if (!checkout) return '';
   const { makeOption } = readLocalStack(checkout, env);

@@ -13,7 +13,12 @@ import {
 import { Failure } from '../failure.ts';
 import { exitWithSigint } from '../interrupt.ts';
 import type { Io } from '../io.ts';
-import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
+import {
+  type LockRunConfig,
+  type LockRunOptions,
+  readConfig,
+  suggestLocalStack,
+} from './config.ts';
 import { findInheritedDescriptors, isUnderNohup } from './inherited.ts';
 import { printNotice } from './notice.ts';
 import { terminatingSignals } from './signals.ts';
@@ -124,7 +129,9 @@ function toFailure({ cause, code, message }: LockError, config: LockRunConfig): 
   const proxy = config.proxy ? `, and the proxy ${config.proxy.host} or NO_PROXY` : '';
   const tls = config.tls === null ? '. If the lock manager uses TLS, set LOCKS_CA_FILE' : '';
   const hints: Partial<Record<LockErrorCode, string>> = {
-    Unavailable: `. Check LOCKS_ADDRESS${proxy}${tls}`,
+    Unavailable: config.isLocal
+      ? `. Set LOCKS_ADDRESS to a running lock manager${suggestLocalStack(config.env)}`
+      : `. Check LOCKS_ADDRESS${proxy}${tls}`,
     Untrusted: '. Check LOCKS_CA_FILE, and for mutual TLS, LOCKS_CERT_FILE and LOCKS_KEY_FILE',
   };
   return new Failure(failureCodes[code] ?? 'unavailable', `${message}${hints[code] ?? ''}`);

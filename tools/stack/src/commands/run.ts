@@ -45,7 +45,7 @@ import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { readKnownState, type StackState } from '../state/state-file.ts';
 import { supervisorName } from '../supervisor/log-files.ts';
 import { errorMessage } from '../system-errors.ts';
-import { addSystems, hasAllSystems } from '../systems.ts';
+import { addSystems, hasAllSystems, type Only } from '../systems.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
 import { CommandFailure } from './failure.ts';
@@ -63,14 +63,19 @@ const exitInterrupted = 130;
 
 /** Resolves with the exit code. */
 export async function run(folder: StackFolder, requested: StackSettings): Promise<number> {
-  const settings = await stopIfIncomplete(folder, requested);
-  const isNew = await bringUp(folder, settings, 'everything');
+  const running = runningState(folder);
+  const earlier = running === null ? [] : running.plan.only;
+  const settings = { ...requested, only: addSystems(earlier, requested.only) };
+  const isNew =
+    running === null || hasAllSystems(earlier, requested.only)
+      ? await bringUp(folder, requested, 'everything')
+      : await restartWithMore(folder, settings, running);
   process.once('SIGINT', () => {
     const see = ['status', 'stop'].map((command) => makeCommand(folder.stack, command));
     print(`\nThe stack keeps running in the background. See ${see.join(' and ')}.`);
     process.exit(exitInterrupted);
   });
-  const building = settings.only === null ? buildClients() : null;
+  const building = requested.only === null ? buildClients() : null;
   const [state] = await Promise.all([waitForStart(folder, settings), building]);
   // stack.sh notes the time before it installs anything.
   const startedMs = Number(process.env['WINDLASS_STARTED_MS'] ?? performance.timeOrigin);
@@ -78,7 +83,7 @@ export async function run(folder: StackFolder, requested: StackSettings): Promis
   if (isNew) printSuccess(`Windlass is ready (${readyAfter})`);
   else print('Windlass is ready.');
   try {
-    if (settings.tour && isNew) await showTour(folder, state, settings);
+    if (settings.tour && isNew) await showTour(folder, state, settings, earlier);
   } finally {
     print();
     for (const line of addressLines(folder, state)) print(line);
@@ -87,33 +92,40 @@ export async function run(folder: StackFolder, requested: StackSettings): Promis
 }
 
 /**
- * A supervisor's plan can't change. So if the running stack lacks a requested system, it is stopped,
- * and the next start has the systems of both. The data stays on disk.
+ * Adds systems to a running stack. That takes a restart, because a supervisor's plan can't change.
+ * The data stays on disk.
  *
- * @returns the settings for that start
+ * @returns true if this call started the new supervisor
  */
-async function stopIfIncomplete(
+async function restartWithMore(
   folder: StackFolder,
-  requested: StackSettings,
-): Promise<StackSettings> {
-  const running = runningState(folder);
-  if (running === null || hasAllSystems(running.plan.only, requested.only)) return requested;
-  const settings = { ...requested, only: addSystems(running.plan.only, requested.only) };
+  settings: StackSettings,
+  running: StackState,
+): Promise<boolean> {
   // The running systems stay available during downloads, and if one of them fails.
   await ensurePrograms(settings, chooseOperator(settings, running));
   print('Restarting the stack to add the missing systems. Its data is kept.');
   await stopSupervisor(running.supervisor, folder);
-  return settings;
+  try {
+    return await bringUp(folder, settings, 'everything');
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error;
+    const restart = makeCommand(folder.stack, 'restart');
+    throw new CommandFailure(
+      `${error.message}\nThe stack is stopped now. Run ${restart} to start its earlier systems again.`,
+    );
+  }
 }
 
 async function showTour(
   folder: StackFolder,
   state: StackState,
   settings: StackSettings,
+  skipped: Only,
 ): Promise<void> {
   print('Here is a tour of its features. The addresses follow at the end.');
   try {
-    await runTour(folder, state, settings);
+    await runTour(folder, state, settings, skipped);
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error;
     const stop = makeCommand(folder.stack, 'stop');

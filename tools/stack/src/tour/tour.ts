@@ -21,7 +21,7 @@ import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import type { StackState } from '../state/state-file.ts';
 import { errorMessage } from '../system-errors.ts';
-import { hasSystem } from '../systems.ts';
+import { hasSystem, type Only } from '../systems.ts';
 import { createTourApi, TourFailure, tourAccess } from './api.ts';
 import { tourDatabases } from './databases.ts';
 import { tourLocks } from './locks.ts';
@@ -42,18 +42,24 @@ const tourNamespace = 'windlass-tour';
 const tourStepDeadlineMs = 60_000;
 const externalStepDeadlineMs = 300_000;
 
-/** @throws CommandFailure if the platform doesn't do what it should */
+/**
+ * @param skipped the systems that were running before this start. A tour would disturb their users
+ * @throws CommandFailure if the platform doesn't do what it should
+ */
 export async function runTour(
   folder: StackFolder,
   state: StackState,
   settings: StackSettings,
+  skipped: Only,
 ): Promise<void> {
-  const { only } = state.plan;
+  const { only, streams } = state.plan;
   const context = only === null ? await showDeploymentsTour(state, settings) : null;
   if (context !== null) await showRolesTour(context, state, settings);
   if (context !== null && state.plan.ports.operator > 0) await showDatabasesTour(context, settings);
-  if (hasSystem(only, 'locks')) await showLocksTour(state, settings);
-  if (state.plan.streams) await showStreamsTour(folder, state);
+  if (hasSystem(only, 'locks') && !hasSystem(skipped, 'locks')) {
+    await showLocksTour(state, settings);
+  }
+  if (streams && !hasSystem(skipped, 'streams')) await showStreamsTour(folder, state);
 }
 
 async function showStreamsTour(folder: StackFolder, state: StackState): Promise<void> {
