@@ -198,7 +198,7 @@ function signInWithProvider(): void {
     await link(page, 'Log in').click();
     await button(page, 'admin, account').waitFor();
     const [guide] = await Promise.all([page.waitForEvent('popup'), link(page, 'Guide').click()]);
-    await link(guide, 'The reference').click();
+    await link(guide, 'the fields').click();
     await guide.waitForURL(`${apiUrl}/runbooks/docs/reference/file`);
     await page.goto(`${apiUrl}/runbooks`);
     await link(page, 'quota').click();

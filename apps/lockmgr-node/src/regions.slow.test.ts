@@ -93,7 +93,7 @@ describe('global locks', { timeout: 200_000 }, () => {
       const script = example
         // The lines before this one start another cluster.
         .replace(/^.*(?=grpcurl -plaintext 127)/s, '')
-        .replaceAll(/^(?:TOKEN|kubectl|sleep).*$/gm, '')
+        .replaceAll(/^(?:TOKEN|kubectl|sleep|kill).*$/gm, '')
         .replaceAll(/localhost:9090|127\.0\.0\.1:19090/g, address);
       return runExample(script, { cwd: folder.path });
     };
