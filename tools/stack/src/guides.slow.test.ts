@@ -113,6 +113,12 @@ describe.skipIf(hasSettings)('the local stack', () => {
     },
   );
 
+  it('still runs the commands of kubectl that need no cluster', { timeout }, async () => {
+    const kubeconfig = `.windlass/${stack}/data/kubernetes/kubeconfig`;
+    const output = await shell(`KUBECONFIG=${kubeconfig} kubectl version --client`);
+    expect(output).toContain('Client Version');
+  });
+
   it('says how to get the lock manager back if adding streams fails', { timeout }, async () => {
     const failed = await readFailure('make run ONLY=streams KINESIS_PORT=2024 NATS_PORT=2024');
     expect(failed).toContain(`The stack is stopped now. Run \`make restart STACK=${stack}\``);
