@@ -25,7 +25,7 @@ import { chooseNamespace } from '../common/use-cases/names.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { requireAllowedExtensions, requireBackupsForTests } from './check-operation.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { findMissingForBackups, findMissingOperator } from './prerequisites.ts';
+import { findMissingForOperation, findMissingOperator } from './prerequisites.ts';
 import { chooseArchiveVersion, findRestore, type Restore } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 
@@ -69,7 +69,7 @@ export async function prepareCreation(
     verifyEveryDays: body.verifyEveryDays ?? null,
   };
   const creation = { type: OperationType.Create, change: {} };
-  const missing = await findMissingForBackups(deps.kube, database, creation);
+  const missing = await findMissingForOperation(deps.kube, database, creation);
   if (missing !== null) throw new WindlassError('conflict', missing);
   return database;
 }

@@ -3,12 +3,16 @@
  * failing. What can't be read is unknown, not missing: the worker checks it again.
  */
 import {
+  applyChange,
+  type BackupDriver,
   type BackupRequirement,
+  type ClusterObject,
   describeMissingOperator,
   findDrivers,
   getDriver,
   OperationType,
   operationRules,
+  type SpecChange,
 } from '@windlass/database-model';
 import type { DatabaseRecord, PlannedOperation } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
@@ -17,16 +21,12 @@ import { findObject, isDenied, type KubeClient, KubeError } from '@windlass/kube
 type Database = Pick<DatabaseRecord, 'engine' | 'operator' | 'namespace' | 'resourceName' | 'spec'>;
 
 /** The reasons for the user. Null: it is installed, isn't needed, or is unknown. */
-type Missing = { readonly operator: string | null; readonly backups: string | null };
+export type Missing = { readonly operator: string | null; readonly backups: string | null };
+
+export const nothingMissing: Missing = { operator: null, backups: null };
 
 /** A client waits for the response, and an operation can be accepted without this check. */
 const deadlineMs = 2_000;
-
-/** A single backup needs the same as any schedule. */
-const anySchedule = {
-  type: OperationType.ScheduleBackups,
-  change: { backupSchedule: '0 0 * * *' },
-};
 
 /** Call it before the transaction, so that no row is locked while the cluster responds. */
 export async function findMissing(
@@ -34,11 +34,24 @@ export async function findMissing(
   database: Database | null,
   operation: PlannedOperation,
 ): Promise<Missing> {
-  if (database === null || operationRules[operation.type].isRemoval)
-    return { operator: null, backups: null };
+  if (database === null || operationRules[operation.type].isRemoval) return nothingMissing;
   const [operator, backups] = await Promise.all([
     findMissingOperator(kube, database),
-    findMissingForBackups(kube, database, operation),
+    findMissingForOperation(kube, database, operation),
+  ]);
+  return { operator, backups };
+}
+
+/** Like `findMissing`, for a change whose operations aren't planned yet. */
+export async function findMissingForChange(
+  kube: KubeClient | null,
+  database: Database,
+  change: SpecChange,
+): Promise<Missing> {
+  const hasSchedule = applyChange(database.spec, change).backupSchedule !== null;
+  const [operator, backups] = await Promise.all([
+    findMissingOperator(kube, database),
+    hasSchedule ? findMissingForBackups(kube, database) : null,
   ]);
   return { operator, backups };
 }
@@ -66,16 +79,40 @@ export async function findMissingOperator(
   }
 }
 
-/** The reason, if the cluster is known to lack a plugin or a store that the operation needs. */
-export async function findMissingForBackups(
+/** The reason, if the cluster is known to lack a plugin or a store that backups need. */
+export function findMissingForBackups(
   kube: KubeClient | null,
-  { engine, operator, namespace, resourceName, spec }: Database,
+  database: Database,
+): Promise<string | null> {
+  return findUnmetRequirement(kube, database, (backups, resource) =>
+    backups.listScheduleRequirements(resource),
+  );
+}
+
+/** Like `findMissingForBackups`, but only for what this operation needs. */
+export function findMissingForOperation(
+  kube: KubeClient | null,
+  database: Database,
   operation: PlannedOperation,
+): Promise<string | null> {
+  // A single backup needs the same as any schedule.
+  if (operation.type === OperationType.Backup) return findMissingForBackups(kube, database);
+  return findUnmetRequirement(kube, database, (backups, resource) =>
+    backups.listRequirements({ ...operation, spec: database.spec }, resource),
+  );
+}
+
+async function findUnmetRequirement(
+  kube: KubeClient | null,
+  { engine, operator, namespace, resourceName }: Database,
+  listNeeded: (
+    backups: BackupDriver,
+    resource: ClusterObject | null,
+  ) => readonly BackupRequirement[],
 ): Promise<string | null> {
   if (kube === null || operator === null) return null;
   const { backups, resource: kind } = getDriver(engine, operator);
-  const planned = { ...(operation.type === OperationType.Backup ? anySchedule : operation), spec };
-  if (backups.listRequirements(planned, null).length === 0) return null;
+  if (listNeeded(backups, null).length === 0) return null;
   try {
     // An adopted resource can name its own store.
     const resource = await findObject(kube, kind, {
@@ -87,7 +124,7 @@ export async function findMissingForBackups(
       if (error instanceof KubeError && error.status === 404) return null;
       throw error;
     });
-    for (const each of backups.listRequirements(planned, resource))
+    for (const each of listNeeded(backups, resource))
       if (await isMissing(kube, namespace, each)) return each.problem;
     return null;
   } catch (error) {

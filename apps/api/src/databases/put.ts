@@ -44,7 +44,7 @@ import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { invalidChange, toError } from './errors.ts';
 import { requireNoCopy } from './find.ts';
-import { findMissing, requireInstalled } from './prerequisites.ts';
+import { findMissingForChange, nothingMissing, requireInstalled } from './prerequisites.ts';
 import { checkLoginUnused } from './read-only-login.ts';
 import { readRestoreRequest } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
@@ -108,10 +108,10 @@ async function acceptPut(
   // Everything that needs the cluster happens first, so that no row is locked meanwhile.
   const existing = await deps.databases.getDatabase(context.scope, name);
   const offer = existing && body.version ? await findOffer(deps.kube, existing) : null;
-  // The operations aren't planned yet. None of them needs more than a recreation with these fields.
-  const recreation = { type: OperationType.Recreate, change: getRequestedFields(body) };
-  const missing = await findMissing(deps.kube, existing, recreation);
-  const loginInUse = await checkLoginUnused(deps, existing, recreation.change);
+  const change = getRequestedFields(body);
+  const missing =
+    existing === null ? nothingMissing : await findMissingForChange(deps.kube, existing, change);
+  const loginInUse = await checkLoginUnused(deps, existing, change);
   // An error waits until a retry is ruled out: the first attempt may have caused it.
   const creation = existing === null ? prepareCreation(deps, command.caller, body) : null;
   await Promise.allSettled([creation]);

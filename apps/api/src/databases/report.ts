@@ -1,6 +1,6 @@
 /** Reads what databases contribute to /overview and /why. The model diagnoses it. */
 
-import { findConflict, OperationType, operationRules } from '@windlass/database-model';
+import { findConflict, type OperationType, operationRules } from '@windlass/database-model';
 import {
   addUsage,
   type DatabaseFacts,
@@ -115,8 +115,7 @@ async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
 }
 
 function readBackupObstacle(kube: KubeClient | null, database: DatabaseRecord) {
-  const backup = { type: OperationType.Backup, change: {} };
-  return readDetail(() => findMissingForBackups(kube, database, backup), 'checking for backups');
+  return readDetail(() => findMissingForBackups(kube, database), 'checking for backups');
 }
 
 function diagnose(

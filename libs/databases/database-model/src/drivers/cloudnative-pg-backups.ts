@@ -14,6 +14,7 @@ import type {
   Archive,
   Backup,
   BackupDriver,
+  BackupRequirement,
   PatchOperation,
   PlannedChange,
   ScheduleInput,
@@ -58,21 +59,26 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
   listRequirements: ({ type, change, spec }, resource) => {
     const { writesSchedule } = operationRules[type];
     if (!writesSchedule || { ...spec, ...change }.backupSchedule === null) return [];
-    const name = (resource && findArchive(resource))?.store ?? defaultStoreName;
-    const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see ${citeGuide('backups')}).`;
-    const noPlugin =
-      'Backups require the Barman Cloud plugin, which is not installed in the cluster.';
-    return [
-      { needs: 'kind', kind: stores, problem: noPlugin },
-      { needs: 'object', kind: stores, name, problem },
-      { needs: 'kind', kind: schedules, problem: "The cluster doesn't serve ScheduledBackups." },
-    ];
+    return listScheduleRequirements(resource);
   },
+  listScheduleRequirements,
   schedules: { kind: schedules, read: readSchedule, isChangedBy, plan: planSchedules },
   kind: backups,
   backupSelector: (resourceName) => `${clusterLabel}=${resourceName}`,
   readBackup,
 };
+
+function listScheduleRequirements(resource: ClusterObject | null): readonly BackupRequirement[] {
+  const name = (resource && findArchive(resource))?.store ?? defaultStoreName;
+  const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see ${citeGuide('backups')}).`;
+  const noPlugin =
+    'Backups require the Barman Cloud plugin, which is not installed in the cluster.';
+  return [
+    { needs: 'kind', kind: stores, problem: noPlugin },
+    { needs: 'object', kind: stores, name, problem },
+    { needs: 'kind', kind: schedules, problem: "The cluster doesn't serve ScheduledBackups." },
+  ];
+}
 
 /** The archive that a Cluster writes to. Null if it has none. */
 export function findArchive({ metadata, spec }: ClusterObject): Archive | null {

@@ -168,6 +168,10 @@ export type BackupDriver = {
     operation: PlannedChange,
     resource: ClusterObject | null,
   ) => readonly BackupRequirement[];
+  /** What any backup schedule needs, whichever operation writes it. */
+  readonly listScheduleRequirements: (
+    resource: ClusterObject | null,
+  ) => readonly BackupRequirement[];
   /** Schedules are updated in an operation's last step, when the database runs with the change. */
   readonly schedules: {
     readonly kind: ObjectKind;

@@ -71,7 +71,8 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
     },
     store: null,
     restore: null,
-    listRequirements,
+    listRequirements: (operation) => toRequirements(getKinds(operation)),
+    listScheduleRequirements: () => toRequirements([configurations]),
     schedules: {
       kind: configurations,
       read: ({ metadata: { name: resourceName = '' }, spec }) => {
@@ -111,8 +112,7 @@ function getKinds(operation: PlannedChange): readonly ObjectKind[] {
   }
 }
 
-function listRequirements(operation: PlannedChange): readonly BackupRequirement[] {
-  const kinds = getKinds(operation);
+function toRequirements(kinds: readonly ObjectKind[]): readonly BackupRequirement[] {
   if (kinds.length === 0) return [];
   const problem = 'Backups require KubeStash, which is not installed in the cluster.';
   const noSecret =
