@@ -1,6 +1,6 @@
 /** The errors that the use cases of databases throw. */
 
-import { formatIdentifier, shortName, unreachable } from '@windlass/base';
+import { fail, formatIdentifier, ok, type Result, shortName, unreachable } from '@windlass/base';
 import { adviseCreateAgain, adviseRecreate } from '@windlass/database-model/diagnosis';
 import {
   type AcceptedPut,
@@ -12,6 +12,14 @@ import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { payloadMismatch, toQuotaError } from '../common/use-cases/errors.ts';
 
 type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
+
+/**
+ * Returns a step's error as a value. The step can then run before a transaction, which decides
+ * whether the error matters.
+ */
+export function toResult<Value>(step: Promise<Value>): Promise<Result<Value, unknown>> {
+  return step.then(ok, fail);
+}
 
 export function toError(outcome: Rejection, name: string): WindlassError {
   switch (outcome.kind) {

@@ -1,5 +1,5 @@
 /** Starts the restore tests that are due. Every replica runs this, and PostgreSQL coordinates them. */
-import { pause } from '@windlass/base';
+import { ok, pause } from '@windlass/base';
 import { type DatabaseRecord, systemActor, takeTestTurn } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { superviseLoop } from '@windlass/lifecycle';
@@ -66,7 +66,7 @@ async function startClaimedTest(deps: ScheduleDeps, original: DatabaseRecord): P
   };
   const accepted = await deps.databases.transaction(async (tx) => {
     const hasTurn = await takeTestTurn(tx, original, context.deadlineMs);
-    return hasTurn ? acceptTest(tx, context, original, copy) : null;
+    return hasTurn ? acceptTest(tx, context, original, ok(copy)) : null;
   });
   if (accepted !== null) deps.onCommitted(accepted.database);
 }

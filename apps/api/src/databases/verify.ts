@@ -1,5 +1,5 @@
 /** Starts a restore test. Workers finish it, and delete its copy. Read next: verify-schedule.ts. */
-import { formatIdentifier, toNameArguments } from '@windlass/base';
+import { formatIdentifier, type Result, toNameArguments } from '@windlass/base';
 import { type Backup, Operator, toCopyName } from '@windlass/database-model';
 import {
   type AcceptContext,
@@ -22,7 +22,7 @@ import { readBackups } from './backups.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import { prepareCreation, randomSuffix } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { noDatabase, toError } from './errors.ts';
+import { noDatabase, toError, toResult } from './errors.ts';
 import { requireDatabase, requireNoCopy } from './find.ts';
 
 /** Returns the copy and its creation. If a test is already running, it returns that one. */
@@ -34,28 +34,29 @@ export async function verifyDatabase(
   const context = { ...toWriteContext(command, `VERIFY ${target}`, {}), ...deps.limits };
   const original = await requireDatabase(deps, command.caller, target);
   requireNoCopy(original);
-  // An error waits until a retry and a running test are ruled out.
-  const copy = prepareCopy(deps, command.caller, original);
-  await Promise.allSettled([copy]);
+  // This reads the cluster, so it runs before any row is locked.
+  const copy = await toResult(prepareCopy(deps, command.caller, original));
   const accepted = await deps.databases.transaction((tx) =>
     acceptTest(tx, context, original, copy),
   );
   return completeOperation(deps, command, target, accepted);
 }
 
-/** @param copy already settled, so that no row is locked while the cluster responds */
+/** @param copy a retry or a running test needs no new copy, so they ignore its error */
 export async function acceptTest(
   tx: Transaction,
   context: AcceptContext,
   { id, name }: DatabaseRecord,
-  copy: NewDatabase | Promise<NewDatabase>,
+  copy: Result<NewDatabase, unknown>,
 ): Promise<AcceptedOperation> {
   const original = await lockDatabase(tx, context.scope, id);
   if (original === null) throw noDatabase(name);
-  const outcome: OpenTest | CreateDatabaseOutcome =
-    (await findRetry(tx, context)) ??
-    (await findOpenTest(tx, original)) ??
-    (await startTest(tx, original, { ...context, ...(await copy) }));
+  let outcome: OpenTest | CreateDatabaseOutcome | null =
+    (await findRetry(tx, context)) ?? (await findOpenTest(tx, original));
+  if (outcome === null) {
+    if (!copy.ok) throw copy.error;
+    outcome = await startTest(tx, original, { ...context, ...copy.value });
+  }
   if ('operation' in outcome) return outcome;
   throw toError(outcome, outcome.kind === 'deleting' ? outcome.database.name : name);
 }
