@@ -1,5 +1,11 @@
 /** Databases and their operations in PostgreSQL. Read next: contract.ts, leadership.ts. */
-export { enqueueOperation, lockDatabase, readQueue, toQueue } from './accept-operation.ts';
+export {
+  enqueueOperation,
+  lockDatabase,
+  type OperationQueue,
+  readQueue,
+  toQueue,
+} from './accept-operation.ts';
 export { writeSettings } from './change-settings.ts';
 export { queueDatabaseDeletion } from './clear-namespace.ts';
 export * from './contract.ts';
