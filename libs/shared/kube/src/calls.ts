@@ -39,6 +39,13 @@ export type WriteOptions = {
   readonly dryRun?: boolean;
 };
 
+export type ApplyOptions = WriteOptions & {
+  /** Takes over the fields of other managers. */
+  readonly force?: boolean;
+  /** It is a conflict if the object exists. Unlike after `create`, a later apply can remove fields. */
+  readonly mustNotExist?: boolean;
+};
+
 export type DeleteOptions = {
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
   /** Default: Background, which deletes the object immediately, and its dependents later. */
@@ -173,6 +180,9 @@ export function createCall<Kind extends KubeObject>(
   };
 }
 
+/** The revision of an empty etcd, so no object has it. */
+const unusedResourceVersion = '1';
+
 /**
  * Server-side apply. With a resourceVersion in the metadata, it is a conflict if the object has
  * changed since. The uid makes it a conflict if the object was deleted. With the version alone,
@@ -181,12 +191,14 @@ export function createCall<Kind extends KubeObject>(
 export function applyCall<Kind extends KubeObject>(
   resource: Resource<Kind>,
   object: KubeInput,
-  options: WriteOptions & { readonly force?: boolean },
+  options: ApplyOptions,
 ): Call<Kind> {
   const { uid, resourceVersion } = object.metadata;
   const both = (resourceVersion === undefined) === (uid === undefined);
   assert(both, 'an apply needs both metadata.uid and metadata.resourceVersion, or neither');
-  return patchCall('apply', resource, toKey(resource, object), toBody(resource, object), options);
+  const version = options.mustNotExist ? { resourceVersion: unusedResourceVersion } : {};
+  const body = toBody(resource, { ...object, metadata: { ...object.metadata, ...version } });
+  return patchCall('apply', resource, toKey(resource, object), body, options);
 }
 
 const patchTypes = {

@@ -261,6 +261,16 @@ describe('versions and owners', () => {
     expect(classifyKubeError(await catchKubeError(apply()))).toBe('conflict');
     expect(getEnvironment(await client.get(deployments, key))).toEqual({ A: 'new' });
   });
+
+  it('applies an object that must not exist only once', async () => {
+    const options = { ...windlass, force: true, mustNotExist: true };
+    const apply = (A: string) =>
+      client.apply(deployments, deployment(namespace, 'web', { A }), options);
+    await apply('first');
+    expect(classifyKubeError(await catchKubeError(apply('late')))).toBe('conflict');
+    const live = await client.get(deployments, { namespace, name: 'web' });
+    expect(getEnvironment(live)).toEqual({ A: 'first' });
+  });
 });
 
 describe('errors of a real API server', () => {

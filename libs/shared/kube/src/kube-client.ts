@@ -10,6 +10,7 @@ import type { KubeObject } from '@windlass/kube-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { WebSocket } from 'ws';
 import {
+  type ApplyOptions,
   applyCall,
   createCall,
   type DeleteOptions,
@@ -76,12 +77,12 @@ export type KubeClient = {
   /**
    * Server-side apply. Set both metadata.uid and metadata.resourceVersion, or neither. With them,
    * it is a conflict if the object has changed or was deleted. Without them, it creates a missing
-   * object. `force` takes over fields of other managers.
+   * object.
    */
   readonly apply: <Kind extends KubeObject>(
     resource: Resource<Kind>,
     object: KubeInput,
-    options: WriteOptions & CallOptions & { readonly force?: boolean },
+    options: ApplyOptions & CallOptions,
   ) => Promise<Kind>;
   readonly jsonPatch: <Kind extends KubeObject>(
     resource: Resource<Kind>,
