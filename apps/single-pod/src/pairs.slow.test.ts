@@ -6,7 +6,6 @@
 import {
   type Driver,
   getRequestDriver,
-  isHandover,
   isLoginChange,
   kubeStashKinds,
   OperationType,
@@ -32,6 +31,8 @@ type Database = {
   readonly driver: Driver;
   readonly key: { readonly namespace: string; readonly name: string };
 };
+
+const isHandover = (type: OperationType) => type === 'adopt' || type === 'unadopt';
 
 /** The fields of the operation that hangs, and those of the corrected file. */
 const lessMemory = { memory: '512Mi' };

@@ -94,7 +94,7 @@ it('accepts the patches that turn backups on, begin a new archive, and turn them
   const archives = [];
   for (const [type, change] of steps) {
     const made = driver.changes.make({ type, change, spec, acceptedAt: now, now }, resource);
-    const operations = made.kind === 'patch' ? made.operations : [];
+    const operations = made.operations;
     resource = await kube.jsonPatch({ ...clusters, group }, identity, operations, write);
     spec = { ...spec, ...change };
     archives.push(driver.backups.store?.findArchive(resource)?.name);

@@ -12,7 +12,7 @@ import {
   splitIdentifier,
   type TeamRole,
 } from '@windlass/base';
-import { isDeletion, type OperationType, queueRules } from '@windlass/database-model';
+import { isDeletion, type OperationType, operationRules } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import { getReplayRole, isDeleted, RequestStatus } from '@windlass/deployment-model';
 import type { DeploymentStores } from '@windlass/deployment-store';
@@ -97,7 +97,7 @@ async function findRequirement(
 async function holdsDeletion(databases: DatabaseStore, scope: Scope, id: string): Promise<boolean> {
   const operation = await databases.getOperation(scope, id);
   if (operation === null || operation.isSettled) return false;
-  if (!queueRules[operation.type].holdsDeletion) return false;
+  if (!operationRules[operation.type].queue.holdsDeletion) return false;
   const database = await databases.getDatabase(scope, operation.databaseId);
   if (database === null) return false;
   const { unsettled } = await databases.readQueue(database);

@@ -7,8 +7,8 @@ import { connectPostgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testNats, testPostgres } from '@windlass/testkit';
 import { afterEach, expect, it } from 'vitest';
-import { leaseMs } from './advance-database.ts';
 import { type ConsumerDeps, startDatabaseConsumer } from './consumer.ts';
+import { leaseMs } from './execute-plan.ts';
 import { requestInstanceChecks } from './instances.ts';
 import { requestMissedChecks } from './status-sync.ts';
 

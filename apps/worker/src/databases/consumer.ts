@@ -46,7 +46,14 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
   log.info('operation_workers_started', { count: concurrency });
   return queue.consume({ concurrency, slowAfterMs }, (work, signal) => {
     const wake = () => queue.wake(work);
-    const check = { ...deps, signal, wake, backupSecret, hasOtherInstallations };
+    const check = {
+      ...deps,
+      clock: systemClock,
+      signal,
+      wake,
+      backupSecret,
+      hasOtherInstallations,
+    };
     return bulkhead(work, (attempting) => advanceDatabase(check, work.key, attempting));
   });
 }

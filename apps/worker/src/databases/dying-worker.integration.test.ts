@@ -1,5 +1,6 @@
 /** A worker that crashes in every other step, before it can record the result. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { systemClock } from '@windlass/base';
 import { getDriver, getRequestDriver } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { createLog } from '@windlass/telemetry';
@@ -28,7 +29,7 @@ function dyingStore(store: DatabaseStore): DatabaseStore {
   return {
     ...store,
     leaseDatabase: (key) => store.leaseDatabase(key, leaseMs),
-    renewLease: (lease) => store.renewLease(lease, leaseMs),
+    renewLease: (lease, _ms, mark) => store.renewLease(lease, leaseMs, mark),
     recordAndRelease: async (lease, result) => {
       checks += 1;
       if (checks % 2 === 1) throw new Error('the worker died');
@@ -45,7 +46,16 @@ async function work(
   const { kube } = fixture;
   const wakeActivity = () => undefined;
   const wake = async () => undefined;
-  const deps = { store, kube, log, signal, wakeActivity, wake, backupSecret: null };
+  const deps = {
+    store,
+    kube,
+    log,
+    signal,
+    clock: systemClock,
+    wakeActivity,
+    wake,
+    backupSecret: null,
+  };
   while (!signal.aborted) {
     await advanceDatabase(
       {

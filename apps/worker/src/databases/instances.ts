@@ -4,45 +4,23 @@
  */
 import {
   checkInstances,
-  checkStandbys,
   DatabaseHealth,
   expectsPods,
   getDriver,
   type Operator,
+  shouldBeRunning,
 } from '@windlass/database-model';
-import type {
-  DatabaseRecord,
-  DatabaseStore,
-  DatabaseUpdate,
-  KnownResource,
-} from '@windlass/database-store';
+import type { DatabaseStore, KnownResource } from '@windlass/database-store';
 import { KubeError, pods } from '@windlass/kube';
 import type { Pod } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
+import type { Cluster } from '../cluster.ts';
 import { readKnownResources } from './known-resources.ts';
-import type { Cluster } from './observe.ts';
 
 type InstanceCheckDeps = Cluster & { readonly store: DatabaseStore; readonly log: Log };
 
 /** The pods of one namespace and driver, by the name of their database's resource. */
 type PodsByResource = ReadonlyMap<string | undefined, readonly Pod[]>;
-
-/** Corrects the health in an update of one database with the state of the database's pods. */
-export async function addInstances(
-  { kube, signal }: Cluster,
-  { namespace, resourceName, engine, healthReason }: DatabaseRecord,
-  update: DatabaseUpdate,
-): Promise<DatabaseUpdate> {
-  const { reading, operator } = update;
-  if (!reading || !operator || !shouldBeRunning(reading.health)) return update;
-  const { selector, nameLabel } = getDriver(engine, operator).instances;
-  const labelSelector = `${selector},${nameLabel}=${resourceName}`;
-  const { items } = await kube.listAll(pods, { namespace, labelSelector, signal });
-  if (items.length === 0 && !expectsPods(operator, healthReason)) return update;
-  const state = checkInstances(reading, items, Date.now());
-  const corrected = reading.spec ? checkStandbys(state, reading.spec, items) : state;
-  return { ...update, reading: { ...reading, ...corrected } };
-}
 
 /**
  * Requests a check of each database whose pods may have changed its health, although its resource
@@ -72,10 +50,6 @@ export async function requestInstanceChecks(deps: InstanceCheckDeps): Promise<bo
     await deps.store.requestChecks(dueIds);
   }
   return [...lists.values()].every((list) => list !== null);
-}
-
-function shouldBeRunning(health: DatabaseHealth): boolean {
-  return health !== DatabaseHealth.Missing && health !== DatabaseHealth.Halted;
 }
 
 /** Such a database gets a check: its problem may be new, or the database may have recovered. */

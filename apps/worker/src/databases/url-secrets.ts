@@ -12,8 +12,8 @@ import { listUrlSecrets } from '@windlass/deployment-model';
 import type { LeasedRevision } from '@windlass/deployment-store';
 import { fieldManager, findObject, secrets } from '@windlass/kube';
 import { labelNames } from '@windlass/kube-model';
+import type { Cluster } from '../cluster.ts';
 import { type AttemptOutcome, FailureCode } from '../revisions/outcome.ts';
-import type { Cluster } from './observe.ts';
 
 const instanceLabel = 'app.kubernetes.io/instance';
 

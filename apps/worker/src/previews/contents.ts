@@ -19,7 +19,7 @@ import {
   services,
 } from '@windlass/kube';
 import type { KubeObject, ObjectMeta } from '@windlass/kube-model';
-import type { Cluster } from '../databases/observe.ts';
+import type { Cluster } from '../cluster.ts';
 import { isLeftover, truncateLeftovers } from './rules.ts';
 
 export type ContentsDeps = Cluster & {

@@ -11,9 +11,9 @@ import {
   updateUsage,
 } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
-import { persistentVolumeClaims, pods } from '@windlass/kube';
-import { listIfServed } from '../databases/backups.ts';
-import type { Cluster } from '../databases/observe.ts';
+import { KubeError, persistentVolumeClaims, pods, type Resource } from '@windlass/kube';
+import type { KubeObject } from '@windlass/kube-model';
+import type { Cluster } from '../cluster.ts';
 import { forEachConcurrently } from '../sync/share-checks.ts';
 import { fetchMetrics } from './fetch-metrics.ts';
 
@@ -36,7 +36,7 @@ export async function readUsage(
   // Before the claims, so that a reading never has a new `storage` with an old capacity.
   const databases = await store.listMeasured(namespace);
   const { resource, instances } = getDriver(Engine.Postgres, Operator.CloudNativePg);
-  const clusters = await listIfServed({ kube, signal }, resource, { namespace });
+  const clusters = await listIfServed({ kube, signal }, resource, namespace);
   const options = { namespace, labelSelector: instances.nameLabel, signal };
   const claimList = await kube.listAll(persistentVolumeClaims, options);
   const podList = await kube.listAll(pods, options);
@@ -54,6 +54,19 @@ export async function readUsage(
     const attempt = { checkedAt: new Date().toISOString(), validMs, storage: spec.storage };
     await store.recordUsage(database, updateUsage(database.usage, readings, attempt));
   });
+}
+
+async function listIfServed(
+  { kube, signal }: Cluster,
+  kind: Resource,
+  namespace: string,
+): Promise<readonly KubeObject[]> {
+  try {
+    return (await kube.listAll(kind, { namespace, signal })).items;
+  } catch (error) {
+    if (error instanceof KubeError && error.status === 404) return [];
+    throw error;
+  }
 }
 
 async function readMetrics(

@@ -12,14 +12,12 @@ import type {
   DatabaseSpec,
   DriftPolicy,
   Engine,
-  FinalStatus,
   OperationType,
   Operator,
-  Reading,
   SpecChange,
 } from '@windlass/database-model';
-import { type ArchiveMark } from '@windlass/database-model';
-import type { Database, Operation } from '@windlass/database-model/diagnosis';
+import type { Operation } from '@windlass/database-model/diagnosis';
+import type { LeasedDatabase, LeasedOperation } from '@windlass/database-model/planner';
 import type { WriteContext } from '@windlass/postgres';
 
 export const DatabaseStatus = {
@@ -31,11 +29,7 @@ export const DatabaseStatus = {
 } as const;
 export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus];
 
-export type DatabaseRecord = Database & {
-  readonly id: string;
-  readonly driftPolicy: DriftPolicy;
-  /** From just before it was halted or deleted. */
-  readonly archiveMark: ArchiveMark | null;
+export type DatabaseRecord = LeasedDatabase & {
   /** Increases with every change, except for readings of backups and usage. Used in the ETag. */
   readonly version: number;
   readonly createdAt: Date;
@@ -67,15 +61,13 @@ export const OperationStep = {
 } as const;
 export type OperationStep = (typeof OperationStep)[keyof typeof OperationStep];
 
-export type DatabaseOperation = Omit<Operation, 'canRetry'> & {
+export type DatabaseOperation = LeasedOperation & {
   readonly databaseId: string;
   readonly database: string;
   readonly resourceName: string;
   readonly engine: Engine;
   readonly operator: Operator | null;
   readonly userId: string;
-  /** Failed checks, because the cluster was unreachable or something had changed. */
-  readonly failures: number;
 };
 
 export type DatabaseWithOperations = {
@@ -237,47 +229,6 @@ export type LeaseOutcome =
   | { readonly kind: 'unknown' }
   /** Another worker has the lease. The database is checked again when that ends. */
   | { readonly kind: 'busy' };
-
-/** The result of a worker's check. Written in one transaction, which also releases the lease. */
-export type DatabaseUpdate = {
-  /** State in the cluster, with its resource version. Null if the cluster was unreachable. */
-  readonly reading:
-    | (Pick<Reading, 'health' | 'reason' | 'message' | 'archiving'> & {
-        /** Not stored. Missing if there is no resource. */
-        readonly spec?: Reading['spec'];
-        readonly resourceVersion: string;
-      })
-    | null;
-  /** Chosen at the first check, if the API couldn't reach the cluster. */
-  readonly operator: Operator | null;
-  readonly operation: OperationProgress | null;
-  /** The desired state, with the operation's change if it is done. Null keeps the stored one. */
-  readonly spec: DatabaseSpec | null;
-  readonly status: DatabaseStatus;
-  /** Replaces the operation's change, after its version was resolved. */
-  readonly change?: SpecChange;
-  /** The operation is superseded by the next one of its type. */
-  readonly isCorrected?: boolean;
-  /** If left out, the saved one is kept. */
-  readonly archiveMark?: ArchiveMark;
-  /** The resource continues without Windlass. */
-  readonly isUnadopted?: boolean;
-};
-
-export type OperationProgress =
-  /** It continues. The next check is after this time, or earlier if something happens. */
-  | {
-      readonly kind: 'open';
-      readonly step: Exclude<OperationStep, 'queued' | 'ended'>;
-      readonly reason: string;
-      readonly recheckMs: number;
-      /** This check failed, and will be repeated. */
-      readonly hasFailed: boolean;
-    }
-  /** The deadline has passed, and the user sees that. It is still checked, because it may still succeed. */
-  | { readonly kind: 'overdue'; readonly reason: string; readonly recheckMs: number }
-  /** The next operation can start. If this one was overdue, the user still sees `deadline`. */
-  | { readonly kind: 'settled'; readonly status: FinalStatus; readonly reason: string };
 
 /** The resource of a database, as a worker last saw it. */
 export type KnownResource = {

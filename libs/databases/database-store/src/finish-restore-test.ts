@@ -3,13 +3,9 @@
  * leave a result without the copy's deletion.
  */
 import { judgeRestoreTest, OperationType, type RestoreTestResult } from '@windlass/database-model';
+import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
 import { type Queryable, toInterval, truncateMessage } from '@windlass/postgres/sql';
-import type {
-  DatabaseLease,
-  DatabaseRecord,
-  DatabaseUpdate,
-  OperationProgress,
-} from './contract.ts';
+import type { DatabaseLease, DatabaseRecord } from './contract.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { recordTest, systemActor } from './restore-tests.ts';
 

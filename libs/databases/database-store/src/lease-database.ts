@@ -4,7 +4,7 @@
  * clock.
  */
 
-import { parseResourceKey, planSkips } from '@windlass/database-model';
+import { type ArchiveMark, parseResourceKey, planSkips } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import {
   type Model,
@@ -113,19 +113,21 @@ async function startNextOperation(
 }
 
 /**
- * Extends the lease right before a write to the cluster. It also saves the archive mark, because
- * that write may delete the log that the mark was read from. False if the lease is lost.
+ * Extends the lease right before a write to the cluster. False if the lease is lost.
+ *
+ * @param archiveMark is saved now, because the write may delete the log that it was read from
  */
 export async function renewLease(
   { prisma }: Postgres,
   { database, token }: DatabaseLease,
   leaseMs: number,
+  archiveMark?: ArchiveMark,
 ): Promise<boolean> {
-  const markJson = database.archiveMark ? toSanitizedJson(database.archiveMark) : null;
+  const markJson = archiveMark ? toSanitizedJson(archiveMark) : null;
   const count = await prisma.$executeRaw`
     UPDATE databases
        SET leased_until = clock_timestamp() + ${toInterval(leaseMs)},
-           archive_mark = ${markJson}::jsonb
+           archive_mark = coalesce(${markJson}::jsonb, archive_mark)
      WHERE id = ${database.id} AND leases = ${token} AND leased_until IS NOT NULL`;
   return count > 0;
 }

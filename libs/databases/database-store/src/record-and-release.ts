@@ -8,6 +8,7 @@ import {
   stopDependents,
   storageBytes,
 } from '@windlass/database-model';
+import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
 import type { Postgres } from '@windlass/postgres';
 import {
   empty,
@@ -17,13 +18,7 @@ import {
   toSanitizedJson,
   truncateMessage,
 } from '@windlass/postgres/sql';
-import type {
-  DatabaseLease,
-  DatabaseOperation,
-  DatabaseUpdate,
-  OperationProgress,
-  OperationStep,
-} from './contract.ts';
+import type { DatabaseLease, DatabaseOperation, OperationStep } from './contract.ts';
 import { finishTest, withTestResult } from './finish-restore-test.ts';
 import { listUnsettled } from './open-operation.ts';
 

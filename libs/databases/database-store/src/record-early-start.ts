@@ -1,7 +1,8 @@
 /** Records the progress of an operation that starts before its turn: see the model's early-start.ts. */
 import { listOvertaken } from '@windlass/database-model';
+import type { OperationProgress } from '@windlass/database-model/planner';
 import type { Postgres } from '@windlass/postgres';
-import type { DatabaseLease, OperationProgress } from './contract.ts';
+import type { DatabaseLease } from './contract.ts';
 import { listUnsettled } from './open-operation.ts';
 import { recordProgress, settleOperations } from './record-and-release.ts';
 

@@ -110,7 +110,11 @@ function getDeadline({ startedAt, createdAt, deadline }: OperationRow): Date {
   return startedAt === null ? new Date(createdAt.getTime() + waitHoursMax * 3_600_000) : deadline;
 }
 
-/** The same, for SQL on database_operations as o. */
+function getTimeLeftMs({ startedAt, createdAt, deadline }: OperationRow): number | null {
+  return startedAt === null ? deadline.getTime() - createdAt.getTime() : null;
+}
+
+/** Like `getDeadline`, for SQL on database_operations as o. */
 export const operationDeadline = sql`CASE WHEN o.started_at IS NULL THEN o.created_at + ${waitMax} ELSE o.deadline END`;
 
 /** The columns of OperationRow, for SQL on database_operations as o and databases as d. */
@@ -139,5 +143,6 @@ export function toOperationRecord(stored: OperationRow): DatabaseOperation {
     isSettled: settled,
     isCancelled: cancelled,
     deadline: getDeadline(stored),
+    timeLeftMs: getTimeLeftMs(stored),
   };
 }

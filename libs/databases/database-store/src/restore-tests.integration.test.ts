@@ -1,7 +1,8 @@
 import type { RestoreSource } from '@windlass/database-model';
+import type { OperationProgress } from '@windlass/database-model/planner';
 import { everything, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import type { DatabaseRecord, OperationProgress } from './contract.ts';
+import type { DatabaseRecord } from './contract.ts';
 import { startTest, takeTestTurn } from './restore-tests.ts';
 import { createDatabaseStore, type DatabaseStore } from './store.ts';
 import {

@@ -1,7 +1,8 @@
 /** Findings about a database that has no backups, or can't write them. */
 import { toNameArguments } from '@windlass/base';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
-import { Operator, operationRules } from '../spec/index.ts';
+import { operationRules } from '../operations/types/index.ts';
+import { Operator } from '../spec/index.ts';
 import { canSuggest } from './can-suggest.ts';
 import type { Database, DatabaseFacts } from './types.ts';
 

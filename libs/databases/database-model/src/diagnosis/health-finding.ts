@@ -16,6 +16,7 @@ import {
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { noQuorumReason, noStandbyReason } from '../drivers/instances.ts';
 import { isCreation } from '../spec/index.ts';
+import { adviseCreateAgain, adviseRecreate } from './advice.ts';
 import { showBackups } from './backup-findings.ts';
 import { canSuggest } from './can-suggest.ts';
 import { describeOperation } from './describe-operation.ts';
@@ -171,18 +172,6 @@ function chooseRemedyForMissing(context: Context): Pick<Finding, 'advice' | 'nex
   }
   const recreate = { action: 'recreate', label: 'Recreate with existing data' } as const;
   return { next: [...suggestEvents(database), recreate, page] };
-}
-
-/** For a deleted database whose data is kept. */
-export function adviseCreateAgain({ name, engine, namespace }: Database): string {
-  return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\``;
-}
-
-/** What to do if the resource of a database is missing. */
-export function adviseRecreate({ name, adopted }: Pick<Database, 'name' | 'adopted'>): string {
-  return adopted?.isForeign
-    ? `A spec can't hold all settings of an adopted resource. Apply its manifest with kubectl, run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`
-    : `\`windlass db recreate ${toNameArguments(name)}\` creates it again, with the remaining data.`;
 }
 
 /** A database without an operator has no objects in the cluster, and so no events. */

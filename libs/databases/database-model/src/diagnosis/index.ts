@@ -1,9 +1,10 @@
 /** What is wrong with a database. Read next: diagnose.ts. */
+
+export { adviseCreateAgain, adviseRecreate } from './advice.ts';
 export { archivingGraceMs } from './backup-findings.ts';
 export { describeOperation, summarizeOperation } from './describe-operation.ts';
 export { describeLastRestore, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';
-export { adviseCreateAgain, adviseRecreate } from './health-finding.ts';
 export { type Downtime, findOutage } from './outage.ts';
 export { findRestoreWarning, hasScheduledTests } from './restore-findings.ts';
-export type { Database, DatabaseFacts, Operation } from './types.ts';
+export type { DatabaseFacts, Operation } from './types.ts';
 export { addUsage } from './usage-findings.ts';

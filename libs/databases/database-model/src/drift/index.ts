@@ -2,13 +2,11 @@
 export { groupFinishedRequests } from './finished-requests.ts';
 export {
   type Difference,
-  DriftAction,
-  type DriftPolicy,
-  driftFields,
   type FinishedRequest,
   nextFix,
   planDatabase,
   planSchedule,
   toAdoptedChange,
 } from './plan-database.ts';
+export { DriftAction, type DriftPolicy, driftFields } from './policy.ts';
 export { isRepairThrottled, repairsPerHourMax } from './throttle.ts';

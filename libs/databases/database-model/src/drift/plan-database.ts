@@ -3,11 +3,12 @@
  * are undone. Changes by a request to the operator are kept, no matter who made the request (KubeDB's
  * autoscaler, for example): the spec is updated instead.
  */
+
+import { getOperationType } from '../operations/types/index.ts';
 import {
   type ComparedField,
   comparedFields,
   type DatabaseSpec,
-  getOperationType,
   isLarger,
   isOlder,
   isSameValue,
@@ -16,22 +17,7 @@ import {
   type Reading,
   type SpecChange,
 } from '../spec/index.ts';
-
-/** What to do if a field was edited. */
-export const DriftAction = {
-  /** Undo the edit with an operation. */
-  Fix: 'fix',
-  /** Only log and count it, so that an admin can decide. */
-  Report: 'report',
-  Ignore: 'ignore',
-} as const;
-export type DriftAction = (typeof DriftAction)[keyof typeof DriftAction];
-
-export const driftFields = [...comparedFields, 'backupSchedule'] as const;
-type DriftField = (typeof driftFields)[number];
-
-/** The action per field. The default is `fix`. */
-export type DriftPolicy = Readonly<Partial<Record<DriftField, DriftAction>>>;
+import { DriftAction, type DriftField, type DriftPolicy } from './policy.ts';
 
 /** A successful request to the operator. */
 export type FinishedRequest = {

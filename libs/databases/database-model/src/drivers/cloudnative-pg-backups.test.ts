@@ -31,7 +31,7 @@ function plugin(serverName: string) {
 
 function getPatch(type: OperationType, change: SpecChange, resource: ClusterObject) {
   const made = driver.changes.make({ type, change, spec: on, acceptedAt: now, now }, resource);
-  return made.kind === 'patch' ? made.operations : [];
+  return made.operations;
 }
 
 describe('an archive', () => {

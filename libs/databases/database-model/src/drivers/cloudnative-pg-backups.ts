@@ -6,16 +6,16 @@
  * no longer hold. See docs/design-decisions/0069-backups-with-the-barman-cloud-plugin.md.
  */
 import { citeGuide } from '@windlass/base';
+import type { PatchOperation } from '../cluster/writes.ts';
 import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import { parseVersion } from '../spec/choose-version.ts';
-import { isCreation, OperationType, operationRules } from '../spec/operations.ts';
+import { isCreation, OperationType } from '../spec/operations.ts';
 import { type ClusterObject, type DatabaseSpec, RequestPhase } from '../spec/types.ts';
 import type {
   Archive,
   Backup,
   BackupDriver,
   BackupRequirement,
-  PatchOperation,
   PlannedChange,
   ScheduleInput,
   ScheduleWrite,
@@ -29,6 +29,7 @@ export const cloudNativePgKinds = {
   databases: toObjectKind(group, 'v1', 'Database'),
   backups: toObjectKind(group, 'v1', 'Backup'),
   schedules: toObjectKind(group, 'v1', 'ScheduledBackup'),
+  catalogues: { ...toObjectKind(group, 'v1', 'ClusterImageCatalog'), namespaced: false },
   stores: toObjectKind('barmancloud.cnpg.io', 'v1', 'ObjectStore'),
 };
 const { clusters, backups, schedules, stores } = cloudNativePgKinds;
@@ -57,7 +58,7 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
   },
   store: { kind: stores, defaultName: defaultStoreName, readPath, findArchive, readArchive },
   listRequirements: ({ type, change, spec }, resource) => {
-    const { writesSchedule } = operationRules[type];
+    const writesSchedule = isCreation(type) || type === OperationType.ScheduleBackups;
     if (!writesSchedule || { ...spec, ...change }.backupSchedule === null) return [];
     return listScheduleRequirements(resource);
   },

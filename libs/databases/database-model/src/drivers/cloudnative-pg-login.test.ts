@@ -71,9 +71,8 @@ it('lists the role wherever the data may have an earlier password', () => {
   expect(listRoles({}, now)).toEqual([disabled]);
 });
 
-it('keeps other roles, and only replaces the list that it has read', () => {
+it('keeps other roles', () => {
   expect(login.planRole(turnOff, toCluster([enabled, { name: 'audit' }]))).toMatchObject({
-    metadata: { resourceVersion: '7' },
     spec: { managed: { roles: [{ name: 'audit' }, disabled] } },
   });
 });

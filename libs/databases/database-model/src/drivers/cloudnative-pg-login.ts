@@ -5,6 +5,7 @@
  */
 
 import { canonicalJson } from '@windlass/base';
+import type { MergePatch } from '../cluster/writes.ts';
 import { isCreation, isLoginChange, OperationType } from '../spec/operations.ts';
 import { checkLoginVersion } from '../spec/read-only-login.ts';
 import { type ClusterObject, type DatabaseSpec, Engine } from '../spec/types.ts';
@@ -152,15 +153,15 @@ function managesRole(input: ChangeInput, resource: ClusterObject): boolean {
   return isCreation(input.type) && (isWanted(input) || listRoles(resource).some(isReader));
 }
 
-function planRole(input: ChangeInput, resource: ClusterObject): object | null {
+function planRole(input: ChangeInput, resource: ClusterObject): MergePatch | null {
   if (!managesRole(input, resource)) return null;
   const annotations = { [recheckName]: input.now.toISOString() };
   if (hasRole(resource, isWanted(input))) return { metadata: { annotations } };
-  const { name = '', resourceVersion } = resource.metadata;
+  const { name = '' } = resource.metadata;
   const others = listRoles(resource).filter((role) => !isReader(role));
-  // A merge patch replaces the whole list. With the version, it can't drop a role that was just added.
+  // A merge patch replaces the whole list.
   return {
-    metadata: { annotations, resourceVersion },
+    metadata: { annotations },
     spec: { managed: { roles: [...others, toRole(name, isWanted(input))] } },
   };
 }

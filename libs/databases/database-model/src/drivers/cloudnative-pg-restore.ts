@@ -6,10 +6,10 @@
  * stopped is compared with the last segment that the original has uploaded: the mark.
  */
 
+import type { PatchOperation } from '../cluster/writes.ts';
 import type { ClusterObject, RestoreSource } from '../spec/types.ts';
 import { type ArchiveMark } from '../spec/types.ts';
 import { findArchive, pluginName, sidecarName } from './cloudnative-pg-backups.ts';
-import type { PatchOperation } from './driver.ts';
 import { type RestoreDriver, type RestoreInput, type RestoreReading } from './driver.ts';
 import { asString, field, parseJson } from './fields.ts';
 
@@ -36,7 +36,6 @@ export const cloudNativePgRestore: RestoreDriver = {
   listLogs,
   read,
   hasTarget: ({ spec }) => field(spec, 'bootstrap', 'recovery', 'recoveryTarget') !== undefined,
-  planCleanup,
 };
 
 /** How a Cluster starts from an archive. */
@@ -80,7 +79,7 @@ function isRestoring({ spec }: ClusterObject): boolean {
  * Removes the source once the database runs. Otherwise, the operator stops reconciling it when the
  * source's store is deleted. Empty if there is nothing to do.
  */
-function planCleanup(resource: ClusterObject): readonly PatchOperation[] {
+export function planCleanup(resource: ClusterObject): readonly PatchOperation[] {
   if (!isRestoring(resource) || !field(resource.status, 'readyInstances')) return [];
   return ['/spec/bootstrap', '/spec/externalClusters'].map((path) => ({ op: 'remove', path }));
 }

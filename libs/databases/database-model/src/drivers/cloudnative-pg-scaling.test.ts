@@ -23,7 +23,7 @@ function toInput(spec: SpecChange, change: SpecChange, type: OperationType = 'sc
 /** Without the two writes of the number of instances. */
 function listWrites(spec: SpecChange, change: SpecChange, resource: ClusterObject) {
   const made = driver.changes.make(toInput(spec, change), resource);
-  const operations = made.kind === 'patch' ? made.operations : [];
+  const operations = made.operations;
   return operations
     .map((each) => `${each.op} ${each.path}`)
     .filter((each) => !/instances|enablePDB/.test(each));

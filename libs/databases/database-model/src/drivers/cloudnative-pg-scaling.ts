@@ -2,10 +2,11 @@
  * The replicas of a Cluster, and their synchronous replication.
  * See docs/design-decisions/0096-synchronous-replication.md.
  */
+import type { PatchOperation } from '../cluster/writes.ts';
 import { isCreation, type SpecChange } from '../spec/operations.ts';
 import { listUnsafeParameters, synchronousReplicasMin } from '../spec/synchronous.ts';
 import type { ClusterObject, DatabaseSpec, ObjectKind } from '../spec/types.ts';
-import type { Change, ChangeInput, ChangeProgress, LiveState, PatchOperation } from './driver.ts';
+import type { Change, ChangeInput, ChangeProgress, LiveState } from './driver.ts';
 import { field, listField } from './fields.ts';
 import { toObjectKind } from './manifests.ts';
 
@@ -51,8 +52,8 @@ export function toScaling(input: ChangeInput, resource: ClusterObject): Change {
   );
   const replication = planReplication(input, resource);
   return replication.length > 0 && needsStandbysFirst(desired, resource)
-    ? { kind: 'patch', operations: instances, deferred: replication }
-    : { kind: 'patch', operations: [...instances, ...replication] };
+    ? { operations: instances, deferred: replication }
+    : { operations: [...instances, ...replication] };
 }
 
 /** Otherwise, all writes would wait until the first standby has copied the data. */

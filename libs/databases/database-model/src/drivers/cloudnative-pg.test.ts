@@ -50,10 +50,8 @@ function liveStateWith(type: OperationType, change: SpecChange): LiveState {
     { type, change, spec, acceptedAt, now: acceptedAt },
     resource,
   );
-  if (written.kind === 'patch') {
-    for (const operation of written.operations) {
-      setAt(resource, operation.path, operation.op === 'add' ? operation.value : undefined);
-    }
+  for (const operation of written.operations) {
+    setAt(resource, operation.path, operation.op === 'add' ? operation.value : undefined);
   }
   return {
     resource: { ...resource, status },
@@ -61,7 +59,7 @@ function liveStateWith(type: OperationType, change: SpecChange): LiveState {
     volumeClaims: [claim('10Gi'), claim('10Gi')],
     catalogue: [catalogue],
     logs: [],
-    secret: written.kind === 'patch' ? { resourceVersion: '7' } : null,
+    secret: type === 'rotate-credentials' ? null : { resourceVersion: '7' },
     quorum: null,
     wasSubmitted: true,
   };
@@ -197,7 +195,6 @@ it('replaces the image that the operator chose by a version from a catalogue', (
   expect(
     driver.changes.make({ type: 'update', change, spec, acceptedAt, now: acceptedAt }, resource),
   ).toEqual({
-    kind: 'patch',
     operations: [
       { op: 'remove', path: '/spec/imageName' },
       { op: 'add', path: '/spec/imageCatalogRef', value: expect.objectContaining({ major: 18 }) },

@@ -1,5 +1,7 @@
 /** A driver runs one engine with one operator. It has everything that differs between them. */
 
+import type { Cluster, LogSource } from '../cluster/snapshot.ts';
+import type { ClusterWrite, MergePatch, PatchOperation } from '../cluster/writes.ts';
 import type { Offer } from '../spec/choose-version.ts';
 import type { OperationType, SpecChange } from '../spec/operations.ts';
 import type {
@@ -52,6 +54,15 @@ export type Driver = {
   /** The versions that new databases may have. */
   readonly offers: (catalogue: readonly ClusterObject[]) => readonly Offer[];
 
+  readonly storage: {
+    /** Who raises the requests of the volume claims in a `grow`. */
+    readonly expandedBy: 'worker' | 'operator';
+    /** @param isForeign an application may have the same name: see `findForeignDriver` */
+    readonly toSelectors: (resourceName: string, isForeign: boolean) => Selectors;
+  };
+  /** Removes what an operation had to leave in the resource for a while. Each check calls this. */
+  readonly planRepairs: (resource: ClusterObject) => readonly ClusterWrite[];
+
   /** How an operation is carried out: see `Method`. */
   readonly getMethod: (type: OperationType) => 'request' | 'change' | 'deletion';
   /** Null if all changes are made in the resource itself. */
@@ -66,6 +77,14 @@ export type Driver = {
   readonly connection: (
     identity: Pick<DatabaseIdentity, 'resourceName' | 'namespace'>,
   ) => ConnectionInfo;
+};
+
+/** Label selectors for the objects of one database. */
+export type Selectors = {
+  /** The volume claims that the field `storage` describes. */
+  readonly claims: string;
+  /** The volume claims and Secrets that can outlive the resource. */
+  readonly data: string;
 };
 
 /** A second login. The worker writes its Secret, and the operator gives its role that password. */
@@ -86,7 +105,7 @@ export type LoginDriver = {
     candidate: { readonly password: string; readonly address: ConnectionInfo },
   ) => (ClusterObject & { readonly stringData?: Record<string, string> }) | null;
   /** A merge patch of the resource. Null if the operation leaves its roles alone. */
-  readonly planRole: (input: ChangeInput, resource: ClusterObject) => object | null;
+  readonly planRole: (input: ChangeInput, resource: ClusterObject) => MergePatch | null;
 };
 
 export type LoginSecrets = Pick<ConnectionInfo, 'secret' | 'urlSecret'>;
@@ -124,23 +143,28 @@ export type RequestDriver = {
 };
 
 /** How to change the resource itself, and how to check that the operator has applied the change. */
-type ChangeDriver = {
-  readonly make: (input: ChangeInput, resource: ClusterObject) => Change;
-  readonly progress: (input: ChangeInput, live: LiveState) => ChangeProgress;
-  /**
-   * Label selectors for the pods and volume claims in `LiveState`; null if the resource alone shows
-   * the progress.
-   */
-  readonly labelSelectors:
-    | ((resourceName: string) => { readonly pods: string; readonly volumeClaims: string })
-    | null;
-  /** Which logs of these pods show the progress; null if none do. */
-  readonly findLogs: (
+export type ChangeDriver = {
+  /** The writes that come before the patch of the resource. Usually none. */
+  readonly prepare: (
     input: ChangeInput,
     resource: ClusterObject,
-  ) => { readonly container: string; readonly since: Date } | null;
-  /** The kind of `LiveState.quorum`; null if the operation doesn't wait for it. */
-  readonly findQuorumKind: (input: ChangeInput) => ObjectKind | null;
+    cluster: Cluster,
+  ) => readonly ClusterWrite[];
+  /** The patch of the resource. */
+  readonly make: (input: ChangeInput, resource: ClusterObject) => Change;
+  /** Reads what `progress` needs besides the resource. */
+  readonly readObjects: (
+    input: ChangeInput,
+    resource: ClusterObject,
+    cluster: Cluster,
+  ) => LiveObjects;
+  readonly progress: (input: ChangeInput, live: LiveState) => ChangeProgress;
+  /** Deletes the unfinished replicas beyond this number, if the operator would wait for them. */
+  readonly removeSurplus: (
+    resource: ClusterObject,
+    replicas: number,
+    cluster: Cluster,
+  ) => readonly ClusterWrite[];
 };
 
 /** How to make backups, restore them, and list them. */
@@ -188,13 +212,6 @@ export type BackupDriver = {
   readonly readBackup: (backup: ClusterObject) => Backup;
 };
 
-/** The end of a container's log. */
-type LogSource = {
-  readonly pod: ClusterObject;
-  readonly container: string;
-  readonly tailLines: number;
-};
-
 /** A resource with all its pods, including those of Jobs. */
 export type RestoreInput = {
   readonly resource: ClusterObject;
@@ -214,13 +231,12 @@ export type RestoreDriver = {
   ) => RestoreReading;
   /** Whether the resource stops at a time or a backup, before the end of the archive. */
   readonly hasTarget: (resource: ClusterObject) => boolean;
-  /** Makes a running database independent of its source. Empty if there is nothing to do. */
-  readonly planCleanup: (resource: ClusterObject) => readonly PatchOperation[];
 };
 
 export type RestoreReading =
   /** quiet: the archive is complete, but has no transaction after the requested time. */
-  | { readonly kind: 'running' | 'quiet' }
+  | { readonly kind: 'quiet' }
+  | { readonly kind: 'running' }
   | { readonly kind: 'failed'; readonly reason: string }
   /** The volume has data. `annotations` keep the evidence, because the operator deletes the log. */
   | {
@@ -256,7 +272,7 @@ export type ScheduleInput = Omit<BackupObjectInput, 'encryptionSecret'> & {
 export type ScheduleWrite =
   | { readonly kind: 'apply'; readonly manifest: Manifest }
   /** A merge patch. */
-  | { readonly kind: 'patch'; readonly object: ClusterObject; readonly patch: object }
+  | { readonly kind: 'patch'; readonly object: ClusterObject; readonly patch: MergePatch }
   | { readonly kind: 'delete'; readonly object: ClusterObject };
 
 /** A folder in a backup store, with the backups and the WAL of one database. */
@@ -310,26 +326,22 @@ export type ChangeInput = {
   readonly now: Date;
 };
 
-export type Change =
-  /** RFC 6902 */
-  | {
-      readonly kind: 'patch';
-      readonly operations: readonly PatchOperation[];
-      /** What a later write adds. The worker checks it with a dry run, so that it doesn't fail halfway. */
-      readonly deferred?: readonly PatchOperation[];
-    }
-  /** The operator then creates the database's Secret again, with a new password. */
-  | { readonly kind: 'delete-secret' };
-
-export type PatchOperation =
-  | { readonly op: 'add'; readonly path: string; readonly value: unknown }
-  | { readonly op: 'remove'; readonly path: string };
+export type Change = {
+  readonly operations: readonly PatchOperation[];
+  /** What a later write adds. The worker checks it with a dry run, so that it doesn't fail halfway. */
+  readonly deferred?: readonly PatchOperation[];
+};
 
 /** The objects that show the operator's progress with a change. */
-export type LiveState = {
+export type LiveState = LiveObjects & {
   readonly resource: ClusterObject;
+  /** The change has already been written to the cluster. */
+  readonly wasSubmitted: boolean;
+};
+
+export type LiveObjects = {
   readonly pods: readonly ClusterObject[];
-  /** One log per pod, if `findLogs` names any. Empty if the kubelet doesn't return it. */
+  /** One log per pod, if logs show the progress. Empty if the kubelet doesn't return it. */
   readonly logs: readonly string[];
   readonly volumeClaims: readonly ClusterObject[];
   /** The operator's versions. Only read for an update. */
@@ -341,8 +353,6 @@ export type LiveState = {
   readonly secret: ClusterObject['metadata'] | null;
   /** The standbys that the running primary waits for. Null if it doesn't exist, or isn't needed. */
   readonly quorum: ClusterObject | null;
-  /** The change has already been written to the cluster. */
-  readonly wasSubmitted: boolean;
 };
 
 /** written: the resource contains the change. reached: the database runs with it. */

@@ -1,5 +1,5 @@
 /** What differs between engines and operators. Pure. Start with driver.ts, then read registry.ts. */
-export { checkChange, hasNoEffect, listUnsupportedFields } from './check-change.ts';
+export { checkChange, listUnsupportedFields } from './check-change.ts';
 export {
   archiveDelayMs,
   findRecoveryWindow,
@@ -11,23 +11,23 @@ export type {
   Archive,
   Backup,
   BackupDriver,
-  BackupObjectReading,
   BackupRequirement,
-  ChangeInput,
   ConnectionInfo,
   Driver,
-  LiveState,
   LoginSecrets,
   RequestDriver,
   RequestInput,
-  RestoreInput,
-  RestoreReading,
-  ScheduleWrite,
   SecretReference,
 } from './driver.ts';
 export { parseJson } from './fields.ts';
-export { describeExpansion, fullDiskReasons } from './full-disk.ts';
-export { checkInstances, checkStandbys, expectsPods, isPrimary } from './instances.ts';
+export { fullDiskReasons } from './full-disk.ts';
+export {
+  checkInstances,
+  checkStandbys,
+  expectsPods,
+  isPrimary,
+  shouldBeRunning,
+} from './instances.ts';
 export { kubeStashKinds } from './kubestash.ts';
 export {
   canKeepData,

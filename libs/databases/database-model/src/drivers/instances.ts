@@ -31,6 +31,11 @@ function isServing(pod: Pod): boolean {
   return !pod.metadata.deletionTimestamp && findPodCondition(pod, 'Ready')?.status === 'True';
 }
 
+/** Whether its pods can show that the health is out of date. */
+export function shouldBeRunning(health: DatabaseHealth): boolean {
+  return health !== DatabaseHealth.Missing && health !== DatabaseHealth.Halted;
+}
+
 const noPrimary = 'NoPrimary';
 
 /**

@@ -20,7 +20,14 @@ import {
   type Reading,
   RequestPhase,
 } from '../spec/types.ts';
-import type { ChangeInput, ChangeProgress, Driver, LiveState, RequestInput } from './driver.ts';
+import type {
+  ChangeInput,
+  ChangeProgress,
+  Driver,
+  LiveObjects,
+  LiveState,
+  RequestInput,
+} from './driver.ts';
 import { asString, field, findContainer, getLastMessage, listField } from './fields.ts';
 import { kubeDbAdoption } from './kubedb-adoption.ts';
 import { kubeStashBackups } from './kubestash.ts';
@@ -54,11 +61,22 @@ type KubeDbEngine = {
 
 const keepingPolicy = 'Halt';
 
+/** The resource alone shows the progress of a change. */
+const noObjects: LiveObjects = {
+  pods: [],
+  logs: [],
+  volumeClaims: [],
+  catalogue: [],
+  secret: null,
+  quorum: null,
+};
+
 export function kubeDbDriver(engine: KubeDbEngine): Driver {
   const { kind, plural } = engine;
   const resource = toObjectKind('kubedb.com', 'v1', kind, plural);
   const request = toObjectKind('ops.kubedb.com', 'v1alpha1', `${kind}OpsRequest`);
   const versions = toObjectKind('catalog.kubedb.com', 'v1alpha1', `${kind}Version`);
+  const adoption = kubeDbAdoption(resource, engine);
   return {
     engine: engine.engine,
     operator: Operator.KubeDb,
@@ -82,6 +100,14 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
       claimPrefix: 'data-',
     },
     offers,
+    storage: {
+      expandedBy: 'operator',
+      toSelectors: (name, isForeign) => {
+        const data = isForeign ? adoption.toSelector(name) : `app.kubernetes.io/instance=${name}`;
+        return { claims: data, data };
+      },
+    },
+    planRepairs: () => [],
     getMethod,
     requests: {
       kind: request,
@@ -94,18 +120,17 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
       getChange: (object) => getChange(engine, object),
     },
     changes: {
+      prepare: () => [],
       make: ({ change }) => ({
-        kind: 'patch',
         operations: [{ op: 'add', path: '/spec/halted', value: change.halted === true }],
       }),
+      readObjects: () => noObjects,
       progress: (input, live) => changeProgress(input, read(engine, live.resource), live),
-      labelSelectors: null,
-      findLogs: () => null,
-      findQuorumKind: () => null,
+      removeSurplus: () => [],
     },
     readOnlyLogin: null,
     backups: kubeStashBackups(resource, engine.container),
-    adoption: kubeDbAdoption(resource, engine),
+    adoption,
     connection: ({ resourceName, namespace }) => ({
       host: `${resourceName}.${namespace}.svc`,
       port: engine.port,

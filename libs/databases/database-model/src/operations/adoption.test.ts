@@ -137,7 +137,6 @@ describe('the adoption of a Cluster', () => {
       now: new Date(0),
     } as const;
     expect(cnpg.changes.make(input, cluster)).toEqual({
-      kind: 'patch',
       operations: [{ op: 'add', path: '/spec/resources', value }],
     });
   });

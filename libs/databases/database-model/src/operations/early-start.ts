@@ -10,12 +10,12 @@ import type { OperationType } from '../spec/operations.ts';
 import { isDiskFilling } from '../usage/current-usage.ts';
 import { FinalStatus } from './next-step.ts';
 import { hasStarted, isStuck, type QueueEntry, type Settlement } from './queue.ts';
-import { queueRules } from './queue-rules.ts';
+import { operationRules } from './types/index.ts';
 
 type Typed = { readonly type: OperationType };
 
 function canStartEarly({ type }: Typed): boolean {
-  return queueRules[type].onFullDisk === 'start-early';
+  return operationRules[type].queue.onFullDisk === 'start-early';
 }
 
 /** Whether the open operations can't finish without this one. They are then no reason to reject it. */
@@ -37,9 +37,8 @@ export function findEarlyStart<Entry extends QueueEntry>(
   nowMs: number,
 ): Entry | null {
   const { engine, operator } = database;
-  // An operator with requests coordinates the expansion itself.
-  if (operator === null || getDriver(engine, operator).requests !== null) return null;
-  if (queueRules[running.type].onFullDisk !== 'continue') return null;
+  if (operator === null || getDriver(engine, operator).storage.expandedBy !== 'worker') return null;
+  if (operationRules[running.type].queue.onFullDisk !== 'continue') return null;
   const wanted = later.filter((each) => canStartEarly(each) && !each.isCancelled);
   const isUrgent = wanted.some(hasStarted) || needsSpace(database, running, nowMs);
   return isUrgent ? (wanted.at(-1) ?? null) : null;
@@ -49,7 +48,8 @@ function needsSpace(database: Database, running: QueueEntry, nowMs: number): boo
   // PostgreSQL keeps running, and rejects writes, if only its tables have no room.
   if (isDiskFilling(database) || database.healthReason === diskFullReason) return true;
   // Nothing reports that the Job of a major update lacks space, and the user can't cancel it.
-  const isDeadEnd = queueRules[running.type].stoppable === 'never' && isStuck(running, nowMs);
+  const isDeadEnd =
+    operationRules[running.type].queue.stoppable === 'never' && isStuck(running, nowMs);
   return isDeadEnd && database.health === 'unhealthy';
 }
 

@@ -12,12 +12,12 @@ import {
   isStuck,
   type QueueEntry,
 } from './queue.ts';
-import { queueRules } from './queue-rules.ts';
+import { operationRules } from './types/index.ts';
 
 /** What the user can do if this unsettled operation doesn't finish. */
 export function describeWayOut(operation: QueueEntry, name: string, nowMs: number): string {
   const { id, type } = operation;
-  const { stoppable, isCorrectable } = queueRules[type];
+  const { stoppable, isCorrectable } = operationRules[type].queue;
   const correct = isCorrectable ? 'If a value is wrong, apply the corrected file. ' : '';
   if (canCancel(operation, nowMs))
     return `${correct}To stop the ${type}, run \`windlass db cancel ${id}\`.`;
@@ -70,7 +70,9 @@ export function explainWait(
   const waitFor = (blocker: QueueEntry) =>
     `It waits for the ${blocker.type} operation. ${describeWayOut(blocker, name, nowMs)}`;
   if (operation !== first && isDeletion(operation)) {
-    const holder = queue.find((each) => queueRules[each.type].holdsDeletion && !each.isCancelled);
+    const holder = queue.find(
+      (each) => operationRules[each.type].queue.holdsDeletion && !each.isCancelled,
+    );
     return holder === undefined ? '' : waitFor(holder);
   }
   if (findEarlyStart(first, later, database, nowMs) === operation)

@@ -1,37 +1,17 @@
-/** Decides which operations a PUT needs, and the next step of an operation. Pure. */
+/** The types of operations, their queue, and which ones a PUT needs. Pure. Start with types/rules.ts. */
 
-export { readAdoption, toAdoptedMetadata, toUnadoptedMetadata } from './adoption.ts';
-export { findEarlyStart, isRescue, listOvertaken } from './early-start.ts';
+export { readAdoption } from './adoption.ts';
+export { isRescue, listOvertaken } from './early-start.ts';
 export { describeStuck, describeWayOut, explainWait } from './explain-wait.ts';
 export { findConflict } from './find-conflict.ts';
-export {
-  FinalStatus,
-  failureStatuses,
-  type Interruption,
-  nextStep,
-  type Observation,
-  type Step,
-  type Write,
-} from './next-step.ts';
-export {
-  type OperationMark,
-  readMark,
-  readMarkedSpec,
-  toMarkAnnotations,
-} from './operation-mark.ts';
-export {
-  findChangeProblems,
-  type PutPlan,
-  planPut,
-} from './plan-put.ts';
+export { FinalStatus, failureStatuses } from './next-step.ts';
+export { type OperationMark, readMark } from './operation-mark.ts';
+export { findChangeProblems, type PutPlan, planPut } from './plan-put.ts';
 export {
   canCancel,
-  findInterruption,
-  hasStarted,
   isDeletion,
   planSkips,
   type Settlement,
   stopDependents,
-  stopRejected,
 } from './queue.ts';
-export { queueRules } from './queue-rules.ts';
+export { operationRules } from './types/index.ts';

@@ -1,6 +1,6 @@
 /**
- * Decides the next step of an operation on a database. The worker observes the cluster, calls `nextStep`, and
- * carries out this one step. It repeats this after each change in the cluster, and at regular intervals. So a
+ * Decides the next step of an operation on a database. The planner observes the cluster, calls `nextStep`, and
+ * plans this one step. The worker repeats this after each change in the cluster, and at regular intervals. So a
  * worker can fail at any time: the next one observes the current state and continues.
  *
  * The steps depend on the operation's method:
@@ -78,28 +78,27 @@ export type Observation = {
 /** Why an operation is stopped although the operator may have started it. */
 export type Interruption = 'cancellation' | 'correction' | 'deletion';
 
-/** The steps that write to the cluster. */
-export type Write =
+/** The steps that write to the cluster, and after which the operation continues. */
+type Write =
   | 'make-request'
   /** Deletes a request that the operator hasn't started. */
   | 'withdraw-request'
   | 'change-resource'
   /** Resumes the database after it was halted outside of Windlass. */
   | 'resume-resource'
-  /** Undoes a rejected change, such as parameters with which the database wouldn't start again. */
-  | 'restore-config'
   | 'delete-resource'
   | 'remove-data';
 
 export type Step =
-  /** With `failure`, the operation fails after the write, for this reason. */
-  | { readonly kind: Write; readonly failure?: string }
+  | { readonly kind: Write }
+  /** Undoes a rejected change, such as parameters with which the database wouldn't start again. Then the operation fails. */
+  | { readonly kind: 'restore-config'; readonly failure: string }
   /** Takes the operation back from the operator as far as possible, and ends it. */
   | { readonly kind: 'stop'; readonly cause: Interruption }
   /** Nothing to do until something changes. While `isPending`, the operation can still be cancelled. */
   | { readonly kind: 'wait'; readonly isPending: boolean }
-  /** Nothing is written yet, because the resource is being deleted. */
-  | { readonly kind: 'wait-to-start' }
+  /** Nothing is submitted yet, usually because the resource is being deleted. */
+  | { readonly kind: 'wait-to-start'; readonly reason: string }
   /** Makes the operation overdue: the user sees the status `deadline`, but the operator continues. */
   | { readonly kind: 'report-deadline' }
   /** Settles the operation, so that the next one can start. An overdue one keeps the status `deadline`. */
@@ -181,7 +180,7 @@ function nextChangeStep(
   const { creates, isWritten, isNextWriteDue, failure, rejection } = method;
   // Checked first, because a creation would mistake the old resource for its own.
   if (observation.resource === 'terminating' && !observation.wasSubmitted) {
-    return finishBeforeStart(observation) ?? { kind: 'wait-to-start' };
+    return finishBeforeStart(observation) ?? waitForDeletion;
   }
   // It may have no volumes yet, and a later repair would take that for lost data.
   if (creates && isWritten && observation.isHaltedByOthers)
@@ -225,6 +224,10 @@ function nextDeletionStep(observation: Observation, hasDataLeft: boolean): Step 
 }
 
 const wait: Step = { kind: 'wait', isPending: false };
+const waitForDeletion: Step = {
+  kind: 'wait-to-start',
+  reason: 'The resource is still being deleted.',
+};
 const resume: Step = { kind: 'resume-resource' };
 const done: Step = { kind: 'end', status: FinalStatus.Done, reason: '' };
 export const cancelledBeforeStart = 'The operation was cancelled before it started.';

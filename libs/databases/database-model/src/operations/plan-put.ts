@@ -10,7 +10,6 @@ import {
   checkDatabaseVersion,
   type DatabaseSpec,
   type Engine,
-  getOperationType,
   hasVersion,
   isCreation,
   isLarger,
@@ -23,8 +22,9 @@ import {
   resolveVersion,
   type SpecChange,
 } from '../spec/index.ts';
-import { type Operation, operationRules, planSpec } from '../spec/operations.ts';
+import { type Operation, planSpec } from '../spec/operations.ts';
 import { hasStarted } from './queue.ts';
+import { getOperationType, operationRules } from './types/index.ts';
 
 type OpenOperation = Operation & { readonly status?: string; readonly step?: string };
 

@@ -1,5 +1,5 @@
 /**
- * Decides which operations give way to others, from the properties in queue-rules.ts. The store and
+ * Decides which operations give way to others, from the rules of each type (types/rules.ts). The store and
  * the worker carry these decisions out, and the API explains them (explain-wait.ts).
  *
  * A queue is the list of a database's unsettled operations: the one that has started, then the oldest.
@@ -8,7 +8,7 @@ import type { Operation } from '../diagnosis/types.ts';
 import { isCreation, OperationType } from '../spec/operations.ts';
 import type { DatabaseSpec } from '../spec/types.ts';
 import { cancelledBeforeStart, FinalStatus, type Interruption } from './next-step.ts';
-import { queueRules } from './queue-rules.ts';
+import { operationRules } from './types/index.ts';
 
 export type QueueEntry = Omit<
   Operation,
@@ -42,7 +42,7 @@ export function hasStarted({
 }
 
 function canStop(operation: QueueEntry, nowMs: number): boolean {
-  const { stoppable } = queueRules[operation.type];
+  const { stoppable } = operationRules[operation.type].queue;
   return stoppable === 'always' || (stoppable === 'when-stuck' && isStuck(operation, nowMs));
 }
 
@@ -59,7 +59,9 @@ export function isDeletion({ type, isCancelled }: QueueEntry): boolean {
 }
 
 function dependsOn(later: QueueEntry, earlier: QueueEntry, spec: DatabaseSpec): boolean {
-  return queueRules[later.type].dependsOn.some((applies) => applies({ earlier, later, spec }));
+  return operationRules[later.type].queue.dependsOn.some((applies) =>
+    applies({ earlier, later, spec }),
+  );
 }
 
 /** The operation that replaces `running` if that gets stuck. It never overtakes what it depends on. */
@@ -70,7 +72,7 @@ export function findCorrection(
 ): QueueEntry | null {
   const wanted = later.filter(({ isCancelled }) => !isCancelled);
   const correction = wanted.find(({ type }) => type === running.type);
-  if (correction === undefined || !queueRules[running.type].isCorrectable) return null;
+  if (correction === undefined || !operationRules[running.type].queue.isCorrectable) return null;
   const overtaken = wanted.slice(0, wanted.indexOf(correction));
   return overtaken.some((each) => dependsOn(correction, each, spec)) ? null : correction;
 }
@@ -86,7 +88,8 @@ export function findInterruption(
   if (running.isCancelled) return 'cancellation';
   if (findCorrection(running, later, spec) !== null) return 'correction';
   // The deletion hasn't overtaken it, because there is a backup between them.
-  const delaysDeletion = later.some(isDeletion) && !queueRules[running.type].holdsDeletion;
+  const delaysDeletion =
+    later.some(isDeletion) && !operationRules[running.type].queue.holdsDeletion;
   return delaysDeletion ? 'deletion' : null;
 }
 
@@ -168,7 +171,7 @@ function dropQueued({ id, isCancelled, deadline }: QueueEntry, nowMs: number): S
 /** While a deletion waits for a backup, it drops nothing, because it may never start. */
 function overtake(queue: readonly QueueEntry[]): readonly Settlement[] {
   const earlier = queue.slice(0, Math.max(0, queue.findLastIndex(isDeletion)));
-  if (earlier.some(({ type }) => queueRules[type].holdsDeletion)) return [];
+  if (earlier.some(({ type }) => operationRules[type].queue.holdsDeletion)) return [];
   return earlier.map(({ id, type, isCancelled }) => ({
     id,
     // A cancelled creation doesn't count as created, so the deletion frees the name.

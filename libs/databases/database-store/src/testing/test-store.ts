@@ -5,10 +5,11 @@ import {
   type OperationType,
   toResourceKey,
 } from '@windlass/database-model';
+import type { DatabaseUpdate } from '@windlass/database-model/planner';
 import { alice, type TestDatabase } from '@windlass/postgres/testing';
 import { expect } from 'vitest';
 import { enqueueOperation, lockDatabase, readQueue } from '../accept-operation.ts';
-import type { DatabaseLease, DatabaseRecord, DatabaseUpdate } from '../contract.ts';
+import type { DatabaseLease, DatabaseRecord } from '../contract.ts';
 import type { DatabaseStore } from '../store.ts';
 
 /** Without its namespace, only the database's creator would see an entry. */

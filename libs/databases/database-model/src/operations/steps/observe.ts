@@ -1,0 +1,142 @@
+/** Reads how far the operator has got with an operation. The driver's method says which objects show that. */
+import { required, unreachable } from '@windlass/base';
+import { secrets, volumeClaims } from '../../cluster/kinds.ts';
+import { hasNoEffect } from '../../drivers/check-change.ts';
+import type { BackupObjectReading } from '../../drivers/driver.ts';
+import { getRequestDriver } from '../../drivers/registry.ts';
+import {
+  type ClusterObject,
+  isAppliedTo,
+  isCreation,
+  type ObjectKind,
+  toRequestName,
+} from '../../spec/index.ts';
+import type { Observation } from '../next-step.ts';
+import { readMark } from '../operation-mark.ts';
+import {
+  type DatabaseContext,
+  getSelectors,
+  type LeasedOperation,
+  type OperationContext,
+  toChangeInput,
+} from './context.ts';
+
+/** A type of operation can also correct the optional fields. */
+export type Progress = Pick<Observation, 'method' | 'isReached'> &
+  Partial<Pick<Observation, 'resource' | 'isRepair'>>;
+
+export function observeProgress(context: OperationContext): Progress {
+  const { driver, operation, resource } = context;
+  const { type, change, removesData } = operation;
+  if (!isCreation(type) && hasNoEffect(driver, change)) return toInstantProgress(true);
+  const kind = driver.getMethod(type);
+  switch (kind) {
+    case 'request': {
+      const request = findRequest(context, operation);
+      const reading = request === null ? null : getRequestDriver(driver, type).read(request);
+      const isReached = resource !== null && isAppliedTo(change, driver.read(resource).spec);
+      return { method: { kind, request: reading }, isReached };
+    }
+    case 'change':
+      return observeChange(context);
+    case 'deletion': {
+      const hasDataLeft = removesData && resource === null && findData(context).length > 0;
+      return { method: { kind, hasDataLeft }, isReached: false };
+    }
+    default:
+      return unreachable(kind);
+  }
+}
+
+/** For a change that needs nothing from the operator. */
+export function toInstantProgress(isReached: boolean): Progress {
+  const progress = { isWritten: isReached, failure: null, rejection: null };
+  return { method: { kind: 'change', creates: false, ...progress }, isReached };
+}
+
+function observeChange(context: OperationContext): Progress {
+  const readings = readBackupObjects(context).map(({ reading }) => reading);
+  const progress = context.resource === null ? 'unwritten' : readChangeProgress(context);
+  const method = {
+    kind: 'change',
+    creates: isCreation(context.operation.type),
+    isWritten: progress !== 'unwritten' && !readings.includes(null),
+    isNextWriteDue: progress === 'next-write-due',
+    failure: readings.find((each) => each?.state === 'failed')?.message ?? null,
+    rejection: typeof progress === 'object' ? progress.rejection : null,
+  } as const;
+  const isReached = progress === 'reached' && readings.every((each) => each?.state === 'ready');
+  return { method, isReached };
+}
+
+function readChangeProgress(context: OperationContext) {
+  const { cluster, driver } = context;
+  const input = toChangeInput(context);
+  const resource = required(context.resource, 'the resource');
+  const objects = driver.changes.readObjects(input, resource, cluster);
+  return driver.changes.progress(input, {
+    ...objects,
+    resource,
+    wasSubmitted: wasSubmitted(context),
+  });
+}
+
+/**
+ * The step is recorded after the write. After a crash in between, only the resource's annotation
+ * shows it.
+ */
+export function wasSubmitted({ operation, resource }: OperationContext): boolean {
+  const isRecorded = operation.step !== 'starting' && operation.step !== 'queued';
+  return isRecorded || (resource !== null && readMark(resource)?.id === operation.id);
+}
+
+/** The operation's request to the operator, such as a PostgresOpsRequest. Null if there is none. */
+export function findRequest(
+  { cluster, database, driver }: DatabaseContext,
+  { id, type }: Pick<LeasedOperation, 'id' | 'type'>,
+): ClusterObject | null {
+  if (driver.getMethod(type) !== 'request') return null;
+  const { kind } = getRequestDriver(driver, type);
+  return cluster.get(kind, toRequestName(database.resourceName, id));
+}
+
+type BackupObject = {
+  readonly kind: ObjectKind;
+  readonly object: ClusterObject | null;
+  /** Null if the object is missing, or doesn't have the operation's values yet. */
+  readonly reading: BackupObjectReading | null;
+};
+
+/** What the operation needs besides the resource: see `BackupObjectDriver`. */
+export function readBackupObjects(context: OperationContext): readonly BackupObject[] {
+  const { cluster, database, driver, operation, spec } = context;
+  const { objects } = driver.backups;
+  const { type, change } = operation;
+  return objects.getKinds({ type, change, spec }).map((kind) => {
+    const object = cluster.get(kind, database.resourceName);
+    const reading = object === null ? null : objects.read(object, { ...spec, ...change });
+    return { kind, object, reading };
+  });
+}
+
+/** The volumes and credentials that outlive the resource. A volume stays until its pod is gone. */
+export function findData(
+  context: OperationContext,
+): readonly { readonly kind: ObjectKind; readonly object: ClusterObject }[] {
+  const { data } = getSelectors(context);
+  return [volumeClaims, secrets].flatMap((kind) =>
+    context.cluster.listMetadata(kind, data).map((object) => ({ kind, object })),
+  );
+}
+
+/**
+ * True if there are still volumes with the data. If the database's resource is gone, a volume with
+ * an owner doesn't count: Kubernetes is about to delete it too.
+ */
+export function hasVolumes(context: OperationContext): boolean {
+  const { cluster, resource } = context;
+  return cluster.listMetadata(volumeClaims, getSelectors(context).data).some(({ metadata }) => {
+    const isOrphan = (metadata.ownerReferences ?? []).length === 0;
+    return metadata.deletionTimestamp === undefined && (resource !== null || isOrphan);
+  });
+}

@@ -1,0 +1,44 @@
+/** The operations that take a backup, and that change the schedule of backups. */
+import { toNameArguments } from '@windlass/base';
+import type { Database } from '../../diagnosis/types.ts';
+import { getDriver } from '../../drivers/registry.ts';
+import { backupBeforeArchiveEnds, creation, firstSchedule, resumption } from './dependencies.ts';
+import { type OperationRules, usual } from './rules.ts';
+
+export const backup: OperationRules = {
+  ...usual,
+  pastTense: 'backed up',
+  conflicts: [...usual.conflicts, whenBackupsAreOff],
+  queue: {
+    stoppable: 'always',
+    onStop: 'leave',
+    isCorrectable: false,
+    holdsDeletion: true,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption, firstSchedule],
+  },
+};
+
+export const scheduleBackups: OperationRules = {
+  ...usual,
+  fields: ['backupSchedule'],
+  pastTense: 'backup schedule changed',
+  writesSchedule: true,
+  choosesSchedule: true,
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'undo',
+    isCorrectable: true,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption, backupBeforeArchiveEnds],
+  },
+};
+
+function whenBackupsAreOff({ name, engine, operator, spec }: Database): string | null {
+  if (operator === null) return 'The database has no operator yet.';
+  // A backup in an archive is useless without the WAL, which is only archived with a schedule.
+  const usesArchive = getDriver(engine, operator).backups.store !== null;
+  if (!usesArchive || spec.backupSchedule !== null) return null;
+  return `Backups of this database are off. To turn them on, which restarts it, run \`windlass db schedule-backups ${toNameArguments(name)} --backup-schedule '0 3 * * *'\`.`;
+}

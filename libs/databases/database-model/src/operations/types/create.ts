@@ -1,0 +1,171 @@
+/** The operations that create a database's resource. An empty database must never replace a lost one. */
+import { fail, ok, type Result, shortName, toNameArguments } from '@windlass/base';
+import { labelNames, managerName } from '@windlass/kube-model';
+import { attempt } from '../../cluster/snapshot.ts';
+import { adviseRecreate } from '../../diagnosis/advice.ts';
+import type { Database } from '../../diagnosis/types.ts';
+import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
+import { type Action, toProgressing } from '../steps/action.ts';
+import { checkCombination, checkQuotas, checkSameResource, checkVolumes } from '../steps/checks.ts';
+import { type OperationContext, toIdentity } from '../steps/context.ts';
+import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
+import { observeProgress, type Progress } from '../steps/observe.ts';
+import { checkRestoreTarget, followRestore, hasAbandonedRestore } from '../steps/restore.ts';
+import { planBackupObjects } from '../steps/submit.ts';
+import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
+import { type OperationRules, usual, whenDeleted } from './rules.ts';
+
+export const create: OperationRules = {
+  ...usual,
+  pastTense: 'created',
+  writesSchedule: true,
+  choosesSchedule: true,
+  conflicts: [whenDeleted],
+  checks: [
+    ({ database }) => whenForeign(database),
+    checkSameResource,
+    checkLostRecord,
+    checkCombination,
+    checkFirstVersion,
+    checkLogin,
+    checkQuotas,
+    checkRestoreTarget,
+  ],
+  // Its first Job and volumes keep their values. They may have data, so only the user removes them.
+  queue: {
+    stoppable: 'never',
+    onStop: 'leave',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [],
+  },
+  steps: {
+    ...usual.steps,
+    complete: (context) => addDefaultSchedule(addVersion(context)),
+    observe: observeCreation,
+    revise: followRestore,
+    submit: (context) =>
+      submitCreation(context, context.driver.toResource(toIdentity(context), context.spec)),
+    record: (_context, hasTakenEffect) => (hasTakenEffect ? { status: 'present' } : {}),
+  },
+};
+
+/** Restores a deleted resource, with the volumes that it has left. */
+export const recreate: OperationRules = {
+  ...usual,
+  pastTense: 'recreated',
+  writesSchedule: true,
+  conflicts: [whenDeleted, whenNotMissing, whenForeign],
+  checks: [
+    ({ database }) => whenForeign(database),
+    ...usual.checks,
+    (context) => (context.wasCreated ? null : checkOffered(context, null)),
+    checkLogin,
+    checkQuotas,
+    checkKeptData,
+  ],
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'leave',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [],
+  },
+  steps: {
+    ...usual.steps,
+    submit: (context) => {
+      // It has its data already, and must not wait for a restore.
+      const spec = { ...context.spec, restoredFrom: null };
+      const manifest = context.driver.toResource(toIdentity(context), spec, context.now);
+      return submitCreation(context, manifest);
+    },
+    listRotated: listRotatedLogin,
+  },
+};
+
+function whenNotMissing({ health }: Database): string | null {
+  return health === 'missing' ? null : "The database's resource is not missing.";
+}
+
+function whenForeign(database: Database): string | null {
+  return database.adopted?.isForeign ? adviseRecreate(database) : null;
+}
+
+/**
+ * Prevents an empty database beside one whose record was lost. The API checks this too, but a new
+ * installation can accept requests before it has listed the cluster.
+ */
+function checkLostRecord(context: OperationContext): string | null {
+  const { cluster, database, driver, hasOtherInstallations, resource } = context;
+  if (resource !== null || hasOtherInstallations) return null;
+  const { name, namespace } = database;
+  const labelSelector = `${labelNames.managedBy}=${managerName},${labelNames.name}=${shortName(name)}`;
+  const found = cluster.listMetadata(driver.resource, labelSelector);
+  const resourceNames = found.map(({ metadata }) => metadata.name ?? '');
+  const recorded = cluster.listRecorded(resourceNames);
+  const lost = resourceNames.find((each) => !recorded.includes(each));
+  if (lost === undefined) return null;
+  return `It already runs as ${namespace}/${lost}, but Windlass has no record of that. Run \`windlass db delete ${toNameArguments(name)} --delete-data\`, which doesn't touch it, and then adopt it.`;
+}
+
+/** The API has checked the version of an archive. It may be the original's image. */
+function checkFirstVersion(context: OperationContext): string | null {
+  const restoresArchive = context.spec.restoredFrom?.archive !== undefined;
+  return context.wasCreated || restoresArchive ? null : checkOffered(context, null);
+}
+
+function checkKeptData(context: OperationContext): string | null {
+  const { resource, spec, wasCreated } = context;
+  const hadData = wasCreated || spec.restoredFrom !== null;
+  return resource === null && hadData ? checkVolumes(context) : null;
+}
+
+/** The resource is made from the spec, so the spec gets the version too. */
+function addVersion(context: OperationContext): OperationContext {
+  const version = completeVersion(context);
+  if (version === null) return context;
+  return { ...withVersion(context, version), spec: { ...context.spec, version } };
+}
+
+/** Fails if the worker may not look for the namespace's backup store. */
+function addDefaultSchedule(context: OperationContext): Result<OperationContext, string> {
+  const wanted = attempt(() => getsDefaultSchedule(context), ['denied']);
+  if (!wanted.ok) return fail(wanted.error.message);
+  if (!wanted.value) return ok(context);
+  const backupSchedule = chooseSchedule(context.database.resourceName);
+  return ok({ ...context, spec: { ...context.spec, backupSchedule } });
+}
+
+/** Never true for a resource that runs without backups, because turning them on restarts it. */
+function getsDefaultSchedule({ cluster, driver, resource, spec }: OperationContext): boolean {
+  const { store } = driver.backups;
+  const hasChosen = spec.backupSchedule !== null || spec.backupsDeclined;
+  if (store === null || hasChosen) return false;
+  // An earlier check may have created the resource, and crashed before it recorded the schedule.
+  if (resource !== null) return store.findArchive(resource) !== null;
+  // `serves` needs no permission if the plugin isn't installed.
+  if (!cluster.serves(store.kind, 'namespace')) return false;
+  return cluster.get(store.kind, store.defaultName) !== null;
+}
+
+function observeCreation(context: OperationContext): Progress {
+  const progress = observeProgress(context);
+  return hasAbandonedRestore(context) ? { ...progress, resource: 'terminating' } : progress;
+}
+
+/** The resource comes first, because it owns the other objects, and they need its UID. */
+function submitCreation(context: OperationContext, manifest: Manifest): Action {
+  const { database, driver, operation, resource, spec } = context;
+  if (resource !== null) {
+    const backupObjects = planBackupObjects(context, { ...spec, ...operation.change });
+    return toProgressing([...backupObjects, ...planLogin(context)]);
+  }
+  const testLabels = database.testOf === null ? {} : { [restoreTestLabel]: database.testOf };
+  const metadata = { ...manifest.metadata, labels: { ...manifest.metadata.labels, ...testLabels } };
+  return {
+    writes: [{ verb: 'create', kind: driver.resource, manifest: { ...manifest, metadata } }],
+    outcome: null,
+  };
+}

@@ -1,0 +1,87 @@
+/** The operations on a database's logins: that of its owner, and the read-only one. */
+import { secrets } from '../../cluster/kinds.ts';
+import { toDeletion } from '../../cluster/writes.ts';
+import { type DatabaseSpec, describeMissingLogin } from '../../spec/index.ts';
+import { toProgressing } from '../steps/action.ts';
+import type { Completion } from '../steps/backups.ts';
+import type { OperationContext } from '../steps/context.ts';
+import {
+  checkLogin,
+  findLoginSecret,
+  listRotatedLogin,
+  planLogin,
+  undoLogin,
+} from '../steps/login.ts';
+import { creation, resumption, versionForLogin } from './dependencies.ts';
+import { type OperationRules, usual } from './rules.ts';
+
+export const rotateCredentials: OperationRules = {
+  ...usual,
+  pastTense: 'credentials rotated',
+  // The old password may be gone, so the deployments that use it still restart.
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'keep',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption],
+  },
+  steps: {
+    ...usual.steps,
+    listRotated: ({ database, driver }) => {
+      const { secret, urlSecret } = driver.connection(database);
+      return [secret.name, urlSecret.name];
+    },
+  },
+};
+
+const loginSteps: OperationRules['steps'] = {
+  ...usual.steps,
+  submit: (context) => toProgressing(planLogin(context)),
+  undo: undoLogin,
+  listRotated: listRotatedLogin,
+};
+
+/** Turns the read-only login on or off. */
+export const setAccess: OperationRules = {
+  ...usual,
+  fields: ['readOnlyLogin'],
+  pastTense: 'access changed',
+  checks: [...usual.checks, checkLogin],
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'undo',
+    isCorrectable: true,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption, versionForLogin],
+  },
+  steps: { ...loginSteps, finish: removeUnusedSecret },
+};
+
+export const rotateReadOnlyCredentials: OperationRules = {
+  ...usual,
+  pastTense: 'read-only credentials rotated',
+  conflicts: [...usual.conflicts, ({ name, spec }) => requireLogin(name, spec)],
+  checks: [...usual.checks, ({ database, spec }) => requireLogin(database.name, spec), checkLogin],
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'keep',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption],
+  },
+  steps: loginSteps,
+};
+
+function requireLogin(name: string, spec: DatabaseSpec): string | null {
+  return spec.readOnlyLogin ? null : describeMissingLogin(name);
+}
+
+function removeUnusedSecret(context: OperationContext): Completion {
+  const isTurnedOff = context.operation.change.readOnlyLogin === false;
+  const secret = isTurnedOff ? findLoginSecret(context) : null;
+  return { writes: secret === null ? [] : [toDeletion(secrets, secret)], reason: '' };
+}

@@ -1,0 +1,87 @@
+/** Deletes a database's resource. Its volumes and credentials are only deleted on request. */
+import { toNameArguments } from '@windlass/base';
+import { listIfServed } from '../../cluster/snapshot.ts';
+import { toDeletion } from '../../cluster/writes.ts';
+import type { Database } from '../../diagnosis/types.ts';
+import { canKeepData } from '../../drivers/registry.ts';
+import { type Action, toProgressing } from '../steps/action.ts';
+import { type Completion, describeKeptBackups } from '../steps/backups.ts';
+import type { OperationContext } from '../steps/context.ts';
+import { findData } from '../steps/observe.ts';
+import { planResourceDeletion } from '../steps/submit.ts';
+import { backupBeforeDataLoss } from './dependencies.ts';
+import { type OperationRules, type RowChange, usual } from './rules.ts';
+
+export const deletion: OperationRules = {
+  ...usual,
+  pastTense: 'deleted',
+  isRemoval: true,
+  stopsPods: true,
+  marksResource: false,
+  allowsRepairs: false,
+  conflicts: [whenProtected, whenDataCantBeKept],
+  checks: [...usual.checks, checkDataIsKept],
+  queue: {
+    stoppable: 'never',
+    onStop: 'leave',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'hold',
+    dependsOn: [backupBeforeDataLoss],
+  },
+  steps: { ...usual.steps, submit, finish, record },
+};
+
+function whenProtected({ deletionProtection, name }: Database): string | null {
+  if (!deletionProtection) return null;
+  return `The database is protected from deletion. To allow it, run \`windlass db unprotect ${toNameArguments(name)}\`.`;
+}
+
+function whenDataCantBeKept(database: Database, removesData: boolean): string | null {
+  const { name, status, spec, engine, operator, adopted } = database;
+  if (removesData) return null;
+  if (status === 'deleted') return 'The database is deleted, and its data is kept.';
+  if (canKeepData(engine, operator) && !adopted?.isForeign) return null;
+  const reason = canKeepData(engine, operator)
+    ? "Windlass can't create an adopted resource again"
+    : `${operator} removes the volumes of a deleted database`;
+  const keep = spec.halted
+    ? 'leave it halted'
+    : `run \`windlass db halt ${toNameArguments(name)}\` instead`;
+  return `${reason}. To keep the data, ${keep}. ${adviseRemoval(name)}`;
+}
+
+/** When the API accepted the operation, the operator may not have been known yet. */
+function checkDataIsKept({ database, driver, operation }: OperationContext): string | null {
+  if (operation.removesData || driver.keepData !== null) return null;
+  return `${driver.operator} can't keep the data. ${adviseRemoval(database.name)}`;
+}
+
+function adviseRemoval(name: string): string {
+  return `To remove it permanently, run \`windlass db delete ${toNameArguments(name)} --delete-data\`.`;
+}
+
+/** The data comes last, because the operator would replace it while the resource exists. */
+function submit(context: OperationContext): Action {
+  const { driver, operation, resource } = context;
+  const keepsData = !operation.removesData;
+  if (resource !== null)
+    return toProgressing(planResourceDeletion(driver, resource, { keepsData }));
+  const data = keepsData ? [] : findData(context);
+  return toProgressing(data.map(({ kind, object }) => toDeletion(kind, object)));
+}
+
+function finish(context: OperationContext): Completion {
+  const { kind, backupSelector } = context.driver.backups;
+  const labelSelector = backupSelector(context.database.resourceName);
+  const listBackups = () => listIfServed(context.cluster, kind, labelSelector);
+  return { writes: [], reason: describeKeptBackups(context, listBackups) };
+}
+
+function record(context: OperationContext, hasTakenEffect: boolean): RowChange {
+  if (!hasTakenEffect) return {};
+  const { database, operation, wasCreated } = context;
+  // A database that never existed has no data to keep, so its name is free again.
+  const hasData = wasCreated && !operation.removesData && database.status !== 'gone';
+  return { status: hasData ? 'deleted' : 'gone' };
+}

@@ -1,0 +1,94 @@
+/** The operations on the engine itself: its version, its process, its parameters and its extensions. */
+import { ok, type Result } from '@windlass/base';
+import type { OperationContext } from '../steps/context.ts';
+import { observeProgress, type Progress, wasSubmitted } from '../steps/observe.ts';
+import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
+import {
+  backup,
+  creation,
+  moreMemory,
+  newParameters,
+  newVersion,
+  resumption,
+} from './dependencies.ts';
+import { type OperationRules, usual } from './rules.ts';
+
+export const update: OperationRules = {
+  ...usual,
+  fields: ['version'],
+  pastTense: 'updated',
+  checks: [...usual.checks, checkNewVersion],
+  // The data may already have the new format.
+  queue: {
+    stoppable: 'never',
+    onStop: 'leave',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption, backup],
+  },
+  steps: { ...usual.steps, complete: addVersion },
+};
+
+export const restart: OperationRules = {
+  ...usual,
+  pastTense: 'restarted',
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'leave',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption],
+  },
+};
+
+export const reconfigure: OperationRules = {
+  ...usual,
+  fields: ['config'],
+  pastTense: 'reconfigured',
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'undo',
+    isCorrectable: true,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption, moreMemory, newVersion],
+  },
+};
+
+export const setExtensions: OperationRules = {
+  ...usual,
+  fields: ['extensions'],
+  pastTense: 'extensions changed',
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'undo',
+    isCorrectable: true,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation, resumption, newVersion, newParameters],
+  },
+  steps: { ...usual.steps, observe: observeExtensions },
+};
+
+/** A repair returns to the version of the spec, even if the catalogue no longer offers it. */
+function checkNewVersion(context: OperationContext): string | null {
+  const { driver, operation, resource } = context;
+  if (operation.origin !== 'user') return null;
+  return checkOffered(context, resource === null ? null : driver.read(resource).spec.version);
+}
+
+function addVersion(context: OperationContext): Result<OperationContext, string> {
+  const version = context.operation.origin === 'user' ? completeVersion(context) : null;
+  return ok(version === null ? context : withVersion(context, version));
+}
+
+/** A failed extension is removed from the list. Otherwise, the operator would install it some day. */
+function observeExtensions(context: OperationContext): Progress {
+  const progress = observeProgress(context);
+  const { method } = progress;
+  if (method.kind !== 'change' || method.failure === null) return progress;
+  if (context.resource === null || !wasSubmitted(context)) return progress;
+  return { ...progress, method: { ...method, failure: null, rejection: `${method.failure}.` } };
+}

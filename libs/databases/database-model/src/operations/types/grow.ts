@@ -1,0 +1,179 @@
+/**
+ * Expands a database's volumes. Who does that depends on the driver's `storage.expandedBy`:
+ *
+ *     operator   The worker creates a request, and waits until the operator has finished it.
+ *     worker     The worker raises the request of each volume claim, and then the size in the
+ *                resource. The operation is done when each claim has the new capacity.
+ *
+ * CloudNativePG would raise the claims itself, but not while a disk is full, a Job is running, or a
+ * pod is pending. On a full disk, the worker even raises them before the operation's turn: see
+ * planner/plan-early-start.ts.
+ *
+ * A `grow` can also correct a larger one that was never delivered, such as a typo. Kubernetes accepts
+ * a lower request while it is above the volume's capacity (RecoverVolumeExpansionFailure).
+ */
+import type { PersistentVolumeClaim } from '@windlass/kube-model';
+import { volumeClaims } from '../../cluster/kinds.ts';
+import { type ClusterWrite, failOnRejection, toMergePatch } from '../../cluster/writes.ts';
+import { adviseWalVolume } from '../../diagnosis/disk-full-finding.ts';
+import type { Database } from '../../diagnosis/types.ts';
+import { describeExpansion, diskFullReason, walVolumeFullReason } from '../../drivers/full-disk.ts';
+import { isLarger } from '../../spec/index.ts';
+import { type Action, toFailure } from '../steps/action.ts';
+import type { Completion } from '../steps/backups.ts';
+import { checkQuotas } from '../steps/checks.ts';
+import { getSelectors, type OperationContext } from '../steps/context.ts';
+import { findRequest, observeProgress, type Progress } from '../steps/observe.ts';
+import { submitChange } from '../steps/submit.ts';
+import { creation, resumption } from './dependencies.ts';
+import { type OperationRules, usual, type Waiting, whenDeleted, whenHalted } from './rules.ts';
+
+export const grow: OperationRules = {
+  ...usual,
+  fields: ['storage'],
+  pastTense: 'expanded',
+  conflicts: [whenDeleted, whenWalVolumeIsFull, whenHaltedWithSpace],
+  checks: [...usual.checks, checkNotShrinking, checkLowering, checkQuotas, checkRaising],
+  // Kubernetes never lets a volume claim return to its old size.
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'leave',
+    isCorrectable: true,
+    holdsDeletion: false,
+    onFullDisk: 'start-early',
+    dependsOn: [creation, resumption],
+  },
+  steps: { ...usual.steps, observe, submit, wait, finish },
+};
+
+/** An operation that changes nothing needs no request. KubeDB would reject one for the current size. */
+function observe(context: OperationContext): Progress {
+  const progress = observeProgress(context);
+  return listOversized(context).length === 0 ? { ...progress, isRepair: true } : progress;
+}
+
+/** The claims come first. With a size that they reject, CloudNativePG would do nothing else any more. */
+function submit(context: OperationContext): Action {
+  const { writes, outcome } = submitChange(context);
+  // CloudNativePG raises a lowered claim again until it has seen the new size, so `wait` lowers those.
+  const isOurTask = context.driver.storage.expandedBy === 'worker';
+  const claimWrites = isOurTask ? planRaising(context) : planLowering(context);
+  return { writes: [...claimWrites, ...writes], outcome };
+}
+
+/** Repeats the claims' writes: the resource may have had the size already, or a claim was bound later. */
+function wait(context: OperationContext, outcome: Waiting): Action {
+  const problem = checkRaising(context);
+  if (problem !== null) return toFailure(problem);
+  return { writes: planClaims(context), outcome: { ...outcome, reason: explainWait(context) } };
+}
+
+function finish(context: OperationContext): Completion {
+  const { driver, operation, resource } = context;
+  const isPaused = resource !== null && driver.read(resource).isPaused;
+  const staysPaused = isPaused && findRequest(context, operation) === null;
+  const reason = staysPaused
+    ? 'KubeDB has left the database paused. Its next operation, such as a restart, ends that.'
+    : '';
+  return { writes: [], reason };
+}
+
+/** Gives each claim the operation's size. Claims that have it are skipped, so this can be repeated. */
+export function planClaims(context: OperationContext): readonly ClusterWrite[] {
+  return [...planLowering(context), ...planRaising(context)];
+}
+
+/** What the operation is waiting for. Empty if the claims don't show it. */
+export function explainWait(context: OperationContext): string {
+  return describeExpansion(listExpandable(context), getSize(context), context.database);
+}
+
+function planRaising(context: OperationContext): readonly ClusterWrite[] {
+  const small = listExpandable(context).filter((claim) =>
+    isLarger(getSize(context), getRequestedSize(claim)),
+  );
+  const writes = small.map((claim) => toResize(context, claim));
+  return failOnRejection(writes, describeRejectedRaise);
+}
+
+/** Skips the claims that Kubernetes can't lower any more. */
+function planLowering(context: OperationContext): readonly ClusterWrite[] {
+  const writes = listOversized(context).map((claim) => toResize(context, claim));
+  return writes.filter((write) => context.cluster.findRejection(write) === null);
+}
+
+function toResize(context: OperationContext, claim: PersistentVolumeClaim): ClusterWrite {
+  const requests = { storage: getSize(context) };
+  return toMergePatch(volumeClaims, claim, { spec: { resources: { requests } } });
+}
+
+/** The claims that the worker expands. */
+function listExpandable(context: OperationContext): readonly PersistentVolumeClaim[] {
+  if (context.driver.storage.expandedBy === 'operator') return [];
+  const claims = listClaims(context);
+  // Kubernetes only expands bound claims. That of a new replica must not hold up the others.
+  const bound = claims.filter(({ status }) => status?.phase === 'Bound');
+  return bound.length > 0 ? bound : claims;
+}
+
+/** The claims that request more than the operation wants. */
+function listOversized(context: OperationContext): readonly PersistentVolumeClaim[] {
+  return listClaims(context).filter((claim) => isLarger(getRequestedSize(claim), getSize(context)));
+}
+
+function listClaims(context: OperationContext): readonly PersistentVolumeClaim[] {
+  return context.cluster.list(volumeClaims, getSelectors(context).claims);
+}
+
+function getSize({ operation, spec }: OperationContext): string {
+  return operation.change.storage ?? spec.storage;
+}
+
+function getRequestedSize({ spec }: PersistentVolumeClaim): string {
+  return spec?.resources?.requests?.['storage'] ?? '0';
+}
+
+/**
+ * The volumes may have been expanded outside of Windlass in the meantime. If the operator expands
+ * them, its resource shows their real size. Otherwise, only the claims can tell.
+ */
+function checkNotShrinking(context: OperationContext): string | null {
+  const { driver, resource } = context;
+  if (resource === null || driver.storage.expandedBy === 'worker') return null;
+  const { storage } = driver.read(resource).spec;
+  if (!isLarger(storage, getSize(context))) return null;
+  return `The resource already has ${storage}, and volumes can't shrink.`;
+}
+
+function checkLowering(context: OperationContext): string | null {
+  const claim = listOversized(context).find(
+    (each) => context.cluster.findRejection(toResize(context, each)) !== null,
+  );
+  if (claim === undefined) return null;
+  const size = getSize(context);
+  const requested = getRequestedSize(claim);
+  const capacity = claim.status?.capacity?.['storage'] ?? '0';
+  const choice = isLarger(size, capacity) ? '' : `, or to more than ${capacity}`;
+  return `The volume claim ${claim.metadata.name} requests ${requested}, and Kubernetes can't lower that to ${size}. Set storage to ${requested}${choice}.`;
+}
+
+export function checkRaising(context: OperationContext): string | null {
+  for (const write of planRaising(context)) {
+    const rejection = context.cluster.findRejection(write);
+    if (rejection !== null) return describeRejectedRaise(rejection);
+  }
+  return null;
+}
+
+function describeRejectedRaise(message: string): string {
+  return `The volumes can't be expanded: ${message}`;
+}
+
+function whenWalVolumeIsFull(database: Database): string | null {
+  return database.healthReason === walVolumeFullReason ? adviseWalVolume(database) : null;
+}
+
+/** A `halt` before the operation can't finish on a full disk. */
+function whenHaltedWithSpace(database: Database): string | null {
+  return database.healthReason === diskFullReason ? null : whenHalted(database);
+}

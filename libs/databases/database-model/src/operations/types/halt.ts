@@ -1,0 +1,56 @@
+/** The operations that stop a database's pods while its data is kept, and that start them again. */
+import type { Completion } from '../steps/backups.ts';
+import { checkQuotas, checkVolumes } from '../steps/checks.ts';
+import type { OperationContext } from '../steps/context.ts';
+import { creation } from './dependencies.ts';
+import { type OperationRules, type RowChange, usual, whenDeleted } from './rules.ts';
+
+export const halt: OperationRules = {
+  ...usual,
+  sets: { halted: true },
+  pastTense: 'halted',
+  stopsPods: true,
+  conflicts: [whenDeleted, ({ spec }) => (spec.halted ? 'The database is already halted.' : null)],
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'undo',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation],
+  },
+  steps: { ...usual.steps, finish: reportUnarchivedData },
+};
+
+export const resume: OperationRules = {
+  ...usual,
+  sets: { halted: false },
+  pastTense: 'resumed',
+  conflicts: [whenDeleted, ({ spec }) => (spec.halted ? null : 'The database is not halted.')],
+  checks: [...usual.checks, checkQuotas, checkVolumes],
+  // If it were halted again, it would reject the `resize` or `grow` that its pods need to start.
+  queue: {
+    stoppable: 'when-stuck',
+    onStop: 'keep',
+    isCorrectable: false,
+    holdsDeletion: false,
+    onFullDisk: 'continue',
+    dependsOn: [creation],
+  },
+  steps: { ...usual.steps, record: outdateArchiveMark },
+};
+
+function reportUnarchivedData({ driver, resource }: OperationContext): Completion {
+  const failsSince = resource === null ? null : driver.read(resource).archiving?.failsSince;
+  const reason = failsSince
+    ? 'Its last changes could not be uploaded, so they are only on its volume.'
+    : '';
+  return { writes: [], reason };
+}
+
+/** The archive grows again, so the mark no longer shows where it ends. */
+function outdateArchiveMark({ database }: OperationContext, hasTakenEffect: boolean): RowChange {
+  const { archiveMark } = database;
+  if (!hasTakenEffect || archiveMark === null) return {};
+  return { archiveMark: { ...archiveMark, isOutdated: true } };
+}

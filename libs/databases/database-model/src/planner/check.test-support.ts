@@ -1,0 +1,179 @@
+/** Plans a single check of a database, from fixed objects. */
+import { ok, unreachable } from '@windlass/base';
+import { type Read, toReadKey } from '../cluster/snapshot.ts';
+import type { CheckInput, LeasedDatabase, LeasedOperation } from '../operations/steps/context.ts';
+import {
+  type ClusterObject,
+  type DatabaseSpec,
+  defaultSpec,
+  type OperationType,
+} from '../spec/index.ts';
+import type { DatabaseUpdate, Plan, Write } from './plan.ts';
+import { planCheck } from './plan-check.ts';
+
+const now = new Date('2027-01-04T12:00:00Z');
+export const spec: DatabaseSpec = { ...defaultSpec, version: '17.2' };
+export const metadata = {
+  name: 'orders-x7k2p',
+  namespace: 'default',
+  uid: '1',
+  resourceVersion: '7',
+};
+export const ready: ClusterObject = {
+  metadata,
+  spec: { deletionPolicy: 'Halt' },
+  status: { phase: 'Ready' },
+};
+
+export function databaseWith(change: Partial<LeasedDatabase>): LeasedDatabase {
+  return {
+    id: '1',
+    name: 'orders',
+    namespace: metadata.namespace,
+    resourceName: metadata.name,
+    adopted: null,
+    userId: 'alice',
+    engine: 'postgres',
+    operator: 'kubedb',
+    spec,
+    status: 'present',
+    deletionProtection: false,
+    driftPolicy: {},
+    health: 'provisioning',
+    healthReason: '',
+    healthMessage: '',
+    healthSince: new Date(0),
+    lastBackupAt: null,
+    backupStore: null,
+    backupStoreMissing: false,
+    archivingFailsSince: null,
+    usage: null,
+    lastRestoredAt: null,
+    archiveMark: null,
+    restoreFailedAt: null,
+    restoreFailure: '',
+    verifyEveryDays: null,
+    verifySince: null,
+    verifyAt: null,
+    restoreTest: null,
+    testOf: null,
+    backupsReadAt: null,
+    backupScheduleSince: null,
+    unreadSince: null,
+    ...change,
+  };
+}
+
+export function buildOperation(
+  type: OperationType,
+  change: Partial<LeasedOperation> = {},
+): LeasedOperation {
+  return {
+    id: '2',
+    type,
+    change: {},
+    removesData: false,
+    origin: 'user',
+    status: 'running',
+    step: 'starting',
+    reason: '',
+    isSettled: false,
+    isCancelled: false,
+    failures: 0,
+    createdBy: 'alice',
+    createdAt: new Date(0),
+    startedAt: null,
+    deadline: new Date(now.getTime() + 3_600_000),
+    timeLeftMs: null,
+    endedAt: null,
+    ...change,
+  };
+}
+
+/** By the plural name of their kind. Names and selectors are ignored. */
+export type Objects = Readonly<Record<string, readonly ClusterObject[]>>;
+
+type Checked = DatabaseUpdate & {
+  /** Without the clock's writes, and the patches of annotations. */
+  readonly writes: readonly string[];
+  readonly reads: readonly string[];
+};
+
+export function check(
+  database: LeasedDatabase,
+  operation: LeasedOperation | null,
+  objects: Objects,
+  more: Partial<CheckInput> = {},
+): Checked {
+  const input: CheckInput = {
+    database,
+    operation,
+    later: [],
+    wasCreated: true,
+    rejection: null,
+    now,
+    jitter: 0,
+    newPassword: 'secret',
+    userLabel: 'alice',
+    backupSecret: { namespace: 'default', name: 'backups' },
+    hasOtherInstallations: false,
+    ...more,
+  };
+  const { plan, reads } = makePlan(input, objects);
+  const early = plan.earlyStart && 'writes' in plan.earlyStart ? plan.earlyStart.writes : [];
+  const writes = [...early, ...plan.writes].flatMap(describeWrite);
+  if (plan.update !== null) return { ...plan.update, writes, reads };
+  const created = plan.writes.flatMap((write) =>
+    write.verb === 'create' ? [[write.kind.plural, [write.manifest]] as const] : [],
+  );
+  const next = check(database, operation, { ...objects, ...Object.fromEntries(created) }, more);
+  return { ...next, writes: [...writes, ...next.writes] };
+}
+
+function makePlan(input: CheckInput, objects: Objects): { plan: Plan; reads: string[] } {
+  const reads: Read[] = [];
+  for (;;) {
+    const snapshot = new Map(reads.map((read) => [toReadKey(read), ok(answer(read, objects))]));
+    const planned = planCheck(input, snapshot);
+    if (planned.ok) return { plan: planned.value, reads: reads.map(describeRead) };
+    reads.push(...planned.error);
+  }
+}
+
+function answer(read: Read, objects: Objects): unknown {
+  switch (read.verb) {
+    case 'get':
+      return objects[read.kind.plural]?.[0] ?? null;
+    case 'list':
+    case 'list-metadata':
+      return objects[read.kind.plural] ?? [];
+    case 'serves':
+      return read.kind.plural in objects;
+    case 'log':
+      return JSON.stringify({ level: 'error', error: 'no target backup found' });
+    case 'is-namespace-deleted':
+      return false;
+    case 'get-operation':
+      return { databaseId: '1', isSettled: true };
+    case 'dry-run':
+      return null;
+    case 'list-recorded':
+      return [];
+    default:
+      return unreachable(read);
+  }
+}
+
+function describeRead(read: Read): string {
+  return 'kind' in read ? `${read.verb} ${read.kind.plural}` : read.verb;
+}
+
+function describeWrite(write: Write): readonly string[] {
+  if (write.verb === 'set-clock') return [];
+  if (write.verb === 'restart-users') return ['restart users'];
+  if (write.verb === 'catch-up') return [write.verb];
+  if (write.verb === 'json-patch') return write.operations.map(({ op, path }) => `${op} ${path}`);
+  if (write.verb !== 'merge-patch') return [`${write.verb} ${write.kind.plural}`];
+  const isClaim = write.kind.plural === 'persistentvolumeclaims';
+  return isClaim ? [`patch claim ${write.object.metadata.name}`] : [];
+}

@@ -1,0 +1,7 @@
+/** Plans each check of a database for the worker. Pure. Start with plan-check.ts. */
+export { type Failure, type LogSource, type Read, toReadKey } from '../cluster/snapshot.ts';
+export type { ClusterWrite } from '../cluster/writes.ts';
+export type { CheckInput, LeasedDatabase, LeasedOperation } from '../operations/steps/context.ts';
+export type { DatabaseUpdate, EarlyStart, OperationProgress, Plan } from './plan.ts';
+export { planCheck, planRetry } from './plan-check.ts';
+export { reportRestarts } from './update.ts';

@@ -1,0 +1,229 @@
+/**
+ * Plans the next step of a database's current operation:
+ *
+ *     complete   the choices that the API has left open
+ *     observe    how far the operator has got
+ *     decide     which step is next                        `nextStep`, the same for all types
+ *     act        the writes of this one step               `planStep`, below
+ *     record     the operation's progress, and the row     update.ts
+ *
+ * What differs between the types is in their records: see operations/types/rules.ts.
+ */
+import { unreachable } from '@windlass/base';
+import { type ClusterWrite, failOnRejection, toDeletion, toMergePatch } from '../cluster/writes.ts';
+import { DriftAction } from '../drift/policy.ts';
+import { describeRejectedWrite, getRequestDriver } from '../drivers/index.ts';
+import {
+  type Interruption,
+  nextStep,
+  type Observation,
+  type Step,
+} from '../operations/next-step.ts';
+import { readMark, toMarkAnnotations } from '../operations/operation-mark.ts';
+import { findInterruption, stopRejected } from '../operations/queue.ts';
+import { type Action, type Outcome, toFailure, toProgressing } from '../operations/steps/action.ts';
+import { planSchedule, readArchiveMark } from '../operations/steps/backups.ts';
+import {
+  type Check,
+  checkBackupRequirements,
+  checkVolumes,
+  findProblem,
+} from '../operations/steps/checks.ts';
+import {
+  isPastDeadline,
+  type OperationContext,
+  toChangeInput,
+} from '../operations/steps/context.ts';
+import { findRequest, readBackupObjects, wasSubmitted } from '../operations/steps/observe.ts';
+import { planPatch } from '../operations/steps/submit.ts';
+import { operationRules } from '../operations/types/index.ts';
+import { isCreation } from '../spec/index.ts';
+import type { Plan, Write } from './plan.ts';
+import { hasTakenEffect, planClock, updateAfterStep, updateWithoutOperator } from './update.ts';
+
+export function planOperation(leased: OperationContext): Plan {
+  const { steps, stopsPods } = operationRules[leased.operation.type];
+  const startClock = planClock(leased, { isRunning: true });
+  const completed = steps.complete(leased);
+  if (!completed.ok)
+    return { writes: startClock, update: updateWithoutOperator(leased, completed.error) };
+
+  const revision = steps.revise(completed.value, decide(completed.value));
+  const { context } = revision;
+  // A step that stops the pods also deletes the log that shows the mark.
+  const archiveMark = stopsPods ? readArchiveMark(context) : null;
+  const { writes: stepWrites, outcome } = planStep(context, revision.step);
+  const writes = [...startClock, ...revision.writes, ...stepWrites];
+  if (outcome === null) return { writes, update: null };
+
+  const { change } = context.operation;
+  return {
+    writes: [...writes, ...planMark(context, outcome), ...planRestarts(context, outcome)],
+    update: {
+      ...updateAfterStep(context, outcome),
+      ...(archiveMark !== null && { archiveMark }),
+      ...(change !== leased.operation.change && { change }),
+    },
+  };
+}
+
+function decide(context: OperationContext): Step {
+  const { rejection } = context;
+  if (rejection !== null) return { kind: 'end', status: 'failed', reason: rejection };
+  return nextStep(observe(context));
+}
+
+function observe(context: OperationContext): Observation {
+  const { database, driver, later, now, operation, resource, spec } = context;
+  const isHalted = resource !== null && driver.read(resource).spec.halted;
+  const undoesHalting = (database.driftPolicy.halted ?? DriftAction.Fix) === DriftAction.Fix;
+  return {
+    resource: getResourceState(context),
+    isRepair: operation.origin === 'drift',
+    isHaltedByOthers: isHalted && !spec.halted && undoesHalting,
+    wasSubmitted: wasSubmitted(context),
+    isCancelled: operation.isCancelled,
+    isPastDeadline: isPastDeadline(operation, now),
+    isOverdue: operation.endedAt !== null,
+    interruption: findInterruption(operation, later, spec, now.getTime()),
+    ...operationRules[operation.type].steps.observe(context),
+  };
+}
+
+function getResourceState({ resource }: OperationContext): Observation['resource'] {
+  if (resource === null) return 'absent';
+  return resource.metadata.deletionTimestamp === undefined ? 'present' : 'terminating';
+}
+
+function planStep(context: OperationContext, step: Step): Action {
+  const { steps } = operationRules[context.operation.type];
+  switch (step.kind) {
+    case 'make-request':
+    case 'change-resource':
+    case 'delete-resource':
+    case 'remove-data':
+      return afterChecks(context, [], steps.submit);
+    case 'resume-resource':
+      return planResumption(context);
+    case 'wait':
+      return steps.wait(context, { kind: step.isPending ? 'pending' : 'progressing' });
+    case 'wait-to-start':
+      return { writes: [], outcome: { kind: 'starting', reason: step.reason } };
+    // The next three make no checks. Otherwise, the change of a failed operation could stay.
+    case 'withdraw-request':
+      return toProgressing(failOnRejection(planWithdrawal(context), describeRejectedWrite));
+    case 'restore-config': {
+      const writes = failOnRejection(steps.undo(context), describeRejectedWrite);
+      return { ...toFailure(step.failure), writes };
+    }
+    case 'stop':
+      return planStop(context, step.cause);
+    case 'report-deadline':
+      return { writes: [], outcome: step };
+    case 'end':
+      return step.status === 'done' ? planFinish(context, step) : { writes: [], outcome: step };
+    default:
+      return unreachable(step);
+  }
+}
+
+/** The operation fails if a check does, or if Kubernetes rejects one of the writes. */
+function afterChecks(
+  context: OperationContext,
+  more: readonly Check[],
+  act: (context: OperationContext) => Action,
+): Action {
+  const { checks } = operationRules[context.operation.type];
+  const problem = findProblem(context, [...checks, ...more, checkBackupRequirements]);
+  if (problem !== null) return toFailure(problem);
+  const { writes, outcome } = act(context);
+  return { writes: failOnRejection(writes, describeRejectedWrite), outcome };
+}
+
+/** The operator can't continue, because the database was halted outside of Windlass. */
+function planResumption(context: OperationContext): Action {
+  const isNew = isCreation(context.operation.type) && !context.wasCreated;
+  const input = { ...toChangeInput(context), type: 'resume', change: { halted: false } } as const;
+  const checks = isNew ? [] : [checkVolumes];
+  return afterChecks(context, checks, () => toProgressing(planPatch(context, input)));
+}
+
+/** The deletion fails if the operator has changed the request, because it may have started. */
+function planWithdrawal(context: OperationContext): readonly ClusterWrite[] {
+  const { driver, operation } = context;
+  const request = findRequest(context, operation);
+  if (request === null) return [];
+  return [toDeletion(getRequestDriver(driver, operation.type).kind, request)];
+}
+
+const interruptionReasons: Record<Interruption, string> = {
+  cancellation: 'The operation was cancelled.',
+  correction: 'It did not finish in two minutes, so a later operation has replaced it.',
+  deletion: 'It did not finish in two minutes, and a deletion was waiting.',
+};
+
+/** Doesn't wait for the operator to react, because the operator may be what hangs. */
+function planStop(context: OperationContext, cause: Interruption): Action {
+  const { queue, steps } = operationRules[context.operation.type];
+  const isCorrected = cause === 'correction';
+  const undoes = needsUndo(context, isCorrected);
+  const writes = [...planWithdrawal(context), ...(undoes ? steps.undo(context) : [])];
+  const effect = undoes ? 'Its change was undone.' : 'What the operator has begun is not undone.';
+  return {
+    writes: failOnRejection(writes, (message) => `${stopRejected}: ${message}`),
+    outcome: {
+      kind: 'end',
+      status: cause === 'cancellation' ? 'cancelled' : 'superseded',
+      reason: isCorrected ? interruptionReasons[cause] : `${interruptionReasons[cause]} ${effect}`,
+      isCorrected,
+      isKept: queue.onStop === 'keep',
+    },
+  };
+}
+
+function needsUndo(context: OperationContext, isCorrected: boolean): boolean {
+  const { driver, operation, resource } = context;
+  const isWritable = resource !== null && driver.getMethod(operation.type) === 'change';
+  if (!isWritable || operationRules[operation.type].queue.onStop !== 'undo') return false;
+  // A correction overwrites the resource, but may not need these objects.
+  if (readBackupObjects(context).length > 0) return true;
+  // An archive that has ended can't be continued.
+  return !isCorrected && operation.change.backupSchedule !== null;
+}
+
+function planFinish(context: OperationContext, done: Extract<Step, { kind: 'end' }>): Action {
+  const { steps, writesSchedule } = operationRules[context.operation.type];
+  const own = steps.finish(context);
+  const schedule = planSchedule(context);
+  // Other operations have already taken effect, so they are retried.
+  const scheduleWrites = writesSchedule
+    ? failOnRejection(schedule.writes, describeRejectedSchedule)
+    : schedule.writes;
+  return {
+    writes: [...own.writes, ...scheduleWrites],
+    outcome: { ...done, reason: schedule.reason || done.reason || own.reason },
+  };
+}
+
+function describeRejectedSchedule(message: string): string {
+  return `Kubernetes rejected the backup schedule: ${message}`;
+}
+
+/** Annotates the resource once the operation is submitted. If that fails, the next check repeats it. */
+function planMark(context: OperationContext, outcome: Outcome): readonly Write[] {
+  const { driver, operation, resource, spec } = context;
+  if (resource === null || !operationRules[operation.type].marksResource) return [];
+  const isSubmitted =
+    outcome.kind === 'pending' || outcome.kind === 'progressing' || wasSubmitted(context);
+  if (!isSubmitted || readMark(resource)?.id === operation.id) return [];
+  const patch = { metadata: { annotations: toMarkAnnotations(operation, spec) } };
+  // The submission must be recorded in any case, or it would be repeated.
+  return [{ ...toMergePatch(driver.resource, resource, patch), isOptional: true }];
+}
+
+/** Pods only read a password at startup. It may also have been replaced if the operation was stopped. */
+function planRestarts(context: OperationContext, outcome: Outcome): readonly Write[] {
+  if (!hasTakenEffect(outcome)) return [];
+  const secrets = operationRules[context.operation.type].steps.listRotated(context);
+  return secrets.length === 0 ? [] : [{ verb: 'restart-users', secrets }];
+}
