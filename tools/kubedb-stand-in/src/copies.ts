@@ -28,6 +28,8 @@ export async function copy(from: string, to: string): Promise<void> {
  */
 export async function copyRunning(url: string, from: string, to: string): Promise<number> {
   const client = new Client({ connectionString: url, connectionTimeoutMillis: copyDeadlineMs });
+  // The database may be halted meanwhile. The next query then fails, instead of the whole process.
+  client.on('error', () => undefined);
   await client.connect();
   try {
     await client.query("SELECT pg_backup_start('stand-in', true)");

@@ -113,6 +113,8 @@ export function createServers(folder: string): Servers {
 async function setPassword(url: string, credentials: Credentials): Promise<void> {
   const { username, password, database } = credentials;
   const client = new Client({ connectionString: url, connectionTimeoutMillis: connectDeadlineMs });
+  // The server may be stopped meanwhile. The next query then fails, instead of the whole process.
+  client.on('error', () => undefined);
   await client.connect();
   try {
     const role = client.escapeIdentifier(username);
