@@ -28,15 +28,16 @@ export type Dialog =
   | {
       readonly kind: 'database';
       readonly name: string;
-      readonly action: Exclude<
-        Schemas['StartOperation']['type'],
-        | 'update'
-        | 'reconfigure'
-        | 'set-extensions'
-        | 'set-access'
-        | 'rotate-credentials'
-        | 'rotate-read-only-credentials'
-      >;
+      readonly action:
+        | 'scale'
+        | 'resize'
+        | 'grow'
+        | 'restart'
+        | 'backup'
+        | 'schedule-backups'
+        | 'halt'
+        | 'resume'
+        | 'recreate';
     }
   | { readonly kind: 'read-only-login'; readonly name: string; readonly turnsOn: boolean }
   | { readonly kind: 'create-database' }

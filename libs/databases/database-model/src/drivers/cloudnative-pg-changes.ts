@@ -91,8 +91,7 @@ const hibernation: Handler = {
     annotate(resource, hibernationName, toHibernation({ ...spec, ...change })),
 };
 
-/** The other types leave the Cluster alone, or change it in their own steps. */
-const handlers: Partial<Record<OperationType, Handler>> = {
+const handlers: Record<OperationType, Handler> = {
   create: { isWritten: () => true },
   recreate: { isWritten: () => true },
   scale: { make: toScaling, readProgress: readScalingProgress },
@@ -132,13 +131,20 @@ const handlers: Partial<Record<OperationType, Handler>> = {
   },
   halt: hibernation,
   resume: hibernation,
+  // These leave the Cluster alone, or change it in their own steps.
+  delete: {},
+  adopt: {},
+  unadopt: {},
+  backup: {},
+  'set-access': {},
+  'rotate-read-only-credentials': {},
 };
 
 export const cloudNativePgChanges: ChangeDriver = {
   prepare: (input, resource, cluster) =>
-    handlers[input.type]?.prepare?.(input, resource, cluster) ?? [],
+    handlers[input.type].prepare?.(input, resource, cluster) ?? [],
   make: (input, resource) => {
-    const make = required(handlers[input.type]?.make, `a patch for ${input.type}`);
+    const make = required(handlers[input.type].make, `a patch for ${input.type}`);
     return make(input, resource);
   },
   readObjects,
@@ -176,7 +182,7 @@ function findQuorum(input: ChangeInput, name: string, cluster: Cluster): Cluster
 }
 
 function progress(input: ChangeInput, live: LiveState): ChangeProgress {
-  const { readProgress, isWritten = hasFields, runsWith = () => true } = handlers[input.type] ?? {};
+  const { readProgress, isWritten = hasFields, runsWith = () => true } = handlers[input.type];
   const login = readLoginProgress(input, live);
   if (login !== 'reached' || isLoginChange(input.type)) return login;
   const own = readProgress?.(input, live) ?? null;

@@ -14,7 +14,7 @@ import { type OperationRules, type RowChange, usual, whenDeleted } from './rules
 /** The row gives up its name and its resource. */
 const unadopted: RowChange = { status: 'gone', isUnadopted: true };
 
-export const adopt: OperationRules = {
+const adopt: OperationRules = {
   ...usual,
   pastTense: 'adopted',
   choosesSchedule: true,
@@ -44,7 +44,7 @@ export const adopt: OperationRules = {
   },
 };
 
-export const unadopt: OperationRules = {
+const unadopt: OperationRules = {
   ...usual,
   pastTense: 'unadopted',
   isRemoval: true,
@@ -66,6 +66,8 @@ export const unadopt: OperationRules = {
     record: (_context, hasTakenEffect) => (hasTakenEffect ? unadopted : {}),
   },
 };
+
+export const adoptionRules = { adopt, unadopt };
 
 /** Otherwise, the spec would be outdated, and a drift repair would undo the change. */
 function checkUnchanged({ database: { adopted }, resource }: OperationContext): string | null {

@@ -5,7 +5,7 @@ import { getDriver } from '../../drivers/registry.ts';
 import { backupBeforeArchiveEnds, creation, firstSchedule, resumption } from './dependencies.ts';
 import { type OperationRules, usual } from './rules.ts';
 
-export const backup: OperationRules = {
+const backup: OperationRules = {
   ...usual,
   pastTense: 'backed up',
   conflicts: [...usual.conflicts, whenBackupsAreOff],
@@ -19,7 +19,7 @@ export const backup: OperationRules = {
   },
 };
 
-export const scheduleBackups: OperationRules = {
+const scheduleBackups: OperationRules = {
   ...usual,
   fields: ['backupSchedule'],
   pastTense: 'backup schedule changed',
@@ -34,6 +34,8 @@ export const scheduleBackups: OperationRules = {
     dependsOn: [creation, resumption, backupBeforeArchiveEnds],
   },
 };
+
+export const backupRules = { backup, 'schedule-backups': scheduleBackups };
 
 function whenBackupsAreOff({ name, engine, operator, spec }: Database): string | null {
   if (operator === null) return 'The database has no operator yet.';

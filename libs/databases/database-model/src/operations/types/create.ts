@@ -15,7 +15,7 @@ import { planBackupObjects } from '../steps/submit.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
 import { type OperationRules, usual, whenDeleted } from './rules.ts';
 
-export const create: OperationRules = {
+const create: OperationRules = {
   ...usual,
   pastTense: 'created',
   writesSchedule: true,
@@ -52,7 +52,7 @@ export const create: OperationRules = {
 };
 
 /** Restores a deleted resource, with the volumes that it has left. */
-export const recreate: OperationRules = {
+const recreate: OperationRules = {
   ...usual,
   pastTense: 'recreated',
   writesSchedule: true,
@@ -84,6 +84,8 @@ export const recreate: OperationRules = {
     listRotated: listRotatedLogin,
   },
 };
+
+export const creationRules = { create, recreate };
 
 function whenNotMissing({ health }: Database): string | null {
   return health === 'missing' ? null : "The database's resource is not missing.";

@@ -15,7 +15,7 @@ import {
 import { creation, resumption, versionForLogin } from './dependencies.ts';
 import { type OperationRules, usual } from './rules.ts';
 
-export const rotateCredentials: OperationRules = {
+const rotateCredentials: OperationRules = {
   ...usual,
   pastTense: 'credentials rotated',
   // The old password may be gone, so the deployments that use it still restart.
@@ -44,7 +44,7 @@ const loginSteps: OperationRules['steps'] = {
 };
 
 /** Turns the read-only login on or off. */
-export const setAccess: OperationRules = {
+const setAccess: OperationRules = {
   ...usual,
   fields: ['readOnlyLogin'],
   pastTense: 'access changed',
@@ -60,7 +60,7 @@ export const setAccess: OperationRules = {
   steps: { ...loginSteps, finish: removeUnusedSecret },
 };
 
-export const rotateReadOnlyCredentials: OperationRules = {
+const rotateReadOnlyCredentials: OperationRules = {
   ...usual,
   pastTense: 'read-only credentials rotated',
   conflicts: [...usual.conflicts, ({ name, spec }) => requireLogin(name, spec)],
@@ -74,6 +74,12 @@ export const rotateReadOnlyCredentials: OperationRules = {
     dependsOn: [creation, resumption],
   },
   steps: loginSteps,
+};
+
+export const credentialRules = {
+  'set-access': setAccess,
+  'rotate-credentials': rotateCredentials,
+  'rotate-read-only-credentials': rotateReadOnlyCredentials,
 };
 
 function requireLogin(name: string, spec: DatabaseSpec): string | null {

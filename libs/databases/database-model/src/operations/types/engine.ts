@@ -13,7 +13,7 @@ import {
 } from './dependencies.ts';
 import { type OperationRules, usual } from './rules.ts';
 
-export const update: OperationRules = {
+const update: OperationRules = {
   ...usual,
   fields: ['version'],
   pastTense: 'updated',
@@ -30,7 +30,7 @@ export const update: OperationRules = {
   steps: { ...usual.steps, complete: addVersion },
 };
 
-export const restart: OperationRules = {
+const restart: OperationRules = {
   ...usual,
   pastTense: 'restarted',
   queue: {
@@ -43,7 +43,7 @@ export const restart: OperationRules = {
   },
 };
 
-export const reconfigure: OperationRules = {
+const reconfigure: OperationRules = {
   ...usual,
   fields: ['config'],
   pastTense: 'reconfigured',
@@ -57,7 +57,7 @@ export const reconfigure: OperationRules = {
   },
 };
 
-export const setExtensions: OperationRules = {
+const setExtensions: OperationRules = {
   ...usual,
   fields: ['extensions'],
   pastTense: 'extensions changed',
@@ -71,6 +71,8 @@ export const setExtensions: OperationRules = {
   },
   steps: { ...usual.steps, observe: observeExtensions },
 };
+
+export const engineRules = { update, restart, reconfigure, 'set-extensions': setExtensions };
 
 /** A repair returns to the version of the spec, even if the catalogue no longer offers it. */
 function checkNewVersion(context: OperationContext): string | null {

@@ -5,7 +5,7 @@ import type { OperationContext } from '../steps/context.ts';
 import { creation } from './dependencies.ts';
 import { type OperationRules, type RowChange, usual, whenDeleted } from './rules.ts';
 
-export const halt: OperationRules = {
+const halt: OperationRules = {
   ...usual,
   sets: { halted: true },
   pastTense: 'halted',
@@ -22,7 +22,7 @@ export const halt: OperationRules = {
   steps: { ...usual.steps, finish: reportUnarchivedData },
 };
 
-export const resume: OperationRules = {
+const resume: OperationRules = {
   ...usual,
   sets: { halted: false },
   pastTense: 'resumed',
@@ -39,6 +39,8 @@ export const resume: OperationRules = {
   },
   steps: { ...usual.steps, record: outdateArchiveMark },
 };
+
+export const haltingRules = { halt, resume };
 
 function reportUnarchivedData({ driver, resource }: OperationContext): Completion {
   const failsSince = resource === null ? null : driver.read(resource).archiving?.failsSince;

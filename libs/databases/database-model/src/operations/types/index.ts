@@ -1,37 +1,27 @@
 /** The record of each type of operation. rules.ts explains the fields. */
 import { type DatabaseSpec, OperationType, type SpecChange } from '../../spec/index.ts';
-import { adopt, unadopt } from './adopt.ts';
-import { backup, scheduleBackups } from './backups.ts';
-import { create, recreate } from './create.ts';
-import { rotateCredentials, rotateReadOnlyCredentials, setAccess } from './credentials.ts';
+import { adoptionRules } from './adopt.ts';
+import { backupRules } from './backups.ts';
+import { creationRules } from './create.ts';
+import { credentialRules } from './credentials.ts';
 import { deletion } from './delete.ts';
-import { reconfigure, restart, setExtensions, update } from './engine.ts';
+import { engineRules } from './engine.ts';
 import { grow } from './grow.ts';
-import { halt, resume } from './halt.ts';
+import { haltingRules } from './halt.ts';
 import type { OperationRules } from './rules.ts';
-import { resize, scale } from './scale.ts';
+import { scalingRules } from './scale.ts';
 
 /** Code that treats several types of operations alike reads this table. */
 export const operationRules: Readonly<Record<OperationType, OperationRules>> = {
-  create,
-  recreate,
+  ...creationRules,
   delete: deletion,
-  adopt,
-  unadopt,
-  scale,
-  resize,
+  ...adoptionRules,
+  ...scalingRules,
   grow,
-  update,
-  restart,
-  reconfigure,
-  'set-extensions': setExtensions,
-  'set-access': setAccess,
-  'rotate-credentials': rotateCredentials,
-  'rotate-read-only-credentials': rotateReadOnlyCredentials,
-  backup,
-  'schedule-backups': scheduleBackups,
-  halt,
-  resume,
+  ...engineRules,
+  ...credentialRules,
+  ...backupRules,
+  ...haltingRules,
 };
 
 /** The type of operation that changes a field. */

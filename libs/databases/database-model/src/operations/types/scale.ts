@@ -8,7 +8,7 @@ import { creation, parametersForLessMemory, resumption } from './dependencies.ts
 import { type OperationRules, usual } from './rules.ts';
 
 /** Changes the number of replicas, and whether they are synchronous. */
-export const scale: OperationRules = {
+const scale: OperationRules = {
   ...usual,
   fields: ['replicas', 'synchronous'],
   pastTense: 'scaled',
@@ -35,7 +35,7 @@ export const scale: OperationRules = {
 };
 
 /** Changes CPU and memory. */
-export const resize: OperationRules = {
+const resize: OperationRules = {
   ...usual,
   fields: ['cpu', 'memory'],
   pastTense: 'resized',
@@ -49,6 +49,8 @@ export const resize: OperationRules = {
     dependsOn: [creation, resumption, parametersForLessMemory],
   },
 };
+
+export const scalingRules = { scale, resize };
 
 /** If the driver defers a part of the change, that part must not fail after the first one was written. */
 function checkDeferred(context: OperationContext): string | null {
