@@ -1,0 +1,126 @@
+/**
+ * Disturbs a worker at each of its writes. See docs/internals/crash-tests.md.
+ *
+ * A `Scenario` sets up a `World`, in which a user has just requested a change. A run lets the worker
+ * and the cluster take turns until nothing changes any more. `explore` records an undisturbed run,
+ * whose writes are the *points*. Then it repeats the run in a new world for each point and fault:
+ *
+ *     die-before      The worker dies before the write.
+ *     die-after       The worker dies after the write.
+ *     lose-response   The write succeeds, but the worker gets an error.
+ *     pause           The worker pauses before the write, until another one has finished the change.
+ *     pause-longer    The same, until the other one has finished the `followUp` too.
+ *     cancel, …       The user intervenes before the write: see `interventions`.
+ *
+ * Each run must keep the world's invariants. Unless the user has intervened, it must also end in the
+ * same state as the undisturbed run.
+ *
+ * The variable CRASH selects the runs: `all`, `SCENARIO`, or `SCENARIO/POINT/FAULT`. Without it, a
+ * fixed sample runs.
+ */
+import { listDifferences } from './differences.ts';
+import { type Disturbance, Fault, type Run, runScenario } from './run.ts';
+import type { Intercept, Write } from './writes.ts';
+
+export type World = {
+  /** One step of a worker. Wrap its dependencies with the functions of writes.ts. */
+  readonly work: (intercept: Intercept) => Promise<void>;
+  /** The cluster's controllers take one step, and time passes. Leases must expire after a few. */
+  readonly tick: () => Promise<void>;
+  /** Whether a change that the user has requested is still unfinished. */
+  readonly isBusy: () => Promise<boolean>;
+  /** What the user can do meanwhile, by the name of the fault. False if the request is rejected. */
+  readonly interventions: Readonly<Record<string, () => Promise<boolean>>>;
+  /** Requests a following change of the same thing, which an outdated write would damage. */
+  readonly followUp: (() => Promise<void>) | null;
+  /** What the user sees and what the cluster has, as JSON without IDs, times or random values. */
+  readonly readState: () => Promise<unknown>;
+  /** One sentence for each broken invariant. Called at the end of a run. */
+  readonly listViolations: () => Promise<readonly string[]>;
+};
+
+export type Scenario = {
+  /** Without slashes or spaces. */
+  readonly name: string;
+  /** Each call returns a new world, which behaves exactly like the others. */
+  readonly setUp: () => Promise<World>;
+};
+
+export type ExploreOptions = {
+  /** For the command that repeats a failure. */
+  readonly testFile: string;
+  /** The sample has one in this many runs, by the target of the write. Use 1 or a prime above 7. */
+  readonly sampleEvery: Readonly<Record<Write['target'], number>>;
+  /** Replaces the variable CRASH. */
+  readonly selection?: string;
+};
+
+export type Report = {
+  readonly points: number;
+  /** The disturbed runs that were tried, and how many there are in all. */
+  readonly runs: number;
+  readonly possibleRuns: number;
+  /** Each has the problems of one run, the command that repeats it, and its writes. */
+  readonly failures: readonly string[];
+};
+
+/** For `it.runIf`. */
+export function isSelected(scenario: Pick<Scenario, 'name'>): boolean {
+  const [name] = (process.env['CRASH'] ?? 'all').split('/');
+  return name === 'all' || name === scenario.name;
+}
+
+export async function explore(scenario: Scenario, options: ExploreOptions): Promise<Report> {
+  const undisturbed = await runScenario(scenario, null);
+  const possible = listDisturbances(undisturbed);
+  const counts = { points: undisturbed.writes.length, possibleRuns: possible.length };
+  const describe = (run: Run, id: string, problems: readonly string[]) =>
+    [...problems, `CRASH=${id} npx vitest run ${options.testFile}`, ...run.trace].join('\n');
+  if (undisturbed.violations.length > 0) {
+    const failure = describe(undisturbed, scenario.name, undisturbed.violations);
+    return { ...counts, runs: 0, failures: [failure] };
+  }
+  const selected = selectDisturbances(possible, options);
+  const needsFollowUp = selected.some(({ fault }) => fault === Fault.PauseLonger);
+  const followed = needsFollowUp ? await runScenario(scenario, 'follow-up') : undisturbed;
+  const failures = [];
+  for (const disturbance of selected) {
+    const { point, fault } = disturbance;
+    const run = await runScenario(scenario, disturbance);
+    const expected = fault === Fault.PauseLonger ? followed : undisturbed;
+    const differences = run.hasIntervened ? [] : listDifferences(expected.state, run.state);
+    const problems = [...run.violations, ...differences];
+    if (problems.length > 0)
+      failures.push(describe(run, `${scenario.name}/${point}/${fault}`, problems));
+  }
+  return { ...counts, runs: selected.length, failures };
+}
+
+/** One line for the output of a test file. */
+export function summarize(reports: readonly Report[]): string {
+  const sum = (name: 'points' | 'runs' | 'possibleRuns') =>
+    reports.reduce((total, report) => total + report[name], 0);
+  return `${reports.length} scenarios, ${sum('points')} points, ${sum('runs')} of ${sum('possibleRuns')} runs`;
+}
+
+function listDisturbances({ writes, world }: Run): readonly Disturbance[] {
+  const faults = [...Object.values(Fault), ...Object.keys(world.interventions)].filter(
+    (fault) => fault !== Fault.PauseLonger || world.followUp !== null,
+  );
+  return writes.flatMap((write, index) =>
+    faults.map((fault) => ({ point: index + 1, write, fault })),
+  );
+}
+
+function selectDisturbances(
+  possible: readonly Disturbance[],
+  { sampleEvery, selection = process.env['CRASH'] }: ExploreOptions,
+): readonly Disturbance[] {
+  if (selection === undefined)
+    return possible.filter(({ write }, index) => index % sampleEvery[write.target] === 0);
+  const [, point, fault] = selection.split('/');
+  if (point === undefined) return possible;
+  const selected = possible.filter((each) => each.point === Number(point) && each.fault === fault);
+  if (selected.length === 0) throw new Error(`There is no run ${selection}.`);
+  return selected;
+}
