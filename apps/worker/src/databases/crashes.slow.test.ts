@@ -1,0 +1,51 @@
+/** Disturbs each operation at each of its writes. See docs/internals/crash-tests.md. */
+import { getDriver, OperationType, Operator, operationRules } from '@windlass/database-model';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createModelSurroundings } from '../testing/crashes/databases/model-surroundings.ts';
+import { scripts } from '../testing/crashes/databases/scripts.ts';
+import { type Script, setUpWorld } from '../testing/crashes/databases/world.ts';
+import { explore, isSelected, type Report, summarize } from '../testing/crashes/explore.ts';
+import { openVirtualTime, type VirtualTime } from '../testing/crashes/virtual-time.ts';
+
+const options = {
+  testFile: 'databases/crashes.slow',
+  sampleEvery: { kubernetes: 11, postgres: 101 },
+};
+
+let time: VirtualTime;
+const reports: Report[] = [];
+beforeAll(async () => {
+  time = await openVirtualTime();
+});
+afterAll(async () => {
+  await time.close();
+  process.stdout.write(`${summarize(reports)}\n`);
+});
+
+function toScenario(script: Script) {
+  const setUp = async () =>
+    setUpWorld(await createModelSurroundings(time, script.operator), script);
+  return { name: script.name, setUp };
+}
+
+/** Whether the operator has the fields that the operation changes, or the login that it rotates. */
+function isSupported(operator: Operator, type: OperationType): boolean {
+  const { unsupportedFields, readOnlyLogin } = getDriver('postgres', operator);
+  if (type === OperationType.RotateReadOnlyCredentials) return readOnlyLogin !== null;
+  const { fields } = operationRules[type];
+  return fields.length === 0 || fields.some((field) => !unsupportedFields.includes(field));
+}
+
+it.for(Object.values(Operator))('has a scenario for each type of operation on %s', (operator) => {
+  const own = scripts.filter((script) => script.operator === operator);
+  const supported = Object.values(OperationType).filter((type) => isSupported(operator, type));
+  expect(new Set(own.map(({ operation }) => operation.type))).toEqual(new Set(supported));
+});
+
+for (const script of scripts.filter(isSelected)) {
+  it(`${script.name} survives a fault at each write`, async () => {
+    const report = await explore(toScenario(script), options);
+    reports.push(report);
+    if (report.failures.length > 0) throw new Error(report.failures.join('\n\n'));
+  });
+}

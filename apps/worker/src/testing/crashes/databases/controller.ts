@@ -1,0 +1,87 @@
+/** What the models of the operators share: plain access to one namespace, and its storage. */
+import { isDeepStrictEqual } from 'node:util';
+import { isLarger, type ObjectKind } from '@windlass/database-model';
+import { type KubeClient, persistentVolumeClaims } from '@windlass/kube';
+import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
+import type { MemoryCluster } from '../memory-cluster.ts';
+
+const write = { fieldManager: 'controller' };
+/** The storage provider accepts requests for more, but never delivers them. */
+const capacityMax = '50Gi';
+
+export type Controller = ReturnType<typeof createController>;
+
+export function createController(cluster: MemoryCluster, namespace: string) {
+  const { kube } = cluster;
+  const toKey = (object: KubeObject) => ({ namespace, name: getName(object) });
+  function list<Kind extends KubeObject>({ kind }: ObjectKind): readonly Kind[] {
+    return cluster.listObjects().filter((object): object is Kind => object.kind === kind);
+  }
+  function find<Kind extends KubeObject>(kind: ObjectKind, name: string): Kind | undefined {
+    return list<Kind>(kind).find((object) => getName(object) === name);
+  }
+  return {
+    list,
+    find,
+    /** Creates the object, unless it exists. */
+    ensure: async (kind: ObjectKind, metadata: KubeObject['metadata'], fields: object = {}) => {
+      if (find(kind, metadata.name ?? '') !== undefined) return;
+      await kube.create(kind, { ...fields, metadata: { ...metadata, namespace } }, write);
+    },
+    patch: (kind: ObjectKind, object: KubeObject, patch: object) =>
+      kube.mergePatch(kind, toKey(object), patch, write),
+    setStatus: (kind: ObjectKind, object: KubeObject, status: object) =>
+      setStatus(kube, kind, { ...object, metadata: toKey(object) }, status),
+    remove: (kind: ObjectKind, object: KubeObject) => kube.delete(kind, toKey(object)),
+    setLog: (pod: string, log: string) => cluster.setPodLog({ namespace, name: pod }, log),
+  };
+}
+
+async function setStatus(
+  kube: KubeClient,
+  kind: ObjectKind,
+  { metadata: { namespace = '', name = '' }, status }: KubeObject & { readonly status?: unknown },
+  value: object,
+): Promise<void> {
+  if (isDeepStrictEqual(status, value)) return;
+  const patch = [{ op: 'add', path: '/status', value }] as const;
+  await kube.jsonPatch(kind, { namespace, name }, patch, { ...write, subresource: 'status' });
+}
+
+export function getName({ metadata }: KubeObject): string {
+  return metadata.name ?? '';
+}
+
+export function toOwners({ apiVersion = '', kind = '', metadata }: KubeObject) {
+  return [{ apiVersion, kind, name: metadata.name ?? '', uid: metadata.uid ?? '' }];
+}
+
+export function toClaimSpec(storage: string): object {
+  return { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } } };
+}
+
+export function getRequestedSize({ spec }: PersistentVolumeClaim): string {
+  return spec?.resources?.requests?.storage ?? '0';
+}
+
+/** As both operators do, this only ever raises a request. */
+export async function raiseClaims(api: Controller, storage: string): Promise<void> {
+  for (const claim of api.list<PersistentVolumeClaim>(persistentVolumeClaims)) {
+    if (isLarger(storage, getRequestedSize(claim)))
+      await api.patch(persistentVolumeClaims, claim, toClaimSpec(storage));
+  }
+}
+
+/** Binds and expands the volumes. */
+export async function stepStorage(api: Controller): Promise<void> {
+  for (const claim of api.list<PersistentVolumeClaim>(persistentVolumeClaims)) {
+    const storage = getRequestedSize(claim);
+    const isDue = isLarger(storage, claim.status?.capacity?.storage ?? '0');
+    if (isDue && !isLarger(storage, capacityMax))
+      await api.setStatus(persistentVolumeClaims, claim, { phase: 'Bound', capacity: { storage } });
+  }
+}
+
+export function toPasswordData(): object {
+  return { data: { password: btoa(crypto.randomUUID()) } };
+}
