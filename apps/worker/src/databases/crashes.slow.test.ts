@@ -1,6 +1,8 @@
 /** Disturbs each operation at each of its writes. See docs/internals/crash-tests.md. */
+import { required } from '@windlass/base';
 import { getDriver, OperationType, Operator, operationRules } from '@windlass/database-model';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { bugs } from '../testing/crashes/databases/bugs.ts';
 import { createModelSurroundings } from '../testing/crashes/databases/model-surroundings.ts';
 import { scripts } from '../testing/crashes/databases/scripts.ts';
 import { type Script, setUpWorld } from '../testing/crashes/databases/world.ts';
@@ -49,3 +51,18 @@ for (const script of scripts.filter(isSelected)) {
     if (report.failures.length > 0) throw new Error(report.failures.join('\n\n'));
   });
 }
+
+it.for(bugs.filter(isSelected))('finds the bug: $description', async (bug) => {
+  const script = required(
+    scripts.find(({ name }) => name === bug.name),
+    bug.name,
+  );
+  const scenario = toScenario({ ...script, addBug: bug.add });
+  const { failures } = await explore(scenario, {
+    ...options,
+    selection: `${bug.name}/*/${bug.fault}`,
+  });
+  expect(failures.join()).toContain(bug.symptom);
+  // A scenario that already fails without a fault would prove nothing.
+  expect(failures.join()).toContain(`/${bug.fault} `);
+});

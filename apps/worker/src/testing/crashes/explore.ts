@@ -15,8 +15,8 @@
  * Each run must keep the world's invariants. Unless the user has intervened, it must also end in the
  * same state as the undisturbed run.
  *
- * The variable CRASH selects the runs: `all`, `SCENARIO`, or `SCENARIO/POINT/FAULT`. Without it, a
- * fixed sample runs.
+ * The variable CRASH selects the runs: `all`, `SCENARIO`, or `SCENARIO/POINT/FAULT`, in which the
+ * point can be `*`. Without the variable, a fixed sample runs.
  */
 import { listDifferences } from './differences.ts';
 import { type Disturbance, Fault, type Run, runScenario } from './run.ts';
@@ -120,7 +120,8 @@ function selectDisturbances(
     return possible.filter(({ write }, index) => index % sampleEvery[write.target] === 0);
   const [, point, fault] = selection.split('/');
   if (point === undefined) return possible;
-  const selected = possible.filter((each) => each.point === Number(point) && each.fault === fault);
+  const isAtPoint = (each: Disturbance) => point === '*' || each.point === Number(point);
+  const selected = possible.filter((each) => isAtPoint(each) && each.fault === fault);
   if (selected.length === 0) throw new Error(`There is no run ${selection}.`);
   return selected;
 }

@@ -5,7 +5,7 @@
  * A scenario gets a problem by asking for one of the values in `problems`.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { cloudNativePgKinds, isLarger } from '@windlass/database-model';
+import { type ClusterObject, cloudNativePgKinds, isLarger } from '@windlass/database-model';
 import { persistentVolumeClaims as claims, jobs, pods, secrets } from '@windlass/kube';
 import type { KubeObject, PersistentVolumeClaim, Pod } from '@windlass/kube-model';
 import {
@@ -44,10 +44,11 @@ export type Cluster = KubeObject & {
     readonly externalClusters?: readonly { plugin: { parameters: { serverName: string } } }[];
   };
 };
+type Schedule = KubeObject & { readonly spec: Readonly<Record<string, unknown>> };
 type Role = { readonly name: string; readonly passwordSecret?: { readonly name: string } };
 export type Database = KubeObject & { readonly spec: { readonly extensions: { name: string }[] } };
 
-const { clusters, databases, backups } = cloudNativePgKinds;
+const { clusters, databases, backups, schedules } = cloudNativePgKinds;
 const quorums = { ...clusters, kind: 'FailoverQuorum', plural: 'failoverquorums' };
 const healthy = 'Cluster in healthy state';
 const diskFull = 'Not enough disk space';
@@ -232,7 +233,15 @@ async function stepServer(api: Controller, cluster: Cluster): Promise<void> {
     const observedGeneration = database.metadata.generation;
     await api.setStatus(databases, database, { applied, extensions, observedGeneration });
   }
-  for (const backup of api.list<KubeObject & { readonly status?: object }>(backups)) {
+  // Only the first backup of each schedule is ever due.
+  for (const schedule of api.list<Schedule>(schedules)) {
+    const { cluster: target, method, pluginConfiguration } = schedule.spec;
+    const name = `${getName(schedule)}-20010101000000`;
+    const labels = { 'cnpg.io/cluster': getName(cluster) };
+    const spec = { cluster: target, method, pluginConfiguration };
+    await api.ensure(backups, { name, labels }, { spec });
+  }
+  for (const backup of api.list<ClusterObject>(backups)) {
     const phase = backup.status === undefined ? 'started' : 'completed';
     await api.setStatus(backups, backup, { phase });
   }

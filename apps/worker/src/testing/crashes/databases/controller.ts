@@ -1,7 +1,7 @@
 /** What the models of the operators share: plain access to one namespace, and its storage. */
 import { isDeepStrictEqual } from 'node:util';
-import { isLarger, type ObjectKind } from '@windlass/database-model';
-import { type KubeClient, persistentVolumeClaims } from '@windlass/kube';
+import { type ClusterObject, isLarger, type ObjectKind } from '@windlass/database-model';
+import { persistentVolumeClaims } from '@windlass/kube';
 import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import type { MemoryCluster } from '../memory-cluster.ts';
 
@@ -11,11 +11,17 @@ const capacityMax = '50Gi';
 
 export type Controller = ReturnType<typeof createController>;
 
+/** For one step. It reads the objects at the start, and after each of its own writes. */
 export function createController(cluster: MemoryCluster, namespace: string) {
   const { kube } = cluster;
   const toKey = (object: KubeObject) => ({ namespace, name: getName(object) });
+  let objects = cluster.listObjects();
+  async function awaitWrite(sent: Promise<unknown>): Promise<void> {
+    await sent;
+    objects = cluster.listObjects();
+  }
   function list<Kind extends KubeObject>({ kind }: ObjectKind): readonly Kind[] {
-    return cluster.listObjects().filter((object): object is Kind => object.kind === kind);
+    return objects.filter((object): object is Kind => object.kind === kind);
   }
   function find<Kind extends KubeObject>(kind: ObjectKind, name: string): Kind | undefined {
     return list<Kind>(kind).find((object) => getName(object) === name);
@@ -26,26 +32,22 @@ export function createController(cluster: MemoryCluster, namespace: string) {
     /** Creates the object, unless it exists. */
     ensure: async (kind: ObjectKind, metadata: KubeObject['metadata'], fields: object = {}) => {
       if (find(kind, metadata.name ?? '') !== undefined) return;
-      await kube.create(kind, { ...fields, metadata: { ...metadata, namespace } }, write);
+      await awaitWrite(
+        kube.create(kind, { ...fields, metadata: { ...metadata, namespace } }, write),
+      );
     },
     patch: (kind: ObjectKind, object: KubeObject, patch: object) =>
-      kube.mergePatch(kind, toKey(object), patch, write),
-    setStatus: (kind: ObjectKind, object: KubeObject, status: object) =>
-      setStatus(kube, kind, { ...object, metadata: toKey(object) }, status),
-    remove: (kind: ObjectKind, object: KubeObject) => kube.delete(kind, toKey(object)),
+      awaitWrite(kube.mergePatch(kind, toKey(object), patch, write)),
+    setStatus: async (kind: ObjectKind, object: ClusterObject, value: object) => {
+      if (isDeepStrictEqual(object.status, value)) return;
+      const patch = [{ op: 'add', path: '/status', value }] as const;
+      await awaitWrite(
+        kube.jsonPatch(kind, toKey(object), patch, { ...write, subresource: 'status' }),
+      );
+    },
+    remove: (kind: ObjectKind, object: KubeObject) => awaitWrite(kube.delete(kind, toKey(object))),
     setLog: (pod: string, log: string) => cluster.setPodLog({ namespace, name: pod }, log),
   };
-}
-
-async function setStatus(
-  kube: KubeClient,
-  kind: ObjectKind,
-  { metadata: { namespace = '', name = '' }, status }: KubeObject & { readonly status?: unknown },
-  value: object,
-): Promise<void> {
-  if (isDeepStrictEqual(status, value)) return;
-  const patch = [{ op: 'add', path: '/status', value }] as const;
-  await kube.jsonPatch(kind, { namespace, name }, patch, { ...write, subresource: 'status' });
 }
 
 export function getName({ metadata }: KubeObject): string {

@@ -5,12 +5,12 @@ import {
   type KubeClient,
   KubeError,
   namespaces,
-  type ObjectKey,
   persistentVolumeClaims,
   type Resource,
 } from '@windlass/kube';
 import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import { createMemoryCluster } from '../memory-cluster.ts';
+import type { Key } from '../memory-store.ts';
 import type { VirtualTime } from '../virtual-time.ts';
 import { type Cluster, stepCloudNativePg, toImage } from './cloudnative-pg-model.ts';
 import { createController, getRequestedSize, stepStorage } from './controller.ts';
@@ -20,7 +20,7 @@ import { type Surroundings, versions } from './world.ts';
 /** Less than a lease, so that the worker after a crash first finds the database leased. */
 const tickMs = 10_000;
 export const storeName = 'windlass-backups';
-const write = { fieldManager: 'admin' };
+const write = { fieldManager: 'admin', force: true };
 const steps = { kubedb: stepKubeDb, 'cloudnative-pg': stepCloudNativePg };
 
 export async function createModelSurroundings(
@@ -34,8 +34,7 @@ export async function createModelSurroundings(
   const cluster = createMemoryCluster({ clock });
   const kube = withAdmission(cluster.kube);
   await kube.create(namespaces, { metadata: { name: namespace } }, write);
-  await install(kube, namespace, operator);
-  const api = createController(cluster, namespace);
+  await (operator === 'kubedb' ? installKubeDb(kube) : installCloudNativePg(kube, namespace));
   const isOfDatabase = ({ kind, metadata }: KubeObject) =>
     metadata.namespace === namespace && kind !== cloudNativePgKinds.stores.kind;
   return {
@@ -46,6 +45,7 @@ export async function createModelSurroundings(
     listObjects: async () => cluster.listObjects().filter(isOfDatabase),
     tick: async () => {
       await cluster.collectGarbage();
+      const api = createController(cluster, namespace);
       await steps[operator](api);
       await stepStorage(api);
       await cluster.collectGarbage();
@@ -54,31 +54,27 @@ export async function createModelSurroundings(
   };
 }
 
-/** What an administrator installs: the catalogue of versions, and a store for backups. */
-export async function install(
-  kube: KubeClient,
-  namespace: string,
-  operator: Operator,
-): Promise<void> {
-  const { catalogue } = getDriver('postgres', operator);
-  const apply = { ...write, force: true };
-  if (operator === 'kubedb') {
-    for (const version of Object.values(versions.kubedb))
-      await kube.apply(catalogue, { metadata: { name: version }, spec: { version } }, apply);
-    return;
-  }
+async function installKubeDb(kube: KubeClient): Promise<void> {
+  const { catalogue } = getDriver('postgres', 'kubedb');
+  for (const version of Object.values(versions.kubedb))
+    await kube.apply(catalogue, { metadata: { name: version }, spec: { version } }, write);
+}
+
+/** What an administrator adds: the catalogue of versions, and a store for backups. */
+export async function installCloudNativePg(kube: KubeClient, namespace: string): Promise<void> {
+  const { catalogue } = getDriver('postgres', 'cloudnative-pg');
   const images = [16, 17].map((major) => ({ major, image: toImage(major) }));
-  await kube.apply(catalogue, { metadata: { name: 'postgresql' }, spec: { images } }, apply);
+  await kube.apply(catalogue, { metadata: { name: 'postgresql' }, spec: { images } }, write);
   const store = {
     metadata: { namespace, name: storeName },
     spec: { configuration: { destinationPath: 's3://backups' } },
   };
-  await kube.apply(cloudNativePgKinds.stores, store, apply);
+  await kube.apply(cloudNativePgKinds.stores, store, write);
 }
 
 /** Kubernetes and CloudNativePG's webhook reject a patch that would shrink a volume. */
 function withAdmission(kube: KubeClient): KubeClient {
-  async function admit(kind: Resource, key: ObjectKey, tryPatch: () => Promise<KubeObject>) {
+  async function admit(kind: Resource, key: Key, tryPatch: () => Promise<KubeObject>) {
     const canShrink = kind.kind === persistentVolumeClaims.kind || kind.kind === 'Cluster';
     if (!canShrink || !isShrinking(await kube.get(kind, key), await tryPatch())) return;
     const message = "The storage can't shrink.";

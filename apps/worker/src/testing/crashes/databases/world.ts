@@ -14,7 +14,7 @@ import { createDeploymentStores } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Postgres } from '@windlass/postgres';
 import { quietLog } from '@windlass/postgres/testing';
-import { advanceDatabase } from '../../../databases/advance-database.ts';
+import { type AdvanceDeps, advanceDatabase } from '../../../databases/advance-database.ts';
 import type { World } from '../explore.ts';
 import { type Intercept, interceptKube, interceptStore } from '../writes.ts';
 import { type History, observe, toId } from './history.ts';
@@ -34,7 +34,7 @@ export type Surroundings = {
 /** What a script can do before the run. */
 export type Stage = Surroundings & {
   readonly driver: Driver;
-  /** The worker and the cluster take one step each. */
+  /** The worker checks the database, and the cluster reacts. */
   readonly runRound: () => Promise<void>;
   /** Requests an operation, and lets it run until it has finished. */
   readonly complete: (operation: PlannedOperation) => Promise<void>;
@@ -54,6 +54,24 @@ export type Script = {
   readonly followUp?: PlannedOperation;
   /** A deployment reads the Secret whose name has this suffix. */
   readonly dependsOn?: string;
+  /** Gives the worker a deliberate bug. */
+  readonly addBug?: (deps: AdvanceDeps) => AdvanceDeps;
+};
+
+export type State = {
+  readonly database: object;
+  readonly operations: readonly string[];
+  /** By `Kind/name`. */
+  readonly objects: Readonly<Record<string, ObjectState>>;
+  /** Of the dependent deployment. */
+  readonly restarts: number;
+};
+
+/** The counts show what was done twice. */
+type ObjectState = Pick<ClusterObject['metadata'], 'labels' | 'annotations'> & {
+  readonly spec?: unknown;
+  readonly created: number;
+  readonly passwords?: number;
 };
 
 export const versions = {
@@ -61,9 +79,11 @@ export const versions = {
   'cloudnative-pg': { old: '16-postgresql', new: '17-postgresql' },
 } as const;
 
-/** With the models, an operation counts as stuck after 12 rounds. */
-const stuckRounds = 13;
-const preparationRoundsMax = 60;
+/** Checks are expensive, so the cluster takes several steps between those of the preparation. */
+const preparationTicks = 5;
+const preparationRoundsMax = 100;
+/** With the models, these take more than the two minutes after which an operation is stuck. */
+const stuckRounds = 3;
 
 type Context = Surroundings & {
   readonly script: Script;
@@ -125,7 +145,7 @@ async function prepare(context: Context): Promise<void> {
   const { script, user } = context;
   async function runRound(): Promise<void> {
     await work(context, (_write, send) => send());
-    await tick(context);
+    for (let step = 0; step < preparationTicks; step += 1) await tick(context);
   }
   async function complete(operation: PlannedOperation): Promise<void> {
     await requestOrFail(user, operation);
@@ -194,15 +214,14 @@ async function work(context: Context, intercept: Intercept): Promise<void> {
     backupSecret: { namespace: 'default', name: 'backups' },
     hasOtherInstallations: false,
   };
-  await advanceDatabase(deps, user.key);
+  await advanceDatabase(context.script.addBug?.(deps) ?? deps, user.key);
 }
 
 async function readEnding({ user, driver, history, listObjects }: Context): Promise<Ending> {
   return { ...(await user.readView()), driver, history, objects: await listObjects() };
 }
 
-/** The counts show what was done twice: a new pod, a new password, or a restart. */
-function toState({ database, operations, objects, history }: Ending, restarts: number): unknown {
+function toState({ database, operations, objects, history }: Ending, restarts: number): State {
   const { status, health, healthReason, spec, archiveMark } = database;
   const described = objects.map((object) => {
     const { labels } = object.metadata;
@@ -227,7 +246,7 @@ function toState({ database, operations, objects, history }: Ending, restarts: n
       .replaceAll(database.namespace, 'NAMESPACE')
       .replaceAll(/[\da-f]{8}-[\da-f-]{27}/g, 'ID')
       .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME')
-      .replaceAll(/-\d{12}\b/g, '-TIME')
+      .replaceAll(/-\d{10,14}\b/g, '-TIME')
       .replaceAll(/"\d+s"/g, '"TIMEOUT"'),
   );
 }
