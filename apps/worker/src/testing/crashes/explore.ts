@@ -76,13 +76,12 @@ export async function explore(scenario: Scenario, options: ExploreOptions): Prom
   const counts = { points: undisturbed.writes.length, possibleRuns: possible.length };
   const describe = (run: Run, id: string, problems: readonly string[]) =>
     [...problems, `CRASH=${id} npx vitest run ${options.testFile}`, ...run.trace].join('\n');
-  if (undisturbed.violations.length > 0) {
-    const failure = describe(undisturbed, scenario.name, undisturbed.violations);
-    return { ...counts, runs: 0, failures: [failure] };
-  }
   const selected = selectDisturbances(possible, options);
   const needsFollowUp = selected.some(({ fault }) => fault === Fault.PauseLonger);
   const followed = needsFollowUp ? await runScenario(scenario, 'follow-up') : undisturbed;
+  const broken = [undisturbed, followed].find(({ violations }) => violations.length > 0);
+  if (broken !== undefined)
+    return { ...counts, runs: 0, failures: [describe(broken, scenario.name, broken.violations)] };
   const failures = [];
   for (const disturbance of selected) {
     const { point, fault } = disturbance;

@@ -50,6 +50,7 @@ export type Database = KubeObject & { readonly spec: { readonly extensions: { na
 
 const { clusters, databases, backups, schedules } = cloudNativePgKinds;
 const quorums = { ...clusters, kind: 'FailoverQuorum', plural: 'failoverquorums' };
+const jobAttemptsMax = 2;
 const healthy = 'Cluster in healthy state';
 const diskFull = 'Not enough disk space';
 const claimStatusName = 'cnpg.io/pvcStatus';
@@ -154,7 +155,9 @@ async function stepJob(api: Controller, cluster: Cluster, claim: KubeObject): Pr
 async function recover(api: Controller, { spec }: Cluster, job: KubeObject): Promise<boolean> {
   const isDamaged = spec.externalClusters?.[0]?.plugin.parameters.serverName === problems.archive;
   const hasTarget = spec.bootstrap?.recovery?.recoveryTarget !== undefined;
-  const name = `${getName(job)}-${api.list(pods).length}`;
+  const attempts = api.list(pods).length;
+  if (attempts >= jobAttemptsMax) return false;
+  const name = `${getName(job)}-${attempts}`;
   await api.ensure(pods, {
     name,
     labels: job.metadata.labels ?? {},
@@ -223,6 +226,8 @@ async function stepServer(api: Controller, cluster: Cluster): Promise<void> {
     const metadata = toMetadata(cluster, getName(cluster));
     await api.ensure(quorums, metadata);
     await api.setStatus(quorums, { metadata }, { primary, standbyNames });
+  } else {
+    for (const quorum of api.list(quorums)) await api.remove(quorums, quorum);
   }
   for (const database of api.list<Database>(databases)) {
     const extensions = database.spec.extensions.map(({ name }) => {
