@@ -110,6 +110,19 @@ describe.concurrent('a database', { timeout: 300_000 }, () => {
   });
 });
 
+describe.concurrent('a new password', { timeout: 300_000 }, () => {
+  it('restarts the deployments that use it, and no others', async () => {
+    const database = await databases.healthy('rotated');
+    const { secret, urlSecret } = driver.connection(database);
+    const names = [secret.name, urlSecret.name, `${database.resourceName}-ca`];
+    for (const [index, name] of names.entries())
+      await fixture.create(`user-${index}`, { envFrom: [{ secretRef: { name } }] });
+    const rotation = await databases.start('rotated', 'rotate-credentials');
+    const { reason } = await databases.finished(rotation);
+    expect(reason).toBe('Restarting the deployments that use it: user-0, user-1.');
+  });
+});
+
 describe.concurrent('a variable with the URL of a database', { timeout: 300_000 }, () => {
   const createUser = (name: string, { resourceName }: DatabaseRecord, database: string) => {
     const secretKeyRef = { name: `${resourceName}-url`, key: 'url' };
