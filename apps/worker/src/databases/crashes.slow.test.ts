@@ -48,7 +48,7 @@ for (const script of scripts.filter(isSelected)) {
   it(`${script.name} survives a fault at each write`, async () => {
     const report = await explore(toScenario(script), options);
     reports.push(report);
-    if (report.failures.length > 0) throw new Error(report.failures.join('\n\n'));
+    expect(report.failures.length, report.failures.join('\n\n')).toBe(0);
   });
 }
 

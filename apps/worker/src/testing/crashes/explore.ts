@@ -1,7 +1,7 @@
 /**
  * Disturbs a worker at each of its writes. See docs/internals/crash-tests.md.
  *
- * A `Scenario` sets up a `World`, in which a user has just requested a change. A run lets the worker
+ * A `Scenario` sets up a `World` (scenario.ts), in which a user has just requested a change. A run lets the worker
  * and the cluster take turns until nothing changes any more. `explore` records an undisturbed run,
  * whose writes are the *points*. Then it repeats the run in a new world for each point and fault:
  *
@@ -20,31 +20,10 @@
  */
 import { listDifferences } from './differences.ts';
 import { type Disturbance, Fault, type Run, runScenario } from './run.ts';
-import type { Intercept, Write } from './writes.ts';
+import type { Scenario } from './scenario.ts';
+import type { Write } from './writes.ts';
 
-export type World = {
-  /** One step of a worker. Wrap its dependencies with the functions of writes.ts. */
-  readonly work: (intercept: Intercept) => Promise<void>;
-  /** The cluster's controllers take one step, and time passes. Leases must expire after a few. */
-  readonly tick: () => Promise<void>;
-  /** Whether a change that the user has requested is still unfinished. */
-  readonly isBusy: () => Promise<boolean>;
-  /** What the user can do meanwhile, by the name of the fault. False if the request is rejected. */
-  readonly interventions: Readonly<Record<string, () => Promise<boolean>>>;
-  /** Requests a following change of the same thing, which an outdated write would damage. */
-  readonly followUp: (() => Promise<void>) | null;
-  /** What the user sees and what the cluster has, as JSON without IDs, times or random values. */
-  readonly readState: () => Promise<unknown>;
-  /** One sentence for each broken invariant. Called at the end of a run. */
-  readonly listViolations: () => Promise<readonly string[]>;
-};
-
-export type Scenario = {
-  /** Without slashes or spaces. */
-  readonly name: string;
-  /** Each call returns a new world, which behaves exactly like the others. */
-  readonly setUp: () => Promise<World>;
-};
+export type { Scenario, World } from './scenario.ts';
 
 export type ExploreOptions = {
   /** For the command that repeats a failure. */

@@ -1,7 +1,7 @@
 /** One run of a scenario, with at most one fault. Start reading at explore.ts. */
 import { isDeepStrictEqual } from 'node:util';
 import { required } from '@windlass/base';
-import type { Scenario, World } from './explore.ts';
+import type { Scenario, World } from './scenario.ts';
 import type { Intercept, Write } from './writes.ts';
 
 export const Fault = {
@@ -104,8 +104,8 @@ async function runWorker(run: Run, disturbance: Disturbance | null): Promise<voi
   try {
     await run.world.work(intercept);
   } catch (error) {
-    run.trace.push(`  -- the worker throws ${error}`);
-    if (!worker.mayThrow) run.violations.push(`The worker has thrown ${error}`);
+    run.trace.push(`  -- the worker throws ${String(error)}`);
+    if (!worker.mayThrow) run.violations.push(`The worker has thrown ${String(error)}`);
   }
 }
 
@@ -138,7 +138,7 @@ async function sendAndTrace<Response>(
     trace.push(`  ${label}`);
     return response;
   } catch (error) {
-    trace.push(`  ${label}: ${error}`);
+    trace.push(`  ${label}: ${String(error)}`);
     throw error;
   }
 }

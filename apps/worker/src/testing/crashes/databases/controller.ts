@@ -1,7 +1,7 @@
 /** What the models of the operators share: plain access to one namespace, and its storage. */
 import { isDeepStrictEqual } from 'node:util';
 import { type ClusterObject, isLarger, type ObjectKind } from '@windlass/database-model';
-import { persistentVolumeClaims } from '@windlass/kube';
+import { persistentVolumeClaims, type Resource } from '@windlass/kube';
 import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import type { MemoryCluster } from '../memory-cluster.ts';
 
@@ -20,10 +20,10 @@ export function createController(cluster: MemoryCluster, namespace: string) {
     await sent;
     objects = cluster.listObjects();
   }
-  function list<Kind extends KubeObject>({ kind }: ObjectKind): readonly Kind[] {
+  function list<Kind extends KubeObject>({ kind }: Resource<Kind>): readonly Kind[] {
     return objects.filter((object): object is Kind => object.kind === kind);
   }
-  function find<Kind extends KubeObject>(kind: ObjectKind, name: string): Kind | undefined {
+  function find<Kind extends KubeObject>(kind: Resource<Kind>, name: string): Kind | undefined {
     return list<Kind>(kind).find((object) => getName(object) === name);
   }
   return {
