@@ -6,15 +6,16 @@
  * no longer hold. See docs/design-decisions/0069-backups-with-the-barman-cloud-plugin.md.
  */
 import { citeGuide } from '@windlass/base';
+import type { PatchOperation } from '../cluster/writes.ts';
 import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import { parseVersion } from '../spec/choose-version.ts';
-import { isCreation, OperationType, operationRules } from '../spec/operations.ts';
+import { isCreation, OperationType } from '../spec/operations.ts';
 import { type ClusterObject, type DatabaseSpec, RequestPhase } from '../spec/types.ts';
 import type {
   Archive,
   Backup,
   BackupDriver,
-  PatchOperation,
+  BackupRequirement,
   PlannedChange,
   ScheduleInput,
   ScheduleWrite,
@@ -28,6 +29,7 @@ export const cloudNativePgKinds = {
   databases: toObjectKind(group, 'v1', 'Database'),
   backups: toObjectKind(group, 'v1', 'Backup'),
   schedules: toObjectKind(group, 'v1', 'ScheduledBackup'),
+  catalogues: { ...toObjectKind(group, 'v1', 'ClusterImageCatalog'), namespaced: false },
   stores: toObjectKind('barmancloud.cnpg.io', 'v1', 'ObjectStore'),
 };
 const { clusters, backups, schedules, stores } = cloudNativePgKinds;
@@ -56,23 +58,28 @@ export const cloudNativePgBackups: Omit<BackupDriver, 'objects' | 'restore'> = {
   },
   store: { kind: stores, defaultName: defaultStoreName, readPath, findArchive, readArchive },
   listRequirements: ({ type, change, spec }, resource) => {
-    const { writesSchedule } = operationRules[type];
+    const writesSchedule = isCreation(type) || type === OperationType.ScheduleBackups;
     if (!writesSchedule || { ...spec, ...change }.backupSchedule === null) return [];
-    const name = (resource && findArchive(resource))?.store ?? defaultStoreName;
-    const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see ${citeGuide('backups')}).`;
-    const noPlugin =
-      'Backups require the Barman Cloud plugin, which is not installed in the cluster.';
-    return [
-      { needs: 'kind', kind: stores, problem: noPlugin },
-      { needs: 'object', kind: stores, name, problem },
-      { needs: 'kind', kind: schedules, problem: "The cluster doesn't serve ScheduledBackups." },
-    ];
+    return listScheduleRequirements(resource);
   },
+  listScheduleRequirements,
   schedules: { kind: schedules, read: readSchedule, isChangedBy, plan: planSchedules },
   kind: backups,
   backupSelector: (resourceName) => `${clusterLabel}=${resourceName}`,
   readBackup,
 };
+
+function listScheduleRequirements(resource: ClusterObject | null): readonly BackupRequirement[] {
+  const name = (resource && findArchive(resource))?.store ?? defaultStoreName;
+  const problem = `Backups need the ObjectStore ${name} in the database's namespace. Ask an admin to create it (see ${citeGuide('backups')}).`;
+  const noPlugin =
+    'Backups require the Barman Cloud plugin, which is not installed in the cluster.';
+  return [
+    { needs: 'kind', kind: stores, problem: noPlugin },
+    { needs: 'object', kind: stores, name, problem },
+    { needs: 'kind', kind: schedules, problem: "The cluster doesn't serve ScheduledBackups." },
+  ];
+}
 
 /** The archive that a Cluster writes to. Null if it has none. */
 export function findArchive({ metadata, spec }: ClusterObject): Archive | null {
