@@ -15,7 +15,7 @@
  * An attempt is safe to repeat after a crash at any point, because the state in the cluster shows
  * how far the last attempt got. Two things protect against a worker that was paused for longer than
  * its lease. The worker confirms its lease between reading and writing, and each write contains the
- * resource version that was read.
+ * resource version that was read. A creation has no such version: see send-call.ts.
  */
 
 import {
@@ -33,9 +33,10 @@ import { type Planned, type PrepareDeps, prepareChange } from './prepare-change.
 import { type FindingsDeps, recordFindings } from './record-findings.ts';
 import type { ReleaseCommandDeps } from './release-jobs.ts';
 import { runReleaseCommand } from './run-release.ts';
+import type { SendDeps } from './send-call.ts';
 import { sendCalls } from './send-calls.ts';
 
-export type AttemptDeps = ReleaseCommandDeps & PrepareDeps & FindingsDeps & DeletionDeps;
+export type AttemptDeps = ReleaseCommandDeps & PrepareDeps & SendDeps & FindingsDeps & DeletionDeps;
 
 /**
  * During a rollout, Kubernetes often updates a Deployment's status between our read and our write,

@@ -15,6 +15,7 @@ import type { LeasedRevision } from '@windlass/deployment-store';
 import { fieldManager, jobs } from '@windlass/kube';
 import { type AttemptOutcome, nothingToDo } from './outcome.ts';
 import { deleteUnchanged, type ReleaseCommandDeps } from './release-jobs.ts';
+import type { SendDeps } from './send-call.ts';
 import { type ObservedRelease, type Prepare, startRelease } from './start-release.ts';
 
 /** A release needs fewer steps than this until it has to wait for its Job. */
@@ -25,7 +26,7 @@ const stepsMax = 6;
  * @throws KubeError
  */
 export async function runReleaseCommand(
-  deps: ReleaseCommandDeps,
+  deps: ReleaseCommandDeps & SendDeps,
   lease: LeasedRevision,
   prepare: Prepare,
 ): Promise<AttemptOutcome | null> {
@@ -60,7 +61,7 @@ function chooseJobName(lease: LeasedRevision): string {
 
 /** @returns null if the next step can follow immediately */
 async function carryOutStep(
-  deps: ReleaseCommandDeps,
+  deps: ReleaseCommandDeps & SendDeps,
   lease: LeasedRevision,
   step: Exclude<ReleaseCommandStep, { readonly kind: 'done' }>,
   release: ObservedRelease,

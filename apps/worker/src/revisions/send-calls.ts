@@ -2,12 +2,12 @@
 
 import { type DeploymentState, sendPlanned } from '@windlass/deployment-cluster';
 import { type PlannedCall, planDeletion } from '@windlass/deployment-model';
-import { deployments, type KubeClient } from '@windlass/kube';
+import { deployments } from '@windlass/kube';
 import type { Deployment, KubeObject } from '@windlass/kube-model';
-import { type AttemptOutcome, toObstacleOutcome } from './outcome.ts';
+import { type AttemptOutcome, nothingToDo, toObstacleOutcome } from './outcome.ts';
 import type { Planned } from './prepare-change.ts';
-
-type SendDeps = { readonly kube: KubeClient; readonly signal: AbortSignal };
+import type { JobDeps } from './release-jobs.ts';
+import { type SendDeps, sendCall } from './send-call.ts';
 
 /** The objects in the cluster after all calls. */
 export type Sent = {
@@ -22,11 +22,10 @@ export type Sent = {
  * calls are first sent as dry runs. The first call needs none: if it is rejected, nothing has been
  * written.
  *
- * @returns an outcome if a deleted Deployment still exists, for example because of a finalizer
+ * @returns an outcome if the lease is lost, or if a finalizer keeps a deleted Deployment
  * @throws KubeError
  */
 export async function sendCalls(deps: SendDeps, planned: Planned): Promise<Sent | AttemptOutcome> {
-  const { kube, signal } = deps;
   const { change, calls, state } = planned;
   await sendDryRuns(deps, planned, calls.slice(1));
 
@@ -35,7 +34,9 @@ export async function sendCalls(deps: SendDeps, planned: Planned): Promise<Sent 
   let owner: KubeObject | null = state.deployment;
   let written: Deployment | null = null;
   for (const call of calls) {
-    const object = await sendPlanned(kube, call, { identity: change.identity, owner }, { signal });
+    const result = await sendCall(deps, call, { identity: change.identity, owner });
+    if (result.kind === 'lease-lost') return nothingToDo;
+    const { object } = result;
     if (call.kind !== 'Deployment') {
       dependents[call.kind] = replaceObject(dependents[call.kind] ?? [], call.name, object);
     } else if (call.verb === 'delete') {
@@ -52,7 +53,7 @@ export async function sendCalls(deps: SendDeps, planned: Planned): Promise<Sent 
 
 /** @throws KubeError if Kubernetes would reject one of the calls */
 export async function sendDryRuns(
-  { kube, signal }: SendDeps,
+  { kube, signal }: JobDeps,
   { change, state }: Planned,
   calls: readonly PlannedCall[],
 ): Promise<void> {

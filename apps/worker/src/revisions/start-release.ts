@@ -4,7 +4,7 @@
  * worker creates a Job after it has lost the lease, that Job only runs if the new holder records it.
  */
 
-import { expireJob, makeRoomForJob, sendPlanned } from '@windlass/deployment-cluster';
+import { expireJob, makeRoomForJob } from '@windlass/deployment-cluster';
 import {
   jobLabelNames,
   type ObservedJob,
@@ -27,6 +27,7 @@ import {
   type ReleaseCommandDeps,
   removeFinalizer,
 } from './release-jobs.ts';
+import { type SendDeps, sendCall } from './send-call.ts';
 import { sendDryRuns } from './send-calls.ts';
 
 export type ObservedRelease = {
@@ -45,7 +46,7 @@ const keptJobsMax = 3;
 
 /** @returns null once the Job exists and its UID is recorded */
 export async function startRelease(
-  deps: ReleaseCommandDeps,
+  deps: ReleaseCommandDeps & SendDeps,
   lease: LeasedRevision,
   release: ObservedRelease,
   prepare: Prepare,
@@ -71,7 +72,8 @@ export async function startRelease(
   const holdsLease = await revisions.recordReleaseCommand(lease, record);
   if (!holdsLease) return nothingToDo;
   await cleanUpEarlierJobs(deps, lease, earlierJobs);
-  await sendEarlyCalls(deps, planned);
+  const interrupted = await sendEarlyCalls(deps, planned);
+  if (interrupted !== null) return interrupted;
   const job = await kube.create(jobs, manifest.value, { fieldManager, signal });
   return recordJob(deps, lease, record, job);
 }
@@ -116,15 +118,21 @@ async function cleanUpEarlierJobs(
   for (const job of surplus) await expireJob(deps.kube, job, { signal: deps.signal });
 }
 
-/** Writes the objects that the Job's pod needs, such as the ConfigMap of `files`. */
+/**
+ * Writes the objects that the Job's pod needs, such as the ConfigMap of `files`.
+ *
+ * @returns null unless the lease is lost
+ */
 async function sendEarlyCalls(
-  { kube, signal }: JobDeps,
+  deps: SendDeps,
   { change, state, calls }: Planned,
-): Promise<void> {
+): Promise<AttemptOutcome | null> {
   const target = { identity: change.identity, owner: state.deployment };
-  for (const call of calls) {
-    if (call.isEarly) await sendPlanned(kube, call, target, { signal });
+  for (const call of calls.filter(({ isEarly }) => isEarly)) {
+    const result = await sendCall(deps, call, target);
+    if (result.kind === 'lease-lost') return nothingToDo;
   }
+  return null;
 }
 
 /** Records the Job's UID, which allows the Job to run. @returns null unless the lease is lost */

@@ -57,7 +57,12 @@ import {
 import { createFinishRevision } from './revisions/finish-revision.ts';
 import { createLeaseRevision } from './revisions/lease-revision.ts';
 import { pruneRevisions } from './revisions/prune-revisions.ts';
-import { findDue, findSpec, readStalledRevisions } from './revisions/read-queue.ts';
+import {
+  findDue,
+  findSpec,
+  listCurrentSpecs,
+  readStalledRevisions,
+} from './revisions/read-queue.ts';
 import { readReleaseCommand, recordReleaseCommand } from './revisions/releases.ts';
 import { addWarnings, postpone, renewLease, requeueRevision } from './revisions/update-lease.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
@@ -126,6 +131,7 @@ export function createDeploymentStores(postgres: Postgres) {
         readReleaseCommand,
         recordReleaseCommand,
         findSpec,
+        listCurrentSpecs,
         findDue,
         postpone,
       }),

@@ -11,6 +11,7 @@ export {
   needsRepair,
 } from './drift.ts';
 export { formerTemplate } from './former-template.ts';
+export { planLateCreation } from './late-creation.ts';
 export type {
   ClusterState,
   DependentRow,

@@ -80,3 +80,17 @@ export async function findSpec(
   const row = await prisma.revision.findUnique({ where, select: { spec: true } });
   return row === null ? null : fromJson(row.spec);
 }
+
+/** The specs of a request's open revisions, and of the one applied last. None after its deletion. */
+export function listCurrentSpecs(
+  { prisma }: Postgres,
+  identifier: string,
+  requestId: string,
+): Promise<readonly { readonly spec: DeploymentSpec }[]> {
+  const isOfRequest = sql`identifier = ${identifier} AND request_id = ${requestId}`;
+  return prisma.$queryRaw`
+    SELECT spec FROM revisions
+     WHERE ${isOfRequest} AND operation <> 'DELETE'
+       AND (status = 'OPEN' OR revision = (
+             SELECT max(revision) FROM revisions WHERE ${isOfRequest} AND status = 'SUCCESS'))`;
+}
