@@ -36,8 +36,6 @@ const them = { fieldManager: 'them' };
 const dryRun = { ...us, dryRun: true };
 const otherUid = { uid: 'f0000000-0000-4000-8000-000000000000' };
 const oldVersion = { resourceVersion: '1' };
-/** The client wants a uid beside a resource version. The server treats an empty uid as none. */
-const noUid = { uid: '' };
 
 /** Requests for one ConfigMap, which starts with the data `a` and `b`, and the label `tier=web`. */
 function createRequests(kube: KubeClient, name: string) {
@@ -52,8 +50,8 @@ function createRequests(kube: KubeClient, name: string) {
     get: () => kube.get(configMaps, key),
     list: (labelSelector: string) =>
       kube.list(configMaps, { namespace, labelSelector, fieldSelector: `metadata.name=${name}` }),
-    apply: (metadata: object, data: object) =>
-      kube.apply(configMaps, toObject(metadata, data), { ...us, force: true }),
+    apply: (metadata: object, data: object, mustNotExist = false) =>
+      kube.apply(configMaps, toObject(metadata, data), { ...us, force: true, mustNotExist }),
     merge: (metadata: object, data: object = {}, options = us) =>
       kube.mergePatch(configMaps, key, { metadata, data }, options),
     patch: (...operations: JsonPatchOperation[]) => kube.jsonPatch(configMaps, key, operations, us),
@@ -111,8 +109,8 @@ const table: Record<string, readonly Step[]> = {
   ],
   apply: [
     (map) => map.apply({ ...otherUid, ...oldVersion }, { a: '1' }),
-    (map) => map.apply({ ...noUid, ...oldVersion }, { a: '1', b: '1' }),
-    (map) => map.apply({ ...noUid, ...oldVersion }, { a: '2' }),
+    (map) => map.apply({}, { a: '1', b: '1' }, true),
+    (map) => map.apply({}, { a: '2' }, true),
     (map) => map.apply({ ...otherUid, ...oldVersion }, { a: '2' }),
     (map) => map.apply({}, { a: '1', b: '1' }),
     (map) => map.merge({}, { a: '2', c: '1' }, them),

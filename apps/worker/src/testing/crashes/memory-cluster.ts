@@ -94,10 +94,10 @@ function createWriteMethods(
       const write = { ...options, applied };
       const live = store.find(resource, key);
       if (live === null) {
-        // A resource version alone doesn't prevent the creation.
         if (object.metadata.uid) throw toError(resource, key, 'Conflict');
         return copyAs(resource, store.create(resource, applied, write));
       }
+      if (options.mustNotExist) throw toError(resource, key, 'Conflict');
       const merged = applyMergePatch(removeOmittedFields(live, write), applied) as KubeInput;
       return copyAs(resource, store.update(resource, live, merged, write));
     },
