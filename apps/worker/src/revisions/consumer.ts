@@ -40,7 +40,7 @@ export function startRevisionConsumer(context: WorkerContext): Consumption {
   );
 }
 
-function toHandleWakeDeps(context: MessageContext): HandleWakeDeps {
+export function toHandleWakeDeps(context: MessageContext): HandleWakeDeps {
   const { settings, syncDeps, signal } = context;
   return {
     revisions: context.revisions,

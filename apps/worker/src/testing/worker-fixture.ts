@@ -3,10 +3,11 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { newUuid, required } from '@windlass/base';
 import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
-import { type DeploymentSpec, operationChange } from '@windlass/deployment-model';
+import { type DeploymentSpec, operationChange, type SpecChange } from '@windlass/deployment-model';
 import {
   addRevision,
   type ChangeInput,
+  type ChangeOutcome,
   createDeploymentStores,
   type DeploymentStores,
   findRollbackSpec,
@@ -185,26 +186,9 @@ export async function workerFixture(
       return request;
     },
     change: async (identifier, operation, change = (spec) => spec) => {
-      const outcome = await stores.requests.transaction(async (tx) => {
-        const locked = required(await lockRequest(tx, scope, { identifier }), identifier);
-        const { current } = locked;
-        const context = { scope, actor, key: null, payloadHash: '', traceparent: null };
-        const input = {
-          ...context,
-          operation,
-          quota: noQuota,
-          openRevisionsMax: 100,
-          isDryRun: false,
-        };
-        if (operation === 'ROLLBACK') {
-          const restored = await findRollbackSpec(tx, current, null);
-          if (restored === null || typeof restored === 'string')
-            throw new Error('no earlier version');
-          const rollback = operationChange('ROLLBACK', current.spec, restored);
-          return addRevision(tx, locked, input, rollback);
-        }
-        const spec = change(current.spec);
-        return addRevision(tx, locked, input, { spec, patch: computePatch(current.spec, spec) });
+      const outcome = await requestChange(stores.requests, identifier, operation, (current) => {
+        const spec = change(current);
+        return { spec, patch: computePatch(current, spec) };
       });
       if (outcome.kind !== 'accepted') throw new Error(`the change is ${outcome.kind}`);
       await wakeRevision(identifier);
@@ -235,6 +219,25 @@ export async function workerFixture(
       await Promise.all([nats.drop(), cluster.drop(), database.drop()]);
     },
   };
+}
+
+/** Requests a change without waking a worker. A rollback ignores `toChange`. */
+export function requestChange(
+  requests: RequestStore,
+  identifier: string,
+  operation: ChangeInput['operation'],
+  toChange: (current: DeploymentSpec) => SpecChange,
+): Promise<ChangeOutcome> {
+  return requests.transaction(async (tx) => {
+    const locked = required(await lockRequest(tx, scope, { identifier }), identifier);
+    const { current } = locked;
+    const context = { scope, actor, key: null, payloadHash: '', traceparent: null };
+    const input = { ...context, operation, quota: noQuota, openRevisionsMax: 100, isDryRun: false };
+    if (operation !== 'ROLLBACK') return addRevision(tx, locked, input, toChange(current.spec));
+    const restored = await findRollbackSpec(tx, current, null);
+    if (restored === null || typeof restored === 'string') throw new Error('no earlier version');
+    return addRevision(tx, locked, input, operationChange('ROLLBACK', current.spec, restored));
+  });
 }
 
 /** The merge patch that leads from one spec to the other. */

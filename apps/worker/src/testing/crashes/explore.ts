@@ -28,7 +28,10 @@ export type { Scenario, World } from './scenario.ts';
 export type ExploreOptions = {
   /** For the command that repeats a failure. */
   readonly testFile: string;
-  /** The sample has one in this many runs, by the target of the write. Use 1 or a prime above 7. */
+  /**
+   * The sample has one in this many runs, by the target of the write. To include all faults, choose
+   * numbers that share no factor with the number of faults.
+   */
   readonly sampleEvery: Readonly<Record<Write['target'], number>>;
   /** Replaces the variable CRASH. */
   readonly selection?: string;
@@ -51,7 +54,9 @@ export function isSelected(scenario: Pick<Scenario, 'name'>): boolean {
 
 export async function explore(scenario: Scenario, options: ExploreOptions): Promise<Report> {
   const undisturbed = await runScenario(scenario, null);
-  const possible = listDisturbances(undisturbed);
+  const possible = listDisturbances(undisturbed).filter(
+    ({ fault }) => scenario.onlyFault === undefined || fault === scenario.onlyFault,
+  );
   const counts = { points: undisturbed.writes.length, possibleRuns: possible.length };
   const describe = (run: Run, id: string, problems: readonly string[]) =>
     [...problems, `CRASH=${id} npx vitest run ${options.testFile}`, ...run.trace].join('\n');

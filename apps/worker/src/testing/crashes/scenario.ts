@@ -23,4 +23,6 @@ export type Scenario = {
   readonly name: string;
   /** Each call returns a new world, which behaves exactly like the others. */
   readonly setUp: () => Promise<World>;
+  /** Skips all other faults, if another scenario already tries them at the same points. */
+  readonly onlyFault?: string;
 };
