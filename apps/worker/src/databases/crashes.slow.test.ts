@@ -11,7 +11,7 @@ import { openVirtualTime, type VirtualTime } from '../testing/crashes/virtual-ti
 
 const options = {
   testFile: 'databases/crashes.slow',
-  sampleEvery: { kubernetes: 11, postgres: 101 },
+  sampleEvery: { kubernetes: 5, postgres: 37 },
 };
 
 let time: VirtualTime;
