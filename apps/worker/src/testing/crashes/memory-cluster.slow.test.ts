@@ -162,7 +162,10 @@ function summarize(response: unknown, before: Identity): unknown {
   const { metadata, ...fields } = response as KubeInput;
   const { labels, finalizers, generation } = metadata;
   return {
-    ...{ fields, labels, finalizers, generation },
+    fields,
+    labels,
+    finalizers,
+    generation,
     isSameObject: metadata.uid === before.uid,
     isSameVersion: metadata.resourceVersion === before.resourceVersion,
     isTerminating: metadata.deletionTimestamp !== undefined,

@@ -42,7 +42,9 @@ export function testScripts<Subject>(
   options: Options<Subject>,
 ): void {
   const reports: Report[] = [];
-  afterAll(() => console.info(summarize(reports)));
+  afterAll(() => {
+    process.stdout.write(`${summarize(reports)}\n`);
+  });
   for (const [name, script] of Object.entries(scripts)) {
     const scenario = { ...script, name, setUp: () => setUp(script, options) };
     const testOptions = { skip: !isSelected(scenario), timeout: scenarioTimeoutMs };
