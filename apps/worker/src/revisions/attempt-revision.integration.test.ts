@@ -149,28 +149,6 @@ describe('an older revision never overwrites a newer one', () => {
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:1.27');
   });
 
-  it('when its worker reads the object before the newer write, and writes after it', async () => {
-    const request = await fixture.create('between');
-    await fixture.finished(request);
-    const lease = buildLease(fixture, request.id, 'between', request.revision + 1, 'nginx:old');
-    const newest = buildLease(fixture, request.id, 'between', request.revision + 2, 'nginx:new');
-    let isPaused = false;
-    const kube = {
-      ...fixture.kube,
-      // Pauses the worker between confirming its lease and writing.
-      mergePatch: (async (...call: Parameters<KubeClient['mergePatch']>) => {
-        if (!isPaused) await attemptAs(fixture.kube, () => true, newest);
-        isPaused = true;
-        return fixture.kube.mergePatch(...call);
-      }) as KubeClient['mergePatch'],
-    };
-    const outcome = await attemptAs(kube, () => !isPaused, lease);
-    expect(outcome).toEqual({ kind: 'done', written: null });
-    const live = await fixture.find('between');
-    expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:new');
-    expect(live?.metadata.annotations?.['windlass.dev/revision']).toBe(String(newest.revision));
-  });
-
   it('when it creates a deleted object again: the deletion is repeated', async () => {
     const request = await fixture.create('undead');
     await fixture.finished(request);

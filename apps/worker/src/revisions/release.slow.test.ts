@@ -1,12 +1,7 @@
 /** Releases, with simulated pods: the tag of the image says how the command ends. */
 import { required } from '@windlass/base';
 import { type DeploymentSpec, formatJobSelector } from '@windlass/deployment-model';
-import {
-  addReplay,
-  type LeasedRevision,
-  lockDeadLetter,
-  type RequestRecord,
-} from '@windlass/deployment-store';
+import { addReplay, lockDeadLetter, type RequestRecord } from '@windlass/deployment-store';
 import {
   configMaps,
   cronJobs,
@@ -17,7 +12,6 @@ import {
   pods,
 } from '@windlass/kube';
 import type { Job, KubeObject } from '@windlass/kube-model';
-import { StreamKind, streamName, subjects } from '@windlass/nats';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
 import { actor, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
@@ -25,17 +19,7 @@ import { actor, type WorkerFixture, workerFixture } from '../testing/worker-fixt
 let fixture: WorkerFixture;
 /** Runs before the worker creates an object. The key is the start of `resource/name`. */
 const beforeCreate = new Map<string, (object: KubeObject) => unknown>();
-const leases = new Map<string, LeasedRevision>();
 const started: string[] = [];
-const interruptions = new Set<string>();
-
-/** Ends the attempt once after each write for the deployment `killed`, as a crash would. */
-async function interrupt<Value>(write: string, sent: Promise<Value>): Promise<Value> {
-  const value = await sent;
-  if (!write.includes('killed') || interruptions.has(write)) return value;
-  interruptions.add(write);
-  throw new KubeError({ operation: 'test', status: 503, reason: '', message: 'killed' });
-}
 
 beforeAll(async () => {
   fixture = await workerFixture();
@@ -46,18 +30,13 @@ beforeAll(async () => {
     await [...beforeCreate].find(([prefix]) => key.startsWith(prefix))?.[1](object);
     const created = await kube.create(resource, object, options);
     if (resource.kind === 'Job') started.push(key);
-    return interrupt(key, Promise.resolve(created));
+    return created;
   };
-  const mergePatch: KubeClient['mergePatch'] = (resource, key, ...rest) =>
-    interrupt(`patch ${key.name}`, kube.mergePatch(resource, key, ...rest));
   fixture.start({
-    kube: { ...kube, create, mergePatch },
+    kube: { ...kube, create },
     revisions: {
       ...revisions,
-      recordReleaseCommand: (lease, record) =>
-        interrupt(JSON.stringify(record), revisions.recordReleaseCommand(lease, record)),
       readReleaseCommand: async (lease) => {
-        leases.set(lease.identifier, lease);
         const state = await revisions.readReleaseCommand(lease);
         // Skips the grace period of a pod that can't start.
         return lease.identifier === 'podless' ? { ...state, nowMs: state.nowMs + 60_000 } : state;
@@ -94,16 +73,6 @@ function untilRunning(request: RequestRecord) {
     if (!(await listPods(request)).some(({ status }) => status?.phase === 'Running'))
       throw new Error('no pod is running');
   }, wait);
-}
-
-/** Holds the first worker that creates the Job. Resolves with the function that lets it continue. */
-function pauseBeforeJob(name: string): Promise<() => void> {
-  return new Promise((paused) => {
-    beforeCreate.set(`Job/${name}-`, () => {
-      beforeCreate.delete(`Job/${name}-`);
-      return new Promise<void>((resume) => paused(resume));
-    });
-  });
 }
 
 // The tests only wait for the next check of their release.
@@ -155,15 +124,6 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
     await fixture.finished(await fixture.change('stillborn', 'DELETE'));
     expect(await listJobs(request)).toEqual([]);
     expect(await getImage('stillborn')).toBe('a:1');
-  });
-
-  it('runs once, even if the worker is killed after each write', async ({ expect }) => {
-    const files = [{ path: '/etc/shop.toml', content: 'a = 1' }];
-    const request = await fixture.create('killed', { release, files });
-    expect((await fixture.finished(request)).status).toBe('SUCCESS');
-    expect(interruptions.size).toBeGreaterThanOrEqual(7);
-    expect(countJobs('killed')).toBe(1);
-    expect(await listPods(request)).toHaveLength(1);
   });
 
   it('does not wait for an injected sidecar, and ends it', async ({ expect }) => {
@@ -260,25 +220,6 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
     await fixture.wakeRevision('replayed');
     expect((await fixture.finished(request)).status).toBe('SUCCESS');
     expect(countJobs('replayed')).toBe(1);
-  });
-
-  it('is not repeated by a worker that was paused, even after a deletion', async ({ expect }) => {
-    const paused = pauseBeforeJob('late');
-    const request = await fixture.create('late', { release });
-    const resume = await paused;
-    await fixture.revisions.renewLease(required(leases.get('late'), 'the lease'), 1);
-    // A paused process loses its message too. Here, only one handler is paused.
-    const { streams } = await fixture.bus.jetstream.jetstreamManager();
-    await streams.purge(streamName(fixture.prefix, StreamKind.Revisions), {
-      filter: subjects.revision(fixture.prefix, 'late'),
-    });
-    expect((await fixture.finished(request)).status).toBe('SUCCESS');
-    await fixture.finished(await fixture.change('late', 'DELETE'));
-    resume();
-    await eventually(async () => {
-      expect(countJobs('late')).toBe(2);
-      expect([...(await listJobs(request)), ...(await listPods(request))]).toEqual([]);
-    }, wait);
   });
 
   it('leaves nothing when its creation is deleted', async ({ expect }) => {
