@@ -115,9 +115,10 @@ async function stepKubeStash(api: Controller): Promise<void> {
     await api.setStatus(sessions, session, { phase });
   }
   for (const restore of api.list<Request>(restores)) {
-    const hasSnapshot = api.find(snapshots, restore.spec.dataSource?.snapshot ?? '') !== undefined;
-    const result = hasSnapshot ? 'Succeeded' : 'Failed';
-    const phase = restore.status === undefined ? 'Running' : result;
-    await api.setStatus(restores, restore, { phase });
+    const snapshot = restore.spec.dataSource?.snapshot ?? '';
+    const failure = { phase: 'Failed', conditions: [{ message: `no snapshot ${snapshot}` }] };
+    const result = api.find(snapshots, snapshot) === undefined ? failure : { phase: 'Succeeded' };
+    const hasStarted = restore.status !== undefined;
+    await api.setStatus(restores, restore, hasStarted ? result : { phase: 'Running' });
   }
 }
