@@ -37,8 +37,13 @@ import { planClock, updateAfterFailure, updateHealth, updateWithoutOperator } fr
 /** Returns the plan, or the reads that the snapshot lacks. With their results, call it again. */
 export function planCheck(input: CheckInput, snapshot: Snapshot): Result<Plan, readonly Read[]> {
   return decideFrom(snapshot, (cluster) => {
-    const planned = attempt(() => correctHealth(input, cluster, planDatabase(input, cluster)));
-    return planned.ok ? planned.value : planRetry(input, planned.error);
+    const planned = attempt(() => planDatabase(input, cluster));
+    if (!planned.ok) return planRetry(input, planned.error);
+    const plan = planned.value;
+    const corrected = attempt(() => correctHealth(input, cluster, plan));
+    if (corrected.ok) return corrected.value;
+    // The writes don't depend on the health, so they go ahead.
+    return { ...plan, update: updateAfterFailure(input, corrected.error.message) };
   });
 }
 

@@ -10,6 +10,7 @@
  * What differs between the types is in their records: see operations/types/rules.ts.
  */
 import { unreachable } from '@windlass/base';
+import { attempt } from '../cluster/snapshot.ts';
 import { type ClusterWrite, failOnRejection, toDeletion, toMergePatch } from '../cluster/writes.ts';
 import { DriftAction } from '../drift/policy.ts';
 import { describeRejectedWrite, getRequestDriver } from '../drivers/index.ts';
@@ -194,8 +195,10 @@ function needsUndo(context: OperationContext, isCorrected: boolean): boolean {
 function planFinish(context: OperationContext, done: Extract<Step, { kind: 'end' }>): Action {
   const { steps, writesSchedule } = operationRules[context.operation.type];
   const own = steps.finish(context);
-  const schedule = planSchedule(context);
-  // Other operations have already taken effect, so they are retried.
+  // Other operations have already taken effect, so they are retried instead of failing.
+  const planned = attempt(() => planSchedule(context), writesSchedule ? ['denied'] : []);
+  if (!planned.ok) return toFailure(describeRejectedSchedule(planned.error.message));
+  const schedule = planned.value;
   const scheduleWrites = writesSchedule
     ? failOnRejection(schedule.writes, describeRejectedSchedule)
     : schedule.writes;

@@ -55,11 +55,16 @@ export function toInstantProgress(isReached: boolean): Progress {
 }
 
 function observeChange(context: OperationContext): Progress {
-  const readings = readBackupObjects(context).map(({ reading }) => reading);
-  const progress = context.resource === null ? 'unwritten' : readChangeProgress(context);
+  const creates = isCreation(context.operation.type);
+  const objects = readBackupObjects(context);
+  const readings = objects.map(({ reading }) => reading);
+  // An earlier resource with the same name may have left them.
+  const hasLeftovers = creates && !objects.every(({ object }) => isOwned(object, context));
+  const isUnwritten = context.resource === null || hasLeftovers;
+  const progress = isUnwritten ? 'unwritten' : readChangeProgress(context);
   const method = {
     kind: 'change',
-    creates: isCreation(context.operation.type),
+    creates,
     isWritten: progress !== 'unwritten' && !readings.includes(null),
     isNextWriteDue: progress === 'next-write-due',
     failure: readings.find((each) => each?.state === 'failed')?.message ?? null,
@@ -67,6 +72,11 @@ function observeChange(context: OperationContext): Progress {
   } as const;
   const isReached = progress === 'reached' && readings.every((each) => each?.state === 'ready');
   return { method, isReached };
+}
+
+function isOwned(object: ClusterObject | null, { resource }: OperationContext): boolean {
+  const owners = object?.metadata.ownerReferences ?? [];
+  return owners.some(({ uid }) => uid === resource?.metadata.uid);
 }
 
 function readChangeProgress(context: OperationContext) {

@@ -1,7 +1,8 @@
 /** The operations that change the number and the size of a database's pods. */
+import { attempt } from '../../cluster/snapshot.ts';
 import { type ClusterWrite, toJsonPatch } from '../../cluster/writes.ts';
 import { describeRejectedWrite } from '../../drivers/cloudnative-pg-scaling.ts';
-import { checkQuotas } from '../steps/checks.ts';
+import { checkQuotas, failIfDenied } from '../steps/checks.ts';
 import { type OperationContext, toChangeInput } from '../steps/context.ts';
 import { undoChange } from '../steps/submit.ts';
 import { creation, parametersForLessMemory, resumption } from './dependencies.ts';
@@ -27,10 +28,11 @@ const scale: OperationRules = {
       const writes = planSurplusRemoval(context, context.operation.change.replicas);
       return { writes, outcome };
     },
-    undo: (context) => [
-      ...undoChange(context),
-      ...planSurplusRemoval(context, context.spec.replicas),
-    ],
+    undo: (context) => {
+      const removal = attempt(() => planSurplusRemoval(context, context.spec.replicas), ['denied']);
+      // A missing permission must not keep the old values from returning.
+      return [...undoChange(context), ...(removal.ok ? removal.value : [])];
+    },
   },
 };
 
@@ -59,7 +61,7 @@ function checkDeferred(context: OperationContext): string | null {
   const { operations, deferred } = driver.changes.make(toChangeInput(context), resource);
   if (deferred === undefined) return null;
   const [whole] = toJsonPatch(driver.resource, resource, [...operations, ...deferred]);
-  const rejection = whole === undefined ? null : cluster.findRejection(whole);
+  const rejection = whole === undefined ? null : failIfDenied(() => cluster.findRejection(whole));
   return rejection === null ? null : describeRejectedWrite(rejection);
 }
 
