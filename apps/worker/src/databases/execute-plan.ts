@@ -85,7 +85,7 @@ async function startEarly(run: Run, early: EarlyStart): Promise<Interruption | n
   }
   const isWanted = await store.recordEarlyStart(lease, early.id, early.progress);
   for (const write of isWanted ? early.writes : []) {
-    const interruption = await writeToCluster(run, { ...write, isOptional: true });
+    const interruption = await writeToCluster(run, { ...write, skipOnFailure: 'unless-outdated' });
     if (interruption !== null) return interruption;
   }
   return null;
@@ -122,14 +122,20 @@ async function writeToCluster(run: Run, write: ClusterWrite): Promise<Interrupti
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const failure = toFailure(error);
-    if (failure.kind === 'outdated') return { kind: 'outdated' };
-    if (!write.isOptional) return toInterruption(write, failure);
-    log.warn('write_skipped', { database: lease.database.name, error });
-    return null;
+    const interruption = toInterruption(write, failure);
+    const isExpected = failure.kind === 'outdated';
+    if (interruption === null && !isExpected)
+      log.warn('write_skipped', { database: lease.database.name, error });
+    return interruption;
   }
 }
 
-function toInterruption({ explainRejection }: ClusterWrite, failure: Failure): Interruption {
+/** Null if the write is skipped. */
+function toInterruption(write: ClusterWrite, failure: Failure): Interruption | null {
+  const { explainRejection, skipOnFailure } = write;
+  if (skipOnFailure === 'always') return null;
+  if (failure.kind === 'outdated') return { kind: 'outdated' };
+  if (skipOnFailure === 'unless-outdated') return null;
   const isPermanent = failure.kind === 'rejected' || failure.kind === 'denied';
   if (!isPermanent || explainRejection === undefined) return { kind: 'failed', failure };
   return { kind: 'rejected', reason: explainRejection(failure.message) };

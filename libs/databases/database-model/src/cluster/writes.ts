@@ -33,8 +33,11 @@ export type ClusterWrite = Request & {
   readonly kind: ObjectKind;
   /** If Kubernetes rejects the write, the operation fails, and this returns its reason. */
   readonly explainRejection?: (message: string) => string;
-  /** If the write fails, the check logs that, and continues. */
-  readonly isOptional?: boolean;
+  /**
+   * If the write fails, the check logs that, and continues. With `unless-outdated`, a conflict still
+   * makes the check plan again.
+   */
+  readonly skipOnFailure?: 'always' | 'unless-outdated';
 };
 
 export function toDeletion(kind: ObjectKind, object: ClusterObject): ClusterWrite {

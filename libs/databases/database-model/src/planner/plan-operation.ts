@@ -212,16 +212,25 @@ function describeRejectedSchedule(message: string): string {
   return `Kubernetes rejected the backup schedule: ${message}`;
 }
 
-/** Annotates the resource once the operation is submitted. If that fails, the next check repeats it. */
+/** Annotates the resource once the operation has reached the cluster. */
 function planMark(context: OperationContext, outcome: Outcome): readonly Write[] {
   const { driver, operation, resource, spec } = context;
   if (resource === null || !operationRules[operation.type].marksResource) return [];
-  const isSubmitted =
-    outcome.kind === 'pending' || outcome.kind === 'progressing' || wasSubmitted(context);
-  if (!isSubmitted || readMark(resource)?.id === operation.id) return [];
+  if (readMark(resource)?.id === operation.id) return [];
+  const isSubmitting = outcome.kind === 'pending' || outcome.kind === 'progressing';
+  if (!isSubmitting && !isInCluster(context)) return [];
   const patch = { metadata: { annotations: toMarkAnnotations(operation, spec) } };
-  // The submission must be recorded in any case, or it would be repeated.
-  return [{ ...toMergePatch(driver.resource, resource, patch), isOptional: true }];
+  // A submission must be recorded in any case, and the next check repeats the mark. The last check can't rely on that.
+  const skipOnFailure = outcome.kind === 'end' ? 'unless-outdated' : 'always';
+  return [{ ...toMergePatch(driver.resource, resource, patch), skipOnFailure }];
+}
+
+/** Also true if a worker has crashed after the submission, before it could record anything. */
+function isInCluster(context: OperationContext): boolean {
+  if (wasSubmitted(context)) return true;
+  const { method } = operationRules[context.operation.type].steps.observe(context);
+  if (method.kind === 'request') return method.request !== null;
+  return method.kind === 'change' && method.isWritten;
 }
 
 /** Pods only read a password at startup. It may also have been replaced if the operation was stopped. */
