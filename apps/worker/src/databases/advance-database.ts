@@ -81,17 +81,24 @@ async function checkDatabase(
   deps: AdvanceDeps,
   lease: DatabaseLease,
 ): Promise<DatabaseUpdate | null> {
-  let rejection: string | null = null;
+  let current = lease;
   for (let pass = 1; pass <= passesMax; pass += 1) {
-    const plan = await makePlan(deps, toCheckInput(deps, lease, rejection));
+    const plan = await makePlan(deps, toCheckInput(deps, current));
     const result = await executePlan(deps, lease, plan);
     if (result.kind === 'lease-lost') return null;
     if (result.kind === 'failed') return retryLater(deps, lease, result.failure);
-    if (result.kind === 'rejected') rejection = result.reason;
     if (result.kind === 'written' && plan.update !== null)
       return reportRestarts(plan.update, result.restarted);
+    const lastStep =
+      result.kind === 'rejected' ? toFailedStep(result.reason) : plan.evidence?.lastStep;
+    if (lastStep !== undefined && lease.operation !== null)
+      current = { ...lease, operation: { ...lease.operation, lastStep } };
   }
   return retryLater(deps, lease, contended);
+}
+
+function toFailedStep(reason: string) {
+  return { kind: 'end', status: 'failed', reason } as const;
 }
 
 async function retryLater(
@@ -99,7 +106,7 @@ async function retryLater(
   lease: DatabaseLease,
   failure: Failure,
 ): Promise<DatabaseUpdate | null> {
-  const plan = planRetry(toCheckInput(deps, lease, null), failure);
+  const plan = planRetry(toCheckInput(deps, lease), failure);
   await executePlan(deps, lease, plan);
   return plan.update;
 }
@@ -107,11 +114,9 @@ async function retryLater(
 function toCheckInput(
   { backupSecret, clock, hasOtherInstallations }: AdvanceDeps,
   lease: DatabaseLease,
-  rejection: string | null,
 ): CheckInput {
   return {
     ...lease,
-    rejection,
     now: new Date(clock.nowMs()),
     jitter: systemRandom.next(),
     newPassword: randomBytes(passwordBytes).toString('hex'),

@@ -111,8 +111,7 @@ async function restartUsers(
 /** Returns null if the plan continues. */
 async function writeToCluster(run: Run, write: ClusterWrite): Promise<Interruption | null> {
   const { lease, log, plan, store, versions } = run;
-  if (!(await store.renewLease(lease, leaseMs, plan.update?.archiveMark)))
-    return { kind: 'lease-lost' };
+  if (!(await store.renewLease(lease, leaseMs, plan.evidence))) return { kind: 'lease-lost' };
   const { metadata } = getTarget(write);
   const resourceVersion = versions.get(metadata.uid) ?? metadata.resourceVersion;
   try {

@@ -83,7 +83,7 @@ describe('a lease', () => {
     const database = await settledDatabase('marked');
     const held = await lease(database);
     const archiveMark = { archive: 'a', lsn: '0/3000000', at: '2030-01-01T00:00:00Z' };
-    await databases.renewLease(held, -1_000, archiveMark);
+    await databases.renewLease(held, -1_000, { archiveMark });
     expect((await lease(database)).database.archiveMark).toEqual(archiveMark);
   });
 });

@@ -4,7 +4,8 @@
  * clock.
  */
 
-import { type ArchiveMark, parseResourceKey, planSkips } from '@windlass/database-model';
+import { parseResourceKey, planSkips } from '@windlass/database-model';
+import type { Evidence } from '@windlass/database-model/planner';
 import type { Postgres } from '@windlass/postgres';
 import {
   type Model,
@@ -115,20 +116,29 @@ async function startNextOperation(
 /**
  * Extends the lease right before a write to the cluster. False if the lease is lost.
  *
- * @param archiveMark is saved now, because the write may delete the log that it was read from
+ * @param evidence is saved now, because the write may delete what it was read from
  */
 export async function renewLease(
   { prisma }: Postgres,
-  { database, token }: DatabaseLease,
+  { database, operation, token }: DatabaseLease,
   leaseMs: number,
-  archiveMark?: ArchiveMark,
+  { archiveMark, lastStep }: Evidence = {},
 ): Promise<boolean> {
-  const markJson = archiveMark ? toSanitizedJson(archiveMark) : null;
+  const markJson = archiveMark === undefined ? null : toSanitizedJson(archiveMark);
+  const stepJson = lastStep === undefined ? null : toSanitizedJson(lastStep);
   const count = await prisma.$executeRaw`
-    UPDATE databases
-       SET leased_until = clock_timestamp() + ${toInterval(leaseMs)},
-           archive_mark = coalesce(${markJson}::jsonb, archive_mark)
-     WHERE id = ${database.id} AND leases = ${token} AND leased_until IS NOT NULL`;
+    WITH renewed AS (
+      UPDATE databases
+         SET leased_until = clock_timestamp() + ${toInterval(leaseMs)},
+             archive_mark = coalesce(${markJson}::jsonb, archive_mark)
+       WHERE id = ${database.id} AND leases = ${token} AND leased_until IS NOT NULL
+      RETURNING id
+    ), saved AS (
+      UPDATE database_operations SET last_step = ${stepJson}::jsonb
+       WHERE id = ${operation?.id ?? null} AND ${stepJson}::jsonb IS NOT NULL
+         AND EXISTS (SELECT FROM renewed)
+    )
+    SELECT id FROM renewed`;
   return count > 0;
 }
 

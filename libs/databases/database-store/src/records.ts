@@ -122,6 +122,7 @@ export const operationColumns = sql`
   o.id, o.database_id AS "databaseId", o.type, o.change, o.removes_data AS "removesData", o.origin,
   o.status, o.step, o.reason, o.settled, o.cancelled, o.failures, o.created_by AS "createdBy",
   o.created_at AS "createdAt", o.started_at AS "startedAt", o.ended_at AS "endedAt", o.deadline,
+  o.last_step AS "lastStep",
   jsonb_build_object('name', d.name, 'resourceName', d.resource_name, 'engine', d.engine,
                      'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace) AS database`;
 
@@ -137,6 +138,7 @@ export function toOperationRecord(stored: OperationRow): DatabaseOperation {
     userId,
     type: oneOf(OperationType, row.type),
     change: fromJson(row.change),
+    lastStep: fromJson(row.lastStep),
     origin: oneOf(OperationOrigin, row.origin),
     status: oneOf(OperationStatus, row.status),
     step: oneOf(OperationStep, row.step),

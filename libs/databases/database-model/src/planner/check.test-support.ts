@@ -85,6 +85,7 @@ export function buildOperation(
     startedAt: null,
     deadline: new Date(now.getTime() + 3_600_000),
     timeLeftMs: null,
+    lastStep: null,
     endedAt: null,
     ...change,
   };
@@ -110,7 +111,6 @@ export function check(
     operation,
     later: [],
     wasCreated: true,
-    rejection: null,
     now,
     jitter: 0,
     newPassword: 'secret',

@@ -2,6 +2,6 @@
 export { type Failure, type LogSource, type Read, toReadKey } from '../cluster/snapshot.ts';
 export type { ClusterWrite } from '../cluster/writes.ts';
 export type { CheckInput, LeasedDatabase, LeasedOperation } from '../operations/steps/context.ts';
-export type { DatabaseUpdate, EarlyStart, OperationProgress, Plan } from './plan.ts';
+export type { DatabaseUpdate, EarlyStart, Evidence, OperationProgress, Plan } from './plan.ts';
 export { planCheck, planRetry } from './plan-check.ts';
 export { reportRestarts } from './update.ts';

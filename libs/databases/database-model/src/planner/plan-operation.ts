@@ -58,7 +58,12 @@ export function planOperation(leased: OperationContext): Plan {
   if (outcome === null) return { writes, update: null };
 
   const { change } = context.operation;
+  const lastStep = toLastStep(revision.step, outcome);
   return {
+    evidence: {
+      ...(archiveMark !== null && { archiveMark }),
+      ...(lastStep !== null && { lastStep }),
+    },
     writes: [...writes, ...planMark(context, outcome), ...planRestarts(context, outcome)],
     update: {
       ...updateAfterStep(context, outcome),
@@ -69,9 +74,18 @@ export function planOperation(leased: OperationContext): Plan {
 }
 
 function decide(context: OperationContext): Step {
-  const { rejection } = context;
-  if (rejection !== null) return { kind: 'end', status: 'failed', reason: rejection };
+  const { operation } = context;
+  const { lastStep } = operation;
+  // While a request still exists, the operator may finish it after all.
+  const isRevocable = lastStep?.kind === 'stop' && findRequest(context, operation) !== null;
+  if (lastStep !== null && !isRevocable) return lastStep;
   return nextStep(observe(context));
+}
+
+/** The step that gives the same result if it is repeated after a crash. Null if the operation continues. */
+function toLastStep(step: Step, outcome: Outcome): Step | null {
+  if (outcome.kind !== 'end') return null;
+  return step.kind === 'stop' || step.kind === 'restore-config' ? step : outcome;
 }
 
 function observe(context: OperationContext): Observation {
@@ -114,8 +128,8 @@ function planStep(context: OperationContext, step: Step): Action {
     case 'withdraw-request':
       return toProgressing(failOnRejection(planWithdrawal(context), describeRejectedWrite));
     case 'restore-config': {
-      const writes = failOnRejection(steps.undo(context), describeRejectedWrite);
-      return { ...toFailure(step.failure), writes };
+      const writes = context.resource === null ? [] : steps.undo(context);
+      return { ...toFailure(step.failure), writes: failOnRejection(writes, describeRejectedWrite) };
     }
     case 'stop':
       return planStop(context, step.cause);
@@ -204,7 +218,7 @@ function planFinish(context: OperationContext, done: Extract<Step, { kind: 'end'
     : schedule.writes;
   return {
     writes: [...own.writes, ...scheduleWrites],
-    outcome: { ...done, reason: schedule.reason || done.reason || own.reason },
+    outcome: { ...done, reason: done.reason || schedule.reason || own.reason },
   };
 }
 

@@ -1,7 +1,7 @@
 /** The result of planning one check of a database. The worker's execute-plan.ts carries it out. */
 import type { ClusterWrite } from '../cluster/writes.ts';
 import type { Database } from '../diagnosis/types.ts';
-import type { FinalStatus } from '../operations/next-step.ts';
+import type { FinalStatus, Step } from '../operations/next-step.ts';
 import type { OperationMark } from '../operations/operation-mark.ts';
 import type { ArchiveMark, DatabaseSpec, Operator, Reading, SpecChange } from '../spec/index.ts';
 
@@ -9,10 +9,20 @@ import type { ArchiveMark, DatabaseSpec, Operator, Reading, SpecChange } from '.
 export type Plan = {
   /** Comes first. If it fails, the plan continues. */
   readonly earlyStart?: EarlyStart;
+  /** Saved before the first write to Kubernetes. */
+  readonly evidence?: Evidence;
   /** In this order. A write that fails ends the plan. */
   readonly writes: readonly Write[];
   /** Recorded after the writes. Null: the worker reads the cluster again, and makes another plan. */
   readonly update: DatabaseUpdate | null;
+};
+
+/** What the planner has learned from objects that its writes change or delete. */
+export type Evidence = {
+  /** From the log of a pod. */
+  readonly archiveMark?: ArchiveMark;
+  /** The step that ends the operation. For example, undoing a rejected change also removes the rejection. */
+  readonly lastStep?: Step;
 };
 
 export type Write = ClusterWrite | RecordWrite;

@@ -7,6 +7,7 @@ const directory = fileURLToPath(new URL('../../prisma/migrations', import.meta.u
 /** An installation that has applied a migration rejects any other text under that name. */
 const frozenChecksums = {
   '20261229000000_baseline': 'c078cf6f15fb72b224b68f65d947ad7e0911a4f0f607e203f75eabd015f7c839',
+  '20270104191500_last_step': '3c7f637cd9a8707be00a7a1c3468470599ecb3adc6e3adca09d4f6a6d1e68a76',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {

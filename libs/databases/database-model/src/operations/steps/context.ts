@@ -9,6 +9,7 @@ import type {
   DatabaseIdentity,
   DatabaseSpec,
 } from '../../spec/index.ts';
+import type { Step } from '../next-step.ts';
 
 /** The fields that the planner needs. The store's records add more. */
 export type LeasedDatabase = Database & {
@@ -23,6 +24,8 @@ export type LeasedOperation = Omit<Operation, 'canRetry'> & {
   readonly failures: number;
   /** How long it may still run, while the clock of its deadline is stopped. Otherwise null. */
   readonly timeLeftMs: number | null;
+  /** The step that ends it, if a worker has begun that step's writes. */
+  readonly lastStep: Step | null;
 };
 
 /** Everything but the cluster that one check of a database depends on. */
@@ -33,8 +36,6 @@ export type CheckInput = {
   readonly later: readonly LeasedOperation[];
   /** There may be data: a creation has settled with a status other than `failed` or `cancelled`. */
   readonly wasCreated: boolean;
-  /** Set if Kubernetes has rejected a write of this check. The operation fails with this reason. */
-  readonly rejection: string | null;
   readonly now: Date;
   /** A random number from 0 to 1, which spreads the retries of many databases. */
   readonly jitter: number;
