@@ -6,6 +6,7 @@ import { adviseRecreate } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
 import { type Action, toProgressing } from '../steps/action.ts';
+import type { Completion } from '../steps/backups.ts';
 import { checkCombination, checkQuotas, checkSameResource, checkVolumes } from '../steps/checks.ts';
 import { type OperationContext, toIdentity } from '../steps/context.ts';
 import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
@@ -81,6 +82,7 @@ const recreate: OperationRules = {
       const manifest = context.driver.toResource(toIdentity(context), spec, context.now);
       return submitCreation(context, manifest);
     },
+    finish: reportUnfinishedRestore,
     listRotated: listRotatedLogin,
   },
 };
@@ -122,6 +124,12 @@ function checkKeptData(context: OperationContext): string | null {
   const { resource, spec, wasCreated } = context;
   const hadData = wasCreated || spec.restoredFrom !== null;
   return resource === null && hadData ? checkVolumes(context) : null;
+}
+
+function reportUnfinishedRestore({ spec, wasCreated }: OperationContext): Completion {
+  const isUnfinished = spec.restoredFrom !== null && !wasCreated;
+  const reason = isUnfinished ? 'Its restore has never finished, so data may be missing.' : '';
+  return { writes: [], reason };
 }
 
 /** The resource is made from the spec, so the spec gets the version too. */

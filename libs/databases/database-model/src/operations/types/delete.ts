@@ -7,7 +7,7 @@ import { canKeepData } from '../../drivers/registry.ts';
 import { type Action, toProgressing } from '../steps/action.ts';
 import { type Completion, describeKeptBackups } from '../steps/backups.ts';
 import type { OperationContext } from '../steps/context.ts';
-import { findData } from '../steps/observe.ts';
+import { findData, hasVolumes } from '../steps/observe.ts';
 import { planResourceDeletion } from '../steps/submit.ts';
 import { backupBeforeDataLoss } from './dependencies.ts';
 import { type OperationRules, type RowChange, usual } from './rules.ts';
@@ -81,7 +81,8 @@ function finish(context: OperationContext): Completion {
 function record(context: OperationContext, hasTakenEffect: boolean): RowChange {
   if (!hasTakenEffect) return {};
   const { database, operation, wasCreated } = context;
-  // A database that never existed has no data to keep, so its name is free again.
-  const hasData = wasCreated && !operation.removesData && database.status !== 'gone';
+  if (operation.removesData || database.status === 'gone') return { status: 'gone' };
+  // Even a creation that has never finished can leave volumes. Without any, the name is free again.
+  const hasData = wasCreated || hasVolumes(context);
   return { status: hasData ? 'deleted' : 'gone' };
 }
