@@ -55,7 +55,11 @@ export function toReadKey(read: Read): string {
   return JSON.stringify(read);
 }
 
-type RecordedOperation = { readonly databaseId: string; readonly isSettled: boolean };
+type RecordedOperation = {
+  readonly databaseId: string;
+  readonly status: string;
+  readonly isSettled: boolean;
+};
 
 /** If a read has failed, its method ends the plan, unless the caller uses `attempt`. */
 export type Cluster = {

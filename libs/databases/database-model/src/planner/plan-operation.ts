@@ -79,7 +79,18 @@ function decide(context: OperationContext): Step {
   // While a request still exists, the operator may finish it after all.
   const isRevocable = lastStep?.kind === 'stop' && findRequest(context, operation) !== null;
   if (lastStep !== null && !isRevocable) return lastStep;
-  return nextStep(observe(context));
+  const step = nextStep(observe(context));
+  const isCancelled = step.kind === 'end' && step.status === 'cancelled';
+  return isCancelled && isCorrection(context) ? { kind: 'stop', cause: 'cancellation' } : step;
+}
+
+/** A correction takes over the change of the stuck operation before it. So it has begun before its first write. */
+function isCorrection({ cluster, operation, resource }: OperationContext): boolean {
+  const mark = resource === null ? null : readMark(resource);
+  if (mark?.type !== operation.type || !operationRules[mark.type].queue.isCorrectable) return false;
+  const status = cluster.getOperation(mark.id)?.status;
+  // One that was overdue keeps the status `deadline`.
+  return mark.id !== operation.id && (status === 'superseded' || status === 'deadline');
 }
 
 /** The step that gives the same result if it is repeated after a crash. Null if the operation continues. */
