@@ -6,6 +6,7 @@
  */
 
 import { type Clock, required, shortName, unreachable } from '@windlass/base';
+import { drivers } from '@windlass/database-model';
 import type { ClusterWrite, EarlyStart, Failure, Plan } from '@windlass/database-model/planner';
 import type { DatabaseLease, DatabaseStore } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
@@ -17,7 +18,7 @@ import type { Cluster } from '../cluster.ts';
 export type ExecuteDeps = Cluster & {
   readonly store: Pick<
     DatabaseStore,
-    'renewLease' | 'setDeadlineClock' | 'recordEarlyStart' | 'catchUp'
+    'renewLease' | 'getOperation' | 'setDeadlineClock' | 'recordEarlyStart' | 'catchUp'
   >;
   readonly secretUsers: Pick<SecretUserStore, 'restart'>;
   readonly clock: Clock;
@@ -116,8 +117,9 @@ async function writeToCluster(run: Run, write: ClusterWrite): Promise<Interrupti
   const resourceVersion = versions.get(metadata.uid) ?? metadata.resourceVersion;
   try {
     const written = await send(run, write, { resourceVersion, dryRun: false });
-    if (written !== null) versions.set(written.metadata.uid, written.metadata.resourceVersion);
-    return null;
+    if (written === null) return null;
+    versions.set(written.metadata.uid, written.metadata.resourceVersion);
+    return isNew(write) ? await deleteIfLate(run, write, written) : null;
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const failure = toFailure(error);
@@ -127,6 +129,31 @@ async function writeToCluster(run: Run, write: ClusterWrite): Promise<Interrupti
       log.warn('write_skipped', { database: lease.database.name, error });
     return interruption;
   }
+}
+
+function isNew(write: ClusterWrite): boolean {
+  return write.verb === 'create' || (write.verb === 'apply' && write.object === null);
+}
+
+/**
+ * A new object has no version that Kubernetes could check. If another worker has finished the
+ * operation meanwhile, a later one has deleted the object, and this write has brought it back.
+ * Only objects without data are deleted again. For a late resource, see `planIdle` in the planner.
+ */
+async function deleteIfLate(
+  run: Run,
+  { kind }: ClusterWrite,
+  created: KubeObject,
+): Promise<Interruption | null> {
+  const { operation } = run.lease;
+  const isResource = drivers.some(({ resource }) => resource.kind === kind.kind);
+  if (operation === null || isResource) return null;
+  const current = await run.store.getOperation({ userId: null }, operation.id);
+  if (current?.isSettled !== true) return null;
+  // Without the version, because the operator changes a new object's status right away.
+  const deletion = { verb: 'delete', kind, object: created } as const;
+  await send(run, deletion, { resourceVersion: undefined, dryRun: false });
+  return { kind: 'lease-lost' };
 }
 
 /** Null if the write is skipped. */

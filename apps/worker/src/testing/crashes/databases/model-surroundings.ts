@@ -2,7 +2,6 @@
 
 import { cloudNativePgKinds, getDriver, isLarger, type Operator } from '@windlass/database-model';
 import {
-  findObject,
   type KubeClient,
   namespaces,
   persistentVolumeClaims,
@@ -10,7 +9,7 @@ import {
 } from '@windlass/kube';
 import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import { createMemoryCluster } from '../memory-cluster.ts';
-import { type Key, toError, toKey } from '../memory-store.ts';
+import { type Key, toError } from '../memory-store.ts';
 import type { VirtualTime } from '../virtual-time.ts';
 import { type Cluster, stepCloudNativePg, toImage } from './cloudnative-pg-model.ts';
 import { createController, getRequestedSize, stepStorage } from './controller.ts';
@@ -72,7 +71,7 @@ export async function installCloudNativePg(kube: KubeClient, namespace: string):
   await kube.apply(cloudNativePgKinds.stores, store, write);
 }
 
-/** Adds two rules of a real cluster: a volume can't shrink, and `mustNotExist` is enforced. */
+/** Adds a rule of a real cluster: a volume can't shrink. */
 function withAdmission(kube: KubeClient): KubeClient {
   async function admit(kind: Resource, key: Key, tryPatch: () => Promise<KubeObject>) {
     const canShrink = kind.kind === persistentVolumeClaims.kind || kind.kind === 'Cluster';
@@ -81,12 +80,6 @@ function withAdmission(kube: KubeClient): KubeClient {
   }
   return {
     ...kube,
-    apply: async (kind, object, options) => {
-      const key = toKey(object);
-      const exists = (await findObject(kube, kind, key)) !== null;
-      if (exists && options.mustNotExist) throw toError(kind, key, 'Conflict');
-      return kube.apply(kind, object, options);
-    },
     jsonPatch: async (kind, key, patch, options) => {
       await admit(kind, key, () => kube.jsonPatch(kind, key, patch, { ...options, dryRun: true }));
       return kube.jsonPatch(kind, key, patch, options);
