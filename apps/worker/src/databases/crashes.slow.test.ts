@@ -1,5 +1,5 @@
 /** Disturbs each operation at each of its writes. See docs/internals/crash-tests.md. */
-import { required } from '@windlass/base';
+import { assert, required } from '@windlass/base';
 import { getDriver, OperationType, Operator, operationRules } from '@windlass/database-model';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { bugs } from '../testing/crashes/databases/bugs.ts';
@@ -48,7 +48,7 @@ for (const script of scripts.filter(isSelected)) {
   it(`${script.name} survives a fault at each write`, async () => {
     const report = await explore(toScenario(script), options);
     reports.push(report);
-    expect(report.failures.length, report.failures.join('\n\n')).toBe(0);
+    assert(report.failures.length === 0, report.failures.join('\n\n'));
   });
 }
 
