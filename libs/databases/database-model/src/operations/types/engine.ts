@@ -1,7 +1,8 @@
 /** The operations on the engine itself: its version, its process, its parameters and its extensions. */
 import { ok, type Result } from '@windlass/base';
+import { isManaged } from '@windlass/kube-model';
 import type { OperationContext } from '../steps/context.ts';
-import { observeProgress, type Progress, wasSubmitted } from '../steps/observe.ts';
+import { observeProgress, type Progress, readBackupObjects } from '../steps/observe.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
 import {
   backup,
@@ -91,6 +92,10 @@ function observeExtensions(context: OperationContext): Progress {
   const progress = observeProgress(context);
   const { method } = progress;
   if (method.kind !== 'change' || method.failure === null) return progress;
-  if (context.resource === null || !wasSubmitted(context)) return progress;
+  // An adopted resource can have an object of its own, which the operation has never changed.
+  const isOurs = readBackupObjects(context).every(
+    ({ object }) => object && isManaged(object.metadata),
+  );
+  if (context.resource === null || !isOurs) return progress;
   return { ...progress, method: { ...method, failure: null, rejection: `${method.failure}.` } };
 }
