@@ -137,8 +137,7 @@ function isNew(write: ClusterWrite): boolean {
 
 /**
  * A new object has no version that Kubernetes could check. If another worker has finished the
- * operation meanwhile, a later one has deleted the object, and this write has brought it back.
- * Only objects without data are deleted again. For a late resource, see `planIdle` in the planner.
+ * operation meanwhile, the object was deleted on purpose, and this write has brought it back.
  */
 async function deleteIfLate(
   run: Run,
@@ -146,10 +145,13 @@ async function deleteIfLate(
   created: KubeObject,
 ): Promise<Interruption | null> {
   const { operation } = run.lease;
-  const isResource = drivers.some(({ resource }) => resource.kind === kind.kind);
-  if (operation === null || isResource) return null;
+  if (operation === null) return null;
   const current = await run.store.getOperation({ userId: null }, operation.id);
   if (current?.isSettled !== true) return null;
+  // A resource may have taken over volumes with data. The planner deletes that of a deleted database.
+  const isResource = drivers.some(({ resource }) => resource.kind === kind.kind);
+  const isFailedCreation = current.type === 'create' && current.status === 'failed';
+  if (isResource && !isFailedCreation) return null;
   // Without the version, because the operator changes a new object's status right away.
   const deletion = { verb: 'delete', kind, object: created } as const;
   await send(run, deletion, { resourceVersion: undefined, dryRun: false });
