@@ -1,6 +1,7 @@
 /**
  * Writes to Kubernetes, as data. Each one has the object as it was read, and only succeeds if that
  * object is unchanged. So a worker that was paused can't undo what another worker has done since.
+ * The plan's own earlier writes don't count as changes: the executor passes their versions on.
  */
 import type { ClusterObject, ObjectKind } from '../spec/types.ts';
 

@@ -3,6 +3,7 @@ import { formatAge, shortenUserName } from '@windlass/base';
 import { formatSince, type Outage } from '@windlass/diagnosis';
 import { isDiskFull } from '../drivers/full-disk.ts';
 import { noStandbyReason } from '../drivers/instances.ts';
+import { operationRules } from '../operations/types/index.ts';
 import { isCreation, type OperationType } from '../spec/index.ts';
 import { getCurrentUsage } from '../usage/current-usage.ts';
 import type { Database, Operation } from './types.ts';
@@ -27,19 +28,6 @@ type Period = Omit<Outage, 'name' | 'namespace' | 'resourceName'>;
 const detectionLagMs = 60_000;
 /** PostgreSQL rejects new connections for up to 3 minutes before CloudNativePG stops it. */
 const shutdownMsMax = 300_000;
-
-/** The operations that can stop or restart the primary. */
-const disruptions: Partial<Record<OperationType, string>> = {
-  halt: 'halt',
-  delete: 'deletion',
-  resize: 'resize',
-  restart: 'restart',
-  update: 'update',
-  scale: 'scaling',
-  reconfigure: 'reconfiguration',
-  'set-extensions': 'change of extensions',
-  'schedule-backups': 'change of the backup schedule',
-};
 
 /** The current outage, or else the last one. Null if it works, and has never been down. */
 export function findOutage(facts: Facts, nowMs: number): Outage | null {
@@ -80,7 +68,7 @@ function describeDowntime(facts: Facts, downSince: Date, nowMs: number): Period 
   const time =
     operation === undefined
       ? `for ${age}`
-      : `since ${shortenUserName(operation.createdBy)}'s ${disruptions[operation.type]} ${age} ago`;
+      : `since ${shortenUserName(operation.createdBy)}'s ${operationRules[operation.type].disruption} ${age} ago`;
   const condition = describeCondition(facts.database, operation?.type);
   return {
     state: facts.database.status === 'gone' ? 'gone' : 'down',
@@ -94,7 +82,7 @@ function describeDowntime(facts: Facts, downSince: Date, nowMs: number): Period 
 /** If it went down during an operation, clients may have noticed that from the operation's start. */
 function findStart({ operations }: Facts, downSince: Date) {
   const operation = operations.find(({ type, startedAt, endedAt }) => {
-    if (!(type in disruptions) || startedAt === null) return false;
+    if (operationRules[type].disruption === null || startedAt === null) return false;
     const delayMs = downSince.getTime() - startedAt.getTime();
     const wasRunning = delayMs >= 0 && (endedAt === null || endedAt >= downSince);
     return wasRunning && delayMs <= shutdownMsMax;

@@ -1,7 +1,7 @@
 /**
  * Lets a `grow` lower the size in a Cluster. CloudNativePG's webhook rejects any size below the last
- * one written, whatever the volumes have. So one write, which changes nothing else, turns the
- * validation off, and the next write turns it on again.
+ * one written, whatever the volumes have. So one write turns the validation off, and lowers only the
+ * size. The next write turns the validation on again.
  */
 import { type ClusterWrite, toMergePatch } from '../cluster/writes.ts';
 import type { ClusterObject } from '../spec/types.ts';

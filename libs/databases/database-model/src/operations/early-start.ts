@@ -1,7 +1,8 @@
 /**
- * No operation finishes on a full disk, so a `grow` can't wait for its turn. It starts early: the
- * worker expands the volume claims, which disturbs no other operation. The `grow` keeps its place
- * and the status `queued`, with the step `progressing`. In its turn, it changes the resource.
+ * With CloudNativePG, no operation finishes on a full disk, so a `grow` can't wait for its turn. It
+ * starts early: the worker expands the volume claims, which disturbs no other operation. The `grow`
+ * keeps its place and the status `queued`, with the step `progressing`. In its turn, the store sets
+ * the step to `starting` again, and the `grow` changes the resource.
  */
 import type { Database } from '../diagnosis/types.ts';
 import { diskFullReason } from '../drivers/full-disk.ts';
@@ -18,7 +19,7 @@ function canStartEarly({ type }: Typed): boolean {
   return operationRules[type].queue.onFullDisk === 'start-early';
 }
 
-/** Whether the open operations can't finish without this one. They are then no reason to reject it. */
+/** Whether the open operations can't finish without this one. They are then no reason for the API to reject it. */
 export function isRescue(
   operation: Typed,
   { healthReason }: Pick<Database, 'healthReason'>,
@@ -53,7 +54,7 @@ function needsSpace(database: Database, running: QueueEntry, nowMs: number): boo
   return isDeadEnd && database.health === 'unhealthy';
 }
 
-/** The queued operations that an early start replaces. In their turn, they would set another size. */
+/** The queued operations that the store settles at an early start. In their turn, they would set another size. */
 export function listOvertaken(
   early: QueueEntry,
   queue: readonly QueueEntry[],

@@ -6,7 +6,7 @@ import { type Method, nextStep, type Observation, type Step } from './next-step.
 const usual: Omit<Observation, 'method'> = {
   resource: 'present',
   isReached: false,
-  isRepair: false,
+  skipsIfReached: false,
   isHaltedByOthers: false,
   wasSubmitted: false,
   isCancelled: false,
@@ -40,7 +40,7 @@ describe('a request to the operator', () => {
     [
       "isn't needed if the edit was already undone",
       none,
-      { isReached: true, isRepair: true },
+      { isReached: true, skipsIfReached: true },
       'done',
     ],
     [
@@ -185,7 +185,7 @@ function simulate(seed: number): { readonly isFinished: boolean; readonly steps:
   let phase: RequestPhase | null = null;
   let isWritten = false;
   let hasDataLeft = random.next() < 0.5;
-  const isRepair = seed % 2 === 0;
+  const skipsIfReached = seed % 2 === 0;
   let isReached = false;
   let wasSubmitted = false;
   let isOverdue = false;
@@ -209,7 +209,7 @@ function simulate(seed: number): { readonly isFinished: boolean; readonly steps:
       method,
       resource,
       isReached,
-      isRepair,
+      skipsIfReached,
       isHaltedByOthers: false,
       wasSubmitted,
       isCancelled,

@@ -61,8 +61,8 @@ export type Observation = {
   readonly resource: ResourceState;
   /** The cluster is already in the desired state. Always false for a restart. */
   readonly isReached: boolean;
-  /** It may undo a direct edit or a withdrawn `grow`, and needs no request if nothing differs. */
-  readonly isRepair: boolean;
+  /** It needs no request if nothing differs. True for a drift repair, and for most of the `grow` operations. */
+  readonly skipsIfReached: boolean;
   /** A database that should run was halted outside of Windlass. The operator can't continue until it runs again. */
   readonly isHaltedByOthers: boolean;
   /** An earlier step has created the request, or written the change. */
@@ -156,7 +156,7 @@ function nextStepWithoutRequest(observation: Observation): Step {
     // Either the step `withdraw-request` or another tool has deleted the request.
     return stop(observation) ?? finishBeforeStart(observation) ?? requestDeleted;
   }
-  if (observation.isReached && observation.isRepair) return done;
+  if (observation.isReached && observation.skipsIfReached) return done;
   return finishBeforeStart(observation) ?? stop(observation) ?? { kind: 'make-request' };
 }
 

@@ -105,7 +105,7 @@ function observe(context: OperationContext): Observation {
   const undoesHalting = (database.driftPolicy.halted ?? DriftAction.Fix) === DriftAction.Fix;
   return {
     resource: getResourceState(context),
-    isRepair: operation.origin === 'drift',
+    skipsIfReached: operation.origin === 'drift',
     isHaltedByOthers: isHalted && !spec.halted && undoesHalting,
     wasSubmitted: wasSubmitted(context),
     isCancelled: operation.isCancelled,

@@ -15,6 +15,9 @@ export type Action = {
   readonly outcome: Outcome | null;
 };
 
+/** The last writes of a successful operation, and what the user must know about them. The reason is usually empty. */
+export type Completion = { readonly writes: readonly ClusterWrite[]; readonly reason: string };
+
 /** Ends the operation without a write. */
 export function toFailure(reason: string): Action {
   return { writes: [], outcome: { kind: 'end', status: 'failed', reason } };

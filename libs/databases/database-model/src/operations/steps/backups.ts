@@ -5,10 +5,8 @@ import { attempt, listIfServed } from '../../cluster/snapshot.ts';
 import { type ClusterWrite, toDeletion, toMergePatch } from '../../cluster/writes.ts';
 import type { RestoreInput, ScheduleWrite } from '../../drivers/driver.ts';
 import type { ArchiveMark, ClusterObject, ObjectKind } from '../../spec/index.ts';
+import type { Completion } from './action.ts';
 import { type OperationContext, toIdentity } from './context.ts';
-
-/** Writes, and what the user must know about them. The reason is usually empty. */
-export type Completion = { readonly writes: readonly ClusterWrite[]; readonly reason: string };
 
 /**
  * Updates the backup schedule when an operation completes. Earlier, a first backup would fail. And

@@ -23,7 +23,7 @@ import {
 
 /** A type of operation can also correct the optional fields. */
 export type Progress = Pick<Observation, 'method' | 'isReached'> &
-  Partial<Pick<Observation, 'resource' | 'isRepair'>>;
+  Partial<Pick<Observation, 'resource' | 'skipsIfReached'>>;
 
 export function observeProgress(context: OperationContext): Progress {
   const { driver, operation, resource } = context;

@@ -17,6 +17,7 @@ const unadopted: RowChange = { status: 'gone', isUnadopted: true };
 const adopt: OperationRules = {
   ...usual,
   pastTense: 'adopted',
+  disruption: null,
   choosesSchedule: true,
   // Its own patch has the annotation.
   marksResource: false,
@@ -47,6 +48,7 @@ const adopt: OperationRules = {
 const unadopt: OperationRules = {
   ...usual,
   pastTense: 'unadopted',
+  disruption: null,
   isRemoval: true,
   marksResource: false,
   conflicts: [whenDeleted],

@@ -8,6 +8,7 @@ import { type OperationRules, usual } from './rules.ts';
 const backup: OperationRules = {
   ...usual,
   pastTense: 'backed up',
+  disruption: null,
   conflicts: [...usual.conflicts, whenBackupsAreOff],
   queue: {
     stoppable: 'always',
@@ -23,6 +24,7 @@ const scheduleBackups: OperationRules = {
   ...usual,
   fields: ['backupSchedule'],
   pastTense: 'backup schedule changed',
+  disruption: 'change of the backup schedule',
   writesSchedule: true,
   choosesSchedule: true,
   queue: {

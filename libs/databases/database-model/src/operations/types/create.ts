@@ -5,8 +5,7 @@ import { attempt } from '../../cluster/snapshot.ts';
 import { adviseRecreate } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
-import { type Action, toProgressing } from '../steps/action.ts';
-import type { Completion } from '../steps/backups.ts';
+import { type Completion, type Action, toProgressing } from '../steps/action.ts';
 import { checkCombination, checkQuotas, checkSameResource, checkVolumes } from '../steps/checks.ts';
 import { type OperationContext, toIdentity } from '../steps/context.ts';
 import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
@@ -19,6 +18,7 @@ import { type OperationRules, usual, whenDeleted } from './rules.ts';
 const create: OperationRules = {
   ...usual,
   pastTense: 'created',
+  disruption: null,
   writesSchedule: true,
   choosesSchedule: true,
   conflicts: [whenDeleted],
@@ -56,6 +56,7 @@ const create: OperationRules = {
 const recreate: OperationRules = {
   ...usual,
   pastTense: 'recreated',
+  disruption: null,
   writesSchedule: true,
   conflicts: [whenDeleted, whenNotMissing, whenForeign],
   checks: [

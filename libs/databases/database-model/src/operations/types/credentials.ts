@@ -2,8 +2,7 @@
 import { secrets } from '../../cluster/kinds.ts';
 import { toDeletion } from '../../cluster/writes.ts';
 import { type DatabaseSpec, describeMissingLogin } from '../../spec/index.ts';
-import { toProgressing } from '../steps/action.ts';
-import type { Completion } from '../steps/backups.ts';
+import { type Completion, toProgressing } from '../steps/action.ts';
 import type { OperationContext } from '../steps/context.ts';
 import {
   checkLogin,
@@ -18,6 +17,7 @@ import { type OperationRules, usual } from './rules.ts';
 const rotateCredentials: OperationRules = {
   ...usual,
   pastTense: 'credentials rotated',
+  disruption: null,
   // The old password may be gone, so the deployments that use it still restart.
   queue: {
     stoppable: 'when-stuck',
@@ -48,6 +48,7 @@ const setAccess: OperationRules = {
   ...usual,
   fields: ['readOnlyLogin'],
   pastTense: 'access changed',
+  disruption: null,
   checks: [...usual.checks, checkLogin],
   queue: {
     stoppable: 'when-stuck',
@@ -63,6 +64,7 @@ const setAccess: OperationRules = {
 const rotateReadOnlyCredentials: OperationRules = {
   ...usual,
   pastTense: 'read-only credentials rotated',
+  disruption: null,
   conflicts: [...usual.conflicts, ({ name, spec }) => requireLogin(name, spec)],
   checks: [...usual.checks, ({ database, spec }) => requireLogin(database.name, spec), checkLogin],
   queue: {

@@ -4,8 +4,8 @@ import { listIfServed } from '../../cluster/snapshot.ts';
 import { toDeletion } from '../../cluster/writes.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { canKeepData } from '../../drivers/registry.ts';
-import { type Action, toProgressing } from '../steps/action.ts';
-import { type Completion, describeKeptBackups } from '../steps/backups.ts';
+import { type Completion, type Action, toProgressing } from '../steps/action.ts';
+import { describeKeptBackups } from '../steps/backups.ts';
 import type { OperationContext } from '../steps/context.ts';
 import { findData, hasVolumes } from '../steps/observe.ts';
 import { planResourceDeletion } from '../steps/submit.ts';
@@ -15,6 +15,7 @@ import { type OperationRules, type RowChange, usual } from './rules.ts';
 export const deletion: OperationRules = {
   ...usual,
   pastTense: 'deleted',
+  disruption: 'deletion',
   isRemoval: true,
   stopsPods: true,
   marksResource: false,

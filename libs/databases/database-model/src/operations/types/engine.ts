@@ -18,6 +18,7 @@ const update: OperationRules = {
   ...usual,
   fields: ['version'],
   pastTense: 'updated',
+  disruption: 'update',
   checks: [...usual.checks, checkNewVersion],
   // The data may already have the new format.
   queue: {
@@ -34,6 +35,7 @@ const update: OperationRules = {
 const restart: OperationRules = {
   ...usual,
   pastTense: 'restarted',
+  disruption: 'restart',
   queue: {
     stoppable: 'when-stuck',
     onStop: 'leave',
@@ -48,6 +50,7 @@ const reconfigure: OperationRules = {
   ...usual,
   fields: ['config'],
   pastTense: 'reconfigured',
+  disruption: 'reconfiguration',
   queue: {
     stoppable: 'when-stuck',
     onStop: 'undo',
@@ -62,6 +65,7 @@ const setExtensions: OperationRules = {
   ...usual,
   fields: ['extensions'],
   pastTense: 'extensions changed',
+  disruption: 'change of extensions',
   queue: {
     stoppable: 'when-stuck',
     onStop: 'undo',

@@ -1,16 +1,19 @@
 /**
  * Expands a database's volumes. Who does that depends on the driver's `storage.expandedBy`:
  *
- *     operator   The worker creates a request, and waits until the operator has finished it.
- *     worker     The worker raises the request of each volume claim, and then the size in the
- *                resource. The operation is done when each claim has the new capacity.
+ *     operator   KubeDB. The worker creates an OpsRequest (drivers/kubedb.ts), and waits until the
+ *                operator has finished it.
+ *     worker     CloudNativePG. The worker raises the size of each volume claim, and then that in the
+ *                resource. The operation is done when all instances are ready, and each claim has the
+ *                new capacity (drivers/cloudnative-pg-changes.ts).
  *
  * CloudNativePG would raise the claims itself, but not while a disk is full, a Job is running, or a
  * pod is pending. On a full disk, the worker even raises them before the operation's turn: see
  * planner/plan-early-start.ts.
  *
- * A `grow` can also correct a larger one that was never delivered, such as a typo. Kubernetes accepts
- * a lower request while it is above the volume's capacity (RecoverVolumeExpansionFailure).
+ * A `grow` can also correct a larger one that was never delivered, such as a typo. No operator lowers
+ * a claim, so the worker does. Kubernetes accepts a lower size while it is above the volume's capacity
+ * (RecoverVolumeExpansionFailure).
  */
 import type { PersistentVolumeClaim } from '@windlass/kube-model';
 import { volumeClaims } from '../../cluster/kinds.ts';
@@ -19,8 +22,7 @@ import { adviseWalVolume } from '../../diagnosis/disk-full-finding.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { describeExpansion, diskFullReason, walVolumeFullReason } from '../../drivers/full-disk.ts';
 import { isLarger } from '../../spec/index.ts';
-import { type Action, toFailure } from '../steps/action.ts';
-import type { Completion } from '../steps/backups.ts';
+import { type Completion, type Action, toFailure } from '../steps/action.ts';
 import { checkQuotas } from '../steps/checks.ts';
 import { getSelectors, type OperationContext } from '../steps/context.ts';
 import { findRequest, observeProgress, type Progress } from '../steps/observe.ts';
@@ -32,6 +34,7 @@ export const grow: OperationRules = {
   ...usual,
   fields: ['storage'],
   pastTense: 'expanded',
+  disruption: null,
   conflicts: [whenDeleted, whenWalVolumeIsFull, whenHaltedWithSpace],
   checks: [...usual.checks, checkNotShrinking, checkLowering, checkQuotas, checkRaising],
   // Kubernetes never lets a volume claim return to its old size.
@@ -49,16 +52,17 @@ export const grow: OperationRules = {
 /** An operation that changes nothing needs no request. KubeDB would reject one for the current size. */
 function observe(context: OperationContext): Progress {
   const progress = observeProgress(context);
-  return listOversized(context).length === 0 ? { ...progress, isRepair: true } : progress;
+  return listOversized(context).length === 0 ? { ...progress, skipsIfReached: true } : progress;
 }
 
-/** The claims come first. With a size that they reject, CloudNativePG would do nothing else any more. */
 function submit(context: OperationContext): Action {
   const { writes, outcome } = submitChange(context);
-  // CloudNativePG raises a lowered claim again until it has seen the new size, so `wait` lowers those.
-  const isOurTask = context.driver.storage.expandedBy === 'worker';
-  const claimWrites = isOurTask ? planRaising(context) : planLowering(context);
-  return { writes: [...claimWrites, ...writes], outcome };
+  // The operator would find the claims too large.
+  if (context.driver.storage.expandedBy === 'operator')
+    return { writes: [...planLowering(context), ...writes], outcome };
+  // With a size that the claims reject, CloudNativePG would do nothing else any more, so they come first.
+  // It would raise a lowered claim again until it has seen the new size, so `wait` lowers those.
+  return { writes: [...planRaising(context), ...writes], outcome };
 }
 
 /** Repeats the claims' writes: the resource may have had the size already, or a claim was bound later. */
@@ -135,7 +139,7 @@ function getRequestedSize({ spec }: PersistentVolumeClaim): string {
 
 /**
  * The volumes may have been expanded outside of Windlass in the meantime. If the operator expands
- * them, its resource shows their real size. Otherwise, only the claims can tell.
+ * them, its resource shows their real size. Otherwise, only the claims can tell: see `checkLowering`.
  */
 function checkNotShrinking(context: OperationContext): string | null {
   const { driver, resource } = context;

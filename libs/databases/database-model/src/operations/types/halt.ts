@@ -1,5 +1,5 @@
 /** The operations that stop a database's pods while its data is kept, and that start them again. */
-import type { Completion } from '../steps/backups.ts';
+import type { Completion } from '../steps/action.ts';
 import { checkQuotas, checkVolumes } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';
 import { creation } from './dependencies.ts';
@@ -9,6 +9,7 @@ const halt: OperationRules = {
   ...usual,
   sets: { halted: true },
   pastTense: 'halted',
+  disruption: 'halt',
   stopsPods: true,
   conflicts: [whenDeleted, ({ spec }) => (spec.halted ? 'The database is already halted.' : null)],
   queue: {
@@ -26,6 +27,7 @@ const resume: OperationRules = {
   ...usual,
   sets: { halted: false },
   pastTense: 'resumed',
+  disruption: null,
   conflicts: [whenDeleted, ({ spec }) => (spec.halted ? null : 'The database is not halted.')],
   checks: [...usual.checks, checkQuotas, checkVolumes],
   // If it were halted again, it would reject the `resize` or `grow` that its pods need to start.

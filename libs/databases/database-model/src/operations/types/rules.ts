@@ -8,8 +8,7 @@ import { adviseCreateAgain } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import type { ArchiveMark, DatabaseSpec, SpecChange } from '../../spec/index.ts';
 import type { Step } from '../next-step.ts';
-import type { Action, Outcome } from '../steps/action.ts';
-import type { Completion } from '../steps/backups.ts';
+import type { Action, Completion, Outcome } from '../steps/action.ts';
 import { type Check, checkCombination, checkSameResource } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';
 import { observeProgress, type Progress } from '../steps/observe.ts';
@@ -23,6 +22,8 @@ export type OperationRules = {
   /** The change of the spec that the operation always makes. */
   readonly sets?: SpecChange;
   readonly pastTense: string;
+  /** What an outage during the operation is blamed on, such as `scaling`. Null if it never stops the primary. */
+  readonly disruption: string | null;
   /** Windlass no longer runs the database afterwards. */
   readonly isRemoval: boolean;
   /** The database has no pods afterwards, and so no logs. */
@@ -64,8 +65,11 @@ type QueueRules = {
   /** A deletion waits for it, instead of overtaking it. */
   readonly holdsDeletion: boolean;
   /**
-   * Its part when the database needs space. start-early: it expands the volumes before its turn.
-   * continue: it runs on meanwhile. hold: nothing starts early, because the volumes aren't ours to keep.
+   * Its part when the database needs space: see early-start.ts.
+   *
+   *     start-early   While it is queued, it expands the volumes before its turn.
+   *     continue      While it runs, a queued operation may start early.
+   *     hold          While it runs, nothing starts early, because the volumes aren't ours to keep.
    */
   readonly onFullDisk: 'start-early' | 'continue' | 'hold';
   readonly dependsOn: readonly Dependency[];
@@ -113,7 +117,7 @@ export function whenHalted({ name, spec }: Database): string | null {
 }
 
 /** A change of a running database, which the driver writes and observes. */
-export const usual: Omit<OperationRules, 'pastTense' | 'queue'> = {
+export const usual: Omit<OperationRules, 'pastTense' | 'disruption' | 'queue'> = {
   fields: [],
   isRemoval: false,
   stopsPods: false,

@@ -13,6 +13,7 @@ const scale: OperationRules = {
   ...usual,
   fields: ['replicas', 'synchronous'],
   pastTense: 'scaled',
+  disruption: 'scaling',
   checks: [...usual.checks, checkQuotas, checkDeferred],
   queue: {
     stoppable: 'when-stuck',
@@ -41,6 +42,7 @@ const resize: OperationRules = {
   ...usual,
   fields: ['cpu', 'memory'],
   pastTense: 'resized',
+  disruption: 'resize',
   checks: [...usual.checks, checkQuotas],
   queue: {
     stoppable: 'when-stuck',
