@@ -111,6 +111,7 @@ function planBusy(context: OperationContext): Plan {
   const canRepair = resource !== null && operationRules[operation.type].allowsRepairs;
   const repairs = canRepair ? driver.planRepairs(resource) : [];
   const step = attempt(() => planOperation(context));
-  const { writes, update } = step.ok ? step.value : planRetry(context, step.error);
-  return { ...(earlyStart !== null && { earlyStart }), writes: [...repairs, ...writes], update };
+  const plan = step.ok ? step.value : planRetry(context, step.error);
+  const writes = [...repairs, ...plan.writes];
+  return { ...plan, writes, ...(earlyStart !== null && { earlyStart }) };
 }
