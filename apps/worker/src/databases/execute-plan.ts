@@ -6,6 +6,7 @@
  */
 
 import { type Clock, required, shortName, unreachable } from '@windlass/base';
+import { drivers } from '@windlass/database-model';
 import type { ClusterWrite, EarlyStart, Failure, Plan } from '@windlass/database-model/planner';
 import type { DatabaseLease, DatabaseStore } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
@@ -17,7 +18,7 @@ import type { Cluster } from '../cluster.ts';
 export type ExecuteDeps = Cluster & {
   readonly store: Pick<
     DatabaseStore,
-    'renewLease' | 'setDeadlineClock' | 'recordEarlyStart' | 'catchUp'
+    'renewLease' | 'getOperation' | 'setDeadlineClock' | 'recordEarlyStart' | 'catchUp'
   >;
   readonly secretUsers: Pick<SecretUserStore, 'restart'>;
   readonly clock: Clock;
@@ -85,7 +86,7 @@ async function startEarly(run: Run, early: EarlyStart): Promise<Interruption | n
   }
   const isWanted = await store.recordEarlyStart(lease, early.id, early.progress);
   for (const write of isWanted ? early.writes : []) {
-    const interruption = await writeToCluster(run, { ...write, isOptional: true });
+    const interruption = await writeToCluster(run, { ...write, skipOnFailure: 'unless-outdated' });
     if (interruption !== null) return interruption;
   }
   return null;
@@ -111,25 +112,56 @@ async function restartUsers(
 /** Returns null if the plan continues. */
 async function writeToCluster(run: Run, write: ClusterWrite): Promise<Interruption | null> {
   const { lease, log, plan, store, versions } = run;
-  if (!(await store.renewLease(lease, leaseMs, plan.update?.archiveMark)))
-    return { kind: 'lease-lost' };
+  if (!(await store.renewLease(lease, leaseMs, plan.evidence))) return { kind: 'lease-lost' };
   const { metadata } = getTarget(write);
   const resourceVersion = versions.get(metadata.uid) ?? metadata.resourceVersion;
   try {
     const written = await send(run, write, { resourceVersion, dryRun: false });
-    if (written !== null) versions.set(written.metadata.uid, written.metadata.resourceVersion);
-    return null;
+    if (written === null) return null;
+    versions.set(written.metadata.uid, written.metadata.resourceVersion);
+    return isNew(write) ? await deleteIfLate(run, write, written) : null;
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const failure = toFailure(error);
-    if (failure.kind === 'outdated') return { kind: 'outdated' };
-    if (!write.isOptional) return toInterruption(write, failure);
-    log.warn('write_skipped', { database: lease.database.name, error });
-    return null;
+    const interruption = toInterruption(write, failure);
+    const isExpected = failure.kind === 'outdated';
+    if (interruption === null && !isExpected)
+      log.warn('write_skipped', { database: lease.database.name, error });
+    return interruption;
   }
 }
 
-function toInterruption({ explainRejection }: ClusterWrite, failure: Failure): Interruption {
+function isNew(write: ClusterWrite): boolean {
+  return write.verb === 'create' || (write.verb === 'apply' && write.object === null);
+}
+
+/**
+ * A new object has no version that Kubernetes could check. If another worker has finished the
+ * operation meanwhile, a later one has deleted the object, and this write has brought it back.
+ * Only objects without data are deleted again. For a late resource, see `planIdle` in the planner.
+ */
+async function deleteIfLate(
+  run: Run,
+  { kind }: ClusterWrite,
+  created: KubeObject,
+): Promise<Interruption | null> {
+  const { operation } = run.lease;
+  const isResource = drivers.some(({ resource }) => resource.kind === kind.kind);
+  if (operation === null || isResource) return null;
+  const current = await run.store.getOperation({ userId: null }, operation.id);
+  if (current?.isSettled !== true) return null;
+  // Without the version, because the operator changes a new object's status right away.
+  const deletion = { verb: 'delete', kind, object: created } as const;
+  await send(run, deletion, { resourceVersion: undefined, dryRun: false });
+  return { kind: 'lease-lost' };
+}
+
+/** Null if the write is skipped. */
+function toInterruption(write: ClusterWrite, failure: Failure): Interruption | null {
+  const { explainRejection, skipOnFailure } = write;
+  if (skipOnFailure === 'always') return null;
+  if (failure.kind === 'outdated') return { kind: 'outdated' };
+  if (skipOnFailure === 'unless-outdated') return null;
   const isPermanent = failure.kind === 'rejected' || failure.kind === 'denied';
   if (!isPermanent || explainRejection === undefined) return { kind: 'failed', failure };
   return { kind: 'rejected', reason: explainRejection(failure.message) };

@@ -10,6 +10,7 @@
  * What differs between the types is in their records: see operations/types/rules.ts.
  */
 import { unreachable } from '@windlass/base';
+import { attempt } from '../cluster/snapshot.ts';
 import { type ClusterWrite, failOnRejection, toDeletion, toMergePatch } from '../cluster/writes.ts';
 import { DriftAction } from '../drift/policy.ts';
 import { describeRejectedWrite, getRequestDriver } from '../drivers/index.ts';
@@ -57,7 +58,12 @@ export function planOperation(leased: OperationContext): Plan {
   if (outcome === null) return { writes, update: null };
 
   const { change } = context.operation;
+  const lastStep = toLastStep(revision.step, outcome);
   return {
+    evidence: {
+      ...(archiveMark !== null && { archiveMark }),
+      ...(lastStep !== null && { lastStep }),
+    },
     writes: [...writes, ...planMark(context, outcome), ...planRestarts(context, outcome)],
     update: {
       ...updateAfterStep(context, outcome),
@@ -68,9 +74,29 @@ export function planOperation(leased: OperationContext): Plan {
 }
 
 function decide(context: OperationContext): Step {
-  const { rejection } = context;
-  if (rejection !== null) return { kind: 'end', status: 'failed', reason: rejection };
-  return nextStep(observe(context));
+  const { operation } = context;
+  const { lastStep } = operation;
+  // While a request still exists, the operator may finish it after all.
+  const isRevocable = lastStep?.kind === 'stop' && findRequest(context, operation) !== null;
+  if (lastStep !== null && !isRevocable) return lastStep;
+  const step = nextStep(observe(context));
+  const isCancelled = step.kind === 'end' && step.status === 'cancelled';
+  return isCancelled && isCorrection(context) ? { kind: 'stop', cause: 'cancellation' } : step;
+}
+
+/** A correction takes over the change of the stuck operation before it. So it has begun before its first write. */
+function isCorrection({ cluster, operation, resource }: OperationContext): boolean {
+  const mark = resource === null ? null : readMark(resource);
+  if (mark?.type !== operation.type || !operationRules[mark.type].queue.isCorrectable) return false;
+  const status = cluster.getOperation(mark.id)?.status;
+  // One that was overdue keeps the status `deadline`.
+  return mark.id !== operation.id && (status === 'superseded' || status === 'deadline');
+}
+
+/** The step that gives the same result if it is repeated after a crash. Null if the operation continues. */
+function toLastStep(step: Step, outcome: Outcome): Step | null {
+  if (outcome.kind !== 'end') return null;
+  return step.kind === 'stop' || step.kind === 'restore-config' ? step : outcome;
 }
 
 function observe(context: OperationContext): Observation {
@@ -113,8 +139,8 @@ function planStep(context: OperationContext, step: Step): Action {
     case 'withdraw-request':
       return toProgressing(failOnRejection(planWithdrawal(context), describeRejectedWrite));
     case 'restore-config': {
-      const writes = failOnRejection(steps.undo(context), describeRejectedWrite);
-      return { ...toFailure(step.failure), writes };
+      const writes = context.resource === null ? [] : steps.undo(context);
+      return { ...toFailure(step.failure), writes: failOnRejection(writes, describeRejectedWrite) };
     }
     case 'stop':
       return planStop(context, step.cause);
@@ -194,14 +220,16 @@ function needsUndo(context: OperationContext, isCorrected: boolean): boolean {
 function planFinish(context: OperationContext, done: Extract<Step, { kind: 'end' }>): Action {
   const { steps, writesSchedule } = operationRules[context.operation.type];
   const own = steps.finish(context);
-  const schedule = planSchedule(context);
-  // Other operations have already taken effect, so they are retried.
+  // Other operations have already taken effect, so they are retried instead of failing.
+  const planned = attempt(() => planSchedule(context), writesSchedule ? ['denied'] : []);
+  if (!planned.ok) return toFailure(describeRejectedSchedule(planned.error.message));
+  const schedule = planned.value;
   const scheduleWrites = writesSchedule
     ? failOnRejection(schedule.writes, describeRejectedSchedule)
     : schedule.writes;
   return {
     writes: [...own.writes, ...scheduleWrites],
-    outcome: { ...done, reason: schedule.reason || done.reason || own.reason },
+    outcome: { ...done, reason: done.reason || schedule.reason || own.reason },
   };
 }
 
@@ -209,16 +237,25 @@ function describeRejectedSchedule(message: string): string {
   return `Kubernetes rejected the backup schedule: ${message}`;
 }
 
-/** Annotates the resource once the operation is submitted. If that fails, the next check repeats it. */
+/** Annotates the resource once the operation has reached the cluster. */
 function planMark(context: OperationContext, outcome: Outcome): readonly Write[] {
   const { driver, operation, resource, spec } = context;
   if (resource === null || !operationRules[operation.type].marksResource) return [];
-  const isSubmitted =
-    outcome.kind === 'pending' || outcome.kind === 'progressing' || wasSubmitted(context);
-  if (!isSubmitted || readMark(resource)?.id === operation.id) return [];
+  if (readMark(resource)?.id === operation.id) return [];
+  const isSubmitting = outcome.kind === 'pending' || outcome.kind === 'progressing';
+  if (!isSubmitting && !isInCluster(context)) return [];
   const patch = { metadata: { annotations: toMarkAnnotations(operation, spec) } };
-  // The submission must be recorded in any case, or it would be repeated.
-  return [{ ...toMergePatch(driver.resource, resource, patch), isOptional: true }];
+  // A submission must be recorded in any case, and the next check repeats the mark. The last check can't rely on that.
+  const skipOnFailure = outcome.kind === 'end' ? 'unless-outdated' : 'always';
+  return [{ ...toMergePatch(driver.resource, resource, patch), skipOnFailure }];
+}
+
+/** Also true if a worker has crashed after the submission, before it could record anything. */
+function isInCluster(context: OperationContext): boolean {
+  if (wasSubmitted(context)) return true;
+  const { method } = operationRules[context.operation.type].steps.observe(context);
+  if (method.kind === 'request') return method.request !== null;
+  return method.kind === 'change' && method.isWritten;
 }
 
 /** Pods only read a password at startup. It may also have been replaced if the operation was stopped. */

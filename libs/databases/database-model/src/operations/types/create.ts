@@ -6,6 +6,7 @@ import { adviseRecreate } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
 import { type Action, toProgressing } from '../steps/action.ts';
+import type { Completion } from '../steps/backups.ts';
 import { checkCombination, checkQuotas, checkSameResource, checkVolumes } from '../steps/checks.ts';
 import { type OperationContext, toIdentity } from '../steps/context.ts';
 import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
@@ -15,7 +16,7 @@ import { planBackupObjects } from '../steps/submit.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
 import { type OperationRules, usual, whenDeleted } from './rules.ts';
 
-export const create: OperationRules = {
+const create: OperationRules = {
   ...usual,
   pastTense: 'created',
   writesSchedule: true,
@@ -52,7 +53,7 @@ export const create: OperationRules = {
 };
 
 /** Restores a deleted resource, with the volumes that it has left. */
-export const recreate: OperationRules = {
+const recreate: OperationRules = {
   ...usual,
   pastTense: 'recreated',
   writesSchedule: true,
@@ -81,9 +82,12 @@ export const recreate: OperationRules = {
       const manifest = context.driver.toResource(toIdentity(context), spec, context.now);
       return submitCreation(context, manifest);
     },
+    finish: reportUnfinishedRestore,
     listRotated: listRotatedLogin,
   },
 };
+
+export const creationRules = { create, recreate };
 
 function whenNotMissing({ health }: Database): string | null {
   return health === 'missing' ? null : "The database's resource is not missing.";
@@ -120,6 +124,12 @@ function checkKeptData(context: OperationContext): string | null {
   const { resource, spec, wasCreated } = context;
   const hadData = wasCreated || spec.restoredFrom !== null;
   return resource === null && hadData ? checkVolumes(context) : null;
+}
+
+function reportUnfinishedRestore({ spec, wasCreated }: OperationContext): Completion {
+  const isUnfinished = spec.restoredFrom !== null && !wasCreated;
+  const reason = isUnfinished ? 'Its restore has never finished, so data may be missing.' : '';
+  return { writes: [], reason };
 }
 
 /** The resource is made from the spec, so the spec gets the version too. */

@@ -1,14 +1,15 @@
 /** The operations that change the number and the size of a database's pods. */
+import { attempt } from '../../cluster/snapshot.ts';
 import { type ClusterWrite, toJsonPatch } from '../../cluster/writes.ts';
 import { describeRejectedWrite } from '../../drivers/cloudnative-pg-scaling.ts';
-import { checkQuotas } from '../steps/checks.ts';
+import { checkQuotas, failIfDenied } from '../steps/checks.ts';
 import { type OperationContext, toChangeInput } from '../steps/context.ts';
 import { undoChange } from '../steps/submit.ts';
 import { creation, parametersForLessMemory, resumption } from './dependencies.ts';
 import { type OperationRules, usual } from './rules.ts';
 
 /** Changes the number of replicas, and whether they are synchronous. */
-export const scale: OperationRules = {
+const scale: OperationRules = {
   ...usual,
   fields: ['replicas', 'synchronous'],
   pastTense: 'scaled',
@@ -27,15 +28,16 @@ export const scale: OperationRules = {
       const writes = planSurplusRemoval(context, context.operation.change.replicas);
       return { writes, outcome };
     },
-    undo: (context) => [
-      ...undoChange(context),
-      ...planSurplusRemoval(context, context.spec.replicas),
-    ],
+    undo: (context) => {
+      const removal = attempt(() => planSurplusRemoval(context, context.spec.replicas), ['denied']);
+      // A missing permission must not keep the old values from returning.
+      return [...undoChange(context), ...(removal.ok ? removal.value : [])];
+    },
   },
 };
 
 /** Changes CPU and memory. */
-export const resize: OperationRules = {
+const resize: OperationRules = {
   ...usual,
   fields: ['cpu', 'memory'],
   pastTense: 'resized',
@@ -50,6 +52,8 @@ export const resize: OperationRules = {
   },
 };
 
+export const scalingRules = { scale, resize };
+
 /** If the driver defers a part of the change, that part must not fail after the first one was written. */
 function checkDeferred(context: OperationContext): string | null {
   const { cluster, driver, operation, resource } = context;
@@ -57,7 +61,7 @@ function checkDeferred(context: OperationContext): string | null {
   const { operations, deferred } = driver.changes.make(toChangeInput(context), resource);
   if (deferred === undefined) return null;
   const [whole] = toJsonPatch(driver.resource, resource, [...operations, ...deferred]);
-  const rejection = whole === undefined ? null : cluster.findRejection(whole);
+  const rejection = whole === undefined ? null : failIfDenied(() => cluster.findRejection(whole));
   return rejection === null ? null : describeRejectedWrite(rejection);
 }
 
