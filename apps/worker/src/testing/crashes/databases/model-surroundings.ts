@@ -1,12 +1,7 @@
 /** A new cluster in memory for each run, with the model of an operator. */
 
 import { cloudNativePgKinds, getDriver, isLarger, type Operator } from '@windlass/database-model';
-import {
-  type KubeClient,
-  namespaces,
-  persistentVolumeClaims,
-  type Resource,
-} from '@windlass/kube';
+import { type KubeClient, namespaces, persistentVolumeClaims, type Resource } from '@windlass/kube';
 import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import { createMemoryCluster } from '../memory-cluster.ts';
 import { type Key, toError } from '../memory-store.ts';
