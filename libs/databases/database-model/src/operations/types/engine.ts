@@ -1,7 +1,8 @@
 /** The operations on the engine itself: its version, its process, its parameters and its extensions. */
 import { ok, type Result } from '@windlass/base';
+import { isManaged } from '@windlass/kube-model';
 import type { OperationContext } from '../steps/context.ts';
-import { observeProgress, type Progress, wasSubmitted } from '../steps/observe.ts';
+import { observeProgress, type Progress, readBackupObjects } from '../steps/observe.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
 import {
   backup,
@@ -17,6 +18,7 @@ const update: OperationRules = {
   ...usual,
   fields: ['version'],
   pastTense: 'updated',
+  disruption: 'update',
   checks: [...usual.checks, checkNewVersion],
   // The data may already have the new format.
   queue: {
@@ -33,6 +35,7 @@ const update: OperationRules = {
 const restart: OperationRules = {
   ...usual,
   pastTense: 'restarted',
+  disruption: 'restart',
   queue: {
     stoppable: 'when-stuck',
     onStop: 'leave',
@@ -47,6 +50,7 @@ const reconfigure: OperationRules = {
   ...usual,
   fields: ['config'],
   pastTense: 'reconfigured',
+  disruption: 'reconfiguration',
   queue: {
     stoppable: 'when-stuck',
     onStop: 'undo',
@@ -61,6 +65,7 @@ const setExtensions: OperationRules = {
   ...usual,
   fields: ['extensions'],
   pastTense: 'extensions changed',
+  disruption: 'change of extensions',
   queue: {
     stoppable: 'when-stuck',
     onStop: 'undo',
@@ -91,6 +96,10 @@ function observeExtensions(context: OperationContext): Progress {
   const progress = observeProgress(context);
   const { method } = progress;
   if (method.kind !== 'change' || method.failure === null) return progress;
-  if (context.resource === null || !wasSubmitted(context)) return progress;
+  // An adopted resource can have an object of its own, which the operation has never changed.
+  const isOurs = readBackupObjects(context).every(
+    ({ object }) => object && isManaged(object.metadata),
+  );
+  if (context.resource === null || !isOurs) return progress;
   return { ...progress, method: { ...method, failure: null, rejection: `${method.failure}.` } };
 }
