@@ -18,11 +18,11 @@ import {
 } from '@windlass/deployment-model';
 import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube-model';
-import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
 import { type LocksDeps, prepareLocks } from '../locks/config-map.ts';
 import { checkRecords, type RecordChecks } from './check-records.ts';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome, toPermanent } from './outcome.ts';
 import { addUnexpectedSpec, type ReadDeps, readChange, readState } from './read-change.ts';
+import { type UrlSecretDeps, writeUrlSecrets } from './url-secrets.ts';
 
 export type PrepareDeps = ReadDeps &
   RecordChecks &

@@ -5,7 +5,7 @@ import { attempt } from '../../cluster/snapshot.ts';
 import { adviseRecreate } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
-import { type Completion, type Action, toProgressing } from '../steps/action.ts';
+import { type Action, type Completion, toProgressing } from '../steps/action.ts';
 import { checkCombination, checkQuotas, checkSameResource, checkVolumes } from '../steps/checks.ts';
 import { type OperationContext, toIdentity } from '../steps/context.ts';
 import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';

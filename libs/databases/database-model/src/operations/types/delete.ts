@@ -4,7 +4,7 @@ import { listIfServed } from '../../cluster/snapshot.ts';
 import { toDeletion } from '../../cluster/writes.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { canKeepData } from '../../drivers/registry.ts';
-import { type Completion, type Action, toProgressing } from '../steps/action.ts';
+import { type Action, type Completion, toProgressing } from '../steps/action.ts';
 import { describeKeptBackups } from '../steps/backups.ts';
 import type { OperationContext } from '../steps/context.ts';
 import { findData, hasVolumes } from '../steps/observe.ts';

@@ -22,7 +22,7 @@ import { adviseWalVolume } from '../../diagnosis/disk-full-finding.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { describeExpansion, diskFullReason, walVolumeFullReason } from '../../drivers/full-disk.ts';
 import { isLarger } from '../../spec/index.ts';
-import { type Completion, type Action, toFailure } from '../steps/action.ts';
+import { type Action, type Completion, toFailure } from '../steps/action.ts';
 import { checkQuotas } from '../steps/checks.ts';
 import { getSelectors, type OperationContext } from '../steps/context.ts';
 import { findRequest, observeProgress, type Progress } from '../steps/observe.ts';

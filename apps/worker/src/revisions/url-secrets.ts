@@ -13,7 +13,7 @@ import type { LeasedRevision } from '@windlass/deployment-store';
 import { fieldManager, findObject, secrets } from '@windlass/kube';
 import { labelNames } from '@windlass/kube-model';
 import type { Cluster } from '../cluster.ts';
-import { type AttemptOutcome, FailureCode } from '../revisions/outcome.ts';
+import { type AttemptOutcome, FailureCode } from './outcome.ts';
 
 const instanceLabel = 'app.kubernetes.io/instance';
 
