@@ -24,6 +24,13 @@ afterAll(async () => {
   process.stdout.write(`${summarize(reports)}\n`);
 });
 
+function getScript(name: string): Script {
+  return required(
+    scripts.find((script) => script.name === name),
+    name,
+  );
+}
+
 function toScenario(script: Script) {
   const setUp = async () =>
     setUpWorld(await createModelSurroundings(time, script.operator), script);
@@ -52,12 +59,22 @@ for (const script of scripts.filter(isSelected)) {
   });
 }
 
+/** These runs have found faults that only the executor and the store can show. The sample may miss them. */
+const regressions = [
+  { name: 'cloudnative-pg:add-login', fault: 'pause-longer' },
+  { name: 'cloudnative-pg:restore-damaged-archive', fault: 'pause' },
+  { name: 'cloudnative-pg:rotate-credentials', fault: 'die-after' },
+  { name: 'cloudnative-pg:undo-missing-extension', fault: 'die-after' },
+];
+
+it.for(regressions.filter(isSelected))('$name survives $fault', async ({ name, fault }) => {
+  const selection = `${name}/*/${fault}`;
+  const { failures } = await explore(toScenario(getScript(name)), { ...options, selection });
+  expect(failures.join('\n\n')).toBe('');
+});
+
 it.for(bugs.filter(isSelected))('finds the bug: $description', async (bug) => {
-  const script = required(
-    scripts.find(({ name }) => name === bug.name),
-    bug.name,
-  );
-  const scenario = toScenario({ ...script, addBug: bug.add });
+  const scenario = toScenario({ ...getScript(bug.name), addBug: bug.add });
   const { failures } = await explore(scenario, {
     ...options,
     selection: `${bug.name}/*/${bug.fault}`,

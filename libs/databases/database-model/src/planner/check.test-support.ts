@@ -1,6 +1,6 @@
 /** Plans a single check of a database, from fixed objects. */
-import { ok, unreachable } from '@windlass/base';
-import { type Read, toReadKey } from '../cluster/snapshot.ts';
+import { fail, ok, unreachable } from '@windlass/base';
+import { type Failure, type Read, toReadKey } from '../cluster/snapshot.ts';
 import type { CheckInput, LeasedDatabase, LeasedOperation } from '../operations/steps/context.ts';
 import {
   type ClusterObject,
@@ -98,13 +98,22 @@ type Checked = DatabaseUpdate & {
   /** Without the clock's writes, and the patches of annotations. */
   readonly writes: readonly string[];
   readonly reads: readonly string[];
+  /** The last plan. */
+  readonly plan: Plan;
+};
+
+type Options = Partial<CheckInput> & {
+  /** The reads that fail, such as `list pods`. */
+  readonly failures?: Readonly<Record<string, Failure['kind']>>;
+  /** Of the operation that the resource's annotation names. */
+  readonly markedStatus?: string;
 };
 
 export function check(
   database: LeasedDatabase,
   operation: LeasedOperation | null,
   objects: Objects,
-  more: Partial<CheckInput> = {},
+  more: Options = {},
 ): Checked {
   const input: CheckInput = {
     database,
@@ -119,10 +128,10 @@ export function check(
     hasOtherInstallations: false,
     ...more,
   };
-  const { plan, reads } = makePlan(input, objects);
+  const { plan, reads } = makePlan(input, objects, more);
   const early = plan.earlyStart && 'writes' in plan.earlyStart ? plan.earlyStart.writes : [];
   const writes = [...early, ...plan.writes].flatMap(describeWrite);
-  if (plan.update !== null) return { ...plan.update, writes, reads };
+  if (plan.update !== null) return { ...plan.update, writes, reads, plan };
   const created = plan.writes.flatMap((write) =>
     write.verb === 'create' ? [[write.kind.plural, [write.manifest]] as const] : [],
   );
@@ -130,17 +139,27 @@ export function check(
   return { ...next, writes: [...writes, ...next.writes] };
 }
 
-function makePlan(input: CheckInput, objects: Objects): { plan: Plan; reads: string[] } {
+function makePlan(
+  input: CheckInput,
+  objects: Objects,
+  { failures, markedStatus = 'done' }: Options,
+) {
+  function toResult(read: Read) {
+    const kind = failures?.[describeRead(read)];
+    return kind === undefined
+      ? ok(answer(read, objects, markedStatus))
+      : fail({ kind, message: kind });
+  }
   const reads: Read[] = [];
   for (;;) {
-    const snapshot = new Map(reads.map((read) => [toReadKey(read), ok(answer(read, objects))]));
+    const snapshot = new Map(reads.map((read) => [toReadKey(read), toResult(read)]));
     const planned = planCheck(input, snapshot);
     if (planned.ok) return { plan: planned.value, reads: reads.map(describeRead) };
     reads.push(...planned.error);
   }
 }
 
-function answer(read: Read, objects: Objects): unknown {
+function answer(read: Read, objects: Objects, markedStatus: string): unknown {
   switch (read.verb) {
     case 'get':
       return objects[read.kind.plural]?.[0] ?? null;
@@ -154,7 +173,7 @@ function answer(read: Read, objects: Objects): unknown {
     case 'is-namespace-deleted':
       return false;
     case 'get-operation':
-      return { databaseId: '1', isSettled: true };
+      return { databaseId: '1', status: markedStatus, isSettled: true };
     case 'dry-run':
       return null;
     case 'list-recorded':
