@@ -32,6 +32,8 @@ type Key = { readonly namespace: string; readonly name: string };
 /** When a configuration begins its next backup. */
 type Timer = { readonly schedule: string; readonly next: Date; readonly begin: () => void };
 const tickMs = 1_000;
+/** How long a backup waits for a database that is being created or restored. */
+const provisioningMsMax = 300_000;
 
 export type Backups = { readonly stopped: Promise<unknown> };
 
@@ -133,10 +135,9 @@ async function backUp(options: StandInOptions, object: StashObject, key: Key): P
   if (object.status?.phase !== undefined || database === undefined) return;
   await setStatus(options, sessions, key, { phase: 'Running' });
   await pause(stepMs, signal);
-  if (await isHalted(options, { ...key, name: database })) {
-    const conditions = [
-      { type: 'BackupSucceeded', status: 'False', message: 'the database is halted' },
-    ];
+  const problem = await waitForDatabase(options, { ...key, name: database });
+  if (problem !== null) {
+    const conditions = [{ type: 'BackupSucceeded', status: 'False', message: problem }];
     await setStatus(options, sessions, key, { phase: 'Failed', conditions });
     return;
   }
@@ -156,13 +157,25 @@ async function backUp(options: StandInOptions, object: StashObject, key: Key): P
   await setStatus(options, sessions, key, { phase: 'Succeeded' });
 }
 
-/** A real backup connects to the database, so it fails without pods. */
-async function isHalted({ kube }: StandInOptions, key: Key): Promise<boolean> {
+/** A real backup connects to the database. Returns why it can't; null if it can. */
+async function waitForDatabase({ kube, signal }: StandInOptions, key: Key): Promise<string | null> {
+  const deadlineMs = Date.now() + provisioningMsMax;
+  while (Date.now() < deadlineMs && !signal.aborted) {
+    const reading = await readDatabase(kube, key);
+    if (reading === null) return "the database doesn't exist";
+    if (reading.spec.halted) return 'the database is halted';
+    if (reading.health !== 'provisioning') return null;
+    await pause(tickMs, signal);
+  }
+  return "the database isn't ready";
+}
+
+async function readDatabase(kube: StandInOptions['kube'], key: Key) {
   for (const { resource, read } of kubeDbDrivers) {
     const found = await findObject(kube, resource, key);
-    if (found !== null) return read(found).spec.halted;
+    if (found !== null) return read(found);
   }
-  return false;
+  return null;
 }
 
 /** @returns true if the data was restored */
