@@ -10,6 +10,7 @@ import {
   ready,
   spec,
 } from './check.test-support.ts';
+import { reportRestarts } from './update.ts';
 
 it('deletes a late resource of a deleted database, and keeps its volumes', () => {
   const deleted = databaseWith({ status: 'deleted' });
@@ -205,6 +206,13 @@ it('restarts the users of a password whose rotation is cancelled halfway', () =>
     writes: ['restart users'],
     operation: { status: 'cancelled' },
   });
+});
+
+it('still says that a rotation was cancelled when it names the restarts', () => {
+  const stuck = { step: 'progressing', startedAt: new Date(0), isCancelled: true } as const;
+  const rotation = buildOperation('rotate-credentials', stuck);
+  const update = check(databaseWith({}), rotation, { postgreses: [ready] });
+  expect(reportRestarts(update, ['web']).operation?.reason).toMatch(/cancelled.*Restarting.*web/);
 });
 
 it('makes no request for the current size, which KubeDB would reject', () => {

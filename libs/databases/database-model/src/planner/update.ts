@@ -68,7 +68,9 @@ export function reportRestarts(
   identifiers: readonly string[],
 ): DatabaseUpdate {
   if (identifiers.length === 0 || update.operation === null) return update;
-  const reason = `Restarting the deployments that use it: ${formatNames(identifiers.map(shortName))}.`;
+  const restarts = `Restarting the deployments that use it: ${formatNames(identifiers.map(shortName))}.`;
+  // After a cancellation, the user must still learn that the password may be the old one.
+  const reason = `${update.operation.reason} ${restarts}`.trim();
   return { ...update, operation: { ...update.operation, reason } };
 }
 
