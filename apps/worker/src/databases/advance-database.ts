@@ -46,7 +46,7 @@ const passesMax = 8;
 
 const contended: Failure = {
   kind: 'outdated',
-  message: `The change conflicted with concurrent changes ${passesMax} times in a row.`,
+  message: `Another client has changed the database's objects during ${passesMax} attempts in a row. Windlass keeps trying. If this lasts, stop the tool that edits them.`,
 };
 
 /** As hexadecimal digits, they need no escaping in any URL. */
@@ -83,7 +83,7 @@ async function checkDatabase(
 ): Promise<DatabaseUpdate | null> {
   let current = lease;
   for (let pass = 1; pass <= passesMax; pass += 1) {
-    const plan = await makePlan(deps, toCheckInput(deps, current));
+    const plan = await makePlan(deps, toCheckInput(deps, current, pass));
     const result = await executePlan(deps, lease, plan);
     if (result.kind === 'lease-lost') return null;
     if (result.kind === 'failed') return retryLater(deps, lease, result.failure);
@@ -106,7 +106,7 @@ async function retryLater(
   lease: DatabaseLease,
   failure: Failure,
 ): Promise<DatabaseUpdate | null> {
-  const plan = planRetry(toCheckInput(deps, lease), failure);
+  const plan = planRetry(toCheckInput(deps, lease, passesMax), failure);
   await executePlan(deps, lease, plan);
   return plan.update;
 }
@@ -114,9 +114,11 @@ async function retryLater(
 function toCheckInput(
   { backupSecret, clock, hasOtherInstallations }: AdvanceDeps,
   lease: DatabaseLease,
+  pass: number,
 ): CheckInput {
   return {
     ...lease,
+    isLastPass: pass === passesMax,
     now: new Date(clock.nowMs()),
     jitter: systemRandom.next(),
     newPassword: randomBytes(passwordBytes).toString('hex'),

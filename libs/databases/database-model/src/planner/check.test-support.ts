@@ -120,6 +120,7 @@ export function check(
     operation,
     later: [],
     wasCreated: true,
+    isLastPass: false,
     now,
     jitter: 0,
     newPassword: 'secret',

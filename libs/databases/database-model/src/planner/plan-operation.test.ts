@@ -41,6 +41,9 @@ describe('the annotation with the operation', () => {
     const { plan, operation } = check(onKubeDb, buildOperation('restart'), objects);
     expect(operation).toMatchObject({ status: 'done' });
     expect(plan.writes.at(-1)).toEqual(toMark('unless-outdated'));
+    // Otherwise, frequent edits of the resource would keep the operation from ending.
+    const last = check(onKubeDb, buildOperation('restart'), objects, { isLastPass: true });
+    expect(last.plan.writes.at(-1)).toEqual(toMark('always'));
   });
 });
 

@@ -239,14 +239,15 @@ function describeRejectedSchedule(message: string): string {
 
 /** Annotates the resource once the operation has reached the cluster. */
 function planMark(context: OperationContext, outcome: Outcome): readonly Write[] {
-  const { driver, operation, resource, spec } = context;
+  const { driver, isLastPass, operation, resource, spec } = context;
   if (resource === null || !operationRules[operation.type].marksResource) return [];
   if (readMark(resource)?.id === operation.id) return [];
   const isSubmitting = outcome.kind === 'pending' || outcome.kind === 'progressing';
   if (!isSubmitting && !isInCluster(context)) return [];
   const patch = { metadata: { annotations: toMarkAnnotations(operation, spec) } };
-  // A submission must be recorded in any case, and the next check repeats the mark. The last check can't rely on that.
-  const skipOnFailure = outcome.kind === 'end' ? 'unless-outdated' : 'always';
+  // The result must be recorded in any case, and the next check repeats the mark. The last check has
+  // no next one, so it tries again for as long as it can.
+  const skipOnFailure = outcome.kind === 'end' && !isLastPass ? 'unless-outdated' : 'always';
   return [{ ...toMergePatch(driver.resource, resource, patch), skipOnFailure }];
 }
 

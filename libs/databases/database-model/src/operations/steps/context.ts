@@ -36,6 +36,8 @@ export type CheckInput = {
   readonly later: readonly LeasedOperation[];
   /** There may be data: a creation has settled with a status other than `failed` or `cancelled`. */
   readonly wasCreated: boolean;
+  /** After a conflict, this check won't plan again. */
+  readonly isLastPass: boolean;
   readonly now: Date;
   /** A random number from 0 to 1, which spreads the retries of many databases. */
   readonly jitter: number;
