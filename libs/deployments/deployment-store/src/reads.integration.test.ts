@@ -161,6 +161,7 @@ describe('scopes', () => {
       'getAdopted',
       // Only for workers.
       'readReleaseCommand',
+      'listCurrentSpecs',
       'listLiveRecords',
       'listDriftNamespaces',
       'listDriftCandidates',
