@@ -357,8 +357,9 @@ describe('two single pods', { timeout: 600_000 }, () => {
 
   it('show the time of the last backup', async () => {
     await call('POST', '/databases/stock/operations?wait=ended', { type: 'backup' });
-    const [backup] = (await call('GET', '/databases/stock/backups')).body.items;
     await eventually(async () => {
+      // The schedule's first backup may finish later.
+      const [backup] = (await call('GET', '/databases/stock/backups')).body.items;
       expect((await call('GET', '/databases/stock')).body.lastBackupAt).toBe(backup.createdAt);
     });
   });

@@ -161,19 +161,20 @@ async function backUp(options: StandInOptions, object: StashObject, key: Key): P
 async function waitForDatabase({ kube, signal }: StandInOptions, key: Key): Promise<string | null> {
   const deadlineMs = Date.now() + provisioningMsMax;
   while (Date.now() < deadlineMs && !signal.aborted) {
-    const reading = await readDatabase(kube, key);
-    if (reading === null) return "the database doesn't exist";
-    if (reading.spec.halted) return 'the database is halted';
-    if (reading.health !== 'provisioning') return null;
+    const database = await findDatabase(kube, key);
+    if (database === null) return "the database doesn't exist";
+    if (database.isHalted) return 'the database is halted';
+    if (database.phase !== 'Provisioning') return null;
     await pause(tickMs, signal);
   }
   return "the database isn't ready";
 }
 
-async function readDatabase(kube: StandInOptions['kube'], key: Key) {
+async function findDatabase(kube: StandInOptions['kube'], key: Key) {
   for (const { resource, read } of kubeDbDrivers) {
-    const found = await findObject(kube, resource, key);
-    if (found !== null) return read(found);
+    const found: StashObject | null = await findObject(kube, resource, key);
+    if (found === null) continue;
+    return { isHalted: read(found).spec.halted, phase: found.status?.phase ?? 'Provisioning' };
   }
   return null;
 }
