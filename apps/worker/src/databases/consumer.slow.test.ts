@@ -205,6 +205,7 @@ it('creates a database after an outage of the cluster that was longer than its d
     {
       serves: async () => false,
       get: async () => {
+        if (created.length > 0) return { metadata: { name: resourceName } };
         if (!isDown) throw new KubeError({ operation: 'get', ...notFound });
         firstCheckAt ??= Date.now();
         if (Date.now() > firstCheckAt + creationDeadlineMs) lateChecks += 1;
@@ -216,6 +217,7 @@ it('creates a database after an outage of the cluster that was longer than its d
         created.push(plural);
         return { metadata: {} };
       },
+      mergePatch: async () => ({ metadata: {} }),
     },
     { isCreated: false },
   );
