@@ -1,6 +1,7 @@
 /** Plans a single check of a database, from fixed objects. */
 import { fail, ok, unreachable } from '@windlass/base';
 import { type Failure, type Read, toReadKey } from '../cluster/snapshot.ts';
+import { toDatabase } from '../diagnosis/facts.test-support.ts';
 import type { CheckInput, LeasedDatabase, LeasedOperation } from '../operations/steps/context.ts';
 import {
   type ClusterObject,
@@ -26,42 +27,8 @@ export const ready: ClusterObject = {
 };
 
 export function databaseWith(change: Partial<LeasedDatabase>): LeasedDatabase {
-  return {
-    id: '1',
-    name: 'orders',
-    namespace: metadata.namespace,
-    resourceName: metadata.name,
-    adopted: null,
-    userId: 'alice',
-    engine: 'postgres',
-    operator: 'kubedb',
-    spec,
-    status: 'present',
-    deletionProtection: false,
-    driftPolicy: {},
-    health: 'provisioning',
-    healthReason: '',
-    healthMessage: '',
-    healthSince: new Date(0),
-    lastBackupAt: null,
-    backupStore: null,
-    backupStoreMissing: false,
-    archivingFailsSince: null,
-    usage: null,
-    lastRestoredAt: null,
-    archiveMark: null,
-    restoreFailedAt: null,
-    restoreFailure: '',
-    verifyEveryDays: null,
-    verifySince: null,
-    verifyAt: null,
-    restoreTest: null,
-    testOf: null,
-    backupsReadAt: null,
-    backupScheduleSince: null,
-    unreadSince: null,
-    ...change,
-  };
+  const database = toDatabase({ namespace: metadata.namespace, spec, health: 'provisioning' });
+  return { ...database, id: '1', driftPolicy: {}, archiveMark: null, ...change };
 }
 
 export function buildOperation(
