@@ -2,7 +2,7 @@
  * `startApi` starts the API inside a scope, with its dependencies passed in. main.ts uses it, and
  * so do processes that run several apps.
  *
- * Read next: server.ts (the routes), common/background/messaging.ts (wakes the workers).
+ * Read next: server.ts (the routes), background/messaging.ts (wakes the workers).
  */
 
 import { systemClock } from '@windlass/base';
@@ -31,19 +31,10 @@ import type { Journal, PreviewStore, RecoveryStore, TeamStore } from '@windlass/
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createRelay } from './access/relay.ts';
-import { createFailedLogins } from './audit/failed-logins.ts';
 import { createRejectionAudit } from './audit/rejections.ts';
-import { createAccess } from './common/auth/authenticate.ts';
-import {
-  canDeployTo,
-  createAdoptionAdmission,
-  createNamespaceAdmission,
-} from './common/auth/namespaces.ts';
-import { startHousekeeping } from './common/background/housekeeping.ts';
-import { type Messaging, startMessaging } from './common/background/messaging.ts';
+import { startHousekeeping } from './background/housekeeping.ts';
+import { type Messaging, startMessaging } from './background/messaging.ts';
 import { pingCluster } from './common/cluster/connection.ts';
-import { createLogStreams } from './common/cluster/log-streams.ts';
-import { createGraphReader } from './common/graphs/reader.ts';
 import { createSlots } from './common/http/slots.ts';
 import { createWaitSlots } from './common/use-cases/wait-slots.ts';
 import type { ApiSettings } from './config.ts';
@@ -62,8 +53,10 @@ import { createAdmission } from './deployments/policy.ts';
 import { createDeploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
+import { createGraphReader } from './graphs/reader.ts';
 import { apiLimits } from './limits.ts';
 import { startLocks } from './locks/start.ts';
+import { createLogStreams } from './logs/log-streams.ts';
 import { createBoundaryReader } from './overview/boundaries.ts';
 import {
   createOverviewReader,
@@ -74,8 +67,15 @@ import { type ApiServerOptions, addApi } from './server.ts';
 import { rewriteConsoleUrl } from './site/console/route.ts';
 import { toConsoleOptions } from './site/console/settings.ts';
 import { createStreamMonitor } from './streams/monitor.ts';
-import { startTeamDirectory } from './teams/directory.ts';
-import { listReservedHosts } from './teams/hosts.ts';
+import { createAccess } from './tenancy/authentication/authenticate.ts';
+import { createFailedLogins } from './tenancy/authentication/failed-logins.ts';
+import {
+  canDeployTo,
+  createAdoptionAdmission,
+  createNamespaceAdmission,
+} from './tenancy/authorization/namespaces.ts';
+import { startTeamDirectory } from './tenancy/teams/directory.ts';
+import { listReservedHosts } from './tenancy/teams/hosts.ts';
 
 export type ApiDeps = {
   readonly settings: ApiSettings;

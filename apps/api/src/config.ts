@@ -19,11 +19,11 @@ import {
   telemetrySettings,
 } from '@windlass/config';
 import { checkImagePattern } from '@windlass/deployment-model';
-import { allowedHostPattern } from './common/auth/allowed-hosts.ts';
-import { issuersSchema, parseIssuers } from './common/auth/issuers.ts';
-import { isAddressRange, isLoopback } from './common/auth/trusted-proxies.ts';
 import { lockSettings, lockTlsProblems } from './locks/settings.ts';
 import { consoleRegionProblems, consoleSettings } from './site/console/settings.ts';
+import { allowedHostPattern } from './tenancy/authentication/allowed-hosts.ts';
+import { issuersSchema, parseIssuers } from './tenancy/authentication/issuers.ts';
+import { isAddressRange, isLoopback } from './tenancy/authentication/trusted-proxies.ts';
 
 /** Shorter secrets are too easy to guess. */
 const sharedSecretLengthMin = 16;

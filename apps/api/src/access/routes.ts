@@ -15,7 +15,6 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import type { WebSocket } from 'ws';
-import { renewCaller } from '../common/auth/guard.ts';
 import {
   clusterDeadlineMs,
   clusterRateLimit,
@@ -31,6 +30,7 @@ import type { DatabaseDeps } from '../databases/dependencies.ts';
 import { databaseParams } from '../databases/schemas/parameters.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';
 import { deploymentParams } from '../deployments/schemas/parameters.ts';
+import { renewCaller } from '../tenancy/authentication/guard.ts';
 import { type Activity, commandForm, parseCommand, toExec, toTunnel } from './activities.ts';
 import type { Relay } from './relay.ts';
 import { findDatabasePod, findDeploymentPod, type Target } from './targets.ts';

@@ -12,8 +12,8 @@ import { type ErrorCode, getErrorCode } from '@windlass/errors';
 import type { Journal, NewAuditEntry } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { RoleDenial } from '../common/auth/team-roles.ts';
 import { type Caller, toActor } from '../common/http/caller.ts';
+import { RoleDenial } from '../tenancy/authorization/team-roles.ts';
 import { createRateCheck, outsidersMax, perUserMax } from './rate-check.ts';
 
 /** Entries that are waiting to be written. The summaries have as much room again. */

@@ -20,9 +20,9 @@ import {
   writeSettings,
 } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { requireRole } from '../common/auth/roles.ts';
 import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
+import { requireRole } from '../tenancy/authorization/roles.ts';
 import { findOffer } from './catalogue.ts';
 import {
   requireAllowedExtensions,

@@ -19,9 +19,9 @@ import {
 } from '@windlass/database-model';
 import { type NewDatabase } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { buildNamespaceContext } from '../common/auth/namespaces.ts';
 import { type Caller } from '../common/http/caller.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
+import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { requireAllowedExtensions, requireBackupsForTests } from './check-operation.ts';
 import type { DatabaseDeps } from './dependencies.ts';

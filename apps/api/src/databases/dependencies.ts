@@ -3,10 +3,10 @@ import type { DatabaseRecord, DatabaseStore, OperationContext } from '@windlass/
 import type { RequestStore, SecretUserStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
-import type { AdoptionAdmission, NamespaceAdmission } from '../common/auth/namespaces.ts';
-import type { LogStreams } from '../common/cluster/log-streams.ts';
-import type { GraphReader } from '../common/graphs/reader.ts';
 import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
+import type { GraphReader } from '../graphs/reader.ts';
+import type { LogStreams } from '../logs/log-streams.ts';
+import type { AdoptionAdmission, NamespaceAdmission } from '../tenancy/authorization/namespaces.ts';
 
 export type DatabaseDeps = {
   readonly databases: DatabaseStore;

@@ -1,11 +1,11 @@
 /** Finds the pods, volumes, sizes and markers for the graphs of a database. */
 import { describeOperation } from '@windlass/database-model/diagnosis';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
-import { toNumberedPattern } from '../common/graphs/pod-names.ts';
-import type { Metric } from '../common/graphs/queries.ts';
-import type { Bounds, GraphSubject } from '../common/graphs/reader.ts';
-import type { Marker } from '../common/graphs/schemas.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
+import { toNumberedPattern } from '../graphs/pod-names.ts';
+import type { Metric } from '../graphs/queries.ts';
+import type { Bounds, GraphSubject } from '../graphs/reader.ts';
+import type { Marker } from '../graphs/schemas.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { requireRunning } from './find.ts';
 

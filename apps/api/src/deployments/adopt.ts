@@ -1,8 +1,8 @@
 /** Adopts a running Deployment: its current state becomes the first revision of a request. */
 import { Operation } from '@windlass/deployment-model';
-import { requireRole } from '../common/auth/roles.ts';
 import { toScope } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
+import { requireRole } from '../tenancy/authorization/roles.ts';
 import { changeDeployment } from './change.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation } from './create.ts';

@@ -7,8 +7,8 @@ import {
 } from '@windlass/deployment-model/diagnosis';
 import type { RequestRecord } from '@windlass/deployment-store';
 import type { Pod } from '@windlass/kube-model';
-import { chooseLogs } from '../common/cluster/choose-logs.ts';
 import { clusterDeadlineMs, fromCluster, requireKube } from '../common/cluster/connection.ts';
+import { chooseLogs } from '../logs/choose-logs.ts';
 import type { DeploymentObjects } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 

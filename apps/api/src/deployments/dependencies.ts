@@ -13,10 +13,10 @@ import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-
 import type { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore, Scope, Transaction } from '@windlass/postgres';
-import type { LogStreams } from '../common/cluster/log-streams.ts';
-import type { GraphReader } from '../common/graphs/reader.ts';
 import type { Slots } from '../common/http/slots.ts';
 import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
+import type { GraphReader } from '../graphs/reader.ts';
+import type { LogStreams } from '../logs/log-streams.ts';
 import type { UsedDatabase } from './schemas/deployment.ts';
 
 export type DeploymentDeps = {

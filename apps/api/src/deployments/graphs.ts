@@ -2,9 +2,9 @@
 import { containerName, type DeploymentSpec, objectName } from '@windlass/deployment-model';
 import type { ListedRevision, RequestRecord, RequestStore } from '@windlass/deployment-store';
 import type { PageInput, Scope } from '@windlass/postgres';
-import { toDeploymentPodPattern } from '../common/graphs/pod-names.ts';
-import type { GraphSubject } from '../common/graphs/reader.ts';
-import type { Marker } from '../common/graphs/schemas.ts';
+import { toDeploymentPodPattern } from '../graphs/pod-names.ts';
+import type { GraphSubject } from '../graphs/reader.ts';
+import type { Marker } from '../graphs/schemas.ts';
 import { requireDeployment, requireRequest } from './find.ts';
 import { presentChange } from './schemas/deployment.ts';
 

@@ -13,7 +13,7 @@ import {
   findCertificateProblem,
   listRivals,
   overlaps,
-} from '../teams/hosts.ts';
+} from '../tenancy/teams/hosts.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
 /** A new spec. `before` is null for a new deployment. */

@@ -21,9 +21,9 @@ import {
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
-import { buildNamespaceContext } from '../common/auth/namespaces.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
+import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';
 import { invalidChange } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { checkIngress } from './ingress-rules.ts';

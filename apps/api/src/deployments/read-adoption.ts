@@ -18,8 +18,6 @@ import type { CurrentRequest } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
 import { isManaged } from '@windlass/kube-model';
-import { buildNamespaceContext, createAdoptionAdmission } from '../common/auth/namespaces.ts';
-import { requireRole } from '../common/auth/roles.ts';
 import {
   clusterDeadlineMs,
   fromCluster,
@@ -30,6 +28,11 @@ import type { Caller } from '../common/http/caller.ts';
 import { toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { listSchemaProblems, type SpecValidator } from '../common/use-cases/spec-validator.ts';
+import {
+  buildNamespaceContext,
+  createAdoptionAdmission,
+} from '../tenancy/authorization/namespaces.ts';
+import { requireRole } from '../tenancy/authorization/roles.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';

@@ -10,8 +10,8 @@ import {
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
-import { checkTeamRole, RoleDenial } from '../common/auth/team-roles.ts';
 import { type Caller, toActor, toReadScope, toScope } from '../common/http/caller.ts';
+import { checkTeamRole, RoleDenial } from '../tenancy/authorization/team-roles.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { noDeadLetter } from './errors.ts';
 import { admitChange } from './policy.ts';

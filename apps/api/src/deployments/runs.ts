@@ -34,7 +34,6 @@ import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs } from '@windlass/kube';
 import type { PodTemplate } from '@windlass/kube-model';
 import { type AuditData } from '@windlass/postgres';
-import { buildNamespaceContext } from '../common/auth/namespaces.ts';
 import {
   clusterDeadlineMs,
   fromCluster,
@@ -43,6 +42,7 @@ import {
 } from '../common/cluster/connection.ts';
 import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import { payloadMismatch, toPolicyError, violationProblem } from '../common/use-cases/errors.ts';
+import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';
 import { readLiveDeployment } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { toError } from './errors.ts';

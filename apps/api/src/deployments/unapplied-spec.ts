@@ -2,8 +2,8 @@
 import { readRestored, type SpecChange } from '@windlass/deployment-model';
 import { type CurrentRequest, wasApplied } from '@windlass/deployment-store';
 import type { Transaction } from '@windlass/postgres';
-import { checkTeamRole, type RoleDenial } from '../common/auth/team-roles.ts';
 import type { Caller } from '../common/http/caller.ts';
+import { checkTeamRole, type RoleDenial } from '../tenancy/authorization/team-roles.ts';
 
 /**
  * A rollback to a failed revision, and any operation after a failed creation, would repeat a

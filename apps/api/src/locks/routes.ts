@@ -1,11 +1,11 @@
 /** The endpoints for locks. Read next: access.ts. */
 import { WindlassError } from '@windlass/errors';
-import { requireRole } from '../common/auth/roles.ts';
 import type { ApiServer } from '../common/http/api-server.ts';
 import { toActor } from '../common/http/caller.ts';
 import { pageLimitDefault } from '../common/http/page.ts';
 import { reference } from '../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
+import { requireRole } from '../tenancy/authorization/roles.ts';
 import { findNamespace, narrowPrefix, requireTenant, toForeignKeyError } from './access.ts';
 import { forceReleaseAction, type LockDeps } from './dependencies.ts';
 import {

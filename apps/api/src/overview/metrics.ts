@@ -1,9 +1,9 @@
 /** GET /metrics/problems. It names the resources of all teams, so it needs a token. */
 import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance } from 'fastify';
-import { matchesSecret } from '../common/auth/trusted-proxies.ts';
 import type { Problem } from '../common/use-cases/reports.ts';
-import type { TeamDirectory } from '../teams/directory.ts';
+import { matchesSecret } from '../tenancy/authentication/trusted-proxies.ts';
+import type { TeamDirectory } from '../tenancy/teams/directory.ts';
 import type { OverviewReader } from './sources.ts';
 
 type Deps = {

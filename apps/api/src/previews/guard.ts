@@ -13,8 +13,8 @@ import type { TeamRole } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { lentStates, type PreviewRecord } from '@windlass/postgres';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { getRouteRole, narrowTeams } from '../common/auth/team-roles.ts';
 import type { Caller, CallerTeams } from '../common/http/caller.ts';
+import { getRouteRole, narrowTeams } from '../tenancy/authorization/team-roles.ts';
 import { listPoolNamespaces, type PreviewDeps } from './previews.ts';
 import {
   checkPreviewRules,

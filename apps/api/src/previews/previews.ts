@@ -4,8 +4,8 @@ import { ingressUrl } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import type { Journal, PreviewRecord, PreviewStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { checkTeamRole } from '../common/auth/team-roles.ts';
 import { type Caller, toActor } from '../common/http/caller.ts';
+import { checkTeamRole } from '../tenancy/authorization/team-roles.ts';
 import type { Preview } from './schemas.ts';
 
 export type PreviewDeps = {

@@ -28,7 +28,7 @@ import {
 import { type Caller, toActor } from '../common/http/caller.ts';
 import { toPolicyError } from '../common/use-cases/errors.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';
-import { certificateFromName, findCertificateProblem } from '../teams/hosts.ts';
+import { certificateFromName, findCertificateProblem } from '../tenancy/teams/hosts.ts';
 import { rejectWorseCertificate, warnAboutCertificate } from './certificate-dates.ts';
 import {
   changedAtName,

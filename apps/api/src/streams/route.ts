@@ -1,7 +1,8 @@
 /** GET /api/v1/streams */
-import { requireRole } from '../common/auth/roles.ts';
+
 import type { ApiServer } from '../common/http/api-server.ts';
 import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
+import { requireRole } from '../tenancy/authorization/roles.ts';
 import type { StreamDeps } from './monitor.ts';
 
 export function getStreamsRoute(server: ApiServer, streams: StreamDeps): void {

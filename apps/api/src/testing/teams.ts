@@ -2,7 +2,7 @@
 import type { TeamRole } from '@windlass/base';
 import type { TeamNamespace } from '@windlass/postgres';
 import type { Caller } from '../common/http/caller.ts';
-import { buildMembership, getCallerTeams } from '../teams/membership.ts';
+import { buildMembership, getCallerTeams } from '../tenancy/teams/membership.ts';
 
 /** Lists that are left out are empty. */
 export type TestTeam = Pick<TeamNamespace, 'namespace' | 'team'> &

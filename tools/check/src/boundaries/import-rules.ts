@@ -83,6 +83,11 @@ export function getImportRules(projects: readonly Project[]): Rule[] {
       },
     ),
     forbid(
+      "an app's common folder may not import the features that use it",
+      { path: '^(apps/[^/]+/src)/common/', pathNot: tests },
+      { path: '^$1/', pathNot: '^$1/common/' },
+    ),
+    forbid(
       'production code may not import test code',
       { pathNot: [tests, inside(Kind.Tool, Kind.Testkit)] },
       { path: tests, pathNot: 'node_modules/' },

@@ -7,7 +7,7 @@ import { changeSources } from '@windlass/testkit/bugs';
 export const activityRetentionMs = 60_000;
 
 const constants = {
-  'apps/api/src/common/background/housekeeping.ts': { activityRetentionMs, pruneMs: 5_000 },
+  'apps/api/src/background/housekeeping.ts': { activityRetentionMs, pruneMs: 5_000 },
   'apps/api/src/overview/sources.ts': { changesAgeMs: 60_000 },
   'apps/lease-consumer/src/fleet/replicas.ts': { relistMs: 5_000 },
   'apps/lockmgr-node/src/replica/snapshots.ts': { logBytesMin: 65_536, retainedEntries: 200 },

@@ -1,9 +1,9 @@
-/** The caller, as the rest of the API sees it. Read next: ../auth/guard.ts, which sets it. */
+/** The caller, as the rest of the API sees it. Read next: ../../tenancy/authentication/guard.ts, which sets it. */
 import { fail, ok, type Result, type TeamRole, unmapIpv4 } from '@windlass/base';
 import type { Actor, Role, Scope, TeamNamespace } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
 
-/** A viewer reads what an admin reads, except credentials; see ../auth/roles.ts. */
+/** A viewer reads what an admin reads, except credentials; see ../../tenancy/authorization/roles.ts. */
 export type CallerRole = Role | 'viewer';
 
 /** The caller, according to the token or the proxy. */
@@ -20,7 +20,7 @@ export type Identity = {
   /** When the credentials expire, in milliseconds since 1970; null: never. */
   readonly expiresAtMs: number | null;
   readonly groups: readonly string[];
-  /** The user is in more groups than these; see ../auth/groups.ts. */
+  /** The user is in more groups than these; see ../../tenancy/authentication/groups.ts. */
   readonly groupsOmitted: boolean;
 };
 
@@ -31,7 +31,7 @@ export type Caller = Identity & {
   readonly scopeLimits?: Pick<Scope, 'isConfined' | 'hiddenPreviews'>;
 };
 
-/** The teams at the time when the request arrived. Read next: ../teams/membership.ts. */
+/** The teams at the time when the request arrived. Read next: ../../tenancy/teams/membership.ts. */
 export type CallerTeams = {
   /** The caller's highest role in each namespace, sorted by namespace. Being an admin adds none. */
   readonly roles: ReadonlyMap<string, TeamRole>;

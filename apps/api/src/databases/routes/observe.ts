@@ -26,20 +26,15 @@ import {
   requireKube,
 } from '../../common/cluster/connection.ts';
 import { eventsRateLimit, listEventsWithPods } from '../../common/cluster/events.ts';
-import {
-  logDescription,
-  logQuery,
-  logResponses,
-  sendLogs,
-} from '../../common/cluster/log-endpoint.ts';
 import { listPods, presentPod } from '../../common/cluster/pods.ts';
 import { podsQuery } from '../../common/cluster/schemas.ts';
 import { addUsage } from '../../common/cluster/usage.ts';
-import { graphsQuery } from '../../common/graphs/schemas.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { toScope } from '../../common/http/caller.ts';
 import { findNamedNamespace, toClaimant } from '../../common/http/claimant.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
+import { graphsQuery } from '../../graphs/schemas.ts';
+import { logDescription, logQuery, logResponses, sendLogs } from '../../logs/log-endpoint.ts';
 import { readBackups } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireNoCopy, requireRunning, requireSource, toPodSelector } from '../find.ts';

@@ -1,12 +1,12 @@
 /** Adopts a running Deployment, or stops managing it. */
 
 import { Operation } from '@windlass/deployment-model';
-import { requireRole } from '../../common/auth/roles.ts';
 import { clusterRateLimit } from '../../common/cluster/connection.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
+import { requireRole } from '../../tenancy/authorization/roles.ts';
 import { adoptDeployment } from '../adopt.ts';
 import { changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';

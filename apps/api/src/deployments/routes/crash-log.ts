@@ -5,9 +5,9 @@ import type { CrashLog } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { Pod } from '@windlass/kube-model';
 import type { FastifyReply } from 'fastify';
-import { type LogQuery, rejectContradictions } from '../../common/cluster/log-endpoint.ts';
-import { formatFinishedLog } from '../../common/cluster/log-streams.ts';
 import { getActiveStatuses } from '../../common/cluster/pods.ts';
+import { type LogQuery, rejectContradictions } from '../../logs/log-endpoint.ts';
+import { formatFinishedLog } from '../../logs/log-streams.ts';
 
 /** Whether the saved lines are those of the latest crash, and the cluster no longer has them. */
 export function isLatestCrash(saved: CrashLog, pods: readonly Pod[], query: LogQuery): boolean {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { temporaryFolder } from '@windlass/testkit';
 import fastify from 'fastify';
 import { afterAll, expect, it } from 'vitest';
-import { createAnyNameCheck } from '../../common/auth/header-mode.ts';
-import type { DescribeLogin } from '../../common/auth/login-route.ts';
+import { createAnyNameCheck } from '../../tenancy/authentication/header-mode.ts';
+import type { DescribeLogin } from '../../tenancy/authentication/login-route.ts';
 import { rewriteConsoleUrl, serveConsole } from './route.ts';
 import { consoleRegionProblems } from './settings.ts';
 

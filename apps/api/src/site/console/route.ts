@@ -7,8 +7,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
-import type { Access } from '../../common/auth/authenticate.ts';
 import { toRelativeUrl, withRelativeUrls } from '../../common/http/relative-url.ts';
+import type { Access } from '../../tenancy/authentication/authenticate.ts';
 import type { ConsoleOptions } from './settings.ts';
 
 /** A bundle has a copy: see tools/check/src/bundle/api-assets.ts. */

@@ -3,7 +3,7 @@ import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import { isObject } from '@windlass/base';
 import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
 import { runningBuild } from '@windlass/telemetry';
-import { getOperationRole } from '../../common/auth/team-roles.ts';
+import { getOperationRole } from '../../tenancy/authorization/team-roles.ts';
 
 /** The server can respond with these before or instead of any route. */
 const serverErrors: readonly ErrorCode[] = [

@@ -1,0 +1,96 @@
+/** GET /api/v1/me */
+import { omitUndefined, required, teamRoles } from '@windlass/base';
+import { isReservedNamespace } from '@windlass/deployment-model';
+import { type Static, Type } from 'typebox';
+import type { ApiServer } from '../../common/http/api-server.ts';
+import type { Caller } from '../../common/http/caller.ts';
+import { nullableText, oneOf } from '../../common/http/schemas/primitives.ts';
+import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
+import type { NamespaceRules } from './membership.ts';
+
+export type NamespaceSettings = NamespaceRules & { readonly defaultNamespace: string };
+
+const namespaceSchema = Type.Object({
+  name: Type.String({ description: 'For shared namespaces, `*` is a wildcard.' }),
+  team: nullableText('Null: a shared namespace, in which you only see your own resources.'),
+  role: Type.Optional(
+    oneOf('Your highest role there. Admins are owners. Not set in shared namespaces.', teamRoles),
+  ),
+  hosts: Type.Array(Type.String(), { description: 'Host names that `ingress` can use.' }),
+  pool: Type.Optional(Type.String({ description: 'Only set if it is in a pool for previews.' })),
+});
+
+export const meSchema = Type.Object(
+  {
+    userId: Type.String({ description: 'Your user ID, as used in `windlass.dev/users`.' }),
+    role: oneOf('Your role.', ['user', 'viewer', 'admin']),
+    groups: Type.Array(Type.String(), {
+      description: 'Your groups, as used in `windlass.dev/groups`.',
+    }),
+    groupsOmitted: Type.Boolean({
+      description: 'True if you are in too many groups. The omitted groups grant no access.',
+    }),
+    teams: Type.Array(Type.String(), { description: 'The teams in which you are a member.' }),
+    namespaces: Type.Array(namespaceSchema, {
+      description: 'The namespaces of your teams, and the shared ones.',
+    }),
+    jobs: Type.Array(oneOf('A feature.', ['deployments', 'databases', 'locks', 'streams']), {
+      description:
+        'The features that are available through this API. `streams` appears once a consumer has reported its status.',
+    }),
+    canListLocks: Type.Boolean({
+      description: 'True if your role or a team gives you access to `GET /locks`.',
+    }),
+    defaultNamespace: Type.String({ description: 'Used if a request names no namespace.' }),
+  },
+  { $id: 'Me', description: 'The caller, as the API sees it.' },
+);
+type Me = Static<typeof meSchema>;
+
+export function meRoute(
+  server: ApiServer,
+  settings: NamespaceSettings,
+  connectedSystems: () => Me['jobs'],
+  enforcesLockTenants: () => boolean,
+): void {
+  server.get('/api/v1/me', {
+    config: { worksWithoutPostgres: true },
+    schema: {
+      operationId: 'getMe',
+      summary: 'Get your groups, teams, namespaces and roles',
+      description: 'Start here if you get 404 for a resource of your team.',
+      tags: ['teams'],
+      response: { 200: jsonResponse('The caller.', 'Me'), ...problemResponses() },
+    },
+    handler: ({ caller }, reply) => {
+      const canListLocks =
+        caller.role !== 'user' || (caller.teams.own.length > 0 && enforcesLockTenants());
+      return reply.send({ ...presentMe(caller, settings), jobs: connectedSystems(), canListLocks });
+    },
+  });
+}
+
+function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs' | 'canListLocks'> {
+  const { own, all, find, findTeam, roles } = caller.teams;
+  const ofTeams = (caller.role === 'admin' ? all : own)
+    .map((name) => ({
+      name,
+      team: findTeam(name),
+      role: caller.role === 'admin' ? ('owner' as const) : required(roles.get(name), 'a role'),
+      hosts: [...(find(name)?.hosts ?? [])],
+      ...omitUndefined({ pool: find(name)?.pool?.name }),
+    }))
+    .filter(({ team }) => team !== null);
+  const shared = settings.namespacesAllowed
+    .filter((name) => find(name) === null && !isReservedNamespace(name, settings))
+    .map((name) => ({ name, team: null, hosts: [] }));
+  return {
+    userId: caller.userId,
+    role: caller.role,
+    groups: caller.groups.toSorted(),
+    groupsOmitted: caller.groupsOmitted,
+    teams: [...new Set(own.flatMap((name) => findTeam(name) ?? []))].sort(),
+    namespaces: [...ofTeams, ...shared],
+    defaultNamespace: settings.defaultNamespace,
+  };
+}
