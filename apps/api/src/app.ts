@@ -221,6 +221,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
       listening: listened,
       canDeployTo: canDeployTo.bind(null, { ...deps, teams, rules }),
     }),
+    authorization: { ...deps, defaultNamespace: settings.defaultNamespace },
     getMetricsToken: () => settings.metricsToken,
     console: toConsoleOptions(settings),
     teams,

@@ -1,8 +1,7 @@
 import { readFile } from 'node:fs/promises';
-import { routeRoles } from '@windlass/base';
 import { Check } from 'typebox/schema';
 import { expect, it } from 'vitest';
-import { generateOpenapiDocument } from './generate-openapi.ts';
+import { formatRouteRoles, generateOpenapiDocument, routeRolesFile } from './generate-openapi.ts';
 import { formatFileSchema } from './site/openapi/file-schema.ts';
 
 /** Takes seconds, because it builds the whole API. */
@@ -52,10 +51,8 @@ it('every operation has a unique ID, a summary, a tag and a problem document', a
   }
 }, 120_000);
 
-it('the table of roles has exactly the operations of the document', async () => {
-  const operations = Object.values((await assembled).paths).flatMap((each) => Object.values(each));
-  const ids = operations.map(({ operationId }) => operationId);
-  expect(Object.keys(routeRoles).sort()).toEqual(ids.sort());
+it("the clients' table of roles matches the routes (the same command)", async () => {
+  expect(await readFile(routeRolesFile, 'utf8')).toBe(formatRouteRoles(await assembled));
 }, 120_000);
 
 it('describes each pattern in words, like the errors do', async () => {

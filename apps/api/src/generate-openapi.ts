@@ -1,6 +1,7 @@
 /**
  * Generates the OpenAPI document from the routes, without connecting to anything. `npm run openapi`
- * runs this file to update openapi.json and the command line's schema.json. A test checks both.
+ * runs this file to update openapi.json, the command line's schema.json, and the clients' table of
+ * roles. A test checks all three.
  */
 import { writeFile } from 'node:fs/promises';
 import { AssertionError } from '@windlass/base';
@@ -15,6 +16,7 @@ import { formatFileSchema } from './site/openapi/file-schema.ts';
 type OpenapiOperation = {
   readonly operationId: string;
   readonly summary: string;
+  readonly 'x-role': string;
   readonly tags: readonly string[];
   readonly parameters?: readonly { readonly name: string; readonly in: string }[];
   readonly requestBody?: {
@@ -39,6 +41,25 @@ export async function generateOpenapiDocument(): Promise<OpenapiDocument> {
   await server.close();
   const parsed: OpenapiDocument = JSON.parse(document);
   return parsed;
+}
+
+export const routeRolesFile = new URL(
+  '../../../libs/shared/base/src/gen/route-roles.ts',
+  import.meta.url,
+);
+
+/** The source of `routeRoles`, with which clients know in advance what a member can't do. */
+export function formatRouteRoles({ paths }: OpenapiDocument): string {
+  const rows = Object.values(paths)
+    .flatMap((methods) => Object.values(methods))
+    .map((operation) => `  ${operation.operationId}: '${operation['x-role']}',`);
+  return `// Generated from the API's routes by \`npm run openapi --workspace @windlass/app-api\`. Don't edit it.
+
+/** The lowest role that each route declares, by \`operationId\`. */
+export const routeRoles = {
+${rows.sort().join('\n')}
+} as const;
+`;
 }
 
 /** Serves only routes that need no user or dependency. Doesn't listen; the caller closes it. */
@@ -67,6 +88,8 @@ function createPlaceholder(name: string): unknown {
 
 if (import.meta.main) {
   const file = new URL('../openapi.json', import.meta.url);
-  await writeFile(file, `${JSON.stringify(await generateOpenapiDocument(), null, 2)}\n`);
+  const document = await generateOpenapiDocument();
+  await writeFile(file, `${JSON.stringify(document, null, 2)}\n`);
+  await writeFile(routeRolesFile, formatRouteRoles(document));
   await writeFile(new URL('../../cli/src/gen/schema.json', import.meta.url), formatFileSchema());
 }

@@ -6,11 +6,11 @@ import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { guidePaths } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Journal } from '@windlass/postgres';
-import type { FastifyInstance } from 'fastify';
-import { type FastifySchema } from 'fastify';
+import type { FastifyInstance, FastifyRequest, FastifySchema } from 'fastify';
 import type { Relay } from './access/relay.ts';
 import { accessRoutes } from './access/routes.ts';
-import { auditRejections, type RejectionAudit } from './audit/rejections.ts';
+import type { RejectionAudit } from './audit/rejections.ts';
+import { auditRejections } from './audit/rejections-hook.ts';
 import { auditSchemas, listAuditRoute } from './audit/route.ts';
 import type { ApiServer } from './common/http/api-server.ts';
 import { limitRequestsInFlight } from './common/http/in-flight.ts';
@@ -35,7 +35,7 @@ import { serveProblemMetrics } from './overview/metrics.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
 import type { OverviewReader } from './overview/sources.ts';
-import { guardPreviews } from './previews/guard.ts';
+import { countPreviewChanges } from './previews/count-changes.ts';
 import type { PreviewDeps } from './previews/previews.ts';
 import { previewRoutes } from './previews/routes.ts';
 import { previewSchemas } from './previews/schemas.ts';
@@ -55,7 +55,8 @@ import type { Access } from './tenancy/authentication/authenticate.ts';
 import type { FailedLogins } from './tenancy/authentication/failed-logins.ts';
 import { guardRoutes } from './tenancy/authentication/guard.ts';
 import { loginRoute } from './tenancy/authentication/login-route.ts';
-import { authorizeMembers } from './tenancy/authorization/authorize.ts';
+import { type AuthorizationDeps, authorizeRequests } from './tenancy/authorization/authorize.ts';
+import { getDeclaration, readTarget } from './tenancy/authorization/declaration.ts';
 import type { TeamDirectory } from './tenancy/teams/directory.ts';
 import { meRoute, meSchema, type NamespaceSettings } from './tenancy/teams/route.ts';
 
@@ -73,6 +74,7 @@ export type ApiServerOptions = {
   readonly journal: Journal;
   readonly nowMs: () => number;
   readonly access: Access;
+  readonly authorization: AuthorizationDeps;
   readonly console: ConsoleOptions;
   readonly teams: TeamDirectory;
   readonly namespaces: NamespaceSettings;
@@ -130,18 +132,22 @@ export async function addApi(server: FastifyInstance, options: ApiServerOptions)
   await server.register(async (api) => {
     api.decorateRequest('caller');
     guardRoutes(api, options.access, options.failedLogins, options.teams);
-    guardPreviews(api, options.previews);
-    authorizeMembers(api, { ...options.deployments, databases: options.databases.databases });
+    authorizeRequests(api, options.authorization);
+    countPreviewChanges(api, options.previews);
     auditRejections(api, options.rejections);
     await limitRates(api, options.rateLimit);
-    limitRequestsInFlight(api);
+    limitRequestsInFlight(api, readNamedNamespace);
     addRoutes(api.withTypeProvider<TypeBoxTypeProvider>(), options);
   });
 }
 
+function readNamedNamespace(request: FastifyRequest): string | null {
+  return readTarget(getDeclaration(request.routeOptions.config).target, request).namespace;
+}
+
 /** All endpoints that need a user. */
 function addRoutes(server: ApiServer, options: ApiServerOptions): void {
-  const { deployments, locks, overview } = options;
+  const { deployments, authorization, rejections, locks, overview } = options;
   const addGroup = <Deps>(tag: string, routes: readonly AddRoutes<Deps>[], deps: Deps) =>
     void server.register(async (group: ApiServer) => {
       setSchemaDefaults(group, { tags: [tag] });
@@ -150,7 +156,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   // Unknown parameters are rejected, also where a route has none.
   setSchemaDefaults(server, { querystring: noQuery });
   addGroup('deployments', deploymentRoutes, deployments);
-  addGroup('dead letters', [deadLetterRoutes], deployments);
+  addGroup('dead letters', [deadLetterRoutes], { ...deployments, authorization, rejections });
   addGroup('databases', databaseRoutes, options.databases);
   addGroup('secrets', [secretRoutes], options.secrets);
   addGroup('previews', [previewRoutes], options.previews);
@@ -158,7 +164,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   addGroup('overview', [overviewRoutes], overview);
   accessRoutes(server, options);
   streamEventsRoute(server, options.events, deployments.requests);
-  listAuditRoute(server, options.journal);
+  listAuditRoute(server, options.journal, authorization);
   getStreamsRoute(server, options.streams);
   meRoute(server, options.namespaces, overview.connectedSystems, locks.enforcesTenants);
 }

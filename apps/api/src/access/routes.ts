@@ -31,9 +31,10 @@ import { databaseParams } from '../databases/schemas/parameters.ts';
 import type { DeploymentDeps } from '../deployments/dependencies.ts';
 import { deploymentParams } from '../deployments/schemas/parameters.ts';
 import { renewCaller } from '../tenancy/authentication/guard.ts';
+import type { Declaration } from '../tenancy/authorization/declaration.ts';
 import { type Activity, commandForm, parseCommand, toExec, toTunnel } from './activities.ts';
 import type { Relay } from './relay.ts';
-import { findDatabasePod, findDeploymentPod, type Target } from './targets.ts';
+import { findDatabasePod, findDeploymentPod, type PodTarget } from './targets.ts';
 import { acceptWebSockets } from './upgrades.ts';
 
 type Deps = Parameters<typeof renewCaller>[0] & {
@@ -44,7 +45,7 @@ type Deps = Parameters<typeof renewCaller>[0] & {
 
 /** What the first step passes to the second. */
 type Plan = {
-  readonly target: Target;
+  readonly target: PodTarget;
   readonly activity: Activity;
   /** The plugin doesn't pass the reply to `wsHandler`. */
   readonly reply: Pick<FastifyReply, 'raw'>;
@@ -76,7 +77,12 @@ export function accessRoutes(api: ApiServer, deps: Deps): void {
 
 function addDatabaseTunnel(server: ApiServer, deps: Deps): void {
   server.get('/api/v1/databases/:id/tunnel', {
-    ...buildSocketRoute(deps, 'database.tunnel'),
+    ...buildSocketRoute(deps, {
+      action: 'database.tunnel',
+      role: 'owner',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+    }),
     schema: {
       tags: ['databases'],
       params: databaseParams,
@@ -84,8 +90,8 @@ function addDatabaseTunnel(server: ApiServer, deps: Deps): void {
       operationId: 'openDatabaseTunnel',
       summary: 'Open a TCP connection to a database',
     },
-    preHandler: async ({ caller, params, raw }, reply) => {
-      const target = await findDatabasePod(deps.databases, caller, params.id);
+    preHandler: async ({ caller, target: { name }, raw }, reply) => {
+      const target = await findDatabasePod(deps.databases, caller, name);
       plans.set(raw, { target, activity: toTunnel(target.port), reply });
     },
   });
@@ -94,7 +100,12 @@ function addDatabaseTunnel(server: ApiServer, deps: Deps): void {
 /** A route of its own, so that the other tunnel still closes when an owner becomes a deployer. */
 function addReadOnlyTunnel(server: ApiServer, deps: Deps): void {
   server.get('/api/v1/databases/:id/read-only/tunnel', {
-    ...buildSocketRoute(deps, 'database.read-only-tunnel'),
+    ...buildSocketRoute(deps, {
+      action: 'database.read-only-tunnel',
+      role: 'deployer',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+    }),
     schema: {
       tags: ['databases'],
       params: databaseParams,
@@ -103,9 +114,9 @@ function addReadOnlyTunnel(server: ApiServer, deps: Deps): void {
       summary: 'Open a TCP connection for the read-only login of a database',
       description: `Only open while the database has \`readOnlyLogin\`. It doesn't check which login the client uses. ${socketSchema.description}`,
     },
-    preHandler: async ({ caller, params, raw }, reply) => {
+    preHandler: async ({ caller, target: { name }, raw }, reply) => {
       const options = { needsReadOnlyLogin: true };
-      const target = await findDatabasePod(deps.databases, caller, params.id, options);
+      const target = await findDatabasePod(deps.databases, caller, name, options);
       plans.set(raw, { target, activity: toTunnel(target.port), reply });
     },
   });
@@ -113,7 +124,12 @@ function addReadOnlyTunnel(server: ApiServer, deps: Deps): void {
 
 function addDeploymentTunnel(server: ApiServer, deps: Deps): void {
   server.get('/api/v1/deployments/:id/tunnel', {
-    ...buildSocketRoute(deps, 'deployment.tunnel'),
+    ...buildSocketRoute(deps, {
+      action: 'deployment.tunnel',
+      role: 'owner',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+    }),
     schema: {
       tags: ['deployments'],
       params: deploymentParams,
@@ -125,8 +141,8 @@ function addDeploymentTunnel(server: ApiServer, deps: Deps): void {
         noOtherParameters,
       ),
     },
-    preHandler: async ({ caller, params, query, raw }, reply) => {
-      const target = await findDeploymentPod(deps.deployments, caller, params.id, query.pod);
+    preHandler: async ({ caller, target: { name }, query, raw }, reply) => {
+      const target = await findDeploymentPod(deps.deployments, caller, name, query.pod);
       plans.set(raw, { target, activity: toTunnel(query.port), reply });
     },
   });
@@ -134,7 +150,12 @@ function addDeploymentTunnel(server: ApiServer, deps: Deps): void {
 
 function addExec(server: ApiServer, deps: Deps): void {
   server.get('/api/v1/deployments/:id/exec', {
-    ...buildSocketRoute(deps, 'deployment.exec'),
+    ...buildSocketRoute(deps, {
+      action: 'deployment.exec',
+      role: 'owner',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+    }),
     schema: {
       tags: ['deployments'],
       params: deploymentParams,
@@ -156,19 +177,20 @@ function addExec(server: ApiServer, deps: Deps): void {
         ),
       }),
     },
-    preHandler: async ({ caller, params, query, headers, raw }, reply) => {
+    preHandler: async ({ caller, target: { name }, query, headers, raw }, reply) => {
       const command = parseCommand(headers['x-command']);
-      const target = await findDeploymentPod(deps.deployments, caller, params.id, query.pod);
+      const target = await findDeploymentPod(deps.deployments, caller, name, query.pod);
       plans.set(raw, { target, activity: toExec(target.container, command, query), reply });
     },
   });
 }
 
-/** The options that the routes share. @param action its name in the audit trail */
-function buildSocketRoute(deps: Deps, action: string) {
+/** The options that the routes share. */
+function buildSocketRoute(deps: Deps, config: Declaration & { readonly action: string }) {
+  const { action } = config;
   return {
     exposeHeadRoute: false,
-    config: { action, rateLimit: clusterRateLimit },
+    config: { ...config, rateLimit: clusterRateLimit },
     handler: rejectPlainRequest,
     wsHandler: (client: WebSocket, request: FastifyRequest) => {
       const { caller } = request;

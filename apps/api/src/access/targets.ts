@@ -20,7 +20,7 @@ import type { DeploymentDeps } from '../deployments/dependencies.ts';
 import { requireDeployment } from '../deployments/find.ts';
 import { admitPod } from '../deployments/runs.ts';
 
-export type Target = Peer & {
+export type PodTarget = Peer & {
   /** Of the deployment or database, for the audit trail. */
   readonly identifier: string;
   readonly namespace: string;
@@ -34,7 +34,7 @@ export async function findDeploymentPod(
   caller: Caller,
   identifier: string,
   podName?: string,
-): Promise<Target> {
+): Promise<PodTarget> {
   const record = await requireDeployment(deps.requests, toScope(caller), identifier);
   const { namespace, requestId } = record;
   const objects = await readDeploymentObjects(deps, record);
@@ -99,7 +99,7 @@ export async function findDatabasePod(
   caller: Caller,
   id: string,
   { needsReadOnlyLogin = false } = {},
-): Promise<Target & { readonly port: number }> {
+): Promise<PodTarget & { readonly port: number }> {
   const { database, driver } = await requireRunning(deps, caller, id);
   requireNoCopy(database);
   if (needsReadOnlyLogin) requireReadOnlyLogin(database);

@@ -1,6 +1,7 @@
 /** What the audit trail records, and how it is read. */
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createResources } from '../testing/access-fixture.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 
 const create = '/api/v1/deployments/requests/create';
@@ -47,7 +48,7 @@ describe('the audit trail', () => {
     const recorded = entries.map((entry) => [entry['action'], entry['target'], entry['outcome']]);
     expect(recorded).toEqual([
       ['request.read', 'no-such-request', 'not-found'],
-      ['request.update', created.id, 'policy-violation'],
+      ['request.update', 'audited-web', 'policy-violation'],
       ['request.create', 'audited-web', 'identifier-taken'],
       ['request.scale', 'audited-web', 'accepted'],
       ['request.create', 'audited-web', 'accepted'],
@@ -69,4 +70,67 @@ it('records who has joined and left a team, once, and only for that team', async
     { action: 'team.join' },
   ]);
   expect(await read('eve')).toEqual([]);
+});
+
+describe('rejections of other teams and of lower roles', () => {
+  beforeAll(() =>
+    api.setTeams([
+      { namespace: 'bank', team: 'bank', users: ['ada'], roles: { rita: 'reader' } },
+      { namespace: 'lab', team: 'lab', users: ['ada', 'eve'] },
+    ]),
+  );
+
+  type Entry = Readonly<Record<'userId' | 'action' | 'target' | 'outcome' | 'detail', string>>;
+
+  async function listRejections(user: string, query: string): Promise<Entry[]> {
+    const { items } = (await api.call(user, 'GET', `/api/v1/audit?limit=200&${query}`)).body;
+    return items.filter(({ outcome }: Entry) => outcome !== 'accepted');
+  }
+
+  it.each(['ledger', 'books.bank'])('are in the trail of %s, by any name or ID', async (name) => {
+    const [short] = name.split('.');
+    await createResources(api, 'ada', { name: `${short}.lab`, namespace: 'lab' });
+    const { names } = await createResources(api, 'ada', { name, namespace: 'bank' });
+    const attempts = [
+      ['GET', `databases/${names.databases[1]}/credentials`],
+      ['GET', `databases/${short}.bank/credentials`],
+      ['DELETE', `deployments/requests/${names.requests[0]}`],
+      ['DELETE', `dead-letters/${names['dead-letters'][0]}`],
+      ['POST', `operations/${names.operations[0]}/cancel`],
+    ] as const;
+    for (const user of ['rita', 'eve'])
+      for (const [method, path] of attempts) await api.call(user, method, `/api/v1/${path}`);
+
+    const listUsers = async (reader: string, target: unknown) =>
+      (await listRejections(reader, `target=${target}`)).map(({ userId }) => userId).join();
+    const [byRita, byEve] = ['rita', 'eve'].map((user) => attempts.map(() => user).join());
+    for (const form of [short, `${short}.bank`, names.databases[1], names.requests[0]]) {
+      await eventually(async () =>
+        expect(await listUsers('root', form)).toBe(`${byEve},${byRita}`),
+      );
+      expect(await listUsers('ada', form)).toBe(byRita);
+    }
+    expect(await listUsers('root', `${short}.lab`)).toBe('');
+    // Eve only finds what she has written herself, and learns no name.
+    expect(await listRejections('eve', `target=${short}`)).toMatchObject([
+      { target: `${short}.bank`, namespace: null, detail: null },
+    ]);
+    expect(await listRejections('eve', `target=${names.databases[1]}`)).toMatchObject([
+      { target: names.databases[1], namespace: null, detail: null },
+    ]);
+  });
+
+  it("can't be hidden among requests for invented names", async () => {
+    await createResources(api, 'ada', { name: 'vault', namespace: 'bank' });
+    const names = Array.from({ length: 60 }, (_, index) => (index === 50 ? 'vault' : `x${index}`));
+    await Promise.all(
+      names.map((name) => api.call('mallory', 'GET', `/api/v1/databases/${name}.bank/credentials`)),
+    );
+    await eventually(async () =>
+      expect(await listRejections('root', 'target=vault')).toMatchObject([
+        { userId: 'mallory', detail: expect.stringContaining('Tried: vault.bank.') },
+      ]),
+    );
+    expect(JSON.stringify(await listRejections('mallory', ''))).not.toContain('Tried');
+  });
 });

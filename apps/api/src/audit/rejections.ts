@@ -4,22 +4,22 @@
  * delaying the response.
  *
  * A rate limit and a bounded queue keep a flood of rejections from filling the table or the
- * memory. One entry for each user and action says how many were left out.
+ * memory. One entry for each user, action and namespace says how many were left out. It names the
+ * existing resources among their targets, so that invented names can't hide a real attempt.
  */
 
-import { isObject } from '@windlass/base';
-import { type ErrorCode, getErrorCode } from '@windlass/errors';
-import type { Journal, NewAuditEntry } from '@windlass/postgres';
+import type { ErrorCode } from '@windlass/errors';
+import type { AuditedResource, Journal, NewAuditEntry } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type Caller, toActor } from '../common/http/caller.ts';
-import { RoleDenial } from '../tenancy/authorization/team-roles.ts';
 import { createRateCheck, outsidersMax, perUserMax } from './rate-check.ts';
 
 /** Entries that are waiting to be written. The summaries have as much room again. */
 const queueMax = 1_000;
 /** A crash loses the counts of this time. */
 const summaryMs = 2_000;
+/** The resources that a summary names. With 256 characters each, it stays below 20 KiB. */
+const summarizedResourcesMax = 50;
 /** Maximum length of a stored target. Identifiers have up to 127 characters, request IDs 200. */
 export const targetLengthMax = 256;
 
@@ -41,14 +41,27 @@ const audited: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'preview-closed',
 ]);
 
+export type Rejection = {
+  readonly caller: Caller;
+  readonly action: string;
+  readonly target: string;
+  /** Its team sees the entry. If it is null, only the caller, admins and viewers do. */
+  readonly namespace: string | null;
+  /** Null unless the target exists. Invariant: it is in `namespace`, unless that is null. */
+  readonly resource: AuditedResource | null;
+  readonly code: ErrorCode;
+  readonly detail?: string;
+};
+
+/** The rejections that were left out since the last summary. */
+type Omitted = {
+  readonly last: NewAuditEntry;
+  readonly count: number;
+  readonly resources: readonly AuditedResource[];
+};
+
 export type RejectionAudit = {
-  readonly record: (rejection: {
-    readonly caller: Caller;
-    readonly action: string;
-    readonly target: string;
-    readonly code: ErrorCode;
-    readonly denial?: RoleDenial;
-  }) => void;
+  readonly record: (rejection: Rejection) => void;
   /** Resolves when every queued entry has been written or has failed. */
   readonly stop: () => Promise<void>;
 };
@@ -67,30 +80,29 @@ export function createRejectionAudit(options: {
   const isWithinRate = createRateCheck(options.nowMs, perUserMax);
   const isWithinTotal = createRateCheck(options.nowMs, outsidersMax);
   const queue: NewAuditEntry[] = [];
-  /** For each user and action: the last rejection that was left out, and their number. */
-  const omitted = new Map<string, { readonly entry: NewAuditEntry; readonly count: number }>();
+  const omitted = new Map<string, Omitted>();
   let timer: NodeJS.Timeout | undefined;
   let writing: Promise<void> = Promise.resolve();
   let isWriting = false;
 
   return {
-    record: ({ caller, action, target, code, denial }) => {
+    record: ({ caller, code, resource, ...rejection }) => {
       if (!audited.has(code)) return;
+      const { action, target, namespace } = rejection;
       const entry = {
         ...toActor(caller),
-        action,
+        ...rejection,
         target: target.slice(0, targetLengthMax),
-        // Without a namespace, only the caller sees the entry. It can't reveal that a target
-        // exists. A member knows that anyway, so the team sees what a role has denied.
-        namespace: denial?.namespace ?? null,
-        ...(denial && { detail: denial.detail }),
+        resources:
+          resource === null ? [] : [{ ...resource, name: resource.name.slice(0, targetLengthMax) }],
         revision: null,
         outcome: code,
       };
       // Callers without any rights also share a limit, which one of them must not use up.
-      const key = caller.denial === undefined ? `${caller.userId} ${action}` : caller.userId;
-      if (!isWithinRate(key) || queue.length >= queueMax) omit(key, entry);
-      else if (caller.denial !== undefined && !isWithinTotal()) omit('', entry);
+      const hasRights = caller.denial === undefined;
+      const key = hasRights ? `${caller.userId} ${action}` : caller.userId;
+      if (!isWithinRate(key) || queue.length >= queueMax) omit(`${key} ${namespace}`, entry);
+      else if (!hasRights && !isWithinTotal()) omit(String(namespace), entry);
       else enqueue(entry);
     },
     stop: () => {
@@ -99,20 +111,21 @@ export function createRejectionAudit(options: {
     },
   };
 
-  function omit(key: string, entry: NewAuditEntry): void {
+  function omit(key: string, last: NewAuditEntry): void {
     dropped.inc();
     if (omitted.size === 0) timer = setTimeout(summarize, summaryMs);
-    if (omitted.size < queueMax || omitted.has(key))
-      omitted.set(key, { entry, count: (omitted.get(key)?.count ?? 0) + 1 });
+    if (omitted.size >= queueMax && !omitted.has(key)) return;
+    const { count, resources } = omitted.get(key) ?? { count: 0, resources: [] };
+    omitted.set(key, { last, count: count + 1, resources: addResources(resources, last) });
   }
 
   function summarize(): void {
     clearTimeout(timer);
-    for (const { entry, count } of [...omitted.values()].slice(0, 2 * queueMax - queue.length))
-      enqueue({
-        ...entry,
-        detail: `Rejections left out by the rate limit: ${count}. This is the last one.`,
-      });
+    const room = 2 * queueMax - queue.length;
+    for (const { last, count, resources } of [...omitted.values()].slice(0, room)) {
+      const detail = `Rejections left out by the rate limit: ${count}. This is the last one.`;
+      enqueue({ ...last, resources, detail });
+    }
     omitted.clear();
   }
 
@@ -135,33 +148,11 @@ export function createRejectionAudit(options: {
   }
 }
 
-/** Records the rejected requests of all routes that name an `action`, and of users without any rights. */
-export function auditRejections(server: FastifyInstance, rejections: RejectionAudit): void {
-  server.addHook('onError', (request, _reply, error, done) => {
-    const { action = request.caller?.denial && 'login' } = request.routeOptions.config;
-    // Without a caller, there is no user to record.
-    if (action !== undefined && request.caller !== undefined) {
-      rejections.record({
-        caller: request.caller,
-        action,
-        target: getAuditTarget(request),
-        code: getErrorCode(error),
-        ...(error instanceof RoleDenial && { denial: error }),
-      });
-    }
-    done();
-  });
-}
-
-/** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
-function getAuditTarget({ params, body }: FastifyRequest): string {
-  const parent = getString(params, 'namespace') ?? getString(params, 'pool');
-  const path = [parent, getString(params, 'name')];
-  if (path[0] !== null) return path.filter((part) => part !== null).join('/');
-  const created = getString(body, 'identifier') ?? getString(body, 'name');
-  return getString(params, 'id') ?? created ?? getString(body, 'key') ?? '';
-}
-
-function getString(value: unknown, name: string): string | null {
-  return isObject(value) && typeof value[name] === 'string' ? value[name] : null;
+function addResources(
+  known: readonly AuditedResource[],
+  { resources = [] }: NewAuditEntry,
+): readonly AuditedResource[] {
+  const isNew = ({ name, namespace }: AuditedResource) =>
+    !known.some((each) => each.name === name && each.namespace === namespace);
+  return [...known, ...resources.filter(isNew)].slice(0, summarizedResourcesMax);
 }

@@ -1,6 +1,13 @@
 /** GET /api/v1/audit */
+import { isUuid, qualifyName, shortName } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { AuditRecord, Journal } from '@windlass/postgres';
+import {
+  type AuditedResource,
+  type AuditRecord,
+  isInScope,
+  type Journal,
+  type Scope,
+} from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../common/http/api-server.ts';
 import {
@@ -18,6 +25,7 @@ import {
   timestamp,
 } from '../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
+import type { TargetDeps } from '../tenancy/authorization/find-target.ts';
 import { targetLengthMax } from './rejections.ts';
 
 const querySchema = listQuery({
@@ -30,18 +38,31 @@ const querySchema = listQuery({
     }),
   ),
   target: Type.Optional(
-    text('Only entries with this target, such as the name of a deployment.', targetLengthMax, 1),
+    text(
+      'Only entries about this target. `web.shop`, or the ID of its request or database, selects `web` in `shop`. A plain `web` selects that name in all namespaces.',
+      targetLengthMax,
+      1,
+    ),
   ),
   since: Type.Optional(timestamp('Only entries from this time on, such as 2026-01-05T10:00:00Z.')),
 });
 
-export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAudit'>): void {
+export function listAuditRoute(
+  server: ApiServer,
+  journal: Pick<Journal, 'listAudit'>,
+  stores: TargetDeps,
+): void {
   server.get('/api/v1/audit', {
+    config: {
+      role: 'reader',
+      target: { kind: 'none', namespace: 'query.namespace' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listAudit',
       summary: 'Read the audit trail',
       description:
-        'Your changes and rejected requests, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.',
+        'Your changes and rejected requests, and those of the members in the namespaces of your teams, newest first. Admins get the entries of all users.',
       tags: ['audit'],
       querystring: querySchema,
       response: {
@@ -53,15 +74,28 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
       readPage(
         request,
         'audit',
-        (scope, { since, ...filter }, page) =>
-          journal.listAudit(
-            scope,
-            since === undefined ? filter : { ...filter, since: parseSince(since) },
-            page,
-          ),
+        async (scope, { since, target, ...others }, page) => {
+          const filter = {
+            ...others,
+            ...(since !== undefined && { since: parseSince(since) }),
+            ...(target !== undefined && { target: await replaceId(stores, scope, target) }),
+          };
+          return journal.listAudit(scope, filter, page);
+        },
         presentAudit,
       ),
   });
+}
+
+/** The ID of a request or a database that the caller can see becomes its long name. */
+async function replaceId(stores: TargetDeps, scope: Scope, target: string): Promise<string> {
+  if (!isUuid(target)) return target;
+  const identities = await Promise.all([
+    stores.requests.identifyByRequest(target, scope.userId ?? ''),
+    stores.databases.identifyById(target),
+  ]);
+  const found = identities.flat().find((each) => isInScope(scope, each));
+  return found === undefined ? target : qualifyName(shortName(found.name), found.namespace);
 }
 
 /** The schema also allows times that JavaScript can't parse, such as leap seconds. */
@@ -81,7 +115,7 @@ const auditEntrySchema = Type.Object(
     role: oneOf('The role of the user. Viewers are recorded as `user`.', ['user', 'admin']),
     action: Type.String({ description: 'The action.' }),
     target: Type.String({ description: 'The target of the action.' }),
-    namespace: nullableText('The namespace of the target; null for rejections.'),
+    namespace: nullableText('The namespace of the target; null if the user had no access to it.'),
     revision: nullableInteger('The revision that the action created.'),
     outcome: Type.String({ description: '`accepted`, or the error code of the rejection.' }),
     remoteAddress: nullableText('The address of the client.'),
@@ -95,8 +129,19 @@ type AuditEntry = Static<typeof auditEntrySchema>;
 
 const auditListSchema = pageSchema<AuditEntry>('AuditList', 'AuditEntry');
 
-function presentAudit(record: AuditRecord): AuditEntry {
-  return { ...record, at: record.at.toISOString() };
+function presentAudit({ resources, ...record }: AuditRecord): AuditEntry {
+  const { target, namespace, at } = record;
+  const isTarget = (each: AuditedResource) =>
+    each.namespace === namespace && [target, shortName(target)].includes(each.name);
+  if (resources.every(isTarget)) return { ...record, at: at.toISOString() };
+  const tried = `Tried: ${resources.map(formatResource).join(', ')}.`;
+  const detail = record.detail === null ? tried : `${record.detail} ${tried}`;
+  return { ...record, at: at.toISOString(), detail };
+}
+
+/** The name of a secret or a lock already starts with its namespace. */
+function formatResource({ name, namespace }: AuditedResource): string {
+  return name.includes('/') ? name : qualifyName(name, namespace);
 }
 
 export const auditSchemas = [auditEntrySchema, auditListSchema];

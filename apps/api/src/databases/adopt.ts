@@ -20,7 +20,7 @@ import type { Caller } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { listSchemaProblems, type SpecValidator } from '../common/use-cases/spec-validator.ts';
-import { requireRole } from '../tenancy/authorization/roles.ts';
+import { requireAdmin } from '../tenancy/authorization/roles.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import { requireUnreservedName } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
@@ -70,7 +70,7 @@ async function prepare(
 ): Promise<NewDatabase> {
   const { namespace, resource: resourceName = shortName(name) } = body;
   chooseNamespace(name, namespace);
-  if (body.owner !== undefined) requireRole(caller, 'admin', 'adopt a database for another user');
+  if (body.owner !== undefined) requireAdmin(caller, 'adopt a database for another user');
   // Check this first, so that the caller can't learn what runs in other namespaces.
   const outside = deps.adoptionAdmission(caller, namespace);
   if (outside !== null) throw outside;

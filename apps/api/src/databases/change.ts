@@ -22,7 +22,7 @@ import {
 import { WindlassError } from '@windlass/errors';
 import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
-import { requireRole } from '../tenancy/authorization/roles.ts';
+import { requireAdmin } from '../tenancy/authorization/roles.ts';
 import { findOffer } from './catalogue.ts';
 import {
   requireAllowedExtensions,
@@ -77,7 +77,7 @@ function requireUnadopter(deps: DatabaseDeps, caller: Caller, database: Database
   const outside = deps.adoptionAdmission(caller, database.namespace);
   if (outside !== null) throw outside;
   if (!database.adopted?.isForeign)
-    requireRole(caller, 'admin', 'unadopt a database that Windlass has created');
+    requireAdmin(caller, 'unadopt a database that Windlass has created');
 }
 
 /** Adds the same operation again. @throws `conflict` if it is open, or has succeeded */

@@ -1,6 +1,6 @@
 /** Finds what a new database is restored from, and checks that the caller may read it. */
 
-import { routeRoles, shortName } from '@windlass/base';
+import { shortName } from '@windlass/base';
 import {
   type Archive,
   checkDatabaseVersion,
@@ -67,7 +67,7 @@ export async function findRestore(
   if (request.database === undefined)
     return findInStore(deps, caller, body, request, namespace ?? deps.defaultNamespace);
   const database = await requireSource(deps, caller, request.database, namespace);
-  const denial = checkTeamRole(caller, database.namespace, routeRoles.createDatabase);
+  const denial = checkTeamRole(caller, database.namespace, 'deployer');
   if (denial !== null) throw denial;
   requireNoCopy(database);
   if (database.engine !== body.engine) {

@@ -2,7 +2,7 @@
 import { Operation } from '@windlass/deployment-model';
 import { toScope } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
-import { requireRole } from '../tenancy/authorization/roles.ts';
+import { requireAdmin } from '../tenancy/authorization/roles.ts';
 import { changeDeployment } from './change.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation } from './create.ts';
@@ -47,11 +47,7 @@ async function acceptAdoption(
     adopted,
   });
   if (holder === null && adoption.isMarked)
-    requireRole(
-      caller,
-      'admin',
-      'adopt a Deployment that Windlass has created, but has no record of',
-    );
+    requireAdmin(caller, 'adopt a Deployment that Windlass has created, but has no record of');
   if (holder?.identifier === identifier) {
     const serviceRequest = await readServiceRequest(deps, input, adopted);
     const change = { operation: Operation.Adopt, body, adoption, serviceRequest };

@@ -32,7 +32,7 @@ import {
   buildNamespaceContext,
   createAdoptionAdmission,
 } from '../tenancy/authorization/namespaces.ts';
-import { requireRole } from '../tenancy/authorization/roles.ts';
+import { requireAdmin } from '../tenancy/authorization/roles.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';
@@ -70,7 +70,7 @@ export async function readAdoption(
   const takeover = body.installation !== undefined && {
     takeover: { installation: body.installation, identifier },
   };
-  if (takeover) requireRole(caller, 'admin', 'take over the deployments of an installation');
+  if (takeover) requireAdmin(caller, 'take over the deployments of an installation');
   const context = buildNamespaceContext(caller, namespace);
   // Check this first, so that the caller can't learn what runs in other namespaces.
   const outside = checkAdoptionNamespace(deps, caller, namespace);

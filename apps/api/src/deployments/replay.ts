@@ -1,6 +1,6 @@
 /** Replays dead letters: each replay adds a revision with the same change. */
 
-import { getReplayRole, Operation } from '@windlass/deployment-model';
+import { Operation } from '@windlass/deployment-model';
 import {
   addReplay,
   lockDeadLetter,
@@ -10,8 +10,7 @@ import {
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
-import { type Caller, toActor, toReadScope, toScope } from '../common/http/caller.ts';
-import { checkTeamRole, RoleDenial } from '../tenancy/authorization/team-roles.ts';
+import { type Caller, toActor, toScope } from '../common/http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { noDeadLetter } from './errors.ts';
 import { admitChange } from './policy.ts';
@@ -19,7 +18,9 @@ import { checkAdoptionNamespace, checkUnadoption } from './read-adoption.ts';
 import type { ReplayCounts } from './schemas/dead-letter.ts';
 import { checkUnappliedSpec } from './unapplied-spec.ts';
 
-type Outcome = ReplayOutcome | { readonly kind: 'rejected'; readonly error: WindlassError };
+export type ReplayResult =
+  | ReplayOutcome
+  | { readonly kind: 'rejected'; readonly error: WindlassError };
 
 export const lettersDefault = 100;
 
@@ -54,11 +55,16 @@ const counterByOutcome = {
   'not-found': 'notFound',
 } as const;
 
-/** Replays the dead letters with these IDs, or else the newest ones. Counts the outcomes. */
+/**
+ * Replays the dead letters with these IDs, or else the newest ones. Counts the outcomes.
+ *
+ * @param replay authorizes one replay, and calls `tryReplay`
+ */
 export async function replayDeadLetters(
   deps: DeploymentDeps,
   caller: Caller,
   selection: { readonly ids?: readonly string[]; readonly limit?: number },
+  replay: (id: string) => Promise<ReplayResult>,
 ): Promise<ReplayCounts> {
   if (selection.ids !== undefined && selection.limit !== undefined) {
     throw new WindlassError('validation-failed', 'Send either ids or limit.', {
@@ -74,34 +80,22 @@ export async function replayDeadLetters(
     ended: 0,
     notFound: 0,
   };
-  const auditedNamespaces = new Set<string>();
   for (const id of ids.slice(0, limit)) {
-    const outcome = await tryReplay(deps, caller, id);
-    counts[counterByOutcome[outcome.kind]] += 1;
-    const error = outcome.kind === 'rejected' ? outcome.error : null;
-    if (error instanceof RoleDenial && !auditedNamespaces.has(error.namespace)) {
-      auditedNamespaces.add(error.namespace);
-      await auditDenial(deps, caller, id, error);
-    }
+    const { kind } = await replay(id);
+    counts[counterByOutcome[kind]] += 1;
   }
   // Replayable dead letters come first. So if none was replayed, there are no more of them.
   return { ...counts, more: ids.length > limit && counts.replayed > 0 };
 }
 
-/** The request as a whole succeeds, so it isn't audited as a rejection. */
-async function auditDenial(
-  { journal }: DeploymentDeps,
+/** Expected rejections are results. */
+export async function tryReplay(
+  deps: DeploymentDeps,
   caller: Caller,
-  target: string,
-  { namespace, detail, code }: RoleDenial,
-): Promise<void> {
-  const entry = { action: 'dead-letter.replay-all', target, namespace, detail };
-  await journal.audit({ ...toActor(caller), ...entry, revision: null, outcome: code });
-}
-
-async function tryReplay(deps: DeploymentDeps, caller: Caller, id: string): Promise<Outcome> {
-  const outcome = await deps.requests.transaction(async (tx): Promise<Outcome> => {
-    const replay = await lockDeadLetter(tx, toReadScope(caller), id);
+  id: string,
+): Promise<ReplayResult> {
+  const outcome = await deps.requests.transaction(async (tx): Promise<ReplayResult> => {
+    const replay = await lockDeadLetter(tx, toScope(caller), id);
     if (replay.kind !== 'replayable') return replay;
     const error = await admitReplay(deps, tx, caller, replay);
     if (error !== null) return { kind: 'rejected', error };
@@ -116,12 +110,10 @@ async function admitReplay(
   deps: DeploymentDeps,
   tx: Transaction,
   caller: Caller,
-  { locked: { current }, change, original }: Replay,
+  { locked: { current }, change }: Replay,
 ): Promise<WindlassError | null> {
   const { operation, namespace } = current;
-  const denial =
-    checkTeamRole(caller, namespace, getReplayRole(original)) ??
-    (await checkUnappliedSpec(tx, caller, current, change));
+  const denial = await checkUnappliedSpec(tx, caller, current, change);
   if (denial !== null) return denial;
   if (operation === Operation.Delete) return null;
   if (operation === Operation.Unadopt) return checkUnadoption(deps, caller, current);

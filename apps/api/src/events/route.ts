@@ -45,7 +45,12 @@ export function streamEventsRoute(
 ): void {
   server.get('/api/v1/events', {
     exposeHeadRoute: false,
-    config: { action: 'events.stream' },
+    config: {
+      action: 'events.stream',
+      role: 'reader',
+      target: { kind: 'request', name: 'query.request' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'streamEvents',
       summary: 'Follow changes',

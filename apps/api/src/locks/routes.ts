@@ -5,7 +5,6 @@ import { toActor } from '../common/http/caller.ts';
 import { pageLimitDefault } from '../common/http/page.ts';
 import { reference } from '../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
-import { requireRole } from '../tenancy/authorization/roles.ts';
 import { findNamespace, narrowPrefix, requireTenant, toForeignKeyError } from './access.ts';
 import { forceReleaseAction, type LockDeps } from './dependencies.ts';
 import {
@@ -18,7 +17,12 @@ import {
 
 export function lockRoutes(server: ApiServer, locks: LockDeps): void {
   server.get('/api/v1/locks', {
-    config: { worksWithoutPostgres: true },
+    config: {
+      role: 'reader',
+      target: { kind: 'none' },
+      previews: 'always',
+      worksWithoutPostgres: true,
+    },
     schema: {
       operationId: 'listLocks',
       summary: 'List held locks',
@@ -43,7 +47,12 @@ export function lockRoutes(server: ApiServer, locks: LockDeps): void {
   });
 
   server.get('/api/v1/locks/cluster', {
-    config: { worksWithoutPostgres: true },
+    config: {
+      role: 'viewer',
+      target: { kind: 'none' },
+      previews: 'always',
+      worksWithoutPostgres: true,
+    },
     schema: {
       operationId: 'getLockCluster',
       summary: 'Get the status of the lock nodes',
@@ -55,14 +64,16 @@ export function lockRoutes(server: ApiServer, locks: LockDeps): void {
         ...problemResponses('forbidden'),
       },
     },
-    handler: ({ caller, query }) => {
-      requireRole(caller, 'viewer', 'see the nodes of the lock manager');
-      return locks.cluster(query.scope ?? 'REGIONAL');
-    },
+    handler: ({ query }) => locks.cluster(query.scope ?? 'REGIONAL'),
   });
 
   server.post('/api/v1/locks/force-release', {
-    config: { action: forceReleaseAction },
+    config: {
+      action: forceReleaseAction,
+      role: 'responder',
+      target: { kind: 'lock', name: 'body.key' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'forceReleaseLock',
       summary: 'Force-release a lock',

@@ -24,7 +24,12 @@ const waitHeaders = Type.Object({
 
 export function overviewRoutes(server: ApiServer, reader: OverviewReader): void {
   server.get('/api/v1/overview', {
-    config: { worksWithoutPostgres: true },
+    config: {
+      role: 'reader',
+      target: { kind: 'none', namespace: 'query.namespace' },
+      previews: 'always',
+      worksWithoutPostgres: true,
+    },
     schema: {
       operationId: 'getOverview',
       summary: 'Get the status overview',
@@ -44,7 +49,12 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
     },
   });
   server.get('/api/v1/why/:name', {
-    config: { worksWithoutPostgres: true },
+    config: {
+      role: 'reader',
+      target: { kind: 'none' },
+      previews: 'always',
+      worksWithoutPostgres: true,
+    },
     schema: {
       operationId: 'explain',
       summary: 'Explain the state of a resource',

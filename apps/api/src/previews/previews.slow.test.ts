@@ -51,7 +51,8 @@ afterAll(async () => {
 
 /** Until they are checked, its namespaces count as occupied. */
 async function addPool(name: string, count = 1): Promise<void> {
-  const shared = { team: 'shop', users: ['ada'], hosts: [`*.${name}.test`] };
+  const roles = { pipeline: 'deployer', 'on-call': 'responder' } as const;
+  const shared = { team: 'shop', users: ['ada'], roles, hosts: [`*.${name}.test`] };
   for (let number = 1; number <= count; number += 1)
     teams.push({ ...shared, namespace: `${name}-${number}`, pool: { name, hours: 72 } });
   await api.setTeams(teams);
@@ -265,7 +266,7 @@ it('only accepts deletions while a namespace is closing or free', async () => {
   const resources = await create('ended-1');
   await close(preview);
   const changes = routes.filter((route) => /^P.*(\{id\}|secrets|create$|databases$)/.test(route));
-  expect(await findExceptions(changes, resources, {}, [404, 409])).toEqual([]);
+  expect(await findExceptions(changes, resources, {}, [409])).toEqual([]);
   await remove(resources);
   await release(preview);
   expect(await attempt(null, 'PUT deployments/web.ended-1', { image })).toBe(409);
@@ -288,9 +289,34 @@ it('rejects plain names, adoption and backups in a preview, but not in an occupi
     for (const { body } of rejections) expect(body.detail).toContain('preview');
   }
   const [, id] = resources.names.databases;
-  expect(await attempt(null, `POST databases/${id}/unadopt`, undefined, 'root')).toBe(404);
+  expect(await attempt(null, `POST databases/${id}/unadopt`, undefined, 'root')).toBe(409);
   expect((await send(preview, `GET databases/${name}`)).body.spec.backupsDeclined).toBe(true);
   expect(await attempt(null, 'PUT deployments/plain', { image, namespace: 'rules-2' })).toBe(202);
+});
+
+it('lets a deployer do only what a responder may in an occupied namespace', async () => {
+  await addPool('taken');
+  const resources = await createResources(api, 'ada', { name: 'kept', namespace: 'taken-1' });
+  const tried = routes.filter((route) => /\{id\}|secrets|^POST/.test(route));
+  const listDenied = (user: string) =>
+    findExceptions(tried, resources, { user }, [200, 202, 204, 404, 409, 503]);
+  const denied = await listDenied('pipeline');
+  expect(denied).toContain('POST /api/v1/deployments/{id}/runs kept: 403');
+  expect(denied).toEqual(await listDenied('on-call'));
+
+  const asPipeline = (request: string, body?: object) => send(null, request, body, 'pipeline');
+  const copy = { engine, restore: { database: 'kept', backup: 'nightly' } };
+  const ids = resources.names['dead-letters'];
+  for (const { status, body } of [
+    await asPipeline('PUT deployments/new.taken-1', { image }),
+    await asPipeline('PUT databases/copy', copy),
+    await asPipeline('POST databases/kept/operations', { type: 'halt' }),
+    await asPipeline('POST deployments/kept/restart?acceptRisk=all'),
+  ])
+    expect([status, body.detail]).toEqual([403, expect.stringContaining('it is occupied')]);
+  const { body } = await asPipeline('POST dead-letters/replay', { ids });
+  expect(body).toMatchObject({ replayed: 0, rejected: 1 });
+  expect(await attempt(null, 'PUT deployments/new.taken-1', { image })).toBe(202);
 });
 
 it('leaves no history for the next preview, but keeps that from before the lending', async () => {

@@ -8,7 +8,12 @@ const url = '/api/v1/previews/:pool/:name';
 
 export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
   server.get('/api/v1/previews', {
-    config: { action: 'preview.list' },
+    config: {
+      action: 'preview.list',
+      role: 'reader',
+      target: { kind: 'none' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listPreviews',
       summary: 'List the namespaces of your pools, with their previews',
@@ -17,7 +22,12 @@ export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
     handler: async ({ caller }) => ({ items: await listPreviews(deps, caller) }),
   });
   server.put(url, {
-    config: { action: 'preview.open' },
+    config: {
+      action: 'preview.open',
+      role: 'deployer',
+      target: { kind: 'preview', name: 'path.name', pool: 'path.pool' },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'openPreview',
       summary: 'Open a preview, or renew it',
@@ -36,7 +46,12 @@ export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
     },
   });
   server.delete(url, {
-    config: { action: 'preview.close' },
+    config: {
+      action: 'preview.close',
+      role: 'deployer',
+      target: { kind: 'preview', name: 'path.name', pool: 'path.pool' },
+      previews: 'while-closing',
+    },
     schema: {
       operationId: 'closePreview',
       summary: 'Close a preview',

@@ -88,7 +88,13 @@ const problems = problemResponses('not-found', 'conflict');
 
 export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
   server.get('/api/v1/secrets/:namespace', {
-    config: { action: 'secret.list', rateLimit: clusterRateLimit },
+    config: {
+      action: 'secret.list',
+      role: 'reader',
+      target: { kind: 'secret', namespace: 'path.namespace' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'listSecrets',
       summary: "List the secrets of a team's namespace",
@@ -106,7 +112,13 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
       ),
   });
   server.patch(url, {
-    config: { action: 'secret.update', rateLimit: clusterRateLimit },
+    config: {
+      action: 'secret.update',
+      role: 'deployer',
+      target: { kind: 'secret', name: 'path.name', namespace: 'path.namespace' },
+      previews: 'while-open',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'patchSecret',
       summary: 'Set or remove keys of a secret',
@@ -143,7 +155,13 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
       }),
   });
   server.delete(url, {
-    config: { action: 'secret.delete', rateLimit: clusterRateLimit },
+    config: {
+      action: 'secret.delete',
+      role: 'owner',
+      target: { kind: 'secret', name: 'path.name', namespace: 'path.namespace' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'deleteSecret',
       summary: 'Delete a secret',

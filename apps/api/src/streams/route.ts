@@ -2,12 +2,17 @@
 
 import type { ApiServer } from '../common/http/api-server.ts';
 import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
-import { requireRole } from '../tenancy/authorization/roles.ts';
 import type { StreamDeps } from './monitor.ts';
 
 export function getStreamsRoute(server: ApiServer, streams: StreamDeps): void {
   server.get('/api/v1/streams', {
-    config: { action: 'streams.read', worksWithoutPostgres: true },
+    config: {
+      action: 'streams.read',
+      role: 'viewer',
+      target: { kind: 'none' },
+      previews: 'always',
+      worksWithoutPostgres: true,
+    },
     schema: {
       operationId: 'getStreams',
       summary: 'Get the workers, shards, lag and moves of all streams',
@@ -18,9 +23,6 @@ export function getStreamsRoute(server: ApiServer, streams: StreamDeps): void {
         ...problemResponses('forbidden'),
       },
     },
-    handler: (request, reply) => {
-      requireRole(request.caller, 'viewer', 'read streams');
-      return reply.send(streams.read());
-    },
+    handler: (_request, reply) => reply.send(streams.read()),
   });
 }

@@ -13,6 +13,7 @@ import {
   listKnownResources,
   readStalledOperations,
 } from './due-operations.ts';
+import { identifyById, identifyByNames, identifyByOperation } from './identify.ts';
 import { readLeader } from './leadership.ts';
 import {
   leaseDatabase,
@@ -53,6 +54,9 @@ export function createDatabaseStore(postgres: Postgres) {
     readQueue: readQueue.bind(null, postgres.prisma),
     ...bindAll(postgres, {
       createDatabase,
+      identifyByNames,
+      identifyById,
+      identifyByOperation,
       getDatabase,
       getLastDatabase,
       resolveDatabase,

@@ -40,6 +40,7 @@ import { findManaging, getAdopted } from './requests/adopted.ts';
 import { listLiveRecords } from './requests/clear-namespace.ts';
 import { findHealthySpec } from './requests/find-rollback-spec.ts';
 import { findRevisionByKey, getAwaited, readWarnings } from './requests/get-awaited.ts';
+import { identifyByDeadLetter, identifyByNames, identifyByRequest } from './requests/identify.ts';
 import { listAppliedSpecs } from './requests/list-applied-specs.ts';
 import { listDatabaseUsers } from './requests/list-database-users.ts';
 import { listDatabaseReleaseCommands, listReleaseCommands } from './requests/list-releases.ts';
@@ -91,6 +92,9 @@ export function createDeploymentStores(postgres: Postgres) {
       findManaging: withErrorConversion(findManaging.bind(null, postgres.prisma)),
       checkAddresses: withErrorConversion(checkAddresses.bind(null, postgres.prisma)),
       ...bindAll(postgres, {
+        identifyByNames,
+        identifyByRequest,
+        identifyByDeadLetter,
         getRequest,
         listRequests,
         getDeployment,

@@ -7,6 +7,7 @@ export { type Clock, systemClock } from './clock.ts';
 export { toNumbers, toSafeNumber, tryDecode } from './decode.ts';
 export { decodeText } from './decode-text.ts';
 export { parseEnvFile } from './env-file.ts';
+export { routeRoles } from './gen/route-roles.ts';
 export { citedPaths, citeGuide, guidePaths } from './guide-paths.ts';
 export {
   formatIdentifier,
@@ -26,8 +27,6 @@ export { readBody } from './read-body.ts';
 export {
   acceptRiskRole,
   databaseOperationRoles,
-  type RouteRole,
-  routeRoles,
 } from './required-roles.ts';
 export { fail, ok, type Result } from './result.ts';
 export { getShare } from './share.ts';

@@ -25,8 +25,17 @@ export type Scope = {
   };
   /** For a request with a preview's ID: it only has `teams.own`, and no shared namespace. */
   readonly isConfined?: boolean;
-  /** For changes: previews in these states are left out. Only `inScope` applies this, in SQL. */
-  readonly hiddenPreviews?: readonly string[];
+};
+
+/** Which deployment or database a name or an ID stands for. It has what `isInScope` needs. */
+export type ResourceIdentity = {
+  /** As it was created: `web` or `web.shop`. */
+  readonly name: string;
+  readonly namespace: string;
+  /** Who created it. */
+  readonly userId: string;
+  /** It only has a history, and its name is free. */
+  readonly isDeleted: boolean;
 };
 
 /** For the overview, which the caller can narrow further. */

@@ -18,7 +18,7 @@ export {
   createRecoveryStore,
   type RecoveryStore,
 } from './recovery.ts';
-export { isInScope, lentStates } from './scope.ts';
+export { isInScope } from './scope.ts';
 export {
   createTeamStore,
   type PreviewPool,

@@ -34,6 +34,8 @@ export type ScopedPage = {
   readonly where: readonly (Sql | false)[];
   /** Only rows with this value. They are read from the index on (expression, key), in any scope. */
   readonly indexed?: { readonly expression: Sql; readonly value: string } | undefined;
+  /** With `indexed`: also the rows with this condition. Its index has no order, so all are read. */
+  readonly alsoIndexed?: Sql;
   /** Only rows in these namespaces. */
   readonly namespaces?: readonly string[] | undefined;
   /** The last key of the previous page. */
@@ -63,7 +65,7 @@ export function listInScope<Row>(
   scope: Scope,
   page: ScopedPage,
 ): Promise<readonly Row[]> {
-  const { indexed, namespaces, after } = page;
+  const { indexed, alsoIndexed, namespaces, after } = page;
   const [alias, column, order] = [raw(list.alias), raw(list.key), raw(list.order)];
   const key = sql`${alias}.${column}`;
   // Subqueries hide values from the planner, so it reuses a plan. Planning would take as long as
@@ -86,7 +88,12 @@ export function listInScope<Row>(
     ${keys} AND ${expression} = ANY(ARRAY[${value}])
      ORDER BY ${expression} ${order}, ${key} ${order} LIMIT ${limit})`;
   const selectKeys = () => {
-    if (indexed !== undefined) return keysWith(indexed.expression, indexed.value);
+    if (indexed !== undefined) {
+      const found = keysWith(indexed.expression, indexed.value);
+      if (alsoIndexed === undefined) return found;
+      // OFFSET 0 keeps the planner from scanning the primary key for its order.
+      return sql`${found} UNION ALL (${keys} AND ${alsoIndexed} OFFSET 0)`;
+    }
     const sources = findSources(scope, namespaces);
     if (sources === null || (list.lacksNamespaceIndex && sources.namespaces.length > 0)) {
       return sql`${keys} ORDER BY ${key} ${order} LIMIT ${limit}`;

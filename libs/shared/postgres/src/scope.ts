@@ -27,13 +27,7 @@ function toArray(names: readonly string[] = []): Sql {
 }
 
 /** The same rule in SQL, for a table with the columns `user_id` and `namespace`. */
-export function inScope(alias: Alias, scope: Scope): Sql {
-  if (scope.hiddenPreviews === undefined) return isAccessible(alias, scope);
-  const isHidden = isInPreview(sql`${raw(alias)}.namespace`, scope.hiddenPreviews);
-  return sql`(${isAccessible(alias, scope)} AND NOT ${isHidden})`;
-}
-
-function isAccessible(alias: Alias, { userId, teams, isConfined }: Scope): Sql {
+export function inScope(alias: Alias, { userId, teams, isConfined }: Scope): Sql {
   if (userId === null) return sql`true`;
   const row = raw(alias);
   if (isConfined) return sql`${row}.namespace = ANY(${toArray(teams?.own)})`;
@@ -41,12 +35,9 @@ function isAccessible(alias: Alias, { userId, teams, isConfined }: Scope): Sql {
     OR (${row}.user_id = (SELECT ${userId}::text) AND (${row}.namespace = ANY(${toArray(teams?.all)})) IS NOT TRUE))`;
 }
 
-/** The states in which everything in a namespace belongs to its preview. */
-export const lentStates: readonly string[] = ['open', 'closing'];
-
-/** SQL: whether this namespace has a preview in one of these states. */
-export function isInPreview(namespace: Sql, states = lentStates): Sql {
-  return sql`(${namespace} IN (SELECT namespace FROM previews WHERE state = ANY(${toArray(states)})))`;
+/** SQL: whether everything in this namespace belongs to a preview. */
+export function isInPreview(namespace: Sql): Sql {
+  return sql`(${namespace} IN (SELECT namespace FROM previews WHERE state IN ('open', 'closing')))`;
 }
 
 /**

@@ -9,6 +9,7 @@ import type {
 } from 'fastify';
 import type { Caller } from './caller.ts';
 import type { RequestSlot } from './in-flight.ts';
+import type { Target } from './target.ts';
 
 export type ApiServer = FastifyInstance<
   RawServerDefault,
@@ -22,6 +23,8 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** The authenticated user. Set before any handler of /api/v1 runs, except for the ping. */
     caller: Caller;
+    /** What the request is about. Set for the same handlers as `caller`. */
+    target: Target;
     /** Its place among the requests in flight. Set for the same handlers as `caller`. */
     slot: RequestSlot;
   }

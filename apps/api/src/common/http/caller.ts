@@ -26,9 +26,12 @@ export type Identity = {
 
 export type Caller = Identity & {
   readonly teams: CallerTeams;
-  /** Set if the request is for a preview. ../../previews/guard.ts sets this and the next field. */
+  /** Set for a request with a preview's ID, and for a change in a preview. */
   readonly previewId?: string;
-  readonly scopeLimits?: Pick<Scope, 'isConfined' | 'hiddenPreviews'>;
+  /** The request has a preview's ID, so it only reaches that namespace. */
+  readonly isConfined?: true;
+  /** The target's namespace, if it is in a pool, but can't be lent because something is in it. */
+  readonly occupiedNamespace?: string;
 };
 
 /** The teams at the time when the request arrived. Read next: ../../tenancy/teams/membership.ts. */
@@ -85,8 +88,9 @@ export function toActor({ userId, role, remoteAddress, pipeline }: Caller): Acto
 }
 
 /** Admins and viewers see all rows. Users see those of their teams, and their own in other namespaces. */
-export function toScope({ userId, role, teams: { own, all }, scopeLimits }: Caller): Scope {
-  return { userId: role === 'user' ? userId : null, teams: { own, all }, ...scopeLimits };
+export function toScope({ userId, role, teams: { own, all }, isConfined }: Caller): Scope {
+  const scope = { userId: role === 'user' ? userId : null, teams: { own, all } };
+  return isConfined ? { ...scope, isConfined } : scope;
 }
 
 /** For what a change only refers to, such as a database's host. Any role is enough for that. */

@@ -1,6 +1,5 @@
 /** Decides whose slots a request uses. Read next: slots.ts. */
-import { getShare, isObject, splitIdentifier } from '@windlass/base';
-import type { FastifyRequest } from 'fastify';
+import { getShare } from '@windlass/base';
 import type { Caller } from './caller.ts';
 
 /** A slot counts towards all three. */
@@ -30,19 +29,4 @@ function listChargeableNamespaces({ teams: { roles } }: Caller): readonly string
   const all = [...roles.keys()].sort();
   const changeable = all.filter((namespace) => roles.get(namespace) !== 'reader');
   return changeable.length > 0 ? changeable : all;
-}
-
-/** The namespace in the path, the query or the body. The request needn't be validated yet. */
-export function findNamedNamespace({
-  params,
-  query,
-  body,
-}: Pick<FastifyRequest, 'params' | 'query' | 'body'>): string | null {
-  for (const part of [params, query, body].filter(isObject)) {
-    const { namespace, id, identifier = id } = part;
-    const suffix = typeof identifier === 'string' ? splitIdentifier(identifier).namespace : null;
-    if (suffix !== null) return suffix;
-    if (typeof namespace === 'string') return namespace;
-  }
-  return null;
 }

@@ -18,7 +18,7 @@ const teams = [
   { namespace: 'blue', team: 'blue', users: ['bob'] },
 ];
 
-async function start(limits: Partial<Parameters<typeof limitRequestsInFlight>[1]> = {}) {
+async function start(limits: Partial<Parameters<typeof limitRequestsInFlight>[2]> = {}) {
   const log = createLog({ app: 'test', level: 'error', format: 'json' });
   const server = createHttpServer({
     app: 'test',
@@ -34,7 +34,7 @@ async function start(limits: Partial<Parameters<typeof limitRequestsInFlight>[1]
       request.caller = testCaller(String(request.headers['user']), () => teams);
       setImmediate(() => events.emit('arrived', reply.raw));
     });
-    limitRequestsInFlight(api, {
+    limitRequestsInFlight(api, () => null, {
       reads: two,
       writes: two,
       queued: two,

@@ -10,7 +10,7 @@ import { Readable } from 'node:stream';
 import { raceDeadline } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { type Claimant, findNamedNamespace, toClaimant } from './claimant.ts';
+import { type Claimant, toClaimant } from './claimant.ts';
 import { createSlotQueue, type SlotQueue } from './slot-queue.ts';
 import { createSlots, describeLimit, type SlotLimits, type Slots } from './slots.ts';
 
@@ -41,8 +41,16 @@ type Lane = {
   readonly limits: typeof inFlightLimits;
 };
 
-/** Call this after `guardRoutes`, and before adding routes. */
-export function limitRequestsInFlight(server: FastifyInstance, limits = inFlightLimits): void {
+/**
+ * Call this after `guardRoutes`, and before adding routes.
+ *
+ * @param readNamespace the one that the path or the query names, because the body isn't read yet
+ */
+export function limitRequestsInFlight(
+  server: FastifyInstance,
+  readNamespace: (request: FastifyRequest) => string | null,
+  limits = inFlightLimits,
+): void {
   const createLane = (running: SlotLimits, turns: SlotQueue | null): Lane => ({
     running: createSlotQueue(running),
     queued: createSlots(limits.queued),
@@ -54,7 +62,7 @@ export function limitRequestsInFlight(server: FastifyInstance, limits = inFlight
   server.decorateRequest('slot');
   server.addHook('preParsing', async (request, reply) => {
     const isRead = request.method === 'GET' || request.method === 'HEAD';
-    const claimant = toClaimant(request.caller, findNamedNamespace(request));
+    const claimant = toClaimant(request.caller, readNamespace(request));
     const slot = new RequestSlot(isRead ? reads : writes, claimant);
     request.slot = slot;
     // The client may have left while it was authenticated.

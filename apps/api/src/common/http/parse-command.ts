@@ -2,7 +2,6 @@
 import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Command, Precondition, Wait } from '../use-cases/command.ts';
-import { findNamedNamespace } from './claimant.ts';
 import { parseIfMatch } from './entity-tag.ts';
 
 /** The route's schema has validated it, and has added the default timeout. */
@@ -13,10 +12,9 @@ type Query = {
   readonly timeoutSeconds?: number;
 };
 
-type Request = Pick<
-  FastifyRequest,
-  'caller' | 'slot' | 'method' | 'headers' | 'params' | 'body'
-> & { readonly query: Query };
+type Request = Pick<FastifyRequest, 'caller' | 'target' | 'slot' | 'method' | 'headers'> & {
+  readonly query: Query;
+};
 
 /** @throws WindlassError `validation-failed` if a header is malformed or contradicts another one */
 export function parseCommand(request: Request, reply: FastifyReply): Command {
@@ -39,7 +37,7 @@ function toWait(request: Request, reply: FastifyReply, until: Wait['until']): Wa
     until,
     timeoutSeconds: request.query.timeoutSeconds ?? 0,
     signal: watchDisconnect(reply),
-    namespace: findNamedNamespace(request),
+    namespace: request.target.namespace,
     idleDuring: (idle) => request.slot.releaseDuring(idle),
   };
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type TestTeam, testCaller } from '../../testing/teams.ts';
-import { findNamedNamespace, toClaimant } from './claimant.ts';
+import { toClaimant } from './claimant.ts';
 import { createSlots, type Slots } from './slots.ts';
 
 const limits = { max: 64, perUserMax: 16 };
@@ -74,13 +74,4 @@ it('frees a slot once, however often it is released', () => {
 it('charges a namespace for its readers only if they have no higher role elsewhere', () => {
   expect(claim('member-0', 'blue').share).toBe('red-0');
   expect(claim('rita', 'blue').share).toBe('blue');
-});
-
-it.each([
-  [{ params: { id: 'web.red' }, query: { namespace: 'blue' } }, 'red'],
-  [{ params: { id: 'web' }, body: { namespace: 'red' } }, 'red'],
-  [{ body: { identifier: 'web.red' } }, 'red'],
-  [{ query: { namespace: ['red', 'blue'] } }, null],
-])('finds the namespace of %j', (parts, expected) => {
-  expect(findNamedNamespace({ params: {}, query: {}, body: undefined, ...parts })).toBe(expected);
 });

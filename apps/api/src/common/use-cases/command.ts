@@ -29,7 +29,7 @@ export type Wait = {
   readonly timeoutSeconds: number;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
-  /** The namespace that the request names, if any. The caller may not be a member. */
+  /** The namespace of the request's target, if any. The caller may not be a member. */
   readonly namespace: string | null;
   /** The request doesn't count as in flight until `idle` resolves. Then it waits for its turn. */
   readonly idleDuring: (idle: Promise<void>) => Promise<void>;

@@ -4,6 +4,8 @@ import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
+import { keepNamespace } from '../../common/http/target.ts';
+import { neverAdopt } from '../../previews/rules.ts';
 import { adoptDatabase } from '../adopt.ts';
 import { unadoptDatabase } from '../change.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
@@ -24,7 +26,13 @@ const retryOrDryRun = { anyOf: [{ $ref: 'AcceptedOperation#' }, { $ref: 'Databas
 
 export function databaseAdoptionRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.post(`${databasesPath}/:id/adopt`, {
-    config: { action: 'database.adopt', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.adopt',
+      role: 'owner',
+      target: { kind: 'database', name: 'path.id', namespace: 'body.namespace', creates: true },
+      previews: neverAdopt,
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'adoptDatabase',
       summary: 'Take over a running database',
@@ -45,8 +53,8 @@ export function databaseAdoptionRoutes(server: ApiServer, deps: DatabaseDeps): v
     },
     handler: async (request, reply) => {
       const result = await adoptDatabase(deps, parseCommand(request, reply), {
-        name: request.params.id,
-        body: request.body,
+        name: request.target.name,
+        body: keepNamespace(request.params.id, request),
         validateSpec: request.compileValidationSchema(adoptedSpecSchema, 'body'),
       });
       return 'database' in result ? sendOperation(reply, result) : reply.send(result);
@@ -54,7 +62,12 @@ export function databaseAdoptionRoutes(server: ApiServer, deps: DatabaseDeps): v
   });
 
   server.post(`${databasesPath}/:id/unadopt`, {
-    config: { action: 'database.unadopt' },
+    config: {
+      action: 'database.unadopt',
+      role: 'owner',
+      target: { kind: 'database', name: 'path.id' },
+      previews: neverAdopt,
+    },
     schema: {
       operationId: 'unadoptDatabase',
       summary: 'Stop managing a database, and leave it running',
@@ -72,7 +85,7 @@ export function databaseAdoptionRoutes(server: ApiServer, deps: DatabaseDeps): v
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      return sendOperation(reply, await unadoptDatabase(deps, command, request.params.id));
+      return sendOperation(reply, await unadoptDatabase(deps, command, request.target.name));
     },
   });
 }

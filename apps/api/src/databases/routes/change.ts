@@ -27,7 +27,12 @@ const deletionQuery = Type.Object(
 
 export function changeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.patch(`${databasesPath}/:id`, {
-    config: { action: 'database.change' },
+    config: {
+      action: 'database.change',
+      role: 'deployer',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'changeDatabase',
       summary: 'Change the deletion protection, the drift policy or the interval of restore tests',
@@ -43,7 +48,7 @@ export function changeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const database = await changeSettings(deps, command, request.params.id, request.body);
+      const database = await changeSettings(deps, command, request.target.name, request.body);
       return reply
         .header('etag', getDatabaseEtag(database))
         .send(presentDatabase(database, request.caller.teams));
@@ -51,7 +56,12 @@ export function changeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
   });
 
   server.delete(`${databasesPath}/:id`, {
-    config: { action: 'database.delete' },
+    config: {
+      action: 'database.delete',
+      role: 'owner',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'deleteDatabase',
       summary: 'Delete a database',
@@ -75,7 +85,7 @@ export function changeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
       const removesData = request.query.data === 'delete';
-      const result = await deleteDatabase(deps, command, request.params.id, removesData);
+      const result = await deleteDatabase(deps, command, request.target.name, removesData);
       return sendOperation(reply, result);
     },
   });

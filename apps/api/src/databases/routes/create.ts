@@ -4,6 +4,8 @@ import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../common/http/schemas/responses.ts';
+import { keepNamespace } from '../../common/http/target.ts';
+import { whileOpenWithoutBackups } from '../../previews/rules.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { createDatabase, putDatabase } from '../put.ts';
 import { createDatabaseReference } from '../schemas/database.ts';
@@ -23,7 +25,18 @@ const unchangedOrDryRun = {
 
 export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.post(databasesPath, {
-    config: { action: 'database.create' },
+    config: {
+      action: 'database.create',
+      role: 'deployer',
+      target: {
+        kind: 'database',
+        name: 'body.name',
+        namespace: 'body.namespace',
+        creates: true,
+        copyOf: 'body.restore.database',
+      },
+      previews: whileOpenWithoutBackups,
+    },
     schema: {
       operationId: 'createDatabase',
       summary: 'Create a database',
@@ -48,12 +61,24 @@ export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      return sendOperation(reply, await createDatabase(deps, command, request.body));
+      const body = { ...keepNamespace(request.body.name, request), name: request.target.name };
+      return sendOperation(reply, await createDatabase(deps, command, body));
     },
   });
 
   server.put(`${databasesPath}/:id`, {
-    config: { action: 'database.put' },
+    config: {
+      action: 'database.put',
+      role: 'deployer',
+      target: {
+        kind: 'database',
+        name: 'path.id',
+        namespace: 'body.namespace',
+        creates: true,
+        copyOf: 'body.restore.database',
+      },
+      previews: whileOpenWithoutBackups,
+    },
     schema: {
       operationId: 'putDatabase',
       summary: 'Create or update a database',
@@ -82,7 +107,8 @@ export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const result = await putDatabase(deps, command, { ...request.body, name: request.params.id });
+      const body = { ...keepNamespace(request.params.id, request), name: request.target.name };
+      const result = await putDatabase(deps, command, body);
       return 'database' in result ? sendPut(reply, result) : reply.send(result);
     },
   });

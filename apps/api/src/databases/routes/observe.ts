@@ -31,7 +31,7 @@ import { podsQuery } from '../../common/cluster/schemas.ts';
 import { addUsage } from '../../common/cluster/usage.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { toScope } from '../../common/http/caller.ts';
-import { findNamedNamespace, toClaimant } from '../../common/http/claimant.ts';
+import { toClaimant } from '../../common/http/claimant.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { graphsQuery } from '../../graphs/schemas.ts';
 import { logDescription, logQuery, logResponses, sendLogs } from '../../logs/log-endpoint.ts';
@@ -101,7 +101,13 @@ async function readCredentials(
 
 export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.get(`${databasesPath}/:id/connection`, {
-    config: { action: 'database.connection', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.connection',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDatabaseConnection',
       summary: 'Get the address of a database',
@@ -110,7 +116,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       ...describeRead('The address.', 'DatabaseConnection'),
     },
     handler: async (request, reply) => {
-      const found = await requireRunning(deps, request.caller, request.params.id);
+      const found = await requireRunning(deps, request.caller, request.target.name);
       requireNoCopy(found.database);
       const info = found.driver.connection(found.database);
       const external = await findExternalAddress(deps.kube, found.database, info);
@@ -119,7 +125,13 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
   });
 
   server.get(`${databasesPath}/:id/credentials`, {
-    config: { action: 'database.credentials', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.credentials',
+      role: 'owner',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDatabaseCredentials',
       summary: 'Get the user name and password',
@@ -127,7 +139,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       ...describeRead('The credentials.', 'DatabaseCredentials'),
     },
     handler: async (request, reply) => {
-      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
+      const { database, driver } = await requireRunning(deps, request.caller, request.target.name);
       requireNoCopy(database);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'database.credentials', database.name, database.namespace);
@@ -137,7 +149,13 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
   });
 
   server.get(`${databasesPath}/:id/read-only/credentials`, {
-    config: { action: 'database.read-only-credentials', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.read-only-credentials',
+      role: 'deployer',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getReadOnlyCredentials',
       summary: 'Get the user name and password of the read-only login',
@@ -146,7 +164,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       ...describeRead('The credentials.', 'DatabaseCredentials'),
     },
     handler: async (request, reply) => {
-      const { database } = await requireRunning(deps, request.caller, request.params.id);
+      const { database } = await requireRunning(deps, request.caller, request.target.name);
       const { name, namespace } = database;
       const login = requireReadOnlyLogin(database);
       const kube = requireKube(deps.kube);
@@ -157,7 +175,13 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
   });
 
   server.get(`${databasesPath}/:id/pods`, {
-    config: { action: 'database.pods', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.pods',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'listDatabasePods',
       summary: 'List the pods of a database',
@@ -166,7 +190,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       ...describeRead('The pods.', 'PodList'),
     },
     handler: async (request, reply) => {
-      const { database } = await requireRunning(deps, request.caller, request.params.id);
+      const { database } = await requireRunning(deps, request.caller, request.target.name);
       const pods = await listDatabasePods(requireKube(deps.kube), database);
       const items = pods.map((pod) => ({ ...presentPod(pod, pods), isPrimary: isPrimary(pod) }));
       if (!request.query.usage) return reply.send({ items, nextCursor: null });
@@ -176,7 +200,13 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
   });
 
   server.get(`${databasesPath}/:id/graphs`, {
-    config: { action: 'database.graphs', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.graphs',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDatabaseGraphs',
       summary: 'Get the CPU, memory and disk usage of a database over time',
@@ -184,17 +214,22 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       querystring: graphsQuery,
       ...describeRead('The graphs, with its operations as markers.', 'Graphs'),
     },
-    handler: (request) => {
-      const { caller, params, query } = request;
-      const claimant = toClaimant(caller, findNamedNamespace(request));
+    handler: ({ caller, target, query }) => {
+      const claimant = toClaimant(caller, target.namespace);
       return deps.readGraphs(claimant, query.range ?? 'hour', () =>
-        readGraphSubject(deps, caller, params.id),
+        readGraphSubject(deps, caller, target.name),
       );
     },
   });
 
   server.get(`${databasesPath}/:id/events`, {
-    config: { action: 'database.events', rateLimit: eventsRateLimit },
+    config: {
+      action: 'database.events',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: eventsRateLimit,
+    },
     schema: {
       operationId: 'listDatabaseEvents',
       summary: 'List the Kubernetes events of a database',
@@ -203,7 +238,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       ...describeRead('The events.', 'ClusterEventList'),
     },
     handler: async (request, reply) => {
-      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
+      const { database, driver } = await requireRunning(deps, request.caller, request.target.name);
       const { namespace, resourceName: name } = database;
       const kube = requireKube(deps.kube);
       const [resource, pods] = await Promise.all([
@@ -218,7 +253,13 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
 
   server.get(`${databasesPath}/:id/logs`, {
     exposeHeadRoute: false,
-    config: { action: 'database.logs', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.logs',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDatabaseLogs',
       summary: 'Get or follow the logs of a database',
@@ -229,7 +270,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
     },
     handler: async (request, reply) => {
       const { query } = request;
-      const { database } = await requireRunning(deps, request.caller, request.params.id);
+      const { database } = await requireRunning(deps, request.caller, request.target.name);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'database.logs', database.name, database.namespace);
       const pods = await listDatabasePods(kube, database);
@@ -244,7 +285,13 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
   });
 
   server.get(`${databasesPath}/:id/backups`, {
-    config: { action: 'database.backups', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.backups',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'listDatabaseBackups',
       summary: 'List the backups of a database',
@@ -253,7 +300,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       ...describeRead('The backups.', 'BackupList'),
     },
     handler: async (request, reply) => {
-      const database = await requireSource(deps, request.caller, request.params.id);
+      const database = await requireSource(deps, request.caller, request.target.name);
       const { backups, window } = await readBackups(requireKube(deps.kube), database);
       // There is nothing to go back to before the oldest backup.
       const since = backups.at(-1)?.createdAt;
@@ -280,7 +327,13 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
   });
 
   server.get(`${databasesPath}/:id/drift`, {
-    config: { action: 'database.drift', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.drift',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDatabaseDrift',
       summary: 'Compare the resource with the spec',
@@ -288,7 +341,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       ...describeRead('The differences.', 'DatabaseDrift'),
     },
     handler: async (request, reply) => {
-      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
+      const { database, driver } = await requireRunning(deps, request.caller, request.target.name);
       const { namespace, resourceName: name, spec, driftPolicy } = database;
       const kube = requireKube(deps.kube);
       const key = { namespace, name, deadlineMs: clusterDeadlineMs };

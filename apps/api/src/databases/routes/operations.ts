@@ -8,10 +8,16 @@ import { parseCommand } from '../../common/http/parse-command.ts';
 import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
 import { oneOf } from '../../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
+import { whileOpenWithoutBackups } from '../../previews/rules.ts';
 import { cancelOperation, retryOperation, startOperation } from '../change.ts';
 import { addWaitReason, readOperation } from '../complete.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
+import {
+  requireOwnerIfDeletionWaits,
+  requireRoleOfOriginal,
+  requireRoleOfType,
+} from '../operation-roles.ts';
 import { presentOperation, startOperationReference } from '../schemas/operation.ts';
 import { databaseParams, operationParams, operationWaitQuery } from '../schemas/parameters.ts';
 import { databasesPath, operationsPath, sendOperation } from './respond.ts';
@@ -27,7 +33,13 @@ const rotations: readonly OperationType[] = [
 
 export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.post(`${databasesPath}/:id/operations`, {
-    config: { action: 'database.operate' },
+    config: {
+      action: 'database.operate',
+      role: 'responder',
+      furtherRole: requireRoleOfType,
+      target: { kind: 'database', name: 'path.id' },
+      previews: whileOpenWithoutBackups,
+    },
     schema: {
       operationId: 'startDatabaseOperation',
       summary: 'Start an operation on a database',
@@ -41,13 +53,18 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const { params, body } = request;
-      return sendOperation(reply, await startOperation(deps, command, params.id, body));
+      const { target, body } = request;
+      return sendOperation(reply, await startOperation(deps, command, target.name, body));
     },
   });
 
   server.get(`${databasesPath}/:id/operations`, {
-    config: { action: 'database.operations' },
+    config: {
+      action: 'database.operations',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listDatabaseOperations',
       summary: 'List the operations on a database',
@@ -60,7 +77,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
       },
     },
     handler: async (request) => {
-      const database = await requireDatabase(deps, request.caller, request.params.id);
+      const database = await requireDatabase(deps, request.caller, request.target.name);
       const { projected, unsettled } = await deps.databases.readQueue(database);
       const { id } = database;
       return readPage(
@@ -76,7 +93,12 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
   });
 
   server.get(`${operationsPath}/:id`, {
-    config: { action: 'operation.read' },
+    config: {
+      action: 'operation.read',
+      role: 'reader',
+      target: { kind: 'operation', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'getOperation',
       summary: 'Get an operation',
@@ -89,7 +111,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const operation = presentOperation(await readOperation(deps, command, request.params.id));
+      const operation = presentOperation(await readOperation(deps, command, request.target.name));
       if (!rotations.includes(operation.type)) return operation;
       const restarts = await deps.listRestarts(toScope(request.caller), operation.id);
       return { ...operation, restarts };
@@ -97,7 +119,13 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
   });
 
   server.post(`${operationsPath}/:id/cancel`, {
-    config: { action: 'operation.cancel' },
+    config: {
+      action: 'operation.cancel',
+      role: 'responder',
+      furtherRole: requireOwnerIfDeletionWaits.bind(null, deps),
+      target: { kind: 'operation', name: 'path.id' },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'cancelOperation',
       summary: 'Cancel an operation',
@@ -115,13 +143,19 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
       },
     },
     handler: async (request, reply) => {
-      const operation = await cancelOperation(deps, request.caller, request.params.id);
+      const operation = await cancelOperation(deps, request.caller, request.target.name);
       return reply.code(202).send(presentOperation(operation));
     },
   });
 
   server.post(`${operationsPath}/:id/retry`, {
-    config: { action: 'operation.retry' },
+    config: {
+      action: 'operation.retry',
+      role: 'responder',
+      furtherRole: requireRoleOfOriginal.bind(null, deps),
+      target: { kind: 'operation', name: 'path.id' },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'retryOperation',
       summary: 'Retry an operation',
@@ -135,7 +169,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      return sendOperation(reply, await retryOperation(deps, command, request.params.id));
+      return sendOperation(reply, await retryOperation(deps, command, request.target.name));
     },
   });
 }

@@ -42,6 +42,11 @@ const listQuerySchema = listQuery({
 
 export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.get(databasesPath, {
+    config: {
+      role: 'reader',
+      target: { kind: 'none', namespace: 'query.namespace' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listDatabases',
       summary: 'List databases',
@@ -58,6 +63,11 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
   });
 
   server.get(`${databasesPath}/engines`, {
+    config: {
+      role: 'none',
+      target: { kind: 'none' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listEngines',
       summary: 'List the engines and versions that the cluster offers',
@@ -78,7 +88,12 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
   });
 
   server.get(`${databasesPath}/:id`, {
-    config: { action: 'database.read' },
+    config: {
+      action: 'database.read',
+      role: 'reader',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'getDatabase',
       summary: 'Get a database',
@@ -91,7 +106,7 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
       },
     },
     handler: async (request, reply) => {
-      const database = await requireDatabase(deps, request.caller, request.params.id);
+      const database = await requireDatabase(deps, request.caller, request.target.name);
       const { projected } = await deps.databases.readQueue(database);
       const details = {
         plannedSpec: projected.spec,

@@ -11,7 +11,13 @@ import { databasesPath, sendOperation } from './respond.ts';
 
 export function verifyDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void {
   server.post(`${databasesPath}/:id/verify`, {
-    config: { action: 'database.verify', rateLimit: clusterRateLimit },
+    config: {
+      action: 'database.verify',
+      role: 'deployer',
+      target: { kind: 'database', name: 'path.id' },
+      previews: 'while-open',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'verifyDatabase',
       summary: 'Test that a database can be restored',
@@ -37,7 +43,7 @@ export function verifyDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      return sendOperation(reply, await verifyDatabase(deps, command, request.params.id));
+      return sendOperation(reply, await verifyDatabase(deps, command, request.target.name));
     },
   });
 }

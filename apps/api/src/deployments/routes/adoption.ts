@@ -6,7 +6,8 @@ import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { changeHeaders, createHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
-import { requireRole } from '../../tenancy/authorization/roles.ts';
+import { keepNamespace } from '../../common/http/target.ts';
+import { neverAdopt } from '../../previews/rules.ts';
 import { adoptDeployment } from '../adopt.ts';
 import { changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
@@ -18,7 +19,13 @@ import { sendResult } from './respond.ts';
 
 export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.post('/api/v1/deployments/:id/adopt', {
-    config: { action: 'deployment.adopt', rateLimit: clusterRateLimit },
+    config: {
+      action: 'deployment.adopt',
+      role: 'owner',
+      target: { kind: 'deployment', name: 'path.id', namespace: 'body.namespace', creates: true },
+      previews: neverAdopt,
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'adoptDeployment',
       summary: 'Take over a running Deployment',
@@ -49,8 +56,8 @@ export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
     },
     handler: async (request, reply) => {
       const { result, warning } = await adoptDeployment(deps, parseCommand(request, reply), {
-        identifier: request.params.id,
-        body: request.body,
+        identifier: request.target.name,
+        body: keepNamespace(request.params.id, request),
         validateSpec: request.compileValidationSchema(mergedSpecSchema, 'body'),
       });
       // Kubernetes sends its warnings in the same form.
@@ -60,7 +67,12 @@ export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
   });
 
   server.post('/api/v1/deployments/:id/unadopt', {
-    config: { action: 'deployment.unadopt' },
+    config: {
+      action: 'deployment.unadopt',
+      role: 'owner',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: neverAdopt,
+    },
     schema: {
       operationId: 'unadoptDeployment',
       summary: 'Stop managing a deployment, and leave it running',
@@ -75,13 +87,18 @@ export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const target = { identifier: request.params.id };
+      const target = { identifier: request.target.name };
       const change = { operation: Operation.Unadopt };
       return sendResult(reply, await changeDeployment(deps, command, target, change));
     },
   });
 
   server.get('/api/v1/unknown-objects', {
+    config: {
+      role: 'viewer',
+      target: { kind: 'none' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listUnknownObjects',
       summary: 'List the objects that have no record',
@@ -93,9 +110,6 @@ export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
         ...problemResponses('forbidden'),
       },
     },
-    handler: async ({ caller }) => {
-      requireRole(caller, 'viewer', 'list the objects that have no record');
-      return { items: await deps.recovery.listUnknown() };
-    },
+    handler: async () => ({ items: await deps.recovery.listUnknown() }),
   });
 }

@@ -34,7 +34,12 @@ function readMergePatchAsJson(
 
 export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.patch(`${requestsPath}/:id`, {
-    config: { action: 'request.update' },
+    config: {
+      action: 'request.update',
+      role: 'deployer',
+      target: { kind: 'request', name: 'path.id' },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'updateDeploymentRequest',
       summary: 'Change a deployment',
@@ -51,7 +56,7 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
     onRequest: readMergePatchAsJson,
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const target = { request: request.params.id };
+      const target = { request: request.target.name };
       const validateSpec = request.compileValidationSchema(mergedSpecSchema, 'body');
       const change = { operation: 'UPDATE', body: request.body, validateSpec } as const;
       return sendResult(reply, await changeDeployment(deps, command, target, change));
@@ -59,7 +64,12 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
   });
 
   server.delete(`${requestsPath}/:id`, {
-    config: { action: 'request.delete' },
+    config: {
+      action: 'request.delete',
+      role: 'owner',
+      target: { kind: 'request', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'deleteDeploymentRequest',
       summary: 'Delete a deployment by its request',
@@ -73,14 +83,19 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const target = { request: request.params.id };
+      const target = { request: request.target.name };
       const change = { operation: 'DELETE', body: request.query.data ?? 'keep' } as const;
       return sendResult(reply, await changeDeployment(deps, command, target, change));
     },
   });
 
   server.delete('/api/v1/deployments/:id', {
-    config: { action: 'deployment.delete' },
+    config: {
+      action: 'deployment.delete',
+      role: 'owner',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'deleteDeployment',
       summary: 'Delete a deployment by its name',
@@ -92,7 +107,7 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      const target = { identifier: request.params.id };
+      const target = { identifier: request.target.name };
       const change = { operation: 'DELETE', body: request.query.data ?? 'keep' } as const;
       return sendResult(reply, await changeDeployment(deps, command, target, change));
     },

@@ -4,6 +4,7 @@ import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
+import { keepNamespace } from '../../common/http/target.ts';
 import { createDeployment } from '../create.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { putDeployment } from '../put.ts';
@@ -14,7 +15,17 @@ import { requestsPath, sendResult } from './respond.ts';
 
 export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.post(`${requestsPath}/create`, {
-    config: { action: 'request.create' },
+    config: {
+      action: 'request.create',
+      role: 'deployer',
+      target: {
+        kind: 'new-deployment',
+        name: 'body.identifier',
+        namespace: 'body.namespace',
+        creates: true,
+      },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'createDeploymentRequest',
       summary: 'Create a deployment',
@@ -47,7 +58,12 @@ export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
   });
 
   server.put('/api/v1/deployments/:id', {
-    config: { action: 'deployment.put' },
+    config: {
+      action: 'deployment.put',
+      role: 'deployer',
+      target: { kind: 'deployment', name: 'path.id', namespace: 'body.namespace', creates: true },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'putDeployment',
       summary: 'Create or update a deployment',
@@ -71,7 +87,8 @@ export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
     },
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
-      return sendResult(reply, await putDeployment(deps, command, request.params.id, request.body));
+      const body = keepNamespace(request.params.id, request);
+      return sendResult(reply, await putDeployment(deps, command, request.target.name, body));
     },
   });
 }

@@ -1,8 +1,12 @@
 /** Dead letters: work that failed after all retries. Users can read, replay and drop them. */
 
+import { getReplayRole } from '@windlass/deployment-model';
+import type { FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
+import type { RejectionAudit } from '../../audit/rejections.ts';
+import { toRejection } from '../../audit/rejections-hook.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
-import { toActor, toScope } from '../../common/http/caller.ts';
+import { type Caller, toActor, toReadScope, toScope } from '../../common/http/caller.ts';
 import { listQuery, namespaceQuery, readPage } from '../../common/http/page.ts';
 import { emptyBody } from '../../common/http/schemas/parameters.ts';
 import { text } from '../../common/http/schemas/primitives.ts';
@@ -11,9 +15,18 @@ import {
   jsonResponse,
   problemResponses,
 } from '../../common/http/schemas/responses.ts';
+import { type AuthorizationDeps, readFacts } from '../../tenancy/authorization/authorize.ts';
+import { decide } from '../../tenancy/authorization/decide.ts';
+import type { Declaration, FurtherRole } from '../../tenancy/authorization/declaration.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { noDeadLetter } from '../errors.ts';
-import { lettersDefault, replayDeadLetter, replayDeadLetters } from '../replay.ts';
+import {
+  lettersDefault,
+  type ReplayResult,
+  replayDeadLetter,
+  replayDeadLetters,
+  tryReplay,
+} from '../replay.ts';
 import { presentDeadLetter } from '../schemas/dead-letter.ts';
 import { deadLetterParams } from '../schemas/parameters.ts';
 import { acceptedHeaders } from '../schemas/responses.ts';
@@ -26,6 +39,8 @@ const listQuerySchema = listQuery({
   ),
   reason: Type.Optional(text('Only reasons that contain this text, in any case.', 200)),
 });
+
+const replayAllAction = 'dead-letter.replay-all';
 
 /** Dead letters per request. Replaying this many takes a few seconds. */
 const lettersMax = 500;
@@ -50,9 +65,19 @@ const replayBody = Type.Unsafe<{ ids?: string[]; limit?: number } | null>({
   examples: [{ limit: 100 }],
 });
 
-export function deadLetterRoutes(server: ApiServer, deps: DeploymentDeps): void {
+type Deps = DeploymentDeps & {
+  readonly authorization: AuthorizationDeps;
+  readonly rejections: RejectionAudit;
+};
+
+export function deadLetterRoutes(server: ApiServer, deps: Deps): void {
   const { deadLetters } = deps;
   server.get('/api/v1/dead-letters', {
+    config: {
+      role: 'reader',
+      target: { kind: 'none', namespace: 'query.namespace' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listDeadLetters',
       summary: 'List dead letters',
@@ -69,7 +94,12 @@ export function deadLetterRoutes(server: ApiServer, deps: DeploymentDeps): void 
   });
 
   server.get('/api/v1/dead-letters/:id', {
-    config: { action: 'dead-letter.read' },
+    config: {
+      action: 'dead-letter.read',
+      role: 'reader',
+      target: { kind: 'dead-letter', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'getDeadLetter',
       summary: 'Get a dead letter',
@@ -80,14 +110,20 @@ export function deadLetterRoutes(server: ApiServer, deps: DeploymentDeps): void 
       },
     },
     handler: async (request, reply) => {
-      const letter = await deadLetters.getDeadLetter(toScope(request.caller), request.params.id);
+      const letter = await deadLetters.getDeadLetter(toScope(request.caller), request.target.name);
       if (letter === null) throw noDeadLetter();
       return reply.send(presentDeadLetter(letter, request.caller.teams));
     },
   });
 
+  const replayOne: Declaration = {
+    role: 'responder',
+    furtherRole: requireRoleOfOriginal.bind(null, deps),
+    target: { kind: 'dead-letter', name: 'path.id' },
+    previews: 'while-open',
+  };
   server.post('/api/v1/dead-letters/:id/replay', {
-    config: { action: 'dead-letter.replay' },
+    config: { action: 'dead-letter.replay', ...replayOne },
     schema: {
       operationId: 'replayDeadLetter',
       summary: 'Retry a dead letter',
@@ -108,29 +144,42 @@ export function deadLetterRoutes(server: ApiServer, deps: DeploymentDeps): void 
       },
     },
     handler: async (request, reply) => {
-      const record = await replayDeadLetter(deps, request.caller, request.params.id);
+      const record = await replayDeadLetter(deps, request.caller, request.target.name);
       return sendResult(reply, { record, isAccepted: true });
     },
   });
 
   server.post('/api/v1/dead-letters/replay', {
-    config: { action: 'dead-letter.replay-all' },
+    config: {
+      action: replayAllAction,
+      role: 'responder',
+      target: { kind: 'none' },
+      previews: 'while-open',
+    },
     schema: {
       operationId: 'replayDeadLetters',
       summary: 'Retry several dead letters',
       description:
-        'Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true.',
+        'Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true. Each one needs the same rights as a single replay, or counts as `rejected`.',
       body: replayBody,
       response: {
         200: jsonResponse('The results.', 'ReplayCounts'),
         ...problemResponses('malformed-body', 'unsupported-media-type'),
       },
     },
-    handler: (request) => replayDeadLetters(deps, request.caller, request.body ?? {}),
+    handler: (request) =>
+      replayDeadLetters(deps, request.caller, request.body ?? {}, (id) =>
+        replayAsPart(deps, replayOne, request, id),
+      ),
   });
 
   server.delete('/api/v1/dead-letters/:id', {
-    config: { action: 'dead-letter.drop' },
+    config: {
+      action: 'dead-letter.drop',
+      role: 'deployer',
+      target: { kind: 'dead-letter', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'dropDeadLetter',
       summary: 'Drop a dead letter',
@@ -138,10 +187,43 @@ export function deadLetterRoutes(server: ApiServer, deps: DeploymentDeps): void 
       params: deadLetterParams,
       response: { 204: emptyResponse('Dropped.'), ...problemResponses('not-found') },
     },
-    handler: async ({ caller, params }, reply) => {
-      const dropped = await deadLetters.dropDeadLetter(toScope(caller), params.id, toActor(caller));
+    handler: async ({ caller, target }, reply) => {
+      const dropped = await deadLetters.dropDeadLetter(
+        toScope(caller),
+        target.name,
+        toActor(caller),
+      );
       if (!dropped) throw noDeadLetter();
       return reply.code(204).send();
     },
   });
+}
+
+/** Otherwise, a responder could repeat a failed deletion. */
+async function requireRoleOfOriginal(
+  { deadLetters }: Deps,
+  { caller, params }: { readonly caller: Caller; readonly params: { readonly id: string } },
+): Promise<FurtherRole | null> {
+  const letter = await deadLetters.getDeadLetter(toReadScope(caller), params.id);
+  return letter === null ? null : { role: getReplayRole(letter.operation) };
+}
+
+/** Authorizes and audits one of several replays as if it were a request of its own. */
+async function replayAsPart(
+  deps: Deps,
+  route: Declaration,
+  { caller, method, headers }: FastifyRequest,
+  id: string,
+): Promise<ReplayResult> {
+  const request = { caller, method, headers, params: { id }, query: {}, body: null };
+  const facts = await readFacts(deps.authorization, route, request);
+  const decision = decide(caller, facts);
+  const result: ReplayResult = decision.ok
+    ? await tryReplay(deps, decision.value, id)
+    : { kind: 'rejected', error: decision.error };
+  if (result.kind === 'rejected' || result.kind === 'not-found') {
+    const error = result.kind === 'rejected' ? result.error : noDeadLetter();
+    deps.rejections.record(toRejection(caller, replayAllAction, facts.target, error));
+  }
+  return result;
 }

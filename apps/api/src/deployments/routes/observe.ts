@@ -8,7 +8,7 @@ import { podsQuery } from '../../common/cluster/schemas.ts';
 import { addUsage } from '../../common/cluster/usage.ts';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { toScope } from '../../common/http/caller.ts';
-import { findNamedNamespace, toClaimant } from '../../common/http/claimant.ts';
+import { toClaimant } from '../../common/http/claimant.ts';
 import { integer } from '../../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { graphsQuery } from '../../graphs/schemas.ts';
@@ -41,7 +41,13 @@ const logsQuery = Type.Object(
 
 export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.get('/api/v1/deployments/:id/pods', {
-    config: { action: 'deployment.pods', rateLimit: clusterRateLimit },
+    config: {
+      action: 'deployment.pods',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'listDeploymentPods',
       summary: 'List the pods of a deployment',
@@ -53,8 +59,8 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
         ...problemResponses('not-found', 'conflict'),
       },
     },
-    handler: async ({ caller, params, query }, reply) => {
-      const record = await requireDeployment(deps.requests, toScope(caller), params.id);
+    handler: async ({ caller, target, query }, reply) => {
+      const record = await requireDeployment(deps.requests, toScope(caller), target.name);
       const objects = await readDeploymentObjects(deps, record);
       const items = presentPods(objects, record.requestId);
       if (!query.usage || !objects.deployment) return reply.send({ items, nextCursor: null });
@@ -65,7 +71,13 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
   });
 
   server.get('/api/v1/deployments/:id/graphs', {
-    config: { action: 'deployment.graphs', rateLimit: clusterRateLimit },
+    config: {
+      action: 'deployment.graphs',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDeploymentGraphs',
       summary: 'Get the CPU and memory usage of a deployment over time',
@@ -77,17 +89,22 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
         ...problemResponses('not-found'),
       },
     },
-    handler: (request) => {
-      const { caller, params, query } = request;
-      const claimant = toClaimant(caller, findNamedNamespace(request));
+    handler: ({ caller, target, query }) => {
+      const claimant = toClaimant(caller, target.namespace);
       return deps.readGraphs(claimant, query.range ?? 'hour', (fromMs) =>
-        readGraphSubject(deps.requests, toScope(caller), params.id, fromMs),
+        readGraphSubject(deps.requests, toScope(caller), target.name, fromMs),
       );
     },
   });
 
   server.get('/api/v1/deployments/:id/ingress', {
-    config: { action: 'deployment.ingress', rateLimit: clusterRateLimit },
+    config: {
+      action: 'deployment.ingress',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDeploymentIngress',
       summary: 'Get the DNS target and the certificate of a deployment',
@@ -98,15 +115,21 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
         ...problemResponses('not-found'),
       },
     },
-    handler: async ({ caller, params }) => {
-      const record = await requireDeployment(deps.requests, toScope(caller), params.id);
+    handler: async ({ caller, target }) => {
+      const record = await requireDeployment(deps.requests, toScope(caller), target.name);
       return readIngressStatus(deps.kube, record, deps.ingressSettings.certificateIssuer);
     },
   });
 
   server.get('/api/v1/deployments/:id/logs', {
     exposeHeadRoute: false,
-    config: { action: 'deployment.logs', rateLimit: clusterRateLimit },
+    config: {
+      action: 'deployment.logs',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'getDeploymentLogs',
       summary: 'Get or follow the logs of a deployment',
@@ -115,14 +138,20 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       querystring: logsQuery,
       response: logResponses,
     },
-    handler: ({ params, query: { run, ...query } }, reply) =>
+    handler: ({ target, query: { run, ...query } }, reply) =>
       run === undefined
-        ? sendDeploymentLogs(deps, reply, params.id, query)
-        : sendRunLogs(deps, reply, params.id, { ...query, run }),
+        ? sendDeploymentLogs(deps, reply, target.name, query)
+        : sendRunLogs(deps, reply, target.name, { ...query, run }),
   });
 
   server.get('/api/v1/deployments/:id/events', {
-    config: { action: 'deployment.events', rateLimit: eventsRateLimit },
+    config: {
+      action: 'deployment.events',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+      rateLimit: eventsRateLimit,
+    },
     schema: {
       operationId: 'listDeploymentEvents',
       summary: 'List the Kubernetes events of a deployment',
@@ -134,8 +163,8 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
         ...problemResponses('not-found', 'conflict'),
       },
     },
-    handler: async ({ caller, params }, reply) => {
-      const record = await requireDeployment(deps.requests, toScope(caller), params.id);
+    handler: async ({ caller, target }, reply) => {
+      const record = await requireDeployment(deps.requests, toScope(caller), target.name);
       const objects = await readDeploymentObjects(deps, record);
       const items = await listClusterEvents(requireKube(deps.kube), record.namespace, objects);
       return reply.send({ items: [...items], nextCursor: null });
@@ -143,7 +172,13 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
   });
 
   server.get('/api/v1/deployments/:id/export', {
-    config: { rateLimit: clusterRateLimit },
+    config: {
+      action: 'deployment.export',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'exportDeployment',
       summary: 'Get the spec of what is in the cluster',
@@ -157,7 +192,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
     },
     handler: (request) => {
       const validateSpec = request.compileValidationSchema(mergedSpecSchema, 'body');
-      return exportDeployment(deps, request.caller, request.params.id, validateSpec);
+      return exportDeployment(deps, request.caller, request.target.name, validateSpec);
     },
   });
 }

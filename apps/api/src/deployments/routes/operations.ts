@@ -1,10 +1,12 @@
 /** Operations on a deployment: POST /api/v1/deployments/:id/<operation>. */
 
+import { acceptRiskRole } from '@windlass/base';
 import { Operation } from '@windlass/deployment-model';
 import { type TUnsafe, Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { changeHeaders, emptyBody } from '../../common/http/schemas/parameters.ts';
+import type { FurtherRole } from '../../tenancy/authorization/declaration.ts';
 import { type Change, changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
@@ -71,6 +73,12 @@ export const deploymentOperationRoutes = [
   }),
 ];
 
+function requireDeployerToAcceptRisk(request: {
+  readonly query: { readonly acceptRisk?: string };
+}): FurtherRole | null {
+  return request.query.acceptRisk === undefined ? null : { role: acceptRiskRole };
+}
+
 /** The type that Fastify gives a body. */
 type ValidatedBody<Body> = [Body] extends [undefined] ? unknown : Body;
 
@@ -88,7 +96,13 @@ function createOperationRoute<Body>(route: OperationRoute<Body>) {
   const verb = operation.toLowerCase();
   return (server: ApiServer, deps: DeploymentDeps): void => {
     server.post(`/api/v1/deployments/:id/${verb}`, {
-      config: { action: `deployment.${verb}` },
+      config: {
+        action: `deployment.${verb}`,
+        role: 'responder',
+        furtherRole: requireDeployerToAcceptRisk,
+        target: { kind: 'deployment', name: 'path.id' },
+        previews: 'while-open',
+      },
       schema: {
         operationId: `${verb}Deployment`,
         summary,
@@ -102,7 +116,7 @@ function createOperationRoute<Body>(route: OperationRoute<Body>) {
       },
       handler: async (request, reply) => {
         const command = parseCommand(request, reply);
-        const target = { identifier: request.params.id };
+        const target = { identifier: request.target.name };
         const change = toChange(request.body);
         return sendResult(reply, await changeDeployment(deps, command, target, change));
       },

@@ -38,6 +38,11 @@ const listQuerySchema = listQuery({
 export function readRequestRoutes(server: ApiServer, deps: DeploymentDeps): void {
   const { requests } = deps;
   server.get(requestsPath, {
+    config: {
+      role: 'reader',
+      target: { kind: 'none', namespace: 'query.namespace' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listDeploymentRequests',
       summary: 'List requests',
@@ -54,7 +59,12 @@ export function readRequestRoutes(server: ApiServer, deps: DeploymentDeps): void
   });
 
   server.get(`${requestsPath}/:id`, {
-    config: { action: 'request.read' },
+    config: {
+      action: 'request.read',
+      role: 'reader',
+      target: { kind: 'request', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'getDeploymentRequest',
       summary: 'Get a request',
@@ -69,9 +79,9 @@ export function readRequestRoutes(server: ApiServer, deps: DeploymentDeps): void
       },
     },
     handler: async (request, reply) => {
-      const { params, query, headers } = request;
+      const { target, query, headers } = request;
       const command = parseCommand(request, reply);
-      const result = await readRequest(deps, command, params.id, query.revision);
+      const result = await readRequest(deps, command, target.name, query.revision);
       const tag = entityTag(result.record.version);
       if (command.wait === null && matchesNone(headers['if-none-match'], tag)) {
         return reply.code(304).header('etag', tag).send();

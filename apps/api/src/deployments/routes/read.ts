@@ -45,6 +45,11 @@ const listQuerySchema = listQuery({
 export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
   const { requests } = deps;
   server.get('/api/v1/deployments', {
+    config: {
+      role: 'reader',
+      target: { kind: 'none', namespace: 'query.namespace' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listDeployments',
       summary: 'List deployments',
@@ -69,7 +74,12 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
   });
 
   server.get('/api/v1/deployments/:id', {
-    config: { action: 'deployment.read' },
+    config: {
+      action: 'deployment.read',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'getDeployment',
       summary: 'Get a deployment',
@@ -85,7 +95,7 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
     },
     handler: async (request, reply) => {
       const scope = toScope(request.caller);
-      const deployment = await requireDeployment(requests, scope, request.params.id);
+      const deployment = await requireDeployment(requests, scope, request.target.name);
       const owner = await requests.getRequest(scope, deployment.requestId);
       const tag = getDeploymentEtag(owner?.version ?? 0, deployment);
       reply.header('etag', tag);
@@ -99,7 +109,12 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
   });
 
   server.get('/api/v1/deployments/:id/history', {
-    config: { action: 'deployment.history' },
+    config: {
+      action: 'deployment.history',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+    },
     schema: {
       operationId: 'listDeploymentRevisions',
       summary: 'List the revisions of a deployment',
@@ -112,7 +127,7 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
       },
     },
     handler: async (request) => {
-      const identifier = request.params.id;
+      const identifier = request.target.name;
       await requireRequest(requests, toScope(request.caller), { identifier });
       return readPage(
         request,

@@ -17,7 +17,13 @@ const problems = problemResponses('not-found', 'conflict');
 
 export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.get(url, {
-    config: { action: 'run.list', rateLimit: clusterRateLimit },
+    config: {
+      action: 'run.list',
+      role: 'reader',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'always',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       params: deploymentParams,
       operationId: 'listRuns',
@@ -25,13 +31,19 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
       querystring: Type.Object({ name: Type.Optional(runNameSchema) }, closed),
       response: { 200: jsonResponse('The runs.', 'RunList'), ...problems },
     },
-    handler: async ({ caller, params, query }) => {
-      const runs = await readRuns(await findRunContext(deps, caller, params.id), query.name);
+    handler: async ({ caller, target, query }) => {
+      const runs = await readRuns(await findRunContext(deps, caller, target.name), query.name);
       return { items: runs.map(presentRun), nextCursor: null };
     },
   });
   server.post(url, {
-    config: { action: 'run.start', rateLimit: clusterRateLimit },
+    config: {
+      action: 'run.start',
+      role: 'deployer',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'while-open',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       params: deploymentParams,
       operationId: 'startRun',
@@ -50,15 +62,21 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
         ),
       },
     },
-    handler: async ({ caller, params, headers, body }, reply) => {
+    handler: async ({ caller, target, headers, body }, reply) => {
       const key = parseIdempotencyKey(headers) ?? newUuid();
-      const context = await findRunContext(deps, caller, params.id);
+      const context = await findRunContext(deps, caller, target.name);
       const { run, isNew } = await startRun(context, key, body);
       return reply.code(isNew ? 202 : 200).send(run);
     },
   });
   server.post(`${url}/:name/stop`, {
-    config: { action: 'run.stop', rateLimit: clusterRateLimit },
+    config: {
+      action: 'run.stop',
+      role: 'responder',
+      target: { kind: 'deployment', name: 'path.id' },
+      previews: 'while-open',
+      rateLimit: clusterRateLimit,
+    },
     schema: {
       operationId: 'stopRun',
       summary: "Stop a run that hasn't finished, and delete its pod and log",
@@ -70,7 +88,7 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
         ...problems,
       },
     },
-    handler: async ({ caller, params }) =>
-      stopRun(await findRunContext(deps, caller, params.id), params.name),
+    handler: async ({ caller, target, params }) =>
+      stopRun(await findRunContext(deps, caller, target.name), params.name),
   });
 }

@@ -3,7 +3,7 @@ import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import { isObject } from '@windlass/base';
 import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
 import { runningBuild } from '@windlass/telemetry';
-import { getOperationRole } from '../../tenancy/authorization/team-roles.ts';
+import type { Declaration } from '../../tenancy/authorization/declaration.ts';
 
 /** The server can respond with these before or instead of any route. */
 const serverErrors: readonly ErrorCode[] = [
@@ -74,6 +74,11 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
     },
     security: [{ userHeader: [] }, { bearer: [] }],
   },
+  transform: ({ schema, url, route }) => {
+    const { role = 'none' } = route.config ?? {};
+    const description = `${schema?.description ?? ''}\n\n${describeRole(role)}`.trim();
+    return { url, schema: { ...schema, description, 'x-role': role } };
+  },
   // Relative to this document, for a proxy with a path prefix. The plugin only takes absolute URLs.
   transformObject: (document) => ({
     ...JSON.parse(JSON.stringify(completeOperations(document)), markOmittable),
@@ -98,8 +103,7 @@ function markOmittable(_name: string, schema: unknown): unknown {
   return schema;
 }
 
-function describeRole(operationId: string): string {
-  const role = getOperationRole(operationId);
+function describeRole(role: Declaration['role']): string {
   if (role === 'none') return 'Lowest role: none.';
   if (role === 'viewer') return 'Lowest role: global viewer.';
   return `Lowest role in a team's namespace: ${role}.`;
@@ -111,13 +115,11 @@ type Body = {
 };
 
 type Operation = {
-  readonly operationId: string;
-  description?: string;
   readonly requestBody?: Body;
   readonly responses: Record<number, object>;
 };
 
-/** Adds the role and `serverErrors`. Also, the plugin marks every body as required, but those that can be null are optional. */
+/** Adds `serverErrors`. Also, the plugin marks every body as required, but those that can be null are optional. */
 function completeOperations(document: { openapiObject?: object; swaggerObject?: object }): object {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the plugin's own output
   const { paths = {} } = document.openapiObject as {
@@ -125,8 +127,7 @@ function completeOperations(document: { openapiObject?: object; swaggerObject?: 
   };
   for (const operations of Object.values(paths)) {
     for (const operation of Object.values(operations)) {
-      const { operationId, description = '', requestBody, responses } = operation;
-      operation.description = `${description}\n\n${describeRole(operationId)}`.trim();
+      const { requestBody, responses } = operation;
       for (const code of serverErrors) {
         responses[getErrorEntry(code).status] ??= { $ref: `#/components/responses/${code}` };
       }

@@ -2,11 +2,13 @@ import { required, type TeamRole } from '@windlass/base';
 import { parseSettings } from '@windlass/config';
 import { createHttpServer } from '@windlass/http';
 import { createHealth } from '@windlass/lifecycle';
+import type { PreviewRecord } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
 import { type Caller, getCurrentScope } from '../../common/http/caller.ts';
 import { settings as definition } from '../../config.ts';
 import { testCaller } from '../../testing/teams.ts';
+import type { Facts } from '../authorization/decide.ts';
 import { createAccess } from './authenticate.ts';
 import { createFailedLogins } from './failed-logins.ts';
 import { guardRoutes, renewCaller } from './guard.ts';
@@ -42,9 +44,10 @@ function guarded(env: Headers, nowMs = () => 0) {
       getTeams,
       getLastKnownTeams: getTeams,
     });
-    const read = { schema: { operationId: 'getDeployment' } };
-    api.get('/', read, (request, reply) => reply.send(request.caller));
-    api.post('/', (request, reply) => reply.send(request.caller));
+    const declare = (role: TeamRole) =>
+      ({ config: { role, target: { kind: 'none' }, previews: 'always' } }) as const;
+    api.get('/', declare('reader'), (request, reply) => reply.send(request.caller));
+    api.post('/', declare('deployer'), (request, reply) => reply.send(request.caller));
   });
   const call = async (
     headers: Headers,
@@ -82,22 +85,46 @@ it('grants the viewer role by name or role, but only for read requests', async (
   expect(await rolesFor('POST')).toEqual(['user', 'user', 'user']);
 });
 
-it("takes a namespace from an open shell's scope after a demotion, also with a renewed token", async () => {
-  const roles: Record<string, TeamRole> = { ada: 'owner' };
-  const readCaller = () => testCaller('ada', () => [{ namespace: 'shop', team: 'shop', roles }]);
+/** Renews the token of a connection to a pod in `shop`, where `roles` has Ada's current role. */
+function renew(roles: Record<string, TeamRole>, role: TeamRole, pool: Facts['pool'] = null) {
+  const readCaller = () =>
+    testCaller('ada', () => [
+      { namespace: 'shop', team: 'shop', roles },
+      { namespace: 'blog', team: 'blog', users: ['ada'] },
+    ]);
   const deps = {
     access: { challenge: 'Bearer', authenticate: () => ({ ...readCaller(), needsTeam: true }) },
     teams: { getLastKnownTeams: () => readCaller().teams },
   };
-  const renew = (operationId: string) => {
-    const request = { caller: readCaller(), routeOptions: { schema: { operationId } } };
-    return renewCaller(deps as never, request as never, 'token');
+  const route = { role, target: { kind: 'deployment' }, previews: 'always' } as const;
+  const target = { name: 'web', namespace: 'shop', resource: null, hiddenResource: null };
+  const facts: Facts = {
+    route,
+    target,
+    pool,
+    furtherRole: null,
+    previewRule: 'always',
+    isChange: false,
   };
-  const listOwn = (caller: Caller) => getCurrentScope(caller).teams?.own;
-  const [shell, logs] = [await renew('execInDeployment'), await renew('getDeploymentLogs')];
-  expect(listOwn(shell)).toEqual(['shop']);
+  const request = { caller: readCaller(), routeOptions: { config: route }, facts };
+  return renewCaller(deps as never, request as never, 'token');
+}
+
+const listOwn = (caller: Caller) => getCurrentScope(caller).teams?.own;
+
+it("takes a namespace from an open shell's scope after a demotion, also with a renewed token", async () => {
+  const roles: Record<string, TeamRole> = { ada: 'owner' };
+  const [shell, logs] = [await renew(roles, 'owner'), await renew(roles, 'reader')];
+  expect(listOwn(shell)).toEqual(['blog', 'shop']);
   roles['ada'] = 'deployer';
-  expect([shell, await renew('execInDeployment'), logs].map(listOwn)).toEqual([[], [], ['shop']]);
+  expect([shell, logs].map(listOwn)).toEqual([['blog'], ['blog', 'shop']]);
+  await expect(renew(roles, 'owner')).rejects.toMatchObject({ code: 'forbidden' });
+});
+
+it('keeps a connection in its preview when its token is renewed', async () => {
+  const row = { namespace: 'shop', state: 'open', id: 'one', name: 'pr-1' } as PreviewRecord;
+  const caller = await renew({ ada: 'owner' }, 'owner', { hasId: true, row });
+  expect([caller.previewId, listOwn(caller)]).toEqual(['one', ['shop']]);
 });
 
 it('accepts the hosts in the settings, and all hosts with the shared secret', async () => {

@@ -7,8 +7,8 @@ import {
   getClientAddress,
   type Identity,
 } from '../../common/http/caller.ts';
-import { isOpenToViewers } from '../authorization/roles.ts';
-import { getRouteRole, narrowTeams } from '../authorization/team-roles.ts';
+import { decide } from '../authorization/decide.ts';
+import { getDeclaration, getRouteRole } from '../authorization/declaration.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
 import type { Access } from './authenticate.ts';
 import type { FailedLogins } from './failed-logins.ts';
@@ -29,7 +29,7 @@ export function guardRoutes(
       if (role !== identity.role) viewersAsUsers.add(request);
       const enter = (found: CallerTeams) => {
         // Also set for a denial, which the audit trail records.
-        request.caller = toCaller(request, { ...identity, role }, found);
+        request.caller = toCaller({ ...identity, role }, found);
         const { denial } = request.caller;
         if (denial === undefined) done();
         else reject(new WindlassError('forbidden', denial));
@@ -72,12 +72,13 @@ export function guardRoutes(
   });
 }
 
-function getRole({ role }: Identity, request: FastifyRequest) {
-  return role === 'viewer' && !isOpenToViewers(request) ? 'user' : role;
+/** Except on a reader's routes, a viewer is a regular user. So changes needn't know about viewers. */
+function getRole({ role }: Identity, { routeOptions }: FastifyRequest) {
+  if (role !== 'viewer') return role;
+  return getRouteRole(getDeclaration(routeOptions.config)) === 'reader' ? role : 'user';
 }
 
-function toCaller(request: FastifyRequest, identity: Identity, found: CallerTeams): Caller {
-  const teams = narrowTeams(found, getRouteRole(request));
+function toCaller(identity: Identity, teams: CallerTeams): Caller {
   const lacksTeam = identity.needsTeam && identity.role === 'user' && teams.roles.size === 0;
   return { ...(lacksTeam && { denial: notInTeam(identity) }), ...identity, teams };
 }
@@ -95,9 +96,13 @@ export async function renewCaller(
   const headers = { value: { ...request.headers, authorization: `Bearer ${token}` } };
   const identity = await access.authenticate(Object.create(request, { headers }));
   const role = getRole(identity, request);
-  const caller = toCaller(request, { ...identity, role }, teams.getLastKnownTeams(identity));
-  if (caller.userId === request.caller.userId && caller.denial === undefined) return caller;
-  throw new WindlassError('forbidden', caller.denial ?? 'The token belongs to another user.');
+  const caller = toCaller({ ...identity, role }, teams.getLastKnownTeams(identity));
+  if (caller.userId !== request.caller.userId || caller.denial !== undefined) {
+    throw new WindlassError('forbidden', caller.denial ?? 'The token belongs to another user.');
+  }
+  const decision = decide(caller, request.facts);
+  if (!decision.ok) throw decision.error;
+  return decision.value;
 }
 
 function notInTeam({ userId, groups }: Identity): string {

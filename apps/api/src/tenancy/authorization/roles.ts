@@ -1,8 +1,6 @@
-/** Determines who is an admin or a viewer, and what viewers may do. */
+/** Determines who is an admin or a viewer. */
 import { WindlassError } from '@windlass/errors';
-import type { FastifyRequest } from 'fastify';
 import type { Caller, CallerRole } from '../../common/http/caller.ts';
-import { getRouteRole } from './team-roles.ts';
 
 /** These settings are documented in config.ts. */
 export type RoleSettings = {
@@ -25,21 +23,11 @@ export function resolveRole(
 }
 
 /**
- * Whether the viewer role applies to this request. In all other requests, a viewer is a regular
- * user, so mutating handlers don't have to know about viewers.
- */
-export function isOpenToViewers(request: FastifyRequest): boolean {
-  return getRouteRole(request) === 'reader';
-}
-
-/**
- * For resources without an owner, such as streams.
+ * For what only admins may do on a route that is open to members.
  *
- * @param what completes the message "Only admins can …", such as `read streams`
+ * @param what completes the message "Only admins can …", such as `adopt a database for another user`
  * @throws WindlassError `forbidden`
  */
-export function requireRole({ role }: Caller, needed: 'viewer' | 'admin', what: string): void {
-  if (role === 'admin' || role === needed) return;
-  const who = needed === 'admin' ? 'admins' : 'viewers and admins';
-  throw new WindlassError('forbidden', `Only ${who} can ${what}.`);
+export function requireAdmin({ role }: Caller, what: string): void {
+  if (role !== 'admin') throw new WindlassError('forbidden', `Only admins can ${what}.`);
 }

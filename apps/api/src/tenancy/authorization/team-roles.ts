@@ -1,38 +1,23 @@
-/** Applies a member's roles to one request. Read next: ./authorize.ts. */
-import {
-  describeMissingRole,
-  includesRole,
-  type RouteRole,
-  routeRoles,
-  type TeamRole,
-} from '@windlass/base';
+/** Applies a member's roles to one request. Read next: decide.ts. */
+import { describeMissingRole, includesRole, type TeamRole } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { FastifyRequest } from 'fastify';
 import type { Caller, CallerTeams } from '../../common/http/caller.ts';
-
-const rolesByOperation: Readonly<Record<string, RouteRole>> = routeRoles;
-
-/** A route that is missing from the table is only open to owners. */
-export function getOperationRole(operationId = ''): RouteRole {
-  return rolesByOperation[operationId] ?? 'owner';
-}
-
-/** The lowest role that gives access to a namespace on this route. HEAD has the role of its GET. */
-export function getRouteRole({ routeOptions }: FastifyRequest): TeamRole {
-  const role = getOperationRole(routeOptions.schema?.operationId);
-  return role === 'none' || role === 'viewer' ? 'reader' : role;
-}
 
 /**
  * Keeps only those namespaces in `own` in which the caller has this role, so that every check of
  * the scope denies the others. That includes later checks: a demoted owner's shell closes.
+ *
+ * @param keepsPools if false, it also removes the namespaces of pools
  */
-export function narrowTeams(teams: CallerTeams, needed: TeamRole): CallerTeams {
+export function narrowTeams(teams: CallerTeams, needed: TeamRole, keepsPools = true): CallerTeams {
   if (needed === 'reader') return teams;
+  const isKept = (namespace: string) =>
+    includesRole(teams.roles.get(namespace), needed) &&
+    (keepsPools || !teams.find(namespace)?.pool);
   return {
     ...teams,
-    own: teams.own.filter((namespace) => includesRole(teams.roles.get(namespace), needed)),
-    latest: () => narrowTeams(teams.latest(), needed),
+    own: teams.own.filter(isKept),
+    latest: () => narrowTeams(teams.latest(), needed, keepsPools),
   };
 }
 
@@ -46,6 +31,10 @@ export class RoleDenial extends WindlassError {
   }
 }
 
+/** All pull requests are deployers, and can't delete what they would create there. */
+const occupiedReason =
+  'The namespace is in a pool for previews, but it is occupied. Until an owner frees it, deployers can only do what responders can.';
+
 /**
  * Null unless the caller is a member with a lower role. It doesn't deny other users: the scope does.
  *
@@ -57,6 +46,9 @@ export function checkTeamRole(
   needed: TeamRole,
   reason?: string,
 ): RoleDenial | null {
+  if (needed === 'deployer' && namespace === caller.occupiedNamespace) {
+    return checkTeamRole(caller, namespace, 'owner', occupiedReason);
+  }
   const role = caller.teams.roles.get(namespace);
   if (caller.role === 'admin' || role === undefined || includesRole(role, needed)) return null;
   const denial = describeMissingRole(role, namespace, needed);

@@ -54,7 +54,12 @@ export function meRoute(
   enforcesLockTenants: () => boolean,
 ): void {
   server.get('/api/v1/me', {
-    config: { worksWithoutPostgres: true },
+    config: {
+      role: 'none',
+      target: { kind: 'none' },
+      previews: 'always',
+      worksWithoutPostgres: true,
+    },
     schema: {
       operationId: 'getMe',
       summary: 'Get your groups, teams, namespaces and roles',

@@ -185,13 +185,13 @@ describe('name.namespace', () => {
     expect(await listStatuses('ada', 'shop')).toEqual([409, 422, 422]);
   });
 
-  it('rejects the second form of a name as taken', async () => {
+  it("doesn't create a name again in its second form", async () => {
+    const post = (path: string, body: object) =>
+      api.call('ada', 'POST', `/api/v1/${path}`, { body });
     const responses = [
-      await put('ada', 'secret-shop.shop'),
-      await put('ada', 'web.default'),
-      await api.call('ada', 'PUT', '/api/v1/databases/orders', {
-        body: { engine: 'postgres', namespace: 'shop' },
-      }),
+      await post('deployments/requests/create', { identifier: 'secret-shop.shop', image }),
+      await post('deployments/requests/create', { identifier: 'web.default', image }),
+      await post('databases', { name: 'orders', engine: 'postgres', namespace: 'shop' }),
     ];
     for (const { body } of responses) expect(body.code).toBe('identifier-taken');
   });

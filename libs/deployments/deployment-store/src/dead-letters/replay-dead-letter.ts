@@ -12,7 +12,7 @@ import { inScope, type Model, type Queryable } from '@windlass/postgres/sql';
 import { type LockedRequest, lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
 import type { RequestRecord } from '../requests/requests.ts';
-import { lettersWithNamespace, originalOperation } from './dead-letter-record.ts';
+import { lettersWithNamespace } from './dead-letter-record.ts';
 
 export type Replay = {
   readonly kind: 'replayable';
@@ -20,8 +20,6 @@ export type Replay = {
   readonly id: string;
   readonly locked: LockedRequest;
   readonly type: RequestType;
-  /** The operation before any replays. Null if its revision is gone. */
-  readonly original: Operation | null;
   readonly change: SpecChange;
 };
 
@@ -45,8 +43,7 @@ export async function lockDeadLetter(
   if (!isUuid(id)) return { kind: 'not-found' };
   const [letter] = await tx.$queryRaw<LetterRow[]>`
     SELECT l.request_id AS "requestId", l.revision,
-           l.replayed_revision IS NULL AND l.dropped_at IS NULL AS waiting, r.operation, r.patch,
-           ${originalOperation} AS original
+           l.replayed_revision IS NULL AND l.dropped_at IS NULL AS waiting, r.operation, r.patch
       FROM dead_letters l
       JOIN ${lettersWithNamespace} s ON s.id = l.id
       JOIN revisions r ON r.identifier = l.identifier AND r.revision = l.revision
@@ -61,16 +58,9 @@ export async function lockDeadLetter(
   const event = { kind: 'accepted', operation: Operation.Replay, openRevisionsMax: 1 } as const;
   const next = nextRequestState(state, event);
   if (!next.ok) return { kind: 'superseded' };
-  const { patch, original } = letter;
+  const { patch } = letter;
   const spec = rebaseSpec(current.spec, letter.operation, { spec: record.spec, patch });
-  return {
-    kind: 'replayable',
-    id,
-    locked,
-    type: next.value.type,
-    original,
-    change: { spec, patch },
-  };
+  return { kind: 'replayable', id, locked, type: next.value.type, change: { spec, patch } };
 }
 
 /** Adds the revision, and closes the dead letter. */
@@ -101,9 +91,8 @@ export async function addReplay(
   return { kind: 'replayed', request };
 }
 
-type LetterRow = Pick<Replay, 'original'> &
-  Pick<Model.DeadLetter, 'requestId' | 'revision'> & {
-    readonly operation: Operation;
-    readonly waiting: boolean;
-    readonly patch: object | null;
-  };
+type LetterRow = Pick<Model.DeadLetter, 'requestId' | 'revision'> & {
+  readonly operation: Operation;
+  readonly waiting: boolean;
+  readonly patch: object | null;
+};

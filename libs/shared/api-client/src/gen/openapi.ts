@@ -78,7 +78,7 @@ export interface paths {
         };
         /**
          * Read the audit trail
-         * @description Your changes and rejected requests, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.
+         * @description Your changes and rejected requests, and those of the members in the namespaces of your teams, newest first. Admins get the entries of all users.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -716,7 +716,7 @@ export interface paths {
         put?: never;
         /**
          * Retry several dead letters
-         * @description Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true.
+         * @description Those in `ids`, or else all: newest first, up to `limit`. Call it again while `more` is true. Each one needs the same rights as a single replay, or counts as `rejected`.
          *
          *     Lowest role in a team's namespace: responder.
          */
@@ -4937,7 +4937,7 @@ export interface components {
             action: string;
             /** @description The target of the action. */
             target: string;
-            /** @description The namespace of the target; null for rejections. */
+            /** @description The namespace of the target; null if the user had no access to it. */
             namespace: string | null;
             /** @description The revision that the action created. */
             revision: number | null;
@@ -7013,7 +7013,7 @@ export interface operations {
                 team?: string;
                 /** @description Only entries of this user. Only admins, viewers and members of teams can select other users. */
                 user?: string;
-                /** @description Only entries with this target, such as the name of a deployment. */
+                /** @description Only entries about this target. `web.shop`, or the ID of its request or database, selects `web` in `shop`. A plain `web` selects that name in all namespaces. */
                 target?: string;
                 /** @description Only entries from this time on, such as 2026-01-05T10:00:00Z. */
                 since?: string;

@@ -17,17 +17,26 @@ export type AuditRecord = {
   /** The action and the kind of its target, such as `request.create` or `database.delete`. */
   readonly action: string;
   readonly target: string;
-  /** The target's namespace. Null for denials, which only their user sees. */
+  /** The target's namespace. Null if the user has no access to it: then its team sees no entry. */
   readonly namespace: string | null;
   readonly revision: number | null;
   readonly outcome: string;
   readonly remoteAddress: string | null;
   /** Details that are recorded nowhere else, such as the reason for a force-release. */
   readonly detail: string | null;
+  /**
+   * The existing resources that a rejection was about. If the entry has a namespace, they are all in
+   * it. Otherwise, only admins and viewers get them, because the user must not learn what exists.
+   */
+  readonly resources: readonly AuditedResource[];
 };
 
-export type NewAuditEntry = Omit<AuditRecord, 'id' | 'at' | 'detail'> &
+/** `name` is a short name, such as `orders`, or the target of a secret or lock, such as `shop/key`. */
+export type AuditedResource = { readonly name: string; readonly namespace: string };
+
+export type NewAuditEntry = Omit<AuditRecord, 'id' | 'at' | 'detail' | 'resources'> &
   Actor & {
+    readonly resources?: readonly AuditedResource[];
     readonly detail?: string;
     /** What `detail` says, for `auditIf`. */
     readonly data?: AuditData;
@@ -70,6 +79,7 @@ export type ActivityFilter = {
 
 export type AuditFilter = {
   readonly user?: string;
+  /** `web.shop` also finds `web` in `shop`, and `web` finds it in every namespace. */
   readonly target?: string;
   /** Inclusive. */
   readonly since?: Date;

@@ -23,10 +23,11 @@ async function audit(
   entry: NewAuditEntry,
 ): Promise<void> {
   const { userId, role, action, target, namespace, revision, outcome, remoteAddress } = entry;
-  const { pipeline, data } = entry;
+  const { pipeline, data, resources = [] } = entry;
   const detail = [pipeline, entry.detail].filter(Boolean).join('; ') || null;
   const row = { userId, role, action, target, namespace, revision, outcome, remoteAddress };
-  await prisma.auditLog.createMany({ data: { ...row, detail, ...(data && { data }) } });
+  const json = { ...(data && { data }), ...(resources.length > 0 && { resources }) };
+  await prisma.auditLog.createMany({ data: { ...row, detail, ...json } });
 }
 
 /**

@@ -1,12 +1,13 @@
 /** Lists the audit trail, newest first. */
 
-import { oneOf } from '../column-values.ts';
+import { splitIdentifier } from '@windlass/base';
+import { fromJson, oneOf } from '../column-values.ts';
 import type { Postgres } from '../connect.ts';
 import type { Page, PageInput, Role, Scope } from '../contract.ts';
 import type * as Model from '../generated/client.ts';
-import { listInScope, type ScopedList } from '../list-in-scope.ts';
+import { byShortName, listInScope, type ScopedList, type ScopedPage } from '../list-in-scope.ts';
 import { afterNumber, toPage } from '../pages.ts';
-import { sql } from '../query.ts';
+import { type Sql, sql } from '../query.ts';
 import type { AuditFilter, AuditRecord } from './contract.ts';
 
 const roles = { user: 'user', admin: 'admin' } as const satisfies Record<Role, Role>;
@@ -17,7 +18,9 @@ export async function listAudit(
   filter: AuditFilter,
   page: PageInput,
 ): Promise<Page<AuditRecord>> {
-  const { user } = filter;
+  const { user, target } = filter;
+  const isUnrestricted = scope.userId === null;
+  const selection = target === undefined ? selectUser(user) : selectTarget(target, isUnrestricted);
   // Prisma can't send years before 1, and no entry is older than 1970.
   const since = filter.since && new Date(Math.max(0, filter.since.getTime()));
   const after = afterNumber(page);
@@ -26,13 +29,14 @@ export async function listAudit(
     : [];
   if (first?.id === null) return { items: [], next: null };
   const rows = await listInScope<Omit<Model.AuditLog, 'data'>>(prisma, auditList, scope, {
+    ...selection,
     // coalesce() keeps the planner off other indexes, which would have to read and sort all
     // matches.
     where: [
+      ...selection.where,
       user !== undefined && sql`coalesce(a.user_id) = ${user}`,
       first !== undefined && sql`a.id >= ${first.id} AND coalesce(a.at) >= ${since}`,
     ],
-    indexed: chooseIndex(filter),
     namespaces: filter.namespaces,
     after,
     limit: page.limit + 1,
@@ -45,15 +49,44 @@ export async function listAudit(
       id: String(row.id),
       role: oneOf(roles, row.role),
       revision: row.revision === null ? null : Number(row.revision),
+      resources: isUnrestricted || row.namespace !== null ? fromJson(row.resources ?? []) : [],
     }),
     ({ id }) => String(id),
   );
 }
 
-/** A target usually has fewer entries than a user. */
-function chooseIndex({ user, target }: AuditFilter) {
-  if (target !== undefined) return { expression: sql`a.target`, value: target };
-  return user === undefined ? undefined : { expression: sql`a.user_id`, value: user };
+type Selection = Pick<ScopedPage, 'where' | 'indexed' | 'alsoIndexed'>;
+
+function selectUser(user: string | undefined): Selection {
+  if (user === undefined) return { where: [] };
+  return { where: [], indexed: { expression: sql`a.user_id`, value: user } };
+}
+
+/** The entries with either form of the name, and the rejections whose `resources` have it. */
+function selectTarget(target: string, isUnrestricted: boolean): Selection {
+  const { name, namespace } = splitIdentifier(target);
+  const isTarget = sql`coalesce(a.target) = ${target}`;
+  // The targets of secrets, locks and previews have a slash. A dot in them has no meaning.
+  const isPath = target.includes('/');
+  let hasName: Sql;
+  let resource: object;
+  if (isPath) {
+    hasName = isTarget;
+    resource = { name: target };
+  } else if (namespace === null) {
+    hasName = sql`split_part(coalesce(a.target), '.', 1) = ${name}`;
+    resource = { name };
+  } else {
+    hasName = sql`(${isTarget} OR (coalesce(a.target) = ${name} AND coalesce(a.namespace) = ${namespace}))`;
+    resource = { name, namespace };
+  }
+  const hasResource = sql`a.resources @> ${JSON.stringify([resource])}::jsonb`;
+  const mayReadResources = isUnrestricted ? sql`true` : sql`coalesce(a.namespace) IS NOT NULL`;
+  return {
+    where: [sql`(${hasName} OR (coalesce(${hasResource}) AND ${mayReadResources}))`],
+    indexed: byShortName(sql`a.target`, name),
+    alsoIndexed: hasResource,
+  };
 }
 
 /** Far more entries than are ever written at the same moment. */
@@ -76,6 +109,6 @@ const auditList: ScopedList = {
   where: sql`true`,
   select: sql`
 SELECT id, at, user_id AS "userId", role, action, target, namespace, revision, outcome,
-       remote_address AS "remoteAddress", detail
+       remote_address AS "remoteAddress", detail, resources
   FROM audit_log a`,
 };

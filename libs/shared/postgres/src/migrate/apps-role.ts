@@ -3,7 +3,7 @@ import { escapeIdentifier, escapeLiteral, type Pool } from 'pg';
 
 /** Without `id` and `at`, with which an entry could block later ones, or be backdated. */
 const auditColumns =
-  'user_id, role, action, target, revision, outcome, remote_address, namespace, detail, data';
+  'user_id, role, action, target, revision, outcome, remote_address, namespace, detail, data, resources';
 
 /**
  * Grants access to the rows of all present and future tables. A superuser also creates the role, and

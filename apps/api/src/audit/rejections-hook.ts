@@ -1,0 +1,66 @@
+/** Turns a rejected request into an entry for the audit trail. Read next: rejections.ts. */
+import { shortName } from '@windlass/base';
+import { getErrorCode } from '@windlass/errors';
+import type { AuditedResource } from '@windlass/postgres';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { Caller } from '../common/http/caller.ts';
+import type { Target } from '../common/http/target.ts';
+import { getDeclaration, readTarget } from '../tenancy/authorization/declaration.ts';
+import { RoleDenial } from '../tenancy/authorization/team-roles.ts';
+import type { Rejection, RejectionAudit } from './rejections.ts';
+
+/** Records the rejected requests of all routes that name an `action`, and of users without any rights. */
+export function auditRejections(server: FastifyInstance, rejections: RejectionAudit): void {
+  server.addHook('onError', (request, _reply, error, done) => {
+    // A request that is rejected early has no caller, or no target.
+    const { caller, target }: Partial<FastifyRequest> = request;
+    const { config } = request.routeOptions;
+    const { action = caller?.denial && 'login' } = config;
+    if (action !== undefined && caller !== undefined) {
+      const written = readTarget(getDeclaration(config).target, request);
+      const known = target ?? { ...written, resource: null, hiddenResource: null };
+      rejections.record(toRejection(caller, action, known, error));
+    }
+    done();
+  });
+}
+
+/** The user reads the entry too, so it shows them nothing that they couldn't already see. */
+export function toRejection(
+  caller: Caller,
+  action: string,
+  target: Target,
+  error: unknown,
+): Rejection {
+  const denial = error instanceof RoleDenial ? error : null;
+  const namespace = denial?.namespace ?? findAccessibleNamespace(caller, target);
+  const tried = findTriedResource(caller, target);
+  const mayName = tried !== null && (namespace === null || namespace === tried.namespace);
+  return {
+    caller,
+    action,
+    target: target.resource?.name ?? target.name,
+    namespace,
+    resource: mayName ? tried : null,
+    code: getErrorCode(error),
+    ...(denial && { detail: denial.detail }),
+  };
+}
+
+/** A team sees the rejections of its members. Those of other users could flood its trail. */
+function findAccessibleNamespace(
+  { teams }: Caller,
+  { namespace, resource }: Target,
+): string | null {
+  if (resource !== null) return resource.namespace;
+  return namespace !== null && teams.roles.has(namespace) ? namespace : null;
+}
+
+/** Only the cluster knows which secrets and locks exist, so all those of a team's namespace count. */
+function findTriedResource({ teams }: Caller, target: Target): AuditedResource | null {
+  const resource = target.hiddenResource ?? target.resource;
+  if (resource !== null) return { name: shortName(resource.name), namespace: resource.namespace };
+  const { name, namespace } = target;
+  const isInTeam = namespace !== null && teams.find(namespace) !== null;
+  return isInTeam && name.startsWith(`${namespace}/`) ? { name, namespace } : null;
+}

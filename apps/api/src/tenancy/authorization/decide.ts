@@ -1,0 +1,134 @@
+/**
+ * Decides what a caller may do in one request. Pure.
+ *
+ * A denial tells a member what is missing. Other users get none, so that they learn nothing: the
+ * resource is outside their scope, and the route responds as if it didn't exist. That scope is also
+ * narrowed to the required role, and every query applies it. So a wrong target gives no rights.
+ */
+import {
+  chooseHigherRole,
+  fail,
+  ok,
+  qualifyName,
+  type Result,
+  shortName,
+  splitIdentifier,
+  type TeamRole,
+} from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
+import type { PreviewRecord } from '@windlass/postgres';
+import type { Caller, CallerTeams } from '../../common/http/caller.ts';
+import type { Target } from '../../common/http/target.ts';
+import {
+  type Declaration,
+  type FurtherRole,
+  getRouteRole,
+  type PreviewRule,
+} from './declaration.ts';
+import { checkTeamRole, narrowTeams } from './team-roles.ts';
+
+/** All that the decision depends on, besides the caller. authorize.ts reads it. */
+export type Facts = {
+  readonly route: Pick<Declaration, 'role' | 'target'>;
+  readonly furtherRole: FurtherRole | null;
+  readonly previewRule: PreviewRule;
+  /** False for GET and HEAD. */
+  readonly isChange: boolean;
+  readonly target: Target;
+  /** Null if the request has no preview's ID, and is not for a namespace of the caller's pools. */
+  readonly pool: {
+    /** The request has `X-Preview-ID`. */
+    readonly hasId: boolean;
+    /** The row with that ID, or else that of the target's namespace. */
+    readonly row: PreviewRecord | null;
+  } | null;
+};
+
+type Decision = Result<Caller, WindlassError>;
+
+/** Returns the caller with the scope of this request, which `toScope` gives to the stores. */
+export function decide(authenticated: Caller, facts: Facts): Decision {
+  const entered = enterPool(authenticated, facts);
+  if (!entered.ok) return entered;
+  const caller = entered.value;
+  const needed = chooseHigherRole(getRouteRole(facts.route), facts.furtherRole?.role ?? 'reader');
+  const denial = checkRole(caller, facts, needed) ?? checkPreviewRules(facts);
+  if (denial !== null) return fail(denial);
+  return ok({ ...caller, teams: narrowTeams(caller.teams, needed, mayReachPools(facts)) });
+}
+
+function checkRole(caller: Caller, facts: Facts, needed: TeamRole): WindlassError | null {
+  const { route, target, furtherRole } = facts;
+  if (route.role === 'viewer' && caller.role === 'user') {
+    return new WindlassError('forbidden', 'Only viewers and admins can read this.');
+  }
+  if (target.namespace === null) return null;
+  return checkTeamRole(caller, target.namespace, needed, furtherRole?.reason);
+}
+
+/** A resource that appears after the search for it must not escape the rules of its pool. */
+function mayReachPools({ route, target, pool }: Facts): boolean {
+  const needsNoNamespace = route.target.kind === 'none' || route.target.kind === 'preview';
+  return needsNoNamespace || target.namespace !== null || pool !== null;
+}
+
+/** Adds the preview to the caller. Its ID also confines them to its namespace. */
+function enterPool(caller: Caller, { pool, previewRule, target, isChange }: Facts): Decision {
+  if (pool === null) return ok(caller);
+  const { hasId, row } = pool;
+  if (!hasId) {
+    const namespace = target.namespace ?? '';
+    if (row === null || row.state === 'occupied') {
+      return ok({ ...caller, occupiedNamespace: namespace });
+    }
+    return ok(isChange && row.id !== null ? { ...caller, previewId: row.id } : caller);
+  }
+  if (!row?.id || !isUsable(row, previewRule, hasId)) return fail(previewClosed());
+  const teams = confineTeams(caller.role, caller.teams, row.namespace);
+  // Another team's ID gets the same response as an unknown one.
+  if (teams.roles.size === 0) return fail(previewClosed());
+  return ok({ ...caller, previewId: row.id, role: 'user', teams, isConfined: true });
+}
+
+/** Leaves one namespace. An admin counts as its owner, and a global viewer at least as a reader. */
+function confineTeams(role: Caller['role'], teams: CallerTeams, namespace: string): CallerTeams {
+  const asMember = teams.roles.get(namespace);
+  const granted = ({ admin: 'owner', viewer: asMember ?? 'reader', user: asMember } as const)[role];
+  const roles = new Map<string, TeamRole>(granted === undefined ? [] : [[namespace, granted]]);
+  const latest = () => confineTeams(role, teams.latest(), namespace);
+  return { ...teams, roles, own: [...roles.keys()], latest };
+}
+
+/** Whether the state of a pool's namespace allows a request with this rule. */
+export function isUsable({ state }: PreviewRecord, rule: PreviewRule, hasId: boolean): boolean {
+  if (state === 'open' || rule === 'while-closing') return true;
+  return rule === 'always' && !hasId;
+}
+
+function checkPreviewRules({ route, target, pool, previewRule }: Facts): WindlassError | null {
+  // An occupied namespace may be production with a wrong label, so these rules don't apply.
+  if (pool === null || pool.row === null || pool.row.state === 'occupied') return null;
+  const { namespace, state } = pool.row;
+  if (!isUsable(pool.row, previewRule, pool.hasId)) {
+    const detail = `The namespace ${namespace} is for previews, and it is ${state}. Open a preview, and select it with --preview (in the API, X-Preview-ID).`;
+    return new WindlassError('conflict', detail);
+  }
+  if (typeof previewRule === 'object') return new WindlassError('conflict', previewRule.never);
+  // Plain names are global, so a preview's `web` would take that name from production.
+  const { creates, name: field = '' } = route.target;
+  if (!creates || splitIdentifier(target.name).namespace === namespace) return null;
+  const message = `must be ${qualifyName(shortName(target.name), namespace)}`;
+  return new WindlassError(
+    'validation-failed',
+    'In a preview, a name must include its namespace.',
+    {
+      fields: [{ field: field.replace(/^body\./, ''), message }],
+    },
+  );
+}
+
+export function previewClosed(): WindlassError {
+  const detail =
+    'This preview is not open: it was closed, or has expired. If you still need it, open it again.';
+  return new WindlassError('preview-closed', detail);
+}

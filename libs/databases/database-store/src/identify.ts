@@ -1,0 +1,43 @@
+/** Finds out which database a name or an ID stands for, before the API knows the caller's scope. */
+import { isUuid } from '@windlass/base';
+import type { Postgres, ResourceIdentity } from '@windlass/postgres';
+import { type Sql, sql } from '@windlass/postgres/sql';
+
+/** The databases that have these names, or had them last. In no order, and in any scope. */
+export function identifyByNames(
+  postgres: Postgres,
+  names: readonly string[],
+): Promise<readonly ResourceIdentity[]> {
+  return identify(
+    postgres,
+    sql`d.id = ANY(ARRAY(SELECT DISTINCT ON (name) id FROM databases WHERE name = ANY(${names}::text[])
+                          ORDER BY name, status = 'gone', id DESC))`,
+  );
+}
+
+/** The database with this ID, or nothing. In any scope. */
+export async function identifyById(
+  postgres: Postgres,
+  id: string,
+): Promise<readonly ResourceIdentity[]> {
+  return isUuid(id) ? identify(postgres, sql`d.id = ${id}`) : [];
+}
+
+/** The database of this operation, or nothing. In any scope. */
+export async function identifyByOperation(
+  postgres: Postgres,
+  id: string,
+): Promise<readonly ResourceIdentity[]> {
+  if (!isUuid(id)) return [];
+  return identify(
+    postgres,
+    sql`d.id = (SELECT database_id FROM database_operations WHERE id = ${id})`,
+  );
+}
+
+/** A deleted database keeps its name while its data is kept. */
+function identify({ hotPath }: Postgres, condition: Sql): Promise<readonly ResourceIdentity[]> {
+  return hotPath.$queryRaw`
+    SELECT d.name, d.namespace, d.user_id AS "userId", d.status = 'gone' AS "isDeleted"
+      FROM databases d WHERE ${condition}`;
+}

@@ -1,0 +1,43 @@
+/** Finds out which deployment a name or an ID stands for, before the API knows the caller's scope. */
+import { isUuid } from '@windlass/base';
+import type { Postgres, ResourceIdentity } from '@windlass/postgres';
+import { type Sql, sql } from '@windlass/postgres/sql';
+
+/** The deployments that have these identifiers, or had them last. In no order, and in any scope. */
+export function identifyByNames(
+  postgres: Postgres,
+  identifiers: readonly string[],
+): Promise<readonly ResourceIdentity[]> {
+  return identify(
+    postgres,
+    sql`q.id = ANY(ARRAY(SELECT request_id FROM identifiers WHERE identifier = ANY(${identifiers}::text[])))`,
+  );
+}
+
+/** The request with this ID, and then the user's request with this idempotency key. In any scope. */
+export function identifyByRequest(
+  postgres: Postgres,
+  idOrKey: string,
+  userId: string,
+): Promise<readonly ResourceIdentity[]> {
+  const hasId = sql`q.id = ${isUuid(idOrKey) ? idOrKey : null}::uuid`;
+  const hasKey = sql`q.user_id = ${userId} AND q.idempotency_key = ${idOrKey}`;
+  return identify(postgres, sql`${hasId} OR (${hasKey}) ORDER BY ${hasId} DESC`);
+}
+
+/** The deployment of this dead letter, or nothing. In any scope. */
+export async function identifyByDeadLetter(
+  postgres: Postgres,
+  id: string,
+): Promise<readonly ResourceIdentity[]> {
+  if (!isUuid(id)) return [];
+  return identify(postgres, sql`q.id = (SELECT request_id FROM dead_letters WHERE id = ${id})`);
+}
+
+/** Almost every request of the API runs this. @param rest the SQL after WHERE */
+function identify({ hotPath }: Postgres, rest: Sql): Promise<readonly ResourceIdentity[]> {
+  return hotPath.$queryRaw`
+    SELECT q.identifier AS name, q.namespace, q.user_id AS "userId",
+           (q.type = 'DELETE' AND q.status = 'SUCCESS') AS "isDeleted"
+      FROM deployment_requests q WHERE ${rest}`;
+}
