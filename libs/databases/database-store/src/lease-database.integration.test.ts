@@ -88,6 +88,38 @@ describe('a lease', () => {
   });
 });
 
+describe('the audit trail', () => {
+  const readFailures = (name: string) =>
+    db.rows(`SELECT user_id, role, action, namespace, outcome, detail FROM audit_log
+              WHERE target = '${name}' AND outcome <> 'accepted' ORDER BY id`);
+  const failed = { kind: 'settled', status: 'failed', reason: 'A webhook denied it.' } as const;
+
+  it('has one entry for each failed operation, with the user who asked', async () => {
+    const database = await create('denied');
+    await requestOperation('denied', OperationType.Restart);
+    const [crashed, current] = [await lease(database, -1_000), await lease(database)];
+    for (const held of [crashed, current]) await databases.recordAndRelease(held, result(failed));
+    const entry = { user_id: 'alice', role: 'user', namespace: 'default', outcome: 'failed' };
+    const detail = `Operation ${current.operation?.id}: ${failed.reason}`;
+    expect(await readFailures('denied')).toMatchObject([
+      { ...entry, action: 'database.create', detail },
+      { ...entry, action: 'database.restart' },
+    ]);
+  });
+
+  it('has a missed deadline once, and omits a reason that may quote the log', async () => {
+    const database = await create('late');
+    const recheck = { reason: 'FATAL: hunter2', recheckMs: 0 };
+    const open = { ...recheck, kind: 'open', step: 'progressing', hasFailed: false } as const;
+    const overdue = { ...recheck, kind: 'overdue' } as const;
+    for (const progress of [open, overdue, overdue, failed])
+      await databases.recordAndRelease(await lease(database), result(progress));
+    expect(await readFailures('late')).toMatchObject([
+      { outcome: 'deadline', detail: expect.stringMatching(/^Operation [\w-]+$/) },
+    ]);
+  });
+});
+
 describe('a check', () => {
   const isDue = async (database: DatabaseRecord) =>
     (await databases.findDue()).some(({ key }) => key === toKey(database));

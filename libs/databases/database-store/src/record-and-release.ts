@@ -11,6 +11,7 @@ import {
 import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
 import type { Postgres } from '@windlass/postgres';
 import {
+  auditFailures,
   empty,
   type Queryable,
   sql,
@@ -207,6 +208,7 @@ export async function settleOperations(
  *
  * `written` keeps the status, step and reason of an operation that has `ended_at`, because users
  * already see it as finished. An overdue operation has ended in this sense, but isn't settled yet.
+ * `audited` writes an audit entry if this call ends the operation as `failed` or `deadline`.
  * The INSERT writes activity if the status or the step differs from `before`.
  */
 export async function recordProgress(
@@ -235,6 +237,8 @@ export async function recordProgress(
         FROM before b
        WHERE o.id = b.id
       RETURNING o.*, (b.status, b.step) IS DISTINCT FROM (o.status, o.step) AS changed
+    ), audited AS (
+      ${auditFailures(newFailures)}
     )
     INSERT INTO activity (kind, user_id, namespace, identifier, request_id, type, data)
     SELECT 'database', d.user_id, d.namespace, d.name, w.id, 'operation.changed',
@@ -243,6 +247,18 @@ export async function recordProgress(
       FROM written w JOIN databases d ON d.id = w.database_id
      WHERE w.changed`;
 }
+
+/**
+ * SQL: the operation of `recordProgress`, if it has just failed. Once the operator has received an
+ * operation, its reason can quote the database's log. That must stay out of the audit trail.
+ */
+const newFailures = sql`
+  SELECT w.created_by, w.created_at, 'database.' || w.type AS action, d.name AS target, d.namespace,
+         NULL::bigint AS revision, w.status AS outcome,
+         'Operation ' || w.id ||
+           CASE WHEN b.step IN ('queued', 'starting') THEN ': ' || w.reason ELSE '' END AS detail
+    FROM before b, written w JOIN databases d ON d.id = w.database_id
+   WHERE b.ended_at IS NULL AND w.status IN ('failed', 'deadline')`;
 
 type ProgressColumns = {
   /** The status with which the operation ends. Null if it continues. */

@@ -14,6 +14,7 @@ export { fromJson, type OuterJoined, oneOf } from './column-values.ts';
 export { getSqlState } from './errors.ts';
 export type * as Model from './generated/client.ts';
 export type { RawQueryable } from './hot-path.ts';
+export { auditFailures } from './journal/audit-failures.ts';
 export {
   byShortName,
   contains,

@@ -5,12 +5,13 @@
  */
 import { isDeleted, Operation, RequestType, restoreDatabases } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { catchUpActions, type Queryable, retryRaces } from '@windlass/postgres/sql';
+import { catchUpActions, type Queryable, retryRaces, sql } from '@windlass/postgres/sql';
 import { reserveAddresses } from '../requests/addresses.ts';
 import { replaceAdopted } from '../requests/adopted.ts';
 import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision } from '../requests/open-revision.ts';
 import type { RequestRecord } from '../requests/requests.ts';
+import { auditFailedRevisions } from '../revisions/audit-failed.ts';
 import type { NewerObject } from './observed.ts';
 import { system } from './reopen-revision.ts';
 
@@ -74,9 +75,9 @@ async function holdsLease(
 
 /**
  * `failed` ends all open revisions. Their workers lose their leases, because a lease needs an open
- * revision. `announced` writes an event for each one. Independently of both, the main UPDATE raises
- * the identifier's last revision number to the cluster's, so that the next revision is newer than
- * the object.
+ * revision. `audited` and `announced` write an audit entry and an event for each one. Independently
+ * of these, the main UPDATE raises the identifier's last revision number to the cluster's, so that
+ * the next revision is newer than the object.
  *
  * The caller holds the request's lock, and this locks the revisions. A worker that finishes a
  * revision takes these locks in the opposite order. If they deadlock, PostgreSQL aborts one of the
@@ -95,6 +96,8 @@ async function failOpenRevisions(
                'The live state was kept. If this change is missing there, send it again.'
        WHERE identifier = ${identifier} AND status = 'OPEN'
       RETURNING *
+    ), audited AS (
+      ${auditFailedRevisions(sql`SELECT * FROM failed`)}
     ), announced AS (
       INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
       SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',

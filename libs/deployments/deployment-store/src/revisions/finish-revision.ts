@@ -1,7 +1,7 @@
 /**
  * Finishes a leased revision, all or nothing. Writes the revision, its dead letter and activity.
  * Updates the request if this is its newest revision, and the identifier and the deployment after a
- * deletion. Concurrent calls share one statement.
+ * deletion. A failure also gets an audit entry. Concurrent calls share one statement.
  *
  * The SQL repeats the state machine (revision-succeeded, -failed, -dead-lettered), because only the
  * locked row of the request shows whether the revision is the newest. Revisions finish in order, so
@@ -19,6 +19,7 @@ import {
   toSanitizedJson,
   truncateMessage,
 } from '@windlass/postgres/sql';
+import { auditFailedRevisions } from './audit-failed.ts';
 import { rebaseOpen } from './rebase-open.ts';
 import type { FinishInput, FinishOutcome } from './revisions.ts';
 
@@ -63,7 +64,11 @@ function finishFailed(prisma: Postgres['prisma'], item: FinishInput): Promise<Fi
     await client.$executeRaw`
       SELECT id FROM deployment_requests WHERE id = ${item.lease.request} FOR NO KEY UPDATE`;
     const [outcome = { kind: 'lost' }] = await finishTogether(client, [item]);
-    if (outcome.kind === 'finished') await rebaseOpen(client, item.lease);
+    if (outcome.kind === 'lost') return outcome;
+    const { identifier, revision } = item.lease;
+    const failed = sql`SELECT * FROM revisions WHERE identifier = ${identifier} AND revision = ${revision}`;
+    await client.$executeRaw(auditFailedRevisions(failed));
+    await rebaseOpen(client, item.lease);
     return outcome;
   });
 }

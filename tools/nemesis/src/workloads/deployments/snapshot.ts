@@ -150,10 +150,12 @@ SELECT k.user_id AS "userId", k.key, k.revision::int AS revision
   FROM idempotency_keys k JOIN deployment_requests q ON q.id = k.request_id
  WHERE q.identifier LIKE $1`;
 
-/** Rejections have no revision. */
+/** The entries that have added a revision. Rejections have none, and failures come later. */
 const auditText = `
 SELECT target, revision::int AS revision, action, outcome
-  FROM audit_log WHERE target LIKE $1 AND revision IS NOT NULL`;
+  FROM audit_log
+ WHERE target LIKE $1 AND revision IS NOT NULL
+   AND (outcome = 'accepted' OR action IN ('request.reopen', 'request.catch-up'))`;
 
 function toIntent(spec: unknown): Intent {
   const env = getField(spec, 'env');
