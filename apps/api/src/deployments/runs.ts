@@ -12,6 +12,7 @@ import {
   checkLivePod,
   containerName,
   type DeploymentSpec,
+  describePodUse,
   describeReservedUse,
   formatPath,
   isDeleted,
@@ -121,7 +122,8 @@ export async function startRun(
   const object = await planRun(context, name, body);
   await removeOldRuns(context, existing);
   const kube = requireKube(deps.kube);
-  const detail = `Started ${body.job ? `job ${body.job}` : describeProgram(body.command)} as ${name}`;
+  const started = body.job ? `job ${body.job}` : describeProgram(body.command);
+  const detail = `Started ${started} as ${name}; ${describePodUse(object.spec.template)}`;
   const entry = { ...toEntry(context, 'run.start', detail), data: { name, job: body.job ?? null } };
   try {
     const admitted = await fromCluster(makeRoomForJob(kube, object, options));

@@ -1,8 +1,18 @@
 /** The feed of events that the store writes, and the audit trail, as the journal returns them. */
-import { bob, firstPage } from '@windlass/postgres/testing';
+import { alice, bob, firstPage } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { accept, finish, openTestStore, type TestStore } from './testing/test-store.ts';
+import {
+  accept,
+  broken,
+  change,
+  finish,
+  lease,
+  openTestStore,
+  scaling,
+  type TestStore,
+  updating,
+} from './testing/test-store.ts';
 
 let db: TestStore;
 beforeAll(async () => {
@@ -49,7 +59,68 @@ describe('readActivity', () => {
   });
 });
 
+/** Oldest first. */
+async function readTrail(target: string) {
+  const { items } = await db.journal.listAudit({ userId: null }, { target }, firstPage);
+  return items.toReversed();
+}
+
 describe('the audit trail', () => {
+  it('has one entry for a failed revision, with the user who asked', async () => {
+    await accept(db.store, 'failing');
+    await finish(db.store, 'failing');
+    const actor = { userId: 'root', role: 'admin', remoteAddress: '10.0.0.9' } as const;
+    await change(db.store, scaling('failing', 2, { actor }));
+    const crashed = await lease(db.store, 'failing', { leaseMs: -1_000 });
+    const current = await lease(db.store, 'failing');
+    const outcome = { kind: 'failure', error: broken, isDeadLetter: false } as const;
+    for (const held of [crashed, current, current])
+      await db.store.finishRevision({ lease: held, outcome });
+    const scale = { ...actor, action: 'request.scale', namespace: 'default', revision: 2 };
+    expect(await readTrail('failing')).toMatchObject([
+      { userId: 'alice', outcome: 'accepted' },
+      { ...scale, outcome: 'accepted' },
+      { ...scale, outcome: broken.code, detail: broken.message },
+    ]);
+  });
+
+  it('has an entry for a revision that a newer cluster has made fail', async () => {
+    const { id: requestId, spec } = await accept(db.store, 'outdated');
+    const live = { requestId, spec, revision: 5, uid: 'uid-1', podHash: '', lease: null };
+    await db.store.catchUp({ identifier: 'outdated', ...live });
+    expect(await readTrail('outdated')).toMatchObject([
+      { revision: 1, outcome: 'accepted' },
+      { ...alice, revision: 1, outcome: 'records-outdated' },
+      { revision: 6, action: 'request.catch-up' },
+    ]);
+  });
+
+  it('names the images and Secrets of each revision', async () => {
+    const spec = { image: 'web:1', replicas: 1, imagePullSecrets: ['registry'] };
+    await accept(db.store, 'named', { spec, actor: { ...alice, pipeline: 'run 42' } });
+    await change(db.store, updating('named', { image: 'web:2' }));
+    expect(await readTrail('named')).toMatchObject([
+      { detail: 'run 42; Images: web:1; Secrets: registry' },
+      { detail: 'Images: web:2; Secrets: registry' },
+    ]);
+  });
+
+  it('names them again if they differ without a change that has failed', async () => {
+    await accept(db.store, 'rebased');
+    await finish(db.store, 'rebased');
+    await change(db.store, scaling('rebased', 2));
+    await change(db.store, updating('rebased', { image: 'web:2' }));
+    await change(db.store, scaling('rebased', 3));
+    await finish(db.store, 'rebased', 'failure');
+    await finish(db.store, 'rebased', 'failure');
+    expect((await readTrail('rebased')).slice(3)).toMatchObject([
+      { revision: 4, outcome: 'accepted', detail: 'Images: web:2' },
+      { revision: 2, outcome: broken.code },
+      { revision: 3, outcome: broken.code },
+      { revision: 4, action: 'request.rebase', detail: 'Images: nginx:1.27' },
+    ]);
+  });
+
   it('includes rejections', async () => {
     const entry = {
       userId: 'carol',

@@ -15,6 +15,7 @@ export { getSqlState } from './errors.ts';
 export type * as Model from './generated/client.ts';
 export type { RawQueryable } from './hot-path.ts';
 export { auditFailures } from './journal/audit-failures.ts';
+export { formatAuditDetail } from './journal/journal.ts';
 export {
   byShortName,
   contains,

@@ -5,11 +5,15 @@ import { type Found, find } from './paths.ts';
 import type { Finding, Pod } from './pod.ts';
 import type { PodPolicy } from './policy.ts';
 
-export function checkImages({ containers, spec }: Pod, policy: PodPolicy): readonly Finding[] {
+export function checkImages(pod: Pod, policy: PodPolicy): readonly Finding[] {
+  return listImages(pod).flatMap((found) => checkImage(found, policy));
+}
+
+export function listImages({ containers, spec }: Pod): readonly Found[] {
   return [
     ...containers.flatMap((container) => find(container, 'image')),
     ...find(spec, 'volumes.*.image.reference'),
-  ].flatMap((found) => checkImage(found, policy));
+  ];
 }
 
 /** An invalid reference is rejected under every policy, because it isn't clear which image would run. */

@@ -10,6 +10,7 @@
 import { shortName } from '@windlass/base';
 import {
   countReplicasMax,
+  describeSpecUse,
   objectName,
   RequestStatus,
   RequestType,
@@ -18,6 +19,7 @@ import { WindlassError } from '@windlass/errors';
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
+  formatAuditDetail,
   limitItems,
   lockUsers,
   type Model,
@@ -142,7 +144,7 @@ function toInputRow(input: AcceptInput) {
     actor_id: input.actor.userId,
     role: input.actor.role,
     remote_address: input.actor.remoteAddress,
-    pipeline: input.actor.pipeline,
+    detail: formatAuditDetail(input.actor, describeSpecUse(input.spec)),
     identifier: input.identifier,
     namespace: input.namespace,
     object_name: objectName(input),
@@ -214,7 +216,7 @@ const insertRequests = (rows: readonly Item[]) => sql`
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset(${toJsonArray(rows)}::jsonb) AS i(
     id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
-    namespace text, payload_hash text, spec jsonb, replicas integer, pipeline text,
+    namespace text, payload_hash text, spec jsonb, replicas integer, detail text,
     operation text, adopted jsonb, object_name text, traceparent text, deployments_max integer,
     replicas_max integer, quota_holder text)
   ${limitItems(rows.length)}
@@ -265,7 +267,7 @@ WITH input AS MATERIALIZED (
   INSERT INTO audit_log
          (user_id, role, action, target, namespace, revision, outcome, remote_address, detail)
   SELECT actor_id, role, 'request.' || lower(operation), identifier, namespace, revision,
-         'accepted', remote_address, pipeline
+         'accepted', remote_address, detail
     FROM accepted
 ), announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)

@@ -5,12 +5,13 @@
 
 import {
   countReplicasMax,
+  describeSpecUse,
   Operation,
   operationProperties,
   type RequestType,
 } from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
-import { type Queryable, sql, toStrictJson } from '@windlass/postgres/sql';
+import { formatAuditDetail, type Queryable, sql, toStrictJson } from '@windlass/postgres/sql';
 import { selectOtherForm } from './adopted.ts';
 import { requestById } from './read-requests.ts';
 import type { RequestRecord } from './requests.ts';
@@ -48,7 +49,7 @@ export type NewRevision = {
  *    it doesn't lock that row, so most changes of one user or team don't wait for each other.
  * 5. `opened` inserts the revision.
  * 6. `keys` inserts the idempotency key, if there is one.
- * 7. `audited` writes the audit entry.
+ * 7. `audited` writes the audit entry, which names the spec's images and Secrets.
  * 8. `announced` writes the event for the activity feed.
  *
  * Step 3 reads the row that step 2 returns, and steps 4 to 8 read the row of step 3. So the
@@ -69,6 +70,7 @@ export async function openRevision(
   const patchJson = patch === null ? null : toStrictJson(patch);
   const { id, identifier } = request;
   const replicas = countReplicasMax(spec);
+  const detail = formatAuditDetail(actor, describeSpecUse(spec));
   const opened = await client.$executeRaw`
     WITH before AS MATERIALIZED (
       SELECT quota_holder, replicas, released_at IS NOT NULL AS released,
@@ -108,7 +110,7 @@ export async function openRevision(
       INSERT INTO audit_log
              (user_id, role, action, target, namespace, revision, outcome, remote_address, detail)
       SELECT ${actor.userId}, ${actor.role}, ${action}, identifier, namespace, revision, ${outcome},
-             ${actor.remoteAddress}, ${actor.pipeline ?? null} FROM changed
+             ${actor.remoteAddress}, ${detail} FROM changed
     ), announced AS (
       INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
       SELECT user_id, namespace, identifier, id, 'request.changed',

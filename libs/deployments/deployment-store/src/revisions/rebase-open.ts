@@ -2,10 +2,12 @@
 import {
   countReplicasMax,
   type DeploymentSpec,
+  describeSpecUse,
   RevisionStatus,
   rebaseSpec,
 } from '@windlass/deployment-model';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
+import { system } from '../observed/reopen-revision.ts';
 import type { LeasedRevision } from './revisions.ts';
 
 type RebasedRevision = { readonly revision: number; readonly spec: DeploymentSpec };
@@ -24,7 +26,25 @@ type Rebase = {
  */
 export async function rebaseOpen(client: Queryable, failed: LeasedRevision): Promise<void> {
   const rows = await readEffectiveRevisions(client, failed);
-  await saveRebase(client, failed, planRebase(rows));
+  const rebase = planRebase(rows);
+  await saveRebase(client, failed, rebase);
+  await auditRebase(client, failed, rows, rebase);
+}
+
+/** Adds an entry for each revision whose images or Secrets are no longer those that the trail names. */
+async function auditRebase(
+  client: Queryable,
+  { identifier, namespace, revision: failed }: LeasedRevision,
+  rows: readonly Row[],
+  { rebased }: Rebase,
+): Promise<void> {
+  const audited = new Map(rows.map((row) => [Number(row.revision), describeSpecUse(row.spec)]));
+  const entry = { ...system, action: 'request.rebase', target: identifier, namespace };
+  const outcome = `revision ${failed} failed`;
+  const data = rebased
+    .map(({ revision, spec }) => ({ ...entry, revision, outcome, detail: describeSpecUse(spec) }))
+    .filter(({ revision, detail }) => detail !== audited.get(revision));
+  if (data.length > 0) await client.auditLog.createMany({ data });
 }
 
 /** The last applied revision, the open ones, and a dead letter that may have been applied. */

@@ -3,6 +3,7 @@
 import { bindAll } from '../bind.ts';
 import { fromJson } from '../column-values.ts';
 import type { Postgres } from '../connect.ts';
+import type { Actor } from '../contract.ts';
 import { lockName } from '../locks.ts';
 import { type Queryable } from '../query.ts';
 import type { AuditData, NewAuditEntry } from './contract.ts';
@@ -17,14 +18,19 @@ export function createJournal(postgres: Postgres) {
   return { ping: postgres.ping, ...bindAll(postgres, methods) };
 }
 
+/** The entries of a pipeline start with its actor, commit and run. */
+export function formatAuditDetail({ pipeline }: Actor, detail?: string): string | null {
+  return [pipeline, detail].filter(Boolean).join('; ') || null;
+}
+
 /** Adds actions that changed no row here, such as denials and reads of logs. */
 async function audit(
   { prisma }: { readonly prisma: Queryable },
   entry: NewAuditEntry,
 ): Promise<void> {
   const { userId, role, action, target, namespace, revision, outcome, remoteAddress } = entry;
-  const { pipeline, data } = entry;
-  const detail = [pipeline, entry.detail].filter(Boolean).join('; ') || null;
+  const { data } = entry;
+  const detail = formatAuditDetail(entry, entry.detail);
   const row = { userId, role, action, target, namespace, revision, outcome, remoteAddress };
   await prisma.auditLog.createMany({ data: { ...row, detail, ...(data && { data }) } });
 }
