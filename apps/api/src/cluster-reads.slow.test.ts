@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { required } from '@windlass/base';
 import { deployments, events, pods } from '@windlass/kube';
+import { firstPage } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readGraphSubject } from './deployments/graphs.ts';
@@ -27,6 +28,13 @@ beforeAll(async () => {
 afterAll(() => api.stop());
 
 const { applied, created, put, runningInCluster } = createDeploymentCalls(() => api);
+
+/** Oldest first. */
+async function listOutcomes(target: string, action: string): Promise<string[]> {
+  const { items } = await api.journal.listAudit({ userId: null }, { target }, firstPage);
+  const entries = items.filter((entry) => entry.action === action);
+  return entries.map(({ outcome }) => outcome).toReversed();
+}
 
 describe('the cluster endpoints of a deployment', () => {
   it('list its pods, with readiness and node', async () => {
@@ -116,22 +124,27 @@ describe('the cluster endpoints of a deployment', () => {
       },
       { deadlineMs: rolloutDeadlineMs },
     );
-    // KWOK's pods have no containers, so there is no log. The test only checks that the request
-    // reaches the cluster.
-    const response = await api.call('alice', 'GET', `${path}?pod=${own}&tailLines=5`);
-    expect([200, 404, 409, 503]).toContain(response.status);
-    expect(response.body.detail).not.toBe('The pod or container was not found.');
-    const foreign = await api.call('alice', 'GET', `${path}?pod=another-pod`);
-    expect(foreign.status).toBe(404);
-    const container = await api.call('alice', 'GET', `${path}?pod=${own}&container=sidecar`);
-    expect(container.status).toBe(404);
-    const trail = (await api.call('alice', 'GET', '/api/v1/audit')).body.items;
-    const reads = trail.filter(
-      (entry: { action: string; outcome: string }) =>
-        entry.action === 'deployment.logs' && entry.outcome === 'accepted',
+    await eventually(
+      async () => {
+        const { items } = (await api.call('alice', 'GET', `${deploymentsPath}/logging/pods`)).body;
+        expect(items).toMatchObject([{ ready: true }]);
+      },
+      { deadlineMs: rolloutDeadlineMs },
     );
-    expect(reads).toHaveLength(3);
-    expect(reads[0].target).toBe('logging');
+    // KWOK's pods have no logs.
+    const podLogs = vi.spyOn(api.kube(), 'podLogs').mockResolvedValue('hunter2\n');
+    onTestFinished(() => podLogs.mockRestore());
+    const read = (query: string) => api.call('alice', 'GET', `${path}?${query}`);
+    expect((await read(`pod=${own}&tailLines=5`)).body).toBe('hunter2\n');
+    for (const query of ['pod=another-pod', 'container=sidecar', 'revision=1', 'run=none'])
+      expect((await read(query)).status).toBe(404);
+    await expect
+      .poll(() => listOutcomes('logging', 'deployment.logs'))
+      .toEqual(['accepted', ...Array(4).fill('not-found')]);
+
+    const audit = vi.spyOn(api.journal, 'audit').mockRejectedValue(new Error('The disk is full.'));
+    onTestFinished(() => audit.mockRestore());
+    expect(await read('')).toMatchObject({ status: 500 });
   });
 
   it('follow logs until the client disconnects or the deployment is deleted', async () => {
@@ -161,6 +174,12 @@ describe('the cluster endpoints of a deployment', () => {
     expect(left.headers.get('content-type')).toMatch(/^text\/event-stream/);
     expect(open.size).toBe(2);
     await left.body?.cancel();
+    await eventually(() => expect(open.size).toBe(0));
+
+    const audit = vi.spyOn(api.journal, 'audit').mockRejectedValue(new Error('The disk is full.'));
+    const unaudited = await follow().finally(() => audit.mockRestore());
+    expect(unaudited.status).toBe(500);
+    expect(await unaudited.text()).not.toContain('hello');
     await eventually(() => expect(open.size).toBe(0));
 
     const lost = await follow();
@@ -206,6 +225,16 @@ describe('the cluster endpoints of a database', () => {
     expect(previous.body.detail).toContain("hasn't restarted");
     const both = await api.call('alice', 'GET', `${path}/logs?allPods=true&pod=a`);
     expect(both.body.errors).toMatchObject([{ field: 'query.allPods' }]);
+    await expect
+      .poll(() => listOutcomes('stock', 'database.logs'))
+      .toEqual(['accepted', 'conflict']);
+  });
+
+  it('only record the rejection if the credentials are missing', async () => {
+    await runningDatabase('alice', 'keyless');
+    const response = await api.call('alice', 'GET', '/api/v1/databases/keyless/credentials');
+    expect(response.status).toBe(409);
+    await expect.poll(() => listOutcomes('keyless', 'database.credentials')).toEqual(['conflict']);
   });
 });
 

@@ -3,7 +3,10 @@ import type { Journal } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
 import { toActor } from '../common/http/caller.ts';
 
-/** Called before anything is read, so that every read is in the audit trail. */
+/**
+ * Call this after the data was read, and before it is sent. Then a rejected request only has the
+ * entry of its rejection, and nothing is disclosed without an entry.
+ */
 export async function auditRead(
   { journal }: { readonly journal: Pick<Journal, 'audit'> },
   { caller }: FastifyRequest,

@@ -1,7 +1,7 @@
 /** One-off commands, against a real API server with KWOK nodes. */
-import { deployments, jobs } from '@windlass/kube';
+import { deployments, jobs, KubeError } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createAdoptionCalls } from '../testing/adoption-calls.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import { finishOldestRevision } from '../testing/worker-stand-in.ts';
@@ -48,7 +48,7 @@ describe('one-off commands', () => {
     });
     const { items } = (await api.call('root', 'GET', `/api/v1/audit?target=${key.name}`)).body;
     const details = items.flatMap(({ detail }: { detail: string | null }) => detail ?? []);
-    expect(details).toEqual([`Started psql as ${name}`]);
+    expect(details).toEqual([`Started psql as ${name}; Images: shop:1`, 'Images: shop:1']);
     // A finished run keeps its pod. Its log needs no observed Deployment.
     await call('POST', `/runs/${name}/stop`);
     expect((await api.kube().get(jobs, { ...key, name })).spec?.activeDeadlineSeconds).toBe(3_900);
@@ -65,6 +65,15 @@ describe('one-off commands', () => {
     const started = attempts.filter(({ status }) => status === 202);
     expect(started).toHaveLength(5);
     const name = started[0]?.body.name;
+    const denial = new KubeError({ operation: 'patch', status: 403, reason: '', message: 'no' });
+    const mergePatch = vi.spyOn(api.kube(), 'mergePatch').mockRejectedValue(denial);
+    const denied = await call('POST', `/runs/${name}/stop`).finally(() => mergePatch.mockRestore());
+    expect(denied.status).toBe(409);
+    await eventually(async () => {
+      const { items } = (await api.call('root', 'GET', '/api/v1/audit?target=busy')).body;
+      const stops = items.filter(({ action }: { action: string }) => action === 'run.stop');
+      expect(stops).toMatchObject([{ outcome: 'conflict' }]);
+    });
     await call('POST', `/runs/${name}/stop`);
     await eventually(async () => {
       const { items } = (await call('GET', `/runs?name=${name}`)).body;

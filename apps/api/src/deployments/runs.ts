@@ -269,6 +269,8 @@ export async function stopRun(context: RunContext, name: string): Promise<Run> {
     (state === 'failed' && message) || `was stopped by ${shortenUserName(context.caller.userId)}`;
   const patch = active ? toStopPatch(cause) : toEndPatch(run);
   if (patch !== null) {
+    // The dry run keeps a rejected stop from being audited as `accepted`.
+    await patchRun(context, run, patch, { dryRun: true });
     await context.deps.journal.audit(toEntry(context, 'run.stop', `Stopped ${name}`));
     await patchRun(context, run, patch);
   }
@@ -279,9 +281,10 @@ function patchRun(
   { deps, request: { namespace } }: RunContext,
   { job }: ObservedJob,
   patch: object,
+  { dryRun = false } = {},
 ) {
   const key = { namespace, name: job.metadata.name ?? '' };
-  return orNull(requireKube(deps.kube).mergePatch(jobs, key, patch, options));
+  return orNull(requireKube(deps.kube).mergePatch(jobs, key, patch, { ...options, dryRun }));
 }
 
 function toEntry({ caller, request }: RunContext, action: string, detail: string) {

@@ -89,6 +89,8 @@ type LogSource = Pick<Follow, 'isVisible'> & {
   /** The pods that the caller may read, newest first. Other names return 404. */
   readonly pods: readonly Pod[];
   readonly mainContainer?: string;
+  /** Records the read. It is called once the log is open, and nothing is sent if it fails. */
+  readonly audit: () => Promise<void>;
 };
 
 /** @throws `validation-failed` for contradicting options; `not-found` for the pod or container */
@@ -116,6 +118,8 @@ export async function sendLogs(
     return streams.open({ caller, namespace, read, isVisible, signal: whenClosed(reply) });
   };
   const { body, targets, notices } = await openOnRespondingNode(query, source, open);
+  // If this fails, the end of the error response closes a followed log.
+  await source.audit();
   if (notices.length > 0) reply.header('x-notice', notices.join(' '));
   // Otherwise, buffering proxies would delay the lines.
   if (follow) reply.header('x-accel-buffering', 'no');

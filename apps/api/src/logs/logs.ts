@@ -46,7 +46,8 @@ export async function readLogs(read: LogRead): Promise<string> {
 async function readLog(read: LogRead, target: LogTarget): Promise<string> {
   requireLog(target);
   const text = await read.kube.podLogs(toLogOptions(read, target));
-  rejectKubeletError(target, text.slice(text.lastIndexOf('\n') + 1));
+  // A container can print such a line too. An error response isn't audited, so it must not quote it.
+  if (kubeletError.test(text.slice(text.lastIndexOf('\n') + 1))) throw unreadableLog(target);
   return text;
 }
 
@@ -54,11 +55,10 @@ function requireLog({ absence }: LogTarget): void {
   if (absence !== null) throw absence;
 }
 
-/** @param rest what follows the last line break of a log */
-function rejectKubeletError({ pod }: LogTarget, rest: string): void {
-  if (!kubeletError.test(rest)) return;
-  const message = `The node can't read the log of pod ${pod} (${rest}). If the container has just restarted, try again.`;
-  throw new WindlassError('unavailable', message);
+function unreadableLog({ pod }: LogTarget, cause?: string): WindlassError {
+  const quote = cause === undefined ? '' : ` (${cause})`;
+  const message = `The node can't read the log of pod ${pod}${quote}. If the container has just restarted, try again.`;
+  return new WindlassError('unavailable', message);
 }
 
 /**
@@ -116,6 +116,6 @@ async function* completeLines(
       yield split(rest.slice(0, lineLengthMax));
     }
   }
-  rejectKubeletError(target, rest);
+  if (kubeletError.test(rest)) throw unreadableLog(target, rest);
   if (rest !== '') yield split(rest);
 }

@@ -130,9 +130,11 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
       requireNoCopy(database);
       const kube = requireKube(deps.kube);
-      await auditRead(deps, request, 'database.credentials', database.name, database.namespace);
       const advice = 'The operator creates it with the database.';
-      return reply.send(await readCredentials(kube, database, driver.connection(database), advice));
+      const login = driver.connection(database);
+      const credentials = await readCredentials(kube, database, login, advice);
+      await auditRead(deps, request, 'database.credentials', database.name, database.namespace);
+      return reply.send(credentials);
     },
   });
 
@@ -150,9 +152,10 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       const { name, namespace } = database;
       const login = requireReadOnlyLogin(database);
       const kube = requireKube(deps.kube);
-      await auditRead(deps, request, 'database.read-only-credentials', name, namespace);
       const advice = `If the database is running, run \`windlass db rotate-credentials ${toNameArguments(name)} --read-only\`.`;
-      return reply.send(await readCredentials(kube, database, login, advice));
+      const credentials = await readCredentials(kube, database, login, advice);
+      await auditRead(deps, request, 'database.read-only-credentials', name, namespace);
+      return reply.send(credentials);
     },
   });
 
@@ -231,12 +234,12 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       const { query } = request;
       const { database } = await requireRunning(deps, request.caller, request.params.id);
       const kube = requireKube(deps.kube);
-      await auditRead(deps, request, 'database.logs', database.name, database.namespace);
       const pods = await listDatabasePods(kube, database);
       return sendLogs(deps.logStreams, reply, query, {
         kube,
         namespace: database.namespace,
         pods,
+        audit: () => auditRead(deps, request, 'database.logs', database.name, database.namespace),
         isVisible: async (scope) =>
           (await deps.databases.getDatabase(scope, database.name))?.id === database.id,
       });

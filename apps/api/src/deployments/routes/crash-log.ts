@@ -32,12 +32,12 @@ export function noCrashLog(revision: number): WindlassError {
 }
 
 /** Responds like `sendLogs`. @throws `validation-failed`; `not-found` for the pod or container */
-export function sendCrashLog(
+export async function sendCrashLog(
   reply: FastifyReply,
   saved: CrashLog,
   query: LogQuery,
-  nowMs: number,
-): FastifyReply {
+  { nowMs, audit }: { readonly nowMs: number; readonly audit: () => Promise<void> },
+): Promise<FastifyReply> {
   rejectContradictions(query);
   const { revision, pod, container, savedAt } = saved;
   const source = `container ${container} in pod ${pod}`;
@@ -45,6 +45,7 @@ export function sendCrashLog(
     throw new WindlassError('not-found', `Only the log of ${source} was saved.`);
   const age = formatAge(nowMs - savedAt.getTime());
   const lines = selectLines(saved, query, nowMs);
+  await audit();
   return reply
     .header(
       'x-notice',

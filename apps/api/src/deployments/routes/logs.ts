@@ -26,21 +26,22 @@ export async function sendDeploymentLogs(
   const query = { tailLines: tailLinesDefault, ...given };
   const scope = toScope(reply.request.caller);
   const record = await requireDeployment(requests, scope, id);
-  await auditRead(deps, reply.request, 'deployment.logs', id, record.namespace);
+  const audit = () => auditRead(deps, reply.request, 'deployment.logs', id, record.namespace);
   if (revision !== undefined) {
     const selected = await requests.findCrashLog(scope, id, revision);
     if (selected === null) throw noCrashLog(revision);
-    return sendCrashLog(reply, selected, query, nowMs());
+    return sendCrashLog(reply, selected, query, { nowMs: nowMs(), audit });
   }
   const { pods, container } = await readDeploymentObjects(deps, record);
   const saved = query.previous ? await requests.findCrashLog(scope, id) : null;
   if (saved !== null && isLatestCrash(saved, pods, query))
-    return sendCrashLog(reply, saved, query, nowMs());
+    return sendCrashLog(reply, saved, query, { nowMs: nowMs(), audit });
   return sendLogs(deps.logStreams, reply, query, {
     kube: requireKube(deps.kube),
     namespace: record.namespace,
     pods,
     mainContainer: container,
+    audit,
     isVisible: async (current) =>
       (await requests.getDeployment(current, id))?.requestId === record.requestId,
   });
@@ -60,7 +61,6 @@ export async function sendRunLogs(
   const query = given.follow ? given : { tailLines: tailLinesDefault, ...given };
   const context = await findRunContext(deps, reply.request.caller, id);
   const { namespace, id: requestId } = context.request;
-  await auditRead(deps, reply.request, 'deployment.logs', id, namespace);
   const { job, pod, result } = await requireRun(context, run);
   if (!pod) throw new WindlassError('conflict', `${run} has no pod, so it has no log.`);
   // Once the command has started, a failing sidecar doesn't matter.
@@ -71,6 +71,7 @@ export async function sendRunLogs(
     kube: requireKube(deps.kube),
     namespace,
     pods: [pod],
+    audit: () => auditRead(deps, reply.request, 'deployment.logs', id, namespace),
     isVisible: async (scope) => (await deps.requests.getRequest(scope, requestId)) !== null,
   });
 }
