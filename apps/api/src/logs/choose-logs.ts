@@ -2,6 +2,7 @@
 import { WindlassError } from '@windlass/errors';
 import type { ContainerStatus, Pod } from '@windlass/kube-model';
 import { findBlockingInitContainer, getActiveStatuses, isReady } from '../common/cluster/pods.ts';
+import { findTerminationMessage, type TerminationMessage } from './termination-message.ts';
 
 /** Each pod needs a connection to the cluster. Pods of one version usually log the same. */
 export const allPodsMax = 10;
@@ -25,6 +26,8 @@ export type LogTarget = {
   readonly previous: boolean;
   /** The pod, if the container that writes this log was running when it was chosen. */
   readonly runningIn?: Pod;
+  /** What the run that wrote this log has left when it exited. */
+  readonly terminationMessage?: TerminationMessage;
   /** Why there is no such log; null if there is one. */
   readonly absence: WindlassError | null;
 };
@@ -69,14 +72,17 @@ function toTarget(pod: Pod, container: string, previousRequested: boolean): LogT
   // Until the container restarts, its crashed run is the current log, not the previous one.
   const previous = previousRequested && terminated === undefined;
   const isLive = running !== undefined && !previous;
+  const exit = isLive ? undefined : (terminated ?? status?.lastState?.terminated);
+  const terminationMessage = findTerminationMessage(pod, container, exit);
   const target = {
     pod: name,
     container,
     previous,
     absence: null,
     ...(isLive && { runningIn: pod }),
+    ...(terminationMessage && { terminationMessage }),
   };
-  if (terminated !== undefined || status?.lastState?.terminated !== undefined) return target;
+  if (exit !== undefined) return target;
   const subject = `Container ${container} in pod ${name}`;
   if (running !== undefined) {
     return previous

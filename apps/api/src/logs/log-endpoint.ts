@@ -56,7 +56,7 @@ export function logQuery(tailLinesDefault?: number) {
 export type LogQuery = Static<ReturnType<typeof logQuery>>;
 
 export const logDescription =
-  'At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.';
+  'At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail.';
 
 export const logResponses = {
   200: {

@@ -1,17 +1,17 @@
 import { once } from 'node:events';
-import type { PassThrough } from 'node:stream';
+import { type PassThrough, Readable } from 'node:stream';
 import { WindlassError } from '@windlass/errors';
 import { type KubeClient, KubeError } from '@windlass/kube';
 import type { Pod } from '@windlass/kube-model';
 import type { Log } from '@windlass/telemetry';
 import type { FastifyReply } from 'fastify';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, assert, beforeEach, describe, expect, it, vi } from 'vitest';
 import { podEndWaitMs } from '../common/cluster/pod-end.ts';
 import { presentPod } from '../common/cluster/pods.ts';
 import { accessCheckMs, outageMsMax } from '../common/cluster/supervise.ts';
 import { testCaller } from '../testing/teams.ts';
 import { chooseLogs, type LogChoice } from './choose-logs.ts';
-import { sendLogs } from './log-endpoint.ts';
+import { type LogQuery, sendLogs } from './log-endpoint.ts';
 import {
   createLogStreams,
   type Follow,
@@ -19,7 +19,7 @@ import {
   type LogStreams,
   logStreamLimits,
 } from './log-streams.ts';
-import { type LogRead, lineLengthMax, readLogs } from './logs.ts';
+import { followLog, type LogRead, lineLengthMax, readLogs } from './logs.ts';
 
 const image = { image: 'web:1', imageID: '' };
 const waiting = (name: string, reason: string, restartCount = 0) => {
@@ -187,6 +187,7 @@ describe('with a lost node', () => {
     await sendLogs({} as LogStreams, reply as unknown as FastifyReply, query, {
       ...source,
       isVisible: async () => true,
+      audit: async () => undefined,
     });
     return seen;
   }
@@ -211,6 +212,89 @@ it("doesn't return the kubelet's error as a log", async () => {
   const read = (text: string) => readLogs(createLogRead(['a'], { podLogs: async () => text }));
   await expect(read(error)).rejects.toMatchObject({ code: 'unavailable' });
   expect(await read(`${error}\n`)).toBe(`a ${error}\n`);
+  // A container can print this too, and an error response has no audit entry.
+  await expect(read(`${error} hunter2`)).rejects.not.toThrow('hunter2');
+});
+
+describe('a termination message', () => {
+  const finishedAt = '2031-01-02T00:00:00Z';
+  const terminated = { exitCode: 3, reason: 'Error', message: 'no\rlicence\n', finishedAt };
+  const crashed = (status: object, container: object = {}, spec: object = {}): Pod => ({
+    metadata: { name: 'a' },
+    spec: { containers: [{ name: 'web', ...container }], ...spec },
+    status: { containerStatuses: [{ ...waiting('web', 'CrashLoopBackOff'), ...status }] },
+  });
+  const exited = crashed({ state: { terminated } });
+
+  /** The same log, read once and followed. @param log null if the kubelet has lost it */
+  async function readBothWays(from: Pod, log: string | null, query: LogQuery = {}) {
+    const podLogs = async () => log ?? Promise.reject(noKubelet);
+    const followPodLogs = async () => Readable.from([await podLogs()]);
+    const [target] = chooseLogs([from], query);
+    assert(target);
+    const read = {
+      ...createLogRead([], { podLogs, followPodLogs }),
+      targets: [target],
+      options: query,
+      prefixWithPod: query.allPods === true,
+    };
+    const followed: string[] = [];
+    const follow = async () => {
+      for await (const lines of await followLog(read, target, new AbortController().signal))
+        followed.push(...lines);
+    };
+    const failure = await follow().catch((error: unknown) => error);
+    expect(failure).toBe(log === null ? noKubelet : undefined);
+    return { once: await readLogs(read), followed };
+  }
+
+  it('is not in the list of pods', () => {
+    expect(JSON.stringify(presentPod(exited, []))).not.toContain('licence');
+  });
+
+  const message = ['no', 'licence'];
+  const restarted = crashed({ state: { running: {} }, lastState: { terminated } });
+  const fallback = { terminationMessagePolicy: 'FallbackToLogsOnError' };
+  const result = { state: { terminated: { ...terminated, exitCode: 0 } } };
+  const stamp = '2031-01-02T00:00:00.5Z';
+  it.each<[string, Pod, string, LogQuery, string[]]>([
+    ['follows the log', exited, 'one', {}, ['one', ...message]],
+    ['follows an empty log', crashed({ lastState: { terminated } }), '', {}, message],
+    ['follows the previous log', restarted, '', { previous: true }, message],
+    ["doesn't follow the next run's log", restarted, 'two\n', {}, ['two']],
+    [
+      "doesn't repeat the log",
+      crashed({ state: { terminated } }, fallback),
+      'licence\n',
+      {},
+      ['licence'],
+    ],
+    [
+      "doesn't follow a job that succeeded",
+      crashed(result, {}, { restartPolicy: 'Never' }),
+      '',
+      {},
+      [],
+    ],
+    ['can be too old', exited, '', { sinceTime: '2031-01-02T00:00:01Z' }, []],
+    [
+      'has the prefixes of other lines',
+      exited,
+      `${stamp} one\n`,
+      { allPods: true, timestamps: true, tailLines: 1 },
+      [`a ${stamp} one`, `a ${stamp} licence`],
+    ],
+  ])('%s', async (_name, from, log, query, lines) => {
+    const text = lines.map((line) => `${line}\n`).join('');
+    expect(await readBothWays(from, log, query)).toEqual({ once: text, followed: lines });
+  });
+
+  it('is still returned when the log is gone', async () => {
+    expect(await readBothWays(exited, null)).toEqual({
+      once: expect.stringMatching(/^windlass: .* is not available: no route\nno\nlicence\n$/),
+      followed: message,
+    });
+  });
 });
 
 describe('a followed log', () => {

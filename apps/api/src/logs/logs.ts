@@ -3,6 +3,7 @@ import { WindlassError } from '@windlass/errors';
 import { type KubeClient, KubeError, type LogOptions } from '@windlass/kube';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
 import type { LogTarget } from './choose-logs.ts';
+import { listMessageLines } from './termination-message.ts';
 
 /** Longer lines of a followed log are split, so that a log without line breaks can't fill the memory. */
 export const lineLengthMax = 65_536;
@@ -26,21 +27,40 @@ export type LogRead = {
   readonly prefixWithPod: boolean;
 };
 
-/** Reads the pods one at a time. Fails only if no log can be read. */
+/** Reads the pods one at a time. Fails only if there is no log and no termination message. */
 export async function readLogs(read: LogRead): Promise<string> {
   const logs = await Promise.all(
     read.targets.map(async (target) => {
       const log = await readLog(read, target).catch((error: unknown) => logFailure(target, error));
-      return { target, log };
+      const message = listLinesAfter(read, target, typeof log === 'string' ? log : '');
+      return { target, log, message };
     }),
   );
-  if (logs.every(({ log }) => log instanceof WindlassError)) throw logs[0]?.log;
-  const texts = logs.map(({ target, log }) => {
-    const text = typeof log === 'string' ? log : `windlass: ${log.detail}`;
+  const hasText = logs.some(({ log, message }) => typeof log === 'string' || message.length > 0);
+  if (!hasText) throw logs[0]?.log;
+  const texts = logs.map(({ target, log, message }) => {
+    const text = appendLines(typeof log === 'string' ? log : `windlass: ${log.detail}`, message);
     if (!read.prefixWithPod || text === '') return text;
     return `${splitLines(read, target, text.replace(/\n$/, '')).join('\n')}\n`;
   });
   return texts.join('');
+}
+
+/** The lines of the termination message that follow this end of the log. */
+function listLinesAfter(
+  { options }: LogRead,
+  { terminationMessage }: LogTarget,
+  logEnd: string,
+): readonly string[] {
+  if (terminationMessage === undefined) return [];
+  const text = logEnd.trimEnd();
+  return listMessageLines(terminationMessage, text.slice(text.lastIndexOf('\n') + 1), options);
+}
+
+function appendLines(text: string, lines: readonly string[]): string {
+  if (lines.length === 0) return text;
+  const isAtLineStart = text === '' || text.endsWith('\n');
+  return `${text}${isAtLineStart ? '' : '\n'}${lines.join('\n')}\n`;
 }
 
 async function readLog(read: LogRead, target: LogTarget): Promise<string> {
@@ -71,9 +91,42 @@ export async function followLog(
   target: LogTarget,
   signal: AbortSignal,
 ): Promise<AsyncIterable<readonly string[]>> {
+  const opening = openLog(read, target, signal);
+  // A termination message can be sent even if the log is gone.
+  const hasMessage = listLinesAfter(read, target, '').length > 0;
+  await (hasMessage ? Promise.allSettled([opening]) : opening);
+  return followLines(read, target, opening);
+}
+
+type Pieces = AsyncIterable<string>;
+
+async function openLog(read: LogRead, target: LogTarget, signal: AbortSignal): Promise<Pieces> {
   requireLog(target);
-  const pieces = await read.kube.followPodLogs({ ...toLogOptions(read, target), signal });
-  return completeLines(target, pieces, (text) => splitLines(read, target, text));
+  return read.kube.followPodLogs({ ...toLogOptions(read, target), signal });
+}
+
+/** Yields the log, and then its termination message. A log that breaks off gets no such end. */
+async function* followLines(
+  read: LogRead,
+  target: LogTarget,
+  opening: Promise<Pieces>,
+): AsyncGenerator<readonly string[]> {
+  let logEnd = '';
+  function* formatMessage() {
+    const lines = listLinesAfter(read, target, logEnd);
+    if (lines.length > 0) yield splitLines(read, target, lines.join('\n'));
+  }
+  try {
+    for await (const text of completeLines(target, await opening)) {
+      if (text.trim() !== '') logEnd = text;
+      yield splitLines(read, target, text);
+    }
+  } catch (error) {
+    const isLogGone = logEnd === '';
+    if (isLogGone) yield* formatMessage();
+    throw error;
+  }
+  yield* formatMessage();
 }
 
 /** The error for the client. Errors of other types are bugs, and are thrown. */
@@ -101,21 +154,18 @@ function splitLines({ prefixWithPod }: LogRead, { pod }: LogTarget, text: string
   return prefixWithPod ? lines.map((line) => `${pod} ${line}`) : lines;
 }
 
-async function* completeLines(
-  target: LogTarget,
-  pieces: AsyncIterable<string>,
-  split: (text: string) => readonly string[],
-): AsyncGenerator<readonly string[]> {
+/** Yields texts of whole lines, without the last line break. */
+async function* completeLines(target: LogTarget, pieces: Pieces): AsyncGenerator<string> {
   let rest = '';
   for await (const piece of pieces) {
     rest += piece;
     const end = rest.lastIndexOf('\n');
-    if (end >= 0) yield split(rest.slice(0, end));
+    if (end >= 0) yield rest.slice(0, end);
     rest = rest.slice(end + 1);
     for (; rest.length > lineLengthMax; rest = rest.slice(lineLengthMax)) {
-      yield split(rest.slice(0, lineLengthMax));
+      yield rest.slice(0, lineLengthMax);
     }
   }
   if (kubeletError.test(rest)) throw unreadableLog(target, rest);
-  if (rest !== '') yield split(rest);
+  if (rest !== '') yield rest;
 }

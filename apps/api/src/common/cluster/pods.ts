@@ -121,6 +121,9 @@ function getReason(status: ContainerStatus | undefined): string | null {
   return status?.state?.waiting?.reason ?? status?.state?.terminated?.reason ?? null;
 }
 
+/** Never the termination message. That is the container's output, and each read of it is audited. */
 function getMessage(status: ContainerStatus | undefined): string | null {
-  return status?.state?.waiting?.message ?? status?.state?.terminated?.message ?? null;
+  const { waiting, terminated } = status?.state ?? {};
+  if (terminated?.message) return "The container's termination message is at the end of its log.";
+  return waiting?.message ?? null;
 }

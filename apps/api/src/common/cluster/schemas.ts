@@ -44,7 +44,9 @@ const podSchema = Type.Object(
         restarts: Type.Integer(),
         state: Type.String({ description: 'waiting, running, terminated or unknown.' }),
         reason: nullableText('Why it is in that state.'),
-        message: nullableText('A human-readable description of the reason.'),
+        message: nullableText(
+          'A human-readable description of the reason. A termination message is only in the log.',
+        ),
         exitCode: nullableInteger('Exit code of the last run; null: none.'),
         cpu: Type.Optional(Type.Object(amounts, { description: 'In thousandths of a core.' })),
         memory: Type.Optional(Type.Object(amounts, { description: 'In bytes.' })),
