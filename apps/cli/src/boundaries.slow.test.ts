@@ -119,6 +119,8 @@ describe('reserved Secrets and accounts', () => {
     expect(await put(attack, fields)).toMatch(/policy-violation.*is reserved/);
     expect((await send('GET', '/deployments')).items).toEqual([]);
     expect((await send('GET', '/pods')).items).toEqual([]);
+    const trail = await run(`get audit deployment/${attack}.${namespace}`);
+    expect(trail).toMatch(/eve +request.create .* policy-violation .*is reserved/);
   });
 
   it('can only be set or deleted by an admin', async () => {

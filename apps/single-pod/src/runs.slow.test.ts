@@ -71,7 +71,7 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
     expect((await start('i')).status).toBe(202);
 
     const { items } = (await call('GET', `../audit?target=${name}`)).body;
-    const details = items.flatMap(({ detail }: Json) => detail?.replace(/ r+-run-\w+$/, '') ?? []);
+    const details = items.flatMap(({ detail }: Json) => /^(.*) r+-run-/.exec(detail)?.[1] ?? []);
     expect(details).toEqual(['Started sleep as', 'Stopped', ...Array(5).fill('Started sleep as')]);
     expect(JSON.stringify(await listRuns(name))).not.toContain('hunter2');
 

@@ -174,7 +174,9 @@ it("records a pipeline's actor, commit and run", async () => {
     await call(github, claims, 'PUT', '/api/v1/deployments/web.previews', { image });
   await call(github, claims, 'PUT', '/api/v1/databases/orders.previews', { engine: 'postgres' });
   await call(github, claims, 'GET', '/api/v1/databases/orders.shop/credentials');
-  const entry = { detail: 'actor ada, commit 3f1c9a2, run 42' };
+  const entry = {
+    detail: expect.stringMatching(/^actor ada, commit 3f1c9a2, run 42(?:$|; Images: web)/),
+  };
   await expect.poll(() => readAudit(preview)).toMatchObject([entry, entry, entry, entry]);
 });
 

@@ -64,6 +64,9 @@ describe('two colleagues', () => {
       expect(entries.filter((each: string) => !each.includes('team.join'))).toEqual([
         'alice dead-letter.replay search',
         'bob request.update cart',
+        // The two failures.
+        'bob request.create search',
+        'alice request.create cart',
         'bob request.create search',
         'alice request.create cart',
       ]);
