@@ -77,16 +77,19 @@ const auditEntrySchema = Type.Object(
   {
     id: Type.String(),
     at: timestamp('When it happened.'),
-    userId: Type.String({ description: 'The user.' }),
+    userId: Type.String({ description: 'The user who asked.' }),
     role: oneOf('The role of the user. Viewers are recorded as `user`.', ['user', 'admin']),
     action: Type.String({ description: 'The action.' }),
     target: Type.String({ description: 'The target of the action.' }),
-    namespace: nullableText('The namespace of the target; null for rejections.'),
-    revision: nullableInteger('The revision that the action created.'),
-    outcome: Type.String({ description: '`accepted`, or the error code of the rejection.' }),
+    namespace: nullableText('The namespace of the target; null for most rejected requests.'),
+    revision: nullableInteger('The revision that the action created, or that has failed.'),
+    outcome: Type.String({
+      description:
+        '`accepted`, or the error code of a rejection. A change that fails later gets a second entry: with its error code, or for a database with `failed` or `deadline`.',
+    }),
     remoteAddress: nullableText('The address of the client.'),
     detail: nullableText(
-      'For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline start with its actor, commit and run.',
+      "For a revision or run: its images and Secrets. For a failure: the reason. For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline's requests start with its actor, commit and run.",
     ),
   },
   { $id: 'AuditEntry', description: 'An entry of the audit trail. Entries are never changed.' },

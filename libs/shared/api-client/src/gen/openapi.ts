@@ -362,7 +362,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a deployment
-         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line. If the pod of the latest crash is gone, `previous` returns its saved lines.
+         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line. If the pod of the latest crash is gone, `previous` returns its saved lines.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -1112,7 +1112,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a database
-         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log has broken off while others continue, and `end` gives the reason why the stream ended. The log of a container that has exited ends with its termination message. Each read is recorded in the audit trail.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -3492,7 +3492,7 @@ export interface components {
                 state: string;
                 /** @description Why it is in that state. */
                 reason: string | null;
-                /** @description A human-readable description of the reason. */
+                /** @description A human-readable description of the reason. A termination message is only in the log. */
                 message: string | null;
                 /** @description Exit code of the last run; null: none. */
                 exitCode: number | null;
@@ -4926,7 +4926,7 @@ export interface components {
              * @description When it happened.
              */
             at: string;
-            /** @description The user. */
+            /** @description The user who asked. */
             userId: string;
             /**
              * @description The role of the user. Viewers are recorded as `user`.
@@ -4937,15 +4937,15 @@ export interface components {
             action: string;
             /** @description The target of the action. */
             target: string;
-            /** @description The namespace of the target; null for rejections. */
+            /** @description The namespace of the target; null for most rejected requests. */
             namespace: string | null;
-            /** @description The revision that the action created. */
+            /** @description The revision that the action created, or that has failed. */
             revision: number | null;
-            /** @description `accepted`, or the error code of the rejection. */
+            /** @description `accepted`, or the error code of a rejection. A change that fails later gets a second entry: with its error code, or for a database with `failed` or `deadline`. */
             outcome: string;
             /** @description The address of the client. */
             remoteAddress: string | null;
-            /** @description For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline start with its actor, commit and run. */
+            /** @description For a revision or run: its images and Secrets. For a failure: the reason. For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline's requests start with its actor, commit and run. */
             detail: string | null;
         };
         AuditList: {
