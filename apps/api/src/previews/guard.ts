@@ -9,11 +9,13 @@
  * A preview's changes are counted while they run, and its cleanup waits for them.
  * Read next: rules.ts.
  */
+
 import type { TeamRole } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { lentStates, type PreviewRecord } from '@windlass/postgres';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { Caller, CallerTeams } from '../common/http/caller.ts';
+import { type Caller, type CallerTeams, toReadScope } from '../common/http/caller.ts';
+import { previewClosed } from '../common/use-cases/open-preview.ts';
 import { getRouteRole, narrowTeams } from '../tenancy/authorization/team-roles.ts';
 import { listPoolNamespaces, type PreviewDeps } from './previews.ts';
 import {
@@ -61,6 +63,7 @@ async function admitWithId({ previews }: PreviewDeps, request: Request, id: stri
     teams: narrowTeams(teams, getRouteRole(request)),
     previewId: id,
     scopeLimits: { isConfined: true },
+    unconfinedScope: toReadScope(caller),
   };
   checkPreviewRules(request, preview.namespace);
 }
@@ -122,10 +125,4 @@ async function runCounted(
       log.warn('preview_request_not_released', { namespace: preview.namespace, error });
     });
   }
-}
-
-function previewClosed(): WindlassError {
-  const detail =
-    'This preview is not open: it was closed, or has expired. If you still need it, open it again.';
-  return new WindlassError('preview-closed', detail);
 }

@@ -315,15 +315,16 @@ it('leaves no history for the next preview, but keeps that from before the lendi
 
 it("keeps a preview off another one's hosts, until that is cleaned up", async () => {
   await addPool('hosts', 2);
-  const [first, second] = [await open('hosts/one'), await open('hosts/two')];
+  const first = await open('hosts/one');
   const deploy = ({ namespace }: Lent, label: string, path = '/') =>
     attempt(null, `PUT deployments/web.${namespace}`, {
       image,
       service: { ports: [{ port: 80 }] },
       ingress: { host: `${label}.hosts.test`, path },
     });
-  expect(await deploy(second, 'one')).toBe(422);
   expect(await deploy(first, 'api-one')).toBe(202);
+  const second = await open('hosts/api-one');
+  expect(await deploy(first, 'api-one', '/new')).toBe(422);
   expect(await deploy(second, 'api-one', '/other')).toBe(422);
   await finishOldestRevision(api, 'web.hosts-1');
   expect((await send(first, 'GET previews')).body.items).toMatchObject([
@@ -333,7 +334,7 @@ it("keeps a preview off another one's hosts, until that is cleaned up", async ()
   await send(first, 'DELETE deployments/web.hosts-1');
   await finishOldestRevision(api, 'web.hosts-1');
   await release(first);
-  for (const label of ['two', 'one', 'api-one']) expect(await deploy(second, label)).toBe(202);
+  expect(await deploy(second, 'api-one')).toBe(202);
 });
 
 /** What the gauges of the API and the reconciler count. */

@@ -1,4 +1,5 @@
 /** Lists, opens and closes previews. A worker checks and cleans the namespaces. Read next: guard.ts. */
+
 import { pause } from '@windlass/base';
 import { ingressUrl } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
@@ -6,6 +7,7 @@ import type { Journal, PreviewRecord, PreviewStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { type Caller, toActor } from '../common/http/caller.ts';
 import { checkTeamRole } from '../tenancy/authorization/team-roles.ts';
+import { toPreviewHost } from '../tenancy/teams/hosts.ts';
 import type { Preview } from './schemas.ts';
 
 export type PreviewDeps = {
@@ -137,8 +139,7 @@ function presentPreview(
   ingresses: Awaited<ReturnType<PreviewStore['listIngresses']>>,
 ): Preview {
   const { pool, namespace, state, id, name, createdBy } = record;
-  const [wildcard = '*'] = teams.find(namespace)?.hosts ?? [];
-  const host = name === null ? null : wildcard.replace('*', name);
+  const host = name === null ? null : toPreviewHost(teams.find(namespace), name);
   const own = ingresses.filter((each) => each.namespace === namespace);
   return {
     pool,

@@ -79,6 +79,13 @@ describe('a preview', { timeout: 240_000 }, () => {
     expect(stdout + stderr).toContain('shop:prod');
   });
 
+  it("can't take the host of another preview", async () => {
+    const ingress = `{host: pr-9.${pool}.example.net}`;
+    const file = `{deployment: api, image: "a:1", service: {ports: [{port: 80}]}, ingress: ${ingress}}`;
+    const { stderr } = await run('preview up pr-481 -f -', file);
+    expect(stderr).toContain(`*-\${HOST}, which are pr-481.${pool}.example.net and *-pr-481.`);
+  });
+
   it('is named when the pool is full', async () => {
     const result = await run('preview up pr-482 -f -', '{deployment: web, image: a}');
     const stderr = expect.stringContaining('pr-481 expires');

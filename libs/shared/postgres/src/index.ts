@@ -5,7 +5,7 @@ export { readInstallation } from './installation.ts';
 export * from './journal/contract.ts';
 export { createJournal, type Journal } from './journal/journal.ts';
 export { pageBytesMax } from './pages.ts';
-export { hasPreview } from './preview-records.ts';
+export { readPreviewNames } from './preview-records.ts';
 export {
   createPreviewStore,
   type PreviewRecord,

@@ -25,13 +25,15 @@ export function listIngresses(
      ORDER BY length(r.path), x.identifier`;
 }
 
-/** Whether one of these namespaces is lent to a preview of this name. */
-export async function hasPreview(
+/** The names of the previews that these namespaces are lent to, by namespace. */
+export async function readPreviewNames(
   tx: Queryable,
   namespaces: readonly string[],
-  name: string,
-): Promise<boolean> {
-  return (await tx.preview.count({ where: { name, namespace: { in: [...namespaces] } } })) > 0;
+): Promise<ReadonlyMap<string, string>> {
+  const rows = await tx.$queryRaw<{ readonly namespace: string; readonly name: string }[]>`
+    SELECT namespace, name FROM previews
+     WHERE namespace = ANY(${namespaces}::text[]) AND name IS NOT NULL`;
+  return new Map(rows.map(({ namespace, name }) => [namespace, name]));
 }
 
 /** SQL: the IDs of all requests and databases of a namespace, including deleted ones. */

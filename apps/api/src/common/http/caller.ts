@@ -26,9 +26,11 @@ export type Identity = {
 
 export type Caller = Identity & {
   readonly teams: CallerTeams;
-  /** Set if the request is for a preview. ../../previews/guard.ts sets this and the next field. */
+  /** Set if the request is for a preview. ../../previews/guard.ts sets this and the next fields. */
   readonly previewId?: string;
   readonly scopeLimits?: Pick<Scope, 'isConfined' | 'hiddenPreviews'>;
+  /** Only with `X-Preview-ID`: what the caller can read without it. For the text of errors. */
+  readonly unconfinedScope?: Scope;
 };
 
 /** The teams at the time when the request arrived. Read next: ../../tenancy/teams/membership.ts. */

@@ -36,7 +36,7 @@ export function buildNamespaceContext(caller: Caller, namespace: string): Namesp
   const isOpen = caller.role === 'admin' || own.includes(namespace);
   return {
     namespace,
-    team: found === null ? null : { isOpen, hosts: found.hosts },
+    team: found === null ? null : { isOpen, hosts: found.hosts, isInPool: found.pool !== null },
     callerNamespaces: caller.role === 'admin' ? all : own,
   };
 }

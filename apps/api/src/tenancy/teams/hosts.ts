@@ -19,6 +19,12 @@ export function listReservedHosts(settings: ApiSettings): readonly string[] {
   return hosts.map((host) => host.toLowerCase());
 }
 
+/** `${HOST}`: the preview's name in place of the `*` of its pool's wildcard. */
+export function toPreviewHost(inPool: TeamNamespace | null, name: string): string {
+  const [wildcard = '*'] = inPool?.hosts ?? [];
+  return wildcard.replace('*', name);
+}
+
 /** Whether a host can match both names. Traefik accepts a `*` for any part of a certificate's name. */
 export function overlaps(left: string, right: string): boolean {
   const [ours, theirs] = [left.split('.'), right.split('.')];

@@ -31,6 +31,7 @@ export function describeHostRejection(
     return `can only be set in a namespace of your team. Ask an admin for a namespace with the label windlass.dev/team, and with ${host} in the annotation ${annotation}`;
   }
   if (team.hosts.some((pattern) => matchesHost(pattern.toLowerCase(), host))) return null;
+  if (team.isInPool) return `must be \${HOST} or *-\${HOST}, because ${namespace} is for previews`;
   const allowed = team.hosts.length === 0 ? 'it has none' : team.hosts.join(', ');
   return `must be one of the hosts of the namespace ${namespace} (${allowed}). Ask an admin to add ${host} to its annotation ${annotation}`;
 }

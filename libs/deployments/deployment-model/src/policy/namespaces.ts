@@ -6,7 +6,12 @@ import { matchesAny } from './wildcard.ts';
 export type NamespaceContext = {
   readonly namespace: string;
   /** Null for a namespace without a team. `isOpen`: the caller is a member or an admin. */
-  readonly team: { readonly isOpen: boolean; readonly hosts: readonly string[] } | null;
+  readonly team: {
+    readonly isOpen: boolean;
+    readonly hosts: readonly string[];
+    /** The namespace is in a pool for previews, so it can't get more hosts. */
+    readonly isInPool?: boolean;
+  } | null;
   /** The team namespaces that the caller may use, which a rejection lists. */
   readonly callerNamespaces?: readonly string[];
 };

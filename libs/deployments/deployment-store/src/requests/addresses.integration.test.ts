@@ -114,8 +114,8 @@ it('finds the hosts and aliases that a namespace has, or may still get', async (
   const listUsed = async (namespace = accepting('').namespace) => {
     const used: string[] = [];
     for (const host of ['old.test', 'new.test', 'alias.test']) {
-      const { isUsed } = await lockAndCheckHost(db.postgres.prisma, [namespace], host);
-      if (isUsed) used.push(host);
+      const user = await lockAndCheckHost(db.postgres.prisma, [namespace], host);
+      if (user !== null) used.push(host);
     }
     return used;
   };

@@ -11,31 +11,32 @@ type UsedSpec = {
   readonly isDeleting: boolean;
 };
 
+type HostUser = { readonly identifier: string; readonly namespace: string };
+
 /**
- * Whether a deployment in these namespaces has this host, or may still get it. Callers take turns,
- * so add the revision in the same transaction.
+ * A deployment in these namespaces that has this host, or may still get it. Null if there is none.
+ * Callers take turns, so add the revision in the same transaction.
  */
 export async function lockAndCheckHost(
   tx: Queryable,
   namespaces: readonly string[],
   host: string,
-): Promise<{ readonly isUsed: boolean }> {
+): Promise<HostUser | null> {
   await lockName(tx, 'specs');
   // The first step repeats the expression of `revisions_hosts_idx`, so it reads no other spec.
-  const [row] = await tx.$queryRaw<[{ readonly isUsed: boolean }]>`
+  const [row] = await tx.$queryRaw<HostUser[]>`
     WITH uses AS MATERIALIZED (
       SELECT identifier, revision, status FROM revisions
        WHERE spec ? 'ingress'
          AND (coalesce(spec #> '{ingress,aliases}', '[]') || (spec #> '{ingress,host}')) ? ${host}
     )
-    SELECT EXISTS (
-      SELECT FROM uses u JOIN identifiers x USING (identifier)
-       WHERE x.namespace = ANY(${namespaces}::text[]) AND x.released_at IS NULL
-         AND (u.status = 'OPEN' OR u.revision = (
-               SELECT max(revision) FROM revisions
-                WHERE identifier = x.identifier AND request_id = x.request_id AND status = 'SUCCESS'))
-    ) AS "isUsed"`;
-  return row;
+    SELECT x.identifier, x.namespace FROM uses u JOIN identifiers x USING (identifier)
+     WHERE x.namespace = ANY(${namespaces}::text[]) AND x.released_at IS NULL
+       AND (u.status = 'OPEN' OR u.revision = (
+             SELECT max(revision) FROM revisions
+              WHERE identifier = x.identifier AND request_id = x.request_id AND status = 'SUCCESS'))
+     LIMIT 1`;
+  return row ?? null;
 }
 
 /** Each deployment of a namespace can have 50 open revisions, so whole specs could fill the memory. */
