@@ -1,5 +1,6 @@
 /** Reads what databases contribute to /overview and /why. The model diagnoses it. */
 
+import { isUuid } from '@windlass/base';
 import { findConflict, type OperationType, operationRules } from '@windlass/database-model';
 import {
   addUsage,
@@ -14,6 +15,7 @@ import {
 import {
   type DatabaseOperation,
   type DatabaseRecord,
+  DatabaseStatus,
   type DatabaseStore,
   type DatabaseWithOperations,
   toQueue,
@@ -65,8 +67,9 @@ export function createDatabaseReports(
         .map((each) => diagnose(each, nowMs()))
         .filter(({ severity }) => severity !== 'none'),
     diagnose: async (scope, name) => {
-      const database = await store.getDatabase(scope, name);
-      if (database === null) return [];
+      const database = await store.getLastDatabase(scope, name);
+      const hasLostName = database?.status === DatabaseStatus.Gone && !isUuid(name);
+      if (database === null || hasLostName) return [];
       const [found, backupObstacle, dependants] = await Promise.all([
         store.withOperations([database], problemThresholds.failureMs),
         readBackupObstacle(kube, database),

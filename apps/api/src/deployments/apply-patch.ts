@@ -1,5 +1,5 @@
 /** Applies a PATCH to a spec, and validates the result against the schema. */
-import { fail, isObject, ok, type Result } from '@windlass/base';
+import { fail, isObject, listNameForms, ok, type Result } from '@windlass/base';
 import { applyMergePatch, type DeploymentSpec, type SpecChange } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -12,9 +12,7 @@ export function applyPatch(
   validateSpec: SpecValidator,
 ): Result<SpecChange, WindlassError> {
   const { identifier: _identifier, namespace: _namespace, replicas, ...fields } = patch;
-  const immutable = (['identifier', 'namespace'] as const)
-    .filter((field) => patch[field] !== undefined && patch[field] !== current[field])
-    .map((field) => immutableProblem(field, current[field]));
+  const immutable = listImmutableProblems(current, patch);
   if (immutable.length > 0) return fail(invalidChange(immutable));
   const { autoscale = current.spec.autoscale } = fields;
   const conflict = checkNulls(current.spec, patch) ?? checkReplicas({ autoscale, replicas });
@@ -32,6 +30,17 @@ export function applyPatch(
   };
   const limits = isObject(fields['autoscale']) && { autoscale: spec.autoscale };
   return ok({ spec, patch: { ...changes, ...address, ...limits } });
+}
+
+/** A patch may repeat the namespace, and either form of the name. */
+function listImmutableProblems(current: RequestRecord, patch: PatchBody): FieldProblem[] {
+  const { identifier = current.identifier, namespace = current.namespace } = patch;
+  const forms = listNameForms(current.identifier, current.namespace);
+  const isSameName = forms.some((form) => form === identifier);
+  return [
+    ...(isSameName ? [] : [immutableProblem('identifier', current.identifier)]),
+    ...(namespace === current.namespace ? [] : [immutableProblem('namespace', current.namespace)]),
+  ];
 }
 
 /** Nobody writes more by hand. Some generated clients send null for each field that isn't set. */

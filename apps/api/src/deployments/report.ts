@@ -27,8 +27,8 @@ export function createDeploymentReports(deps: Deps): SystemReports {
     report: (scope) => report(deps, scope),
     listProblems: (scope) => listProblems(deps, scope),
     diagnose: async (scope, name, waitMs) => {
-      const [found] = await readWithOutages(deps, scope, [name]);
-      if (found === undefined) return [];
+      const found = await findByName(deps, scope, name);
+      if (found === null) return [];
       const names = found.revisions.flatMap(({ release }) => release?.databases ?? []);
       const [{ pods, deniedMount }, restoreOptions] = await Promise.all([
         tryReadPods(deps, found, waitMs / 2),
@@ -58,6 +58,16 @@ export function createDeploymentReports(deps: Deps): SystemReports {
         };
       }),
   };
+}
+
+/** Takes either form of the name. */
+async function findByName(deps: Deps, scope: Scope, name: string) {
+  const newest = { limit: 1, after: null };
+  const [request] = (await deps.requests.listRequests(scope, { identifier: name }, newest)).items;
+  if (request === undefined) return null;
+  const [found] = await readWithOutages(deps, scope, [request.identifier]);
+  // A plain identifier may be in another namespace by now.
+  return found?.request.namespace === request.namespace ? found : null;
 }
 
 async function listProblems(deps: Deps, scope: Scope): Promise<Problem[]> {

@@ -50,7 +50,9 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       summary: 'Explain the state of a resource',
       description:
         'Returns a diagnosis for each deployment, database, stream application and held lock with this name: its state, the cause, the impact, and the next steps.',
-      params: Type.Object({ name: text('The name, or the key of a lock.', 512, 1) }),
+      params: Type.Object({
+        name: text('A name such as web or web.shop, or the key of a lock.', 512, 1),
+      }),
       headers: waitHeaders,
       response: {
         200: jsonResponse('All resources with this name.', 'DiagnosisList'),

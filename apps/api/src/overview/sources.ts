@@ -22,6 +22,7 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
 import type { FilteredScope, Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
+import { qualifyInContext } from '../common/use-cases/names.ts';
 import type { Problem, SystemReports } from '../common/use-cases/reports.ts';
 import { findNamespace } from '../locks/access.ts';
 import type { LockDeps } from '../locks/dependencies.ts';
@@ -196,7 +197,9 @@ async function why(
 ) {
   const deadlineMs = Math.max(waitMs, diagnoseDeadlineMs);
   const diagnoses = Promise.all(
-    [deployments, databases].map((job) => job.diagnose(scope, name, deadlineMs)),
+    [deployments, databases].map((job) =>
+      job.diagnose(scope, qualifyInContext(scope, name), deadlineMs),
+    ),
   );
   const stored = await readWithin(diagnoses, deadlineMs);
   const seesAll = scope.userId === null;

@@ -77,8 +77,10 @@ export async function why(session: Session, text: string): Promise<void> {
   // A key that matches nothing fails if locks can't be read. That must not hide what another found.
   const found = await Promise.all(reads.map((each) => each.catch(() => null)));
   const results = found.some((each) => each?.items.length) ? found : await Promise.all(reads);
+  // Both forms of a name can find the same resource.
+  const diagnoses = results.flatMap((each) => each?.items ?? []);
   let all = {
-    items: results.flatMap((each) => each?.items ?? []),
+    items: [...new Map(diagnoses.map((each) => [fullName(each), each])).values()],
     note: results.find((each) => each?.note)?.note ?? null,
   };
   // The key of a lock can look like a kind and a name, such as db/migration.

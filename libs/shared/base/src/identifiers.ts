@@ -23,6 +23,20 @@ export function qualifyName(name: string, namespace: string): string {
   return `${name}.${namespace}`;
 }
 
+/** Both names that a resource has inside its own namespace: `web` and `web.shop`. */
+export function listNameForms(identifier: string, namespace: string): string[] {
+  return [shortName(identifier), qualifyName(shortName(identifier), namespace)];
+}
+
+/** Whether the name is the resource's identifier, or its long form. */
+export function isNameOf(
+  name: string,
+  { identifier, namespace }: { readonly identifier: string; readonly namespace: string | null },
+): boolean {
+  if (name === identifier) return true;
+  return namespace !== null && name === qualifyName(shortName(identifier), namespace);
+}
+
 /** For messages, because people think in names and namespaces: `web in shop`, or a plain `web`. */
 export function formatIdentifier(identifier: string): string {
   return identifier.replace('.', ' in ');

@@ -10,6 +10,8 @@ export { parseEnvFile } from './env-file.ts';
 export { citedPaths, citeGuide, guidePaths } from './guide-paths.ts';
 export {
   formatIdentifier,
+  isNameOf,
+  listNameForms,
   qualifyName,
   shortName,
   splitIdentifier,

@@ -46,6 +46,13 @@ export function selectShortName(identifier: Sql): Sql {
   return sql`split_part(${identifier}, '.', 1)`;
 }
 
+/** SQL: `isNameOf`, for a table with the columns `identifier` and `namespace`. */
+export function hasName(alias: Alias, name: string | null): Sql {
+  const identifier = sql`${raw(alias)}.identifier`;
+  const longForm = sql`${selectShortName(identifier)} || '.' || ${raw(alias)}.namespace`;
+  return sql`${name}::text IN (${identifier}, ${longForm})`;
+}
+
 /** For `indexed`: finds both `web` and `web.shop`. @param column with its alias */
 export function byShortName(column: Sql, name: string | undefined): ScopedPage['indexed'] {
   return name === undefined ? undefined : { expression: selectShortName(column), value: name };

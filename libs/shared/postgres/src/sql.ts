@@ -17,6 +17,7 @@ export type { RawQueryable } from './hot-path.ts';
 export {
   byShortName,
   contains,
+  hasName,
   listInScope,
   type ScopedList,
   selectShortName,

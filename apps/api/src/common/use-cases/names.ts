@@ -1,7 +1,19 @@
 /** The rules for names and namespaces, which deployments and databases share. */
-import { splitIdentifier } from '@windlass/base';
+
+import { isUuid, qualifyName, splitIdentifier } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
+import type { Scope } from '@windlass/postgres';
 import type { Caller } from '../http/caller.ts';
+
+/**
+ * The long form of a plain name, if the request gives a namespace, or is confined to a preview's.
+ * The long form finds a resource whichever form it was created with. Anything else is unchanged.
+ */
+export function qualifyInContext(scope: Scope, name: string, given?: string): string {
+  const namespace = given ?? (scope.isConfined ? scope.teams?.own[0] : undefined);
+  const isPlain = splitIdentifier(name).namespace === null && !isUuid(name);
+  return isPlain && namespace !== undefined ? qualifyName(name, namespace) : name;
+}
 
 /**
  * The namespace of a long identifier, or else that of the body. It reads nothing, so its error can't

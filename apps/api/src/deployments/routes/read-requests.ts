@@ -1,7 +1,9 @@
 /** Reads requests: what users have submitted, and whether it was applied. */
+
 import { RequestStatus, RequestType } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
+import { toScope } from '../../common/http/caller.ts';
 import { entityTag, matchesNone } from '../../common/http/entity-tag.ts';
 import {
   listQuery,
@@ -18,6 +20,7 @@ import {
   jsonResponse,
   problemResponses,
 } from '../../common/http/schemas/responses.ts';
+import { qualifyInContext } from '../../common/use-cases/names.ts';
 import { readRequest } from '../complete.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { requestParams, waitQuery } from '../schemas/parameters.ts';
@@ -50,7 +53,14 @@ export function readRequestRoutes(server: ApiServer, deps: DeploymentDeps): void
         ...problemResponses('invalid-cursor', 'cursor-filter-mismatch', 'forbidden'),
       },
     },
-    handler: (request) => readPage(request, 'requests', requests.listRequests, presentRequest),
+    handler: ({ caller, query }) => {
+      const { identifier, namespace } = query;
+      const named = identifier !== undefined && {
+        identifier: qualifyInContext(toScope(caller), identifier, namespace),
+      };
+      const request = { caller, query: { ...query, ...named } };
+      return readPage(request, 'requests', requests.listRequests, presentRequest);
+    },
   });
 
   server.get(`${requestsPath}/:id`, {

@@ -1,5 +1,5 @@
 /** Finds the deployments that depend on a database. */
-import { qualifyName, shortName } from '@windlass/base';
+import { listNameForms } from '@windlass/base';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope } from '@windlass/postgres/sql';
 
@@ -9,7 +9,7 @@ export async function listDatabaseUsers(
   scope: Scope,
   { name, namespace }: { readonly name: string; readonly namespace: string },
 ): Promise<string[]> {
-  const names = [shortName(name), qualifyName(shortName(name), namespace)];
+  const names = listNameForms(name, namespace);
   const rows = await prisma.$queryRaw<{ readonly identifier: string }[]>`
     SELECT DISTINCT q.identifier FROM deployment_requests q
       -- The spec that runs, and those that wait. After a refusal, the newest one is neither.

@@ -1,5 +1,5 @@
 /** Reads releases: for the warning of a rollback, and for the recovery window of a database. */
-import { qualifyName, shortName } from '@windlass/base';
+import { listNameForms, splitIdentifier } from '@windlass/base';
 import { databaseNames } from '@windlass/deployment-model';
 import type { ReleaseCommandHistory } from '@windlass/deployment-model/diagnosis';
 import type { Postgres, Scope } from '@windlass/postgres';
@@ -17,7 +17,10 @@ export function listReleaseCommands(
   request: RequestRecord,
 ): Promise<ReleaseCommandHistory> {
   const { id, namespace } = request;
-  const databases = databaseNames(request.spec);
+  const databases = databaseNames(request.spec).flatMap((name) => {
+    const isElsewhere = (splitIdentifier(name).namespace ?? namespace) !== namespace;
+    return isElsewhere ? [name] : listNameForms(name, namespace);
+  });
   return prisma.$queryRaw<ReleaseCommandHistory>`
     SELECT r.identifier, r.revision::int, r.status, r.release, r.created_at AS "createdAt",
            ${restoredRevisionColumn}, jsonb_build_object('image', r.spec -> 'image') AS spec
@@ -41,7 +44,7 @@ export function listDatabaseReleaseCommands(
   since: Date,
 ): Promise<DatabaseReleaseCommand[]> {
   // A variable can use either form of a name.
-  const names = [shortName(name), qualifyName(shortName(name), namespace)];
+  const names = listNameForms(name, namespace);
   // A replay has a copy of the record, with the final result. Without a UID, nothing has run.
   return prisma.$queryRaw<DatabaseReleaseCommand[]>`
     SELECT DISTINCT ON ("startedAt", r.identifier)

@@ -13,6 +13,7 @@ import {
   afterNumber,
   afterUuid,
   byShortName,
+  hasName,
   inScope,
   limitBytes,
   listInScope,
@@ -68,7 +69,7 @@ export async function listRequests(
     where: [
       status !== undefined && sql`q.status = ${status}`,
       type !== undefined && sql`q.type = ${type}`,
-      identifier !== undefined && sql`q.identifier = ${identifier}`,
+      identifier !== undefined && hasName('q', identifier),
       user !== undefined && sql`q.user_id = ${user}`,
     ],
     indexed: byShortName(sql`q.identifier`, name),

@@ -286,7 +286,8 @@ it("lists other deployments' releases on the same database, but only within the 
   // They may have been accepted in the same millisecond, which leaves their order open.
   await db.rows(`
     UPDATE revisions SET release = jsonb_build_object('databases',
-             ARRAY[CASE identifier WHEN 'unrelated' THEN 'other' ELSE 'orders' END]),
+             ARRAY[CASE identifier WHEN 'unrelated' THEN 'orders.other' WHEN 'hidden' THEN 'orders'
+                                   ELSE 'orders.${request.namespace}' END]),
            created_at = created_at + interval '1 s' * CASE identifier WHEN 'hidden' THEN 2 ELSE 1 END
      WHERE identifier IN ('sharing', 'hidden', 'unrelated')`);
   const list = async (userId: string | null) =>

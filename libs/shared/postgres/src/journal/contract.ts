@@ -65,7 +65,10 @@ export type ActivityType = (typeof ActivityType)[keyof typeof ActivityType];
 export type ActivityFilter = {
   readonly kind?: SubjectKind;
   readonly request?: string;
+  /** The long form also finds a plain identifier in that namespace. */
   readonly identifier?: string;
+  /** Omits earlier records. By PostgreSQL's clock. */
+  readonly since?: Date;
 };
 
 export type AuditFilter = {

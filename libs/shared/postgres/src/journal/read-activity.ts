@@ -6,9 +6,11 @@
  *
  * An ID of the feed is `<txid>-<id>`. `N-0` means that all transactions below N were read.
  */
+
 import { required } from '@windlass/base';
 import type { Postgres } from '../connect.ts';
 import type { Scope } from '../contract.ts';
+import { hasName } from '../list-in-scope.ts';
 import { inScope } from '../scope.ts';
 import type { ActivityFilter, ActivityRecord } from './contract.ts';
 
@@ -31,7 +33,7 @@ export async function readActivity(
 ): Promise<Feed> {
   const after = afterId === null ? null : parseId(afterId);
   const { txid = null, id = null } = after ?? {};
-  const { kind = null, identifier = null } = filter;
+  const { kind = null, identifier = null, since = null } = filter;
   const request = filter.request?.toLowerCase() ?? null;
   // Reads the bounds and the rows in one snapshot. Always returns a row. Its txid is null if there
   // is nothing new. A horizon in the future comes from the server where a dump was made, and is
@@ -54,7 +56,8 @@ export async function readActivity(
            AND coalesce(${inScope('a', scope)}
                  AND (${request}::text IS NULL OR a.request_id::text = ${request})
                  AND (${kind}::text IS NULL OR a.kind = ${kind})
-                 AND (${identifier}::text IS NULL OR a.identifier = ${identifier}), false)
+                 AND (${identifier}::text IS NULL OR ${hasName('a', identifier)})
+                 AND (${since}::timestamptz IS NULL OR a.at >= ${since}), false)
          ORDER BY a.txid, a.id
          LIMIT ${limit}
       ) a ON true
