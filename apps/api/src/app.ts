@@ -125,7 +125,7 @@ const { nowMs, monotonicMs } = systemClock;
 
 /** Starts everything and listens. Each component registers its stop function with the lifetime. */
 export async function startApi(deps: ApiDeps): Promise<RunningApi> {
-  const { settings, lifetime, log, metrics, journal, health } = deps;
+  const { settings, lifetime, log, metrics, journal, previews, health } = deps;
   const { natsSubjectPrefix: subjectPrefix } = settings;
   const { limits = apiLimits } = deps;
   const heartbeatMs = limits.eventHeartbeatMs;
@@ -152,6 +152,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const events = createEventStreams({
     journal,
     feed,
+    previews,
     streamsMax: limits.eventStreamsMax,
     streamsPerUserMax: limits.eventStreamsPerUserMax,
     heartbeatMs,
@@ -164,6 +165,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
 
   const waits = createWaitSlots({
     feed,
+    previews,
     waitsMax: limits.waitsMax,
     timeoutMaxMs: limits.waitTimeoutMaxMs,
     stopping: lifetime.signal,
@@ -185,7 +187,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const listened = new Promise((resolve) => server.server.once('listening', resolve));
   // Streams stay open indefinitely, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
-  const supervision = { heartbeatMs, stopping: lifetime.signal, nowMs, log };
+  const supervision = { previews, heartbeatMs, stopping: lifetime.signal, nowMs, log };
   const logStreams = createLogStreams(supervision);
   const readGraphs = createGraphReader({ settings, nowMs, log });
   const routeDeps = buildRouteDeps(deps, { waits, logStreams, readGraphs, onCommitted });

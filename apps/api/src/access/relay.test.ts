@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { WindlassError } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { memoryPreview } from '../testing/previews.ts';
 import { testCaller } from '../testing/teams.ts';
 import { createRelay, type Relay } from './relay.ts';
 
@@ -31,10 +32,12 @@ class Socket extends EventEmitter {
 
 const log = createLog({ app: 'api', level: 'error', format: 'json' });
 let relay: Relay;
+let previews: ReturnType<typeof memoryPreview>;
 beforeEach(() => {
   vi.useFakeTimers({ now: 0 });
   const stopping = new AbortController().signal;
-  relay = createRelay({ heartbeatMs: 15_000, stopping, nowMs: Date.now, log });
+  previews = memoryPreview();
+  relay = createRelay({ previews, heartbeatMs: 15_000, stopping, nowMs: Date.now, log });
 });
 afterEach(() => void vi.useRealTimers());
 
@@ -184,4 +187,17 @@ describe.each<[string, () => Promise<never>]>([
     await vi.advanceTimersByTimeAsync(5_000);
     expect(client.reasons).toEqual(['access-lost']);
   });
+});
+
+it('ends a connection when its preview is closed, also after a renewal of its token', async () => {
+  const { caller } = previews;
+  const renewInPreview = async () => ({ ...caller, expiresAtMs: 90_000 });
+  const { client, pod } = await open(null, { caller, namespace: 'shop', renew: renewInPreview });
+  client.emit('message', '{"token":"90000"}', false);
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(client.reasons).toEqual([]);
+  previews.close();
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(client.reasons).toEqual(['preview-closed']);
+  expect(pod.terminate).toHaveBeenCalled();
 });

@@ -3,6 +3,7 @@ import type { DatabaseOperation } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { expect, it } from 'vitest';
 import { createWaitSlots } from '../common/use-cases/wait-slots.ts';
+import { memoryPreview } from '../testing/previews.ts';
 import { testCaller } from '../testing/teams.ts';
 import { waitForOperations } from './complete.ts';
 
@@ -18,6 +19,7 @@ it('survives a failover of PostgreSQL: an accepted operation never gets a 503', 
   };
   const { signal } = new AbortController();
   const waits = createWaitSlots({
+    previews: memoryPreview(),
     feed: { listen: () => () => undefined },
     waitsMax: 1,
     timeoutMaxMs: 20_000,

@@ -7,6 +7,7 @@ import type { Wait } from '../common/use-cases/command.ts';
 import { createWaitSlots } from '../common/use-cases/wait-slots.ts';
 import { createActivityFeed } from '../events/activity-feed.ts';
 import { memoryFeed } from '../testing/memory-feed.ts';
+import { memoryPreview } from '../testing/previews.ts';
 import { testCaller } from '../testing/teams.ts';
 import { waitForRollout } from './wait-for-rollout.ts';
 
@@ -49,6 +50,7 @@ function waitOn(
   const monotonicMs = () => performance.now();
   const timeoutMaxMs = 20_000;
   const waits = createWaitSlots({
+    previews: memoryPreview(),
     feed,
     waitsMax: 1,
     timeoutMaxMs,

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { memoryFeed } from '../testing/memory-feed.ts';
+import { memoryPreview } from '../testing/previews.ts';
 import { testCaller } from '../testing/teams.ts';
 import { createActivityFeed } from './activity-feed.ts';
 import { createEventStreams, type EventStreams, streamBufferBytesMax } from './event-streams.ts';
@@ -17,11 +18,14 @@ const alice = testCaller('alice');
 
 let memory: ReturnType<typeof memoryFeed>;
 let feed: ReturnType<typeof createActivityFeed>;
+let previews: ReturnType<typeof memoryPreview>;
 let streams: EventStreams;
 beforeEach(() => {
   memory = memoryFeed();
   feed = createActivityFeed({ journal: memory, log });
+  previews = memoryPreview();
   streams = createEventStreams({
+    previews,
     journal: memory,
     feed,
     streamsMax: 100,
@@ -68,6 +72,23 @@ describe('event streams', () => {
     stream.on('end', ended.resolve).resume();
     await ended.promise;
     expect(stream.readableEnded).toBe(true);
+  });
+
+  it.each([null, '0'])('send nothing once their preview is closed, from %s on', async (lastId) => {
+    const stream = await streams.open(previews.caller, {}, lastId);
+    previews.close();
+    memory.add('of-the-successor');
+    feed.wake();
+    for await (const chunk of stream) expect(String(chunk)).not.toContain('of-the-successor');
+  });
+
+  it('release the slot of a preview when the client disconnects', async () => {
+    for (let count = 0; count < 11; count += 1) {
+      const stream = await streams.open(previews.caller, {}, null);
+      stream.destroy();
+      await setImmediate();
+    }
+    await expect(streams.open(previews.caller, {}, null)).resolves.toBeDefined();
   });
 
   it("send a team's events only while the caller is a member", async () => {

@@ -5,7 +5,9 @@
  * Then it goes live. No event is lost, because the stream joins the feed before it reads. No event
  * is sent twice, because IDs that were already sent are skipped.
  */
+
 import { PassThrough } from 'node:stream';
+import { isNameOf } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import {
@@ -19,8 +21,15 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, getCurrentScope } from '../common/http/caller.ts';
 import { toClaimant } from '../common/http/claimant.ts';
 import { createSlots, describeLimit } from '../common/http/slots.ts';
+import {
+  getSentPreviewId,
+  isPreviewClosed,
+  type PreviewReader,
+  previewClosed,
+} from '../common/use-cases/open-preview.ts';
 import type { ActivityFeed, Membership } from './activity-feed.ts';
 import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts';
+import { endWithPreview } from './preview-stream.ts';
 
 /** Records per read while catching up. */
 const recordsPerPageMax = 200;
@@ -37,9 +46,11 @@ const timerMsMax = 2_147_483_647;
 
 export type EventStreams = {
   /**
+   * With `X-Preview-ID`, the stream only has the events of that preview, and ends with it.
+   *
    * @param lastEventId where to resume; null: from now on
    * @throws WindlassError `rate-limited` if too many streams are open, `deadline` during an outage
-   *   of PostgreSQL
+   *   of PostgreSQL, `preview-closed`
    */
   readonly open: (
     caller: Caller,
@@ -53,6 +64,7 @@ export type EventStreams = {
 type EventStreamOptions = {
   readonly journal: Pick<Journal, 'readActivity'>;
   readonly feed: ActivityFeed;
+  readonly previews: PreviewReader;
   readonly streamsMax: number;
   readonly streamsPerUserMax: number;
   readonly heartbeatMs: number;
@@ -64,7 +76,7 @@ type EventStreamOptions = {
 };
 
 export function createEventStreams(options: EventStreamOptions): EventStreams {
-  const { feed, log } = options;
+  const { feed, previews, log } = options;
   const open = new Set<PassThrough>();
   const limits = { max: options.streamsMax, perUserMax: options.streamsPerUserMax };
   const slots = createSlots(limits);
@@ -83,42 +95,12 @@ export function createEventStreams(options: EventStreamOptions): EventStreams {
 
   return {
     open: async (caller, filter, lastEventId) => {
-      if (stopped) throw stopping();
-      const release = reserve(caller);
-      const stream = new PassThrough();
-      try {
-        const client = createClient(options, stream, caller, filter, (reason) => {
-          if (stream.destroyed) return;
-          ended.inc({ reason });
-          stream.destroy();
-        });
-        const membership = await withDeadline(
-          (signal) => feed.join(client.receive, signal),
-          options.joinDeadlineMs,
-          'joining the activity feed',
-        );
-        if (stopped) {
-          membership.leave();
-          throw stopping();
-        }
-        open.add(stream);
-        const expiry = endAt(stream, caller.expiresAtMs, options.nowMs);
-        stream.once('close', () => {
-          membership.leave();
-          clearTimeout(expiry);
-          open.delete(stream);
-          release();
-        });
-        stream.write(readyFrame(lastEventId ?? membership.position));
-        client.start(lastEventId).catch((error: unknown) => {
-          log.warn('event_stream_failed', { user_id: caller.userId, error });
-          stream.destroy();
-        });
-        return stream;
-      } catch (error) {
-        release();
-        throw error;
-      }
+      const id = getSentPreviewId(caller);
+      if (id === undefined) return openStream(caller, filter, lastEventId);
+      const since = (await previews.findPreview({ id }))?.createdAt;
+      if (!since) throw previewClosed();
+      const stream = await openStream(caller, { ...filter, since }, lastEventId);
+      return endWithPreview(stream, () => isPreviewClosed(previews, caller));
     },
     stop: () => {
       stopped = true;
@@ -126,6 +108,49 @@ export function createEventStreams(options: EventStreamOptions): EventStreams {
       for (const stream of open) stream.end();
     },
   };
+
+  async function openStream(
+    caller: Caller,
+    filter: ActivityFilter,
+    lastEventId: string | null,
+  ): Promise<PassThrough> {
+    if (stopped) throw stopping();
+    const release = reserve(caller);
+    const stream = new PassThrough();
+    try {
+      const client = createClient(options, stream, caller, filter, (reason) => {
+        if (stream.destroyed) return;
+        ended.inc({ reason });
+        stream.destroy();
+      });
+      const membership = await withDeadline(
+        (signal) => feed.join(client.receive, signal),
+        options.joinDeadlineMs,
+        'joining the activity feed',
+      );
+      if (stopped) {
+        membership.leave();
+        throw stopping();
+      }
+      open.add(stream);
+      const expiry = endAt(stream, caller.expiresAtMs, options.nowMs);
+      stream.once('close', () => {
+        membership.leave();
+        clearTimeout(expiry);
+        open.delete(stream);
+        release();
+      });
+      stream.write(readyFrame(lastEventId ?? membership.position));
+      client.start(lastEventId).catch((error: unknown) => {
+        log.warn('event_stream_failed', { user_id: caller.userId, error });
+        stream.destroy();
+      });
+      return stream;
+    } catch (error) {
+      release();
+      throw error;
+    }
+  }
 
   function reserve(caller: Caller): () => void {
     const slot = slots.take(toClaimant(caller, null));
@@ -254,7 +279,8 @@ function matches(record: ActivityRecord, scope: Scope, filter: ActivityFilter): 
     isInScope(scope, record) &&
     (filter.request === undefined || record.request === filter.request) &&
     (filter.kind === undefined || record.kind === filter.kind) &&
-    (filter.identifier === undefined || record.identifier === filter.identifier)
+    (filter.identifier === undefined || isNameOf(filter.identifier, record)) &&
+    (filter.since === undefined || record.at >= filter.since)
   );
 }
 

@@ -1,4 +1,5 @@
 /** GET /api/v1/events */
+
 import type { RequestStore } from '@windlass/deployment-store';
 import { type ActivityFilter, SubjectKind } from '@windlass/postgres';
 import { Type } from 'typebox';
@@ -6,6 +7,7 @@ import type { ApiServer } from '../common/http/api-server.ts';
 import { toScope } from '../common/http/caller.ts';
 import { idempotencyKey } from '../common/http/schemas/primitives.ts';
 import { eventStreamContent, problemResponses } from '../common/http/schemas/responses.ts';
+import { qualifyInContext } from '../common/use-cases/names.ts';
 import { databaseNameSchema } from '../databases/schemas/fields.ts';
 import { requireRequest } from '../deployments/find.ts';
 import { identifierSchema } from '../deployments/schemas/request.ts';
@@ -50,7 +52,7 @@ export function streamEventsRoute(
       operationId: 'streamEvents',
       summary: 'Follow changes',
       description:
-        'Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID.',
+        'Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID. With `X-Preview-ID`, the stream only has the events of that preview, and ends when it is closed.',
       tags: ['events'],
       querystring: querySchema,
       headers: headersSchema,
@@ -68,13 +70,20 @@ export function streamEventsRoute(
     handler: async (request, reply) => {
       const { caller, query } = request;
       const { deployment, database } = query;
+      const scope = toScope(caller);
       const followed =
         query.request === undefined
           ? null
-          : await requireRequest(requests, toScope(caller), { request: query.request });
+          : await requireRequest(requests, scope, { request: query.request });
       const filter: ActivityFilter = {
-        ...(deployment !== undefined && { kind: SubjectKind.Deployment, identifier: deployment }),
-        ...(database !== undefined && { kind: SubjectKind.Database, identifier: database }),
+        ...(deployment !== undefined && {
+          kind: SubjectKind.Deployment,
+          identifier: qualifyInContext(scope, deployment),
+        }),
+        ...(database !== undefined && {
+          kind: SubjectKind.Database,
+          identifier: qualifyInContext(scope, database),
+        }),
         ...(followed && { request: followed.id }),
       };
       const stream = await streams.open(caller, filter, getLastEventId(request.headers, query));

@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { podEndWaitMs } from '../common/cluster/pod-end.ts';
 import { presentPod } from '../common/cluster/pods.ts';
 import { accessCheckMs, outageMsMax } from '../common/cluster/supervise.ts';
+import { memoryPreview } from '../testing/previews.ts';
 import { testCaller } from '../testing/teams.ts';
 import { chooseLogs, type LogChoice } from './choose-logs.ts';
 import { sendLogs } from './log-endpoint.ts';
@@ -223,11 +224,11 @@ describe('a followed log', () => {
   );
   afterEach(() => void vi.useRealTimers());
 
-  function setUp() {
+  function setUp(previews = memoryPreview()) {
     const stopping = new AbortController();
     const log = { warn: () => undefined } as unknown as Log;
     const options = { heartbeatMs: 15_000, stopping: stopping.signal, nowMs: Date.now, log };
-    const streams = createLogStreams(options);
+    const streams = createLogStreams({ ...options, previews });
     const state = { signals: [] as AbortSignal[], piecesRead: 0 };
     const logs: Record<string, (signal: AbortSignal) => AsyncGenerator<string>> = {
       async *short() {
@@ -335,6 +336,17 @@ describe('a followed log', () => {
     users = [];
     await vi.advanceTimersByTimeAsync(accessCheckMs);
     expect(parseEndReason(await readText(stream))).toBe('access-lost');
+  });
+
+  it('ends when its preview is closed', async () => {
+    const preview = memoryPreview();
+    const stream = await setUp(preview).open(['idle'], { caller: preview.caller });
+    await vi.advanceTimersByTimeAsync(accessCheckMs);
+    expect(stream.writable).toBe(true);
+    preview.close();
+    await vi.advanceTimersByTimeAsync(accessCheckMs);
+    expect(stream.writable).toBe(false);
+    expect(parseEndReason(await readText(stream))).toBe('preview-closed');
   });
 
   it('has heartbeats, and ends when the process stops', async () => {

@@ -125,7 +125,8 @@ function reportEnd(
 ): number {
   if (reason !== 'finished') {
     out.note(message);
-    return reason === 'access-lost' ? ExitCode.Rejected : ExitCode.TryAgain;
+    const isPermanent = reason === 'access-lost' || reason === 'preview-closed';
+    return isPermanent ? ExitCode.Rejected : ExitCode.TryAgain;
   }
   const canRestart =
     !options.previous && options.run === undefined && options.revision === undefined;

@@ -1,7 +1,9 @@
 /** Bad input, and responses that are hard to trigger. preview.slow.test.ts uses a real API. */
+import { connect } from 'node:net';
 import { expect, it } from 'vitest';
+import { WebSocketServer } from 'ws';
 import { runWindlass } from '../testing/run.ts';
-import { type StubResponse, standIn } from '../testing/stand-in.ts';
+import { request, type StubResponse, standIn } from '../testing/stand-in.ts';
 import { parseDocuments } from '../text/documents.ts';
 import { addRestore, omitBackups } from '../text/preview-documents.ts';
 
@@ -9,6 +11,7 @@ const web = '{deployment: web, image: a}';
 const orders = '{database: orders, engine: postgres}';
 const usesProduction = '{deployment: web, env: [{name: A, database: {name: orders.shop-prod}}]}';
 const preview = { pool: 'a', namespace: 'a-1', name: 'pr-1', state: 'open', id: 'one', host: 'h' };
+const closed = { status: 410, code: 'preview-closed', title: '', detail: 'It is closed.' };
 const list = (...items: object[]): StubResponse => [200, { items }];
 
 it.each([
@@ -70,7 +73,6 @@ it.each([
   ['logs deployment/web --follow', 'follow=true'],
   ['exec web -- true', '/exec'],
 ])('sends the ID with each request of "%s"', async (line, path) => {
-  const closed = { status: 410, code: 'preview-closed', title: '', detail: 'It is closed.' };
   const { run, calls } = await standIn((url) => {
     if (url === '/api/v1/previews') return list(preview);
     return url.includes(path) ? [410, closed] : list();
@@ -82,8 +84,47 @@ it.each([
 });
 
 it('only renews the preview that was open when `up` started', async () => {
-  const closed = { status: 410, code: 'preview-closed', title: '', detail: 'It is closed.' };
   const { env, calls } = await standIn([list(preview), [410, closed]]);
   expect(await runWindlass('preview up pr-1 -f -', env, web)).toMatchObject({ code: 3 });
   expect(calls.at(-1)).toMatchObject({ method: 'PUT', headers: { 'x-preview-id': preview.id } });
+});
+
+const logEnd = 'event: end\ndata: {"reason":"preview-closed","message":"It is closed."}\n\n';
+
+it.each<[string, StubResponse[]]>([
+  ['get deployments --watch', [list(), [410, closed]]],
+  ['logs deployment/web --follow', [[200, logEnd]]],
+  [
+    'restart web',
+    [
+      [202, request],
+      [410, closed],
+    ],
+  ],
+])('stops "%s" when the preview is closed meanwhile', async (line, responses) => {
+  const { run } = await standIn([list(preview), ...responses]);
+  const { code, stderr } = await run(`--preview pr-1 ${line}`);
+  expect(`${code} ${stderr}`).toMatch(/^3 .*It is closed/s);
+  expect(stderr).not.toContain('continues in the background');
+});
+
+it('stops a tunnel when a connection finds that the preview is closed', async () => {
+  const { server, env } = await standIn([list(preview)]);
+  const end = JSON.stringify({ reason: closed.code, message: closed.detail });
+  const messages = [Buffer.from([0, 0, 0]), end];
+  new WebSocketServer({ server }).on('connection', (socket) => socket.send(messages.shift() ?? ''));
+  const useTunnel = (text: string) =>
+    connect(Number(/:(\d+)/.exec(text)?.[1]), '127.0.0.1').resume();
+  const line = '--preview pr-1 port-forward web 0:80';
+  const { code, stderr } = await runWindlass(line, env, '', { stdout: useTunnel });
+  expect(`${code} ${stderr}`).toMatch(/^3 .*error: It is closed/s);
+});
+
+it('explains a deployment once, although both forms of its name find it', async () => {
+  const texts = { title: '', summary: '', stillWorks: null, causes: [], next: [] };
+  const web1 = { ...texts, kind: 'deployment', name: 'web.a-1', namespace: 'a-1' };
+  const lookup = list({ ...web1, ...request, identifier: web1.name });
+  const { run } = await standIn([list(preview), list(web1)], undefined, lookup);
+  const { stdout, stderr } = await run('--preview pr-1 why deployment/web -o name');
+  expect(stdout + stderr).toBe('deployment/web.a-1\n');
 });

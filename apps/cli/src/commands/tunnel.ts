@@ -28,6 +28,8 @@ export type Tunnel = {
   readonly port: number;
   /** Resolves when the current connections have ended, and any cause has been printed. */
   readonly waitForCauses: () => Promise<unknown>;
+  /** Resolves when a connection finds that the preview is closed, so no other can succeed. */
+  readonly previewClosed: Promise<Failure>;
   /** Stops listening, and drops all connections. */
   readonly stop: () => void;
 };
@@ -54,8 +56,12 @@ export async function forwardPort(
   return keepOpen(session, tunnel, `port ${ports.port} of ${formatIdentifier(id)}`);
 }
 
-/** Prints the tunnel's address, and waits for Ctrl+C. Then stops it, and returns the exit code. */
-export function keepOpen(
+/**
+ * Prints the tunnel's address, and waits for Ctrl+C. Then stops it, and returns the exit code.
+ *
+ * @throws Failure `preview-closed`
+ */
+export async function keepOpen(
   { io, out }: Session,
   tunnel: Tunnel,
   destination: string,
@@ -65,13 +71,17 @@ export function keepOpen(
   const address = `${host}:${port}`;
   const lines = [`Forwarding ${address} to ${destination}. Press Ctrl+C to stop.`, ...hints];
   out.print({ data: { host, port }, names: [address], lines });
-  return new Promise((resolve) => {
+  const interrupted = new Promise<null>((resolve) => {
     io.onInterrupt(async () => {
       tunnel.stop();
-      resolve(INTERRUPTED);
+      resolve(null);
       return 'The tunnel is closed.';
     });
   });
+  const failure = await Promise.race([interrupted, tunnel.previewClosed]);
+  if (failure === null) return INTERRUPTED;
+  tunnel.stop();
+  throw failure;
 }
 
 /** @param path of the API's WebSocket, after /api/v1/ */
@@ -84,12 +94,17 @@ export async function startTunnel(
   const connections = new Set<Socket>();
   const serving = new Set<Promise<void>>();
   const explainer = createExplainer(session);
+  const previewClosed = Promise.withResolvers<Failure>();
+  const serve = async (local: Socket) => {
+    const failure = await serveConnection(session, path, local, explainer);
+    if (failure?.code === 'preview-closed') previewClosed.resolve(failure);
+  };
   const server = createServer({ noDelay: true }, (local) => {
     connections.add(local);
     // Each error is followed by `close`, which is all that matters here.
     local.on('error', () => undefined);
     local.once('close', () => connections.delete(local));
-    const served = serveConnection(session, path, local, explainer);
+    const served = serve(local);
     serving.add(served);
     void served.finally(() => serving.delete(served));
   });
@@ -99,7 +114,13 @@ export async function startTunnel(
     explainer.stop();
     for (const local of connections) local.destroy();
   };
-  return { host: LOOPBACK, port, stop, waitForCauses: () => Promise.all(serving) };
+  return {
+    host: LOOPBACK,
+    port,
+    stop,
+    previewClosed: previewClosed.promise,
+    waitForCauses: () => Promise.all(serving),
+  };
 }
 
 type Explainer = {
@@ -151,13 +172,13 @@ async function listen(server: Server, port: number): Promise<number> {
   return address.port;
 }
 
-/** Carries one local connection to its end. A failure is only a warning: the tunnel stays open. */
+/** Carries one local connection to its end. A failure is printed as a warning, and returned. */
 async function serveConnection(
   session: Session,
   path: string,
   local: Socket,
   explainer: Explainer,
-): Promise<void> {
+): Promise<Failure | null> {
   const clientLeft = new Promise((resolve) => local.once('close', resolve));
   let pod: PodSocket | undefined;
   try {
@@ -165,14 +186,16 @@ async function serveConnection(
     sendInput(pod.socket, TunnelChannel.Data, local);
     await Promise.race([copyOutput(pod.messages, local), clientLeft]);
   } catch (error) {
-    if (local.writable) session.out.note(`warning: ${toFailure(error, session.advice).message}`);
+    const failure = toFailure(error, session.advice);
+    if (local.writable) session.out.note(`warning: ${failure.message}`);
     pod?.socket.terminate();
-    return;
+    return failure;
   } finally {
     endLocal(local);
   }
   // Also if the client has left first: psql does that when the server announces its shutdown.
   await explainer.explain(pod.socket);
+  return null;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** What all waits share: progress on stderr, the text for Ctrl+C, and the error after --timeout. */
 import { ApiUnreachable, bodyOf } from '@windlass/api-client';
 import { formatAge, formatIdentifier, pause } from '@windlass/base';
-import { Failure } from '../failure.ts';
+import { Failure, isProblem } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { explanation } from '../text/diagnosis.ts';
 import { commandLine } from '../text/next-steps.ts';
@@ -69,7 +69,7 @@ export async function waitWithProgress<Result>(
   try {
     return await waitForResult();
   } catch (error) {
-    session.out.note(backgroundHint(session, owner));
+    if (!isProblem(error, 'preview-closed')) session.out.note(backgroundHint(session, owner));
     throw error;
   } finally {
     done.abort();

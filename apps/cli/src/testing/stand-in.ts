@@ -57,7 +57,7 @@ export async function standIn(
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const env = { WINDLASS_URL: url, XDG_CONFIG_HOME: folder.path };
-  return { url, env, calls, folder, run: (line: string) => runWindlass(line, env) };
+  return { server, url, env, calls, folder, run: (line: string) => runWindlass(line, env) };
 }
 
 /** Starts the command line as a process of its own. */

@@ -226,6 +226,7 @@ const statesByEndReason: Record<string, LogState> = {
   // The limit is an hour, after which the tab is probably forgotten.
   'time-limit': 'paused',
   'access-lost': 'failed',
+  'preview-closed': 'failed',
   'pod-stopped': 'ended',
 };
 

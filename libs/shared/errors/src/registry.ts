@@ -170,7 +170,7 @@ export const errorRegistry = {
     exitCode: 'Rejected',
     transient: false,
     description:
-      'The preview in `X-Preview-ID` was closed, has expired, or is not yours. Nothing was changed.',
+      'The preview in `X-Preview-ID` was closed, has expired, or is not yours. Nothing was changed outside of it.',
   },
   'version-mismatch': {
     status: 412,

@@ -1,12 +1,14 @@
 /** Ends followed logs, tunnels and shells when their caller may no longer have them. */
+
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import { isInScope, type Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
+import { isPreviewClosed, type PreviewReader, previewClosed } from '../use-cases/open-preview.ts';
 
-/** How long a caller who has lost access stays connected. Each check is one query. */
+/** How long a caller who has lost access stays connected. Each check is one query, or two in a preview. */
 export const accessCheckMs = 5_000;
 /** A connection outlasts an outage of this length, which is enough for a PostgreSQL failover. */
 export const outageMsMax = 60_000;
@@ -14,11 +16,13 @@ export const outageMsMax = 60_000;
 export const sharedEndMessages = {
   'token-expired': 'Your token has expired.',
   'access-lost': 'The resource was deleted, or you no longer have access to it.',
+  'preview-closed': previewClosed().detail,
   'connection-lost': 'The API has lost its connection to the pod.',
   unavailable: 'The API had an unexpected error. Its log has the details.',
 } as const;
 
 export type SuperviseOptions = {
+  readonly previews: PreviewReader;
   readonly heartbeatMs: number;
   /** Aborts when the process stops. */
   readonly stopping: AbortSignal;
@@ -80,7 +84,7 @@ export function scheduleEnd(
 export async function watchAccess(
   grant: Grant,
   connection: Connection,
-  { nowMs, log }: SuperviseOptions,
+  { previews, nowMs, log }: SuperviseOptions,
 ): Promise<void> {
   let failingSinceMs: number | null = null;
   for (;;) {
@@ -88,7 +92,11 @@ export async function watchAccess(
     if (connection.ended.aborted) return;
     const startedAtMs = nowMs();
     try {
-      await withDeadline(endIfDenied(grant, connection), accessCheckMs, 'checking access');
+      await withDeadline(
+        endIfDenied(previews, grant, connection),
+        accessCheckMs,
+        'checking access',
+      );
       failingSinceMs = null;
     } catch (error) {
       if (failingSinceMs === null) {
@@ -102,13 +110,16 @@ export async function watchAccess(
 }
 
 async function endIfDenied(
+  previews: PreviewReader,
   { caller, namespace, isVisible }: Grant,
   { end }: Connection,
 ): Promise<void> {
   const scope = getCurrentScope(caller);
   // This needs no query, so an outage doesn't delay a denial that is already known.
   const mayUseNamespace = isInScope(scope, { userId: caller.userId, namespace });
-  if (!mayUseNamespace || !(await isVisible(scope))) end('access-lost');
+  if (!mayUseNamespace) end('access-lost');
+  else if (await isPreviewClosed(previews, caller)) end('preview-closed');
+  else if (!(await isVisible(scope))) end('access-lost');
 }
 
 /** The text of an unexpected error is only logged. */

@@ -1,5 +1,6 @@
 import { required } from '@windlass/base';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { memoryPreview } from '../../testing/previews.ts';
 import { testCaller } from '../../testing/teams.ts';
 import { createWaitSlots } from './wait-slots.ts';
 
@@ -13,6 +14,7 @@ function createWaits() {
   const listeners = new Set<Listener>();
   const checks: string[] = [];
   const slots = createWaitSlots({
+    previews: memoryPreview(),
     feed: {
       listen: (listener) => {
         listeners.add(listener);

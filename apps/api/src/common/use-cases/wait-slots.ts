@@ -2,11 +2,14 @@
  * `?wait` for deployments and databases: limits the number of waiting requests, and checks again
  * after each change. The use case decides what to wait for.
  */
+
 import { pause } from '@windlass/base';
 import { isTransient, WindlassError } from '@windlass/errors';
+import type { Caller } from '../http/caller.ts';
 import { toClaimant } from '../http/claimant.ts';
 import { createSlots, describeLimit } from '../http/slots.ts';
 import type { Command, Wait } from './command.ts';
+import { isPreviewClosed, type PreviewReader, previewClosed } from './open-preview.ts';
 
 /** The state is also checked without a change in the feed, for example for a revoked role. */
 const pollMsMin = 1_000;
@@ -34,7 +37,11 @@ export type WaitSlots = {
 
 export type WaitSlot = Disposable & {
   readonly until: Wait['until'];
-  /** Calls `isDone` now, and after each change of the deployment or database with this name. */
+  /**
+   * Calls `isDone` now, and after each change of the deployment or database with this name.
+   *
+   * @throws WindlassError `preview-closed`
+   */
   readonly wait: (identifier: string, isDone: () => Promise<boolean>) => Promise<WaitResult>;
 };
 
@@ -51,6 +58,7 @@ type Feed = {
 /** `reserve` throws `rate-limited` if too many requests wait. */
 export function createWaitSlots(options: {
   readonly feed: Feed;
+  readonly previews: PreviewReader;
   readonly waitsMax: number;
   readonly timeoutMaxMs: number;
   /** Aborts when the process stops. Waits are then interrupted, and the responses are sent. */
@@ -68,7 +76,7 @@ export function createWaitSlots(options: {
   function reserve({ caller, wait }: WaitCommand): WaitSlot | null {
     if (wait === null) return null;
     const slot = slots.take(toClaimant(caller, wait.namespace));
-    if (slot.ok) return toWaitSlot(wait, caller.expiresAtMs, slot.value);
+    if (slot.ok) return toWaitSlot(wait, caller, slot.value);
     const detail = `Too many requests are already waiting. ${describeLimit(slot.error, limits)}`;
     throw new WindlassError('rate-limited', detail, { retryAfterMs: 1_000 });
   }
@@ -76,13 +84,13 @@ export function createWaitSlots(options: {
   function tryReserve({ caller, wait }: WaitCommand): WaitSlot | null {
     if (wait === null) return null;
     const slot = slots.take(toClaimant(caller, wait.namespace));
-    return slot.ok ? toWaitSlot(wait, caller.expiresAtMs, slot.value) : null;
+    return slot.ok ? toWaitSlot(wait, caller, slot.value) : null;
   }
 
-  function toWaitSlot(wait: Wait, expiresAtMs: number | null, release: () => void): WaitSlot {
+  function toWaitSlot(wait: Wait, caller: Caller, release: () => void): WaitSlot {
     return {
       until: wait.until,
-      wait: (identifier, isDone) => poll(wait, expiresAtMs, identifier, isDone),
+      wait: (identifier, isDone) => poll(wait, caller, identifier, isDone),
       [Symbol.dispose]: release,
     };
   }
@@ -90,17 +98,21 @@ export function createWaitSlots(options: {
   /** The wait also times out when the caller's credentials expire. */
   async function poll(
     { timeoutSeconds, signal, idleDuring }: Wait,
-    expiresAtMs: number | null,
+    caller: Caller,
     identifier: string,
     isDone: () => Promise<boolean>,
   ): Promise<WaitResult> {
-    const validMs = (expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
+    const validMs = (caller.expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
     const deadlineAtMs =
       monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
     using changes = watchChanges(feed, identifier, [signal, options.stopping]);
     waiting += 1;
     try {
-      while (!(await isDone())) {
+      for (;;) {
+        const hasFinished = await isDone();
+        const isClosed = await nullIfUnavailable(isPreviewClosed(options.previews, caller));
+        if (isClosed) throw previewClosed();
+        if (hasFinished) return 'done';
         const leftMs = deadlineAtMs - monotonicMs();
         if (changes.isAborted()) return 'interrupted';
         if (leftMs <= 0) return 'timeout';
@@ -108,7 +120,6 @@ export function createWaitSlots(options: {
         await idleDuring(changes.next(Math.min(leftMs, pollMs)));
         if (signal.aborted) return 'interrupted';
       }
-      return 'done';
     } finally {
       waiting -= 1;
     }

@@ -56,7 +56,7 @@ export interface paths {
         };
         /**
          * Follow changes
-         * @description Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID.
+         * @description Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID. With `X-Preview-ID`, the stream only has the events of that preview, and ends when it is closed.
          *
          *     Lowest role in a team's namespace: reader.
          */
@@ -14593,7 +14593,7 @@ export interface operations {
                 Prefer?: string;
             };
             path: {
-                /** @description The name, or the key of a lock. */
+                /** @description A name such as web or web.shop, or the key of a lock. */
                 name: string;
             };
             cookie?: never;
