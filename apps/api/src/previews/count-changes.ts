@@ -1,6 +1,7 @@
 /** Counts a preview's changes while they run, so that its cleanup can wait for them. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { isUsable, previewClosed } from '../tenancy/authorization/decide.ts';
+import { previewClosed } from '../common/use-cases/open-preview.ts';
+import { isUsable } from '../tenancy/authorization/decide.ts';
 import type { PreviewDeps } from './previews.ts';
 
 /** Call this before `limitRequestsInFlight`, and before adding routes. */

@@ -11,6 +11,8 @@ export { routeRoles } from './gen/route-roles.ts';
 export { citedPaths, citeGuide, guidePaths } from './guide-paths.ts';
 export {
   formatIdentifier,
+  isNameOf,
+  listNameForms,
   qualifyName,
   shortName,
   splitIdentifier,

@@ -19,6 +19,7 @@ export { formatAuditDetail } from './journal/journal.ts';
 export {
   byShortName,
   contains,
+  hasName,
   listInScope,
   type ScopedList,
   selectShortName,

@@ -30,6 +30,8 @@ export type Caller = Identity & {
   readonly previewId?: string;
   /** The request has a preview's ID, so it only reaches that namespace. */
   readonly isConfined?: true;
+  /** Set together with `isConfined`: what the caller can read otherwise. For the text of errors. */
+  readonly unconfinedScope?: Scope;
   /** The target's namespace, if it is in a pool, but can't be lent because something is in it. */
   readonly occupiedNamespace?: string;
 };

@@ -56,7 +56,9 @@ export async function readFacts(
   const { furtherRole, previews } = route;
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the route's schema has validated it
   const validated = request as never;
-  const target = await findTarget(deps, caller, route.target, request);
+  const selected = await readSelectedPreview(deps, request);
+  const viewpoint = { caller, previewNamespace: selected?.row?.namespace ?? null };
+  const target = await findTarget(deps, viewpoint, route.target, request);
   const mayLackRole = furtherRole !== undefined && !hasEveryRole(caller);
   return {
     route,
@@ -64,7 +66,7 @@ export async function readFacts(
     previewRule: typeof previews === 'function' ? previews(validated) : previews,
     isChange: method !== 'GET' && method !== 'HEAD',
     target,
-    pool: await readPool(deps, route, request, target),
+    pool: selected ?? (await readPoolOfTarget(deps, route, caller, target)),
   };
 }
 
@@ -72,14 +74,21 @@ function hasEveryRole({ role, teams }: Caller): boolean {
   return role === 'admin' || [...teams.roles.values()].every((each) => each === 'owner');
 }
 
-async function readPool(
+async function readSelectedPreview(
   { previews }: AuthorizationDeps,
-  route: Declaration,
-  { caller, headers }: Request,
-  { namespace }: Target,
+  { headers }: Request,
 ): Promise<Facts['pool']> {
   const id = headers['x-preview-id'];
-  if (id !== undefined) return { hasId: true, row: await previews.findPreview({ id: String(id) }) };
+  if (id === undefined) return null;
+  return { hasId: true, row: await previews.findPreview({ id: String(id) }) };
+}
+
+async function readPoolOfTarget(
+  { previews }: AuthorizationDeps,
+  route: Declaration,
+  caller: Caller,
+  { namespace }: Target,
+): Promise<Facts['pool']> {
   // Readers may do the same in every state.
   if (namespace === null || getRouteRole(route) === 'reader') return null;
   const hasAccess = caller.role === 'admin' || caller.teams.roles.has(namespace);

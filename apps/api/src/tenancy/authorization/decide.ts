@@ -17,8 +17,9 @@ import {
 } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { PreviewRecord } from '@windlass/postgres';
-import type { Caller, CallerTeams } from '../../common/http/caller.ts';
+import { type Caller, type CallerTeams, toReadScope } from '../../common/http/caller.ts';
 import type { Target } from '../../common/http/target.ts';
+import { previewClosed } from '../../common/use-cases/open-preview.ts';
 import {
   type Declaration,
   type FurtherRole,
@@ -87,7 +88,12 @@ function enterPool(caller: Caller, { pool, previewRule, target, isChange }: Fact
   const teams = confineTeams(caller.role, caller.teams, row.namespace);
   // Another team's ID gets the same response as an unknown one.
   if (teams.roles.size === 0) return fail(previewClosed());
-  return ok({ ...caller, previewId: row.id, role: 'user', teams, isConfined: true });
+  const confinement = {
+    previewId: row.id,
+    isConfined: true,
+    unconfinedScope: toReadScope(caller),
+  } as const;
+  return ok({ ...caller, ...confinement, role: 'user', teams });
 }
 
 /** Leaves one namespace. An admin counts as its owner, and a global viewer at least as a reader. */
@@ -125,10 +131,4 @@ function checkPreviewRules({ route, target, pool, previewRule }: Facts): Windlas
       fields: [{ field: field.replace(/^body\./, ''), message }],
     },
   );
-}
-
-export function previewClosed(): WindlassError {
-  const detail =
-    'This preview is not open: it was closed, or has expired. If you still need it, open it again.';
-  return new WindlassError('preview-closed', detail);
 }

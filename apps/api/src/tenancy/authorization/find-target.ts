@@ -20,44 +20,49 @@ export type TargetDeps = {
   readonly defaultNamespace: string;
 };
 
+/** Who asks. With `X-Preview-ID`, they only see that preview's namespace, and a plain name is in it. */
+type Viewpoint = { readonly caller: Caller; readonly previewNamespace: string | null };
+
 /** At most one query, and another one for the source of a copy. @param request validated */
 export async function findTarget(
   deps: TargetDeps,
-  caller: Caller,
+  viewpoint: Viewpoint,
   declared: TargetDeclaration,
   request: RequestParts,
 ): Promise<Target> {
   const written = readTarget(declared, request);
-  const found = await findResource(deps, caller, declared, written);
+  const found = await findResource(deps, viewpoint, declared, written);
   const namespace = written.namespace ?? found.resource?.namespace ?? null;
   if (namespace !== null || !declared.creates) return { ...found, namespace };
   const source = readField(request, declared.copyOf);
   if (source === null) return { ...found, namespace: deps.defaultNamespace };
-  const original = await deps.databases.getLastDatabase(toReadScope(caller), source);
+  const original = await deps.databases.getLastDatabase(toReadScope(viewpoint.caller), source);
   return { ...found, namespace: original?.namespace ?? null };
 }
 
 type Found = Omit<Target, 'namespace'>;
 
 async function findResource(
-  { requests, databases, defaultNamespace }: TargetDeps,
-  caller: Caller,
+  deps: TargetDeps,
+  viewpoint: Viewpoint,
   { kind, creates }: TargetDeclaration,
   written: WrittenTarget,
 ): Promise<Found> {
+  const { requests, databases } = deps;
+  const defaultNamespace = viewpoint.previewNamespace ?? deps.defaultNamespace;
   const { name } = written;
   const nothing = { name, resource: null, hiddenResource: null };
   if (name === '') return nothing;
 
   const byId = (identities: readonly ResourceIdentity[]): Found => {
-    const { visible, hidden } = divide(caller, identities);
+    const { visible, hidden } = divide(viewpoint, identities);
     const [resource = null] = visible;
     return { name, resource, hiddenResource: resource === null ? (hidden[0] ?? null) : null };
   };
   const byName = async (store: Pick<RequestStore, 'identifyByNames'>): Promise<Found> => {
     const plain = shortName(name);
     const forms = [plain, qualifyName(plain, written.namespace ?? defaultNamespace)];
-    const candidates = divide(caller, await store.identifyByNames(forms));
+    const candidates = divide(viewpoint, await store.identifyByNames(forms));
     const found = chooseByName(written, candidates, { creates, defaultNamespace });
     return { name: found.resource?.name ?? name, ...found };
   };
@@ -66,7 +71,7 @@ async function findResource(
     case 'deployment':
       return byName(requests);
     case 'request':
-      return byId(await requests.identifyByRequest(name, caller.userId));
+      return byId(await requests.identifyByRequest(name, viewpoint.caller.userId));
     case 'dead-letter':
       return byId(await requests.identifyByDeadLetter(name));
     case 'database':
@@ -85,10 +90,15 @@ async function findResource(
 }
 
 /** Any role counts, so that a name means the same resource on every route. */
-function divide(caller: Caller, identities: readonly ResourceIdentity[]): Candidates {
+function divide(
+  { caller, previewNamespace }: Viewpoint,
+  identities: readonly ResourceIdentity[],
+): Candidates {
   const scope = toReadScope(caller);
+  const isVisible = (each: ResourceIdentity) =>
+    isInScope(scope, each) && (previewNamespace === null || each.namespace === previewNamespace);
   return {
-    visible: identities.filter((each) => isInScope(scope, each)),
-    hidden: identities.filter((each) => !isInScope(scope, each) && !each.isDeleted),
+    visible: identities.filter(isVisible),
+    hidden: identities.filter((each) => !isVisible(each) && !each.isDeleted),
   };
 }
