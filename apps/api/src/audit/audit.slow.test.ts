@@ -80,11 +80,12 @@ describe('rejections of other teams and of lower roles', () => {
     ]),
   );
 
-  type Entry = Readonly<Record<'userId' | 'action' | 'target' | 'outcome' | 'detail', string>>;
+  type Entry = Readonly<Record<'userId' | 'target' | 'detail', string>>;
 
+  /** Ada only creates the resources. */
   async function listRejections(user: string, query: string): Promise<Entry[]> {
     const { items } = (await api.call(user, 'GET', `/api/v1/audit?limit=200&${query}`)).body;
-    return items.filter(({ outcome }: Entry) => outcome !== 'accepted');
+    return items.filter(({ userId }: Entry) => userId !== 'ada');
   }
 
   it.each(['ledger', 'books.bank'])('are in the trail of %s, by any name or ID', async (name) => {

@@ -134,7 +134,7 @@ describe('the audit trail', () => {
     } as const;
     await db.journal.audit(entry);
     expect((await db.journal.listAudit({ userId: 'carol' }, {}, firstPage)).items).toEqual([
-      { ...entry, detail: null, id: expect.any(String), at: expect.any(Date) },
+      { ...entry, detail: null, resources: [], id: expect.any(String), at: expect.any(Date) },
     ]);
   });
 
