@@ -176,7 +176,14 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   };
 
   const rules = toSafetyPolicy(settings);
-  const teams = startTeamDirectory({ store: deps.teams, rules, monotonicMs, log });
+  const adminsAndViewers = [...settings.adminUsers, ...settings.viewerUsers];
+  const teams = startTeamDirectory({
+    store: deps.teams,
+    rules,
+    adminsAndViewers,
+    monotonicMs,
+    log,
+  });
   lifetime.onStop('teams', teams.stop);
   health.requiredOnce('postgres', journal.ping);
   health.requiredOnce('teams', teams.ping);

@@ -24,6 +24,7 @@ import { mainFile, runWindlass } from './testing/run.ts';
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 600_000 });
 
 const shop = `shop-${randomBytes(12).toString('hex')}`;
+const addresses = ["sean.o'brien@example.com", 'jürgen@example.com'];
 const patience = { deadlineMs: 120_000 };
 const stack = new AsyncDisposableStack();
 let folder: string;
@@ -76,7 +77,10 @@ async function startCluster(port: number): Promise<string> {
   stack.defer(kube.close);
   const team = {
     labels: { 'windlass.dev/team': 'shop' },
-    annotations: { 'windlass.dev/users': 'ada', 'windlass.dev/groups': 'devs' },
+    annotations: {
+      'windlass.dev/users': `ada,${addresses.join(',')}`,
+      'windlass.dev/groups': 'devs',
+    },
   };
   await change('POST', '/api/v1/namespaces', { metadata: { name: shop, ...team } });
   return kubeconfigPath;
@@ -281,6 +285,23 @@ describe.skipIf(kit.isMissing('postgresql-15'))('access to pods', () => {
     await once(socket, 'open');
     socket.send(JSON.stringify({ token: await issue(user) }));
     expect(await ended).toBe(reason);
+  });
+
+  it.each(addresses)('takes %s from the namespace to the objects and tables', async (user) => {
+    const env = { WINDLASS_TOKEN: await issue(user) };
+    const name = `app-${addresses.indexOf(user)}`;
+    const read = async (path: string) => JSON.parse((await kube.send('GET', path)).text).metadata;
+    expect(await run(`deploy ${name} --image a:1 --create`, {}, env)).toMatchObject({ code: 0 });
+    expect(await read(`/apis/apps/v1/namespaces/${shop}/deployments/${name}`)).toMatchObject({
+      annotations: { 'windlass.dev/user-id': user },
+      labels: { 'windlass.dev/user': expect.stringMatching(/^sha256-/) },
+    });
+    await run(`secret set ${name} A`, { readStdin: async () => Buffer.from('a') }, env);
+    expect(await succeed('secret list')).toContain(user);
+    expect(await run(`exec ${name} -- true`, {}, env)).toMatchObject({ code: 0 });
+    const hint = await run('whoami', {}, { WINDLASS_TOKEN: await issue(user.toUpperCase()) });
+    expect(hint.stderr).toContain(`${user}, which differs from your user ID only in letter case`);
+    expect(hint.stdout).toMatch(/^teams +-$/m);
   });
 
   it('does not connect without an audit entry', async () => {

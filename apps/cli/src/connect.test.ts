@@ -1,5 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { withTokenRenewal } from './connect.ts';
+import { runWindlass } from './testing/run.ts';
+import { standIn } from './testing/stand-in.ts';
 
 it('renews the token of WebSockets once, before it expires, and survives a failure', async () => {
   const issue = (seconds: number) =>
@@ -29,3 +31,14 @@ it('renews each expired token once, even if several requests get a 401', async (
     expect([await Promise.all([call(), call()]), issued]).toEqual([[200, 200], valid]);
   }
 });
+
+it.each(['get deployments', 'exec web -- true'])(
+  'sends the user of `%s` in UTF-8',
+  async (line) => {
+    const api = await standIn([[403, { code: 'forbidden' }]]);
+    const user = "jürgen.o'brien@例子.example";
+    await runWindlass(line, { ...api.env, WINDLASS_USER: user });
+    const sent = String(api.calls.at(-1)?.headers['x-user-id']);
+    expect(Buffer.from(sent, 'latin1').toString()).toBe(user);
+  },
+);

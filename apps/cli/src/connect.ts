@@ -7,6 +7,7 @@ import {
   createApiClient,
   UNEXPECTED_ANSWER,
 } from '@windlass/api-client';
+import { parseUserId } from '@windlass/base';
 import { isSecureUrl } from '@windlass/proxy';
 import type { Target } from './config.ts';
 import { Failure } from './failure.ts';
@@ -63,7 +64,7 @@ export async function connect(target: Target, io: Io): Promise<Api> {
     ? async () => (await import('./login/github.ts')).fetchJobToken(jobAudience, io)
     : tokenCommand && (() => runTokenCommand(tokenCommand, io));
   if (renew) return create(withTokenRenewal(await renew(), renew, fetch));
-  return create(user === undefined ? {} : { userId: asHeader(user, 'The user') });
+  return create(user === undefined ? {} : { userId: requireUserId(user) });
 }
 
 /** @throws Failure if others on the network could read a token for this URL */
@@ -108,6 +109,12 @@ export async function requireConfirmation(call: {
     errors: [],
     retryAfterMs: null,
   });
+}
+
+function requireUserId(text: string): string {
+  const parsed = parseUserId(text);
+  if (parsed.ok) return parsed.value;
+  throw new Failure('usage', `The user ${parsed.error}.`);
 }
 
 /** The error of fetch for an invalid header would show the token. */

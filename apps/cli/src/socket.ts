@@ -5,7 +5,7 @@
  */
 import { on, once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { readProblem } from '@windlass/api-client';
+import { readProblem, toUtf8Header } from '@windlass/api-client';
 import { raceDeadline } from '@windlass/base';
 import { WebSocket } from 'ws';
 import { type ChannelMessage, decodeMessage, encodeMessage } from './channels.ts';
@@ -71,7 +71,7 @@ export async function openSocket(
 
 function toLoginHeaders({ userId }: Api, token: Token): Record<string, string> {
   if (token) return { authorization: `Bearer ${token}` };
-  return userId === undefined ? {} : { 'x-user-id': userId };
+  return userId === undefined ? {} : { 'x-user-id': toUtf8Header(userId) };
 }
 
 async function completeHandshake(socket: WebSocket, signal: AbortSignal): Promise<void> {

@@ -139,3 +139,14 @@ it("signs in to the console with a cluster's token", options, async () => {
   await button(page, `${account}, account`).waitFor();
   expect(await findDefects(page)).toEqual([]);
 });
+
+it('signs in with any address, and shows a role with another spelling', options, async () => {
+  const page = await open('', null);
+  await page.getByLabel('Name').fill("jürgen.o'brien@例子.example");
+  await button(page, 'Sign in').click();
+  await button(page, "jürgen.o'brien@例子.example, account").waitFor();
+  const other = await open('', 'Admin');
+  await button(other, 'Admin, account').click();
+  const warning = other.getByRole('menu').getByText('only in letter case');
+  expect(await warning.textContent()).toContain('A role was given to admin,');
+});

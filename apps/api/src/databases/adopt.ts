@@ -1,6 +1,6 @@
 /** Adopts a resource that already runs: its current state becomes the spec of a new database. */
 
-import { citeGuide, shortName } from '@windlass/base';
+import { citeGuide, parseUserId, shortName } from '@windlass/base';
 import {
   type ClusterObject,
   checkChange,
@@ -70,7 +70,7 @@ async function prepare(
 ): Promise<NewDatabase> {
   const { namespace, resource: resourceName = shortName(name) } = body;
   chooseNamespace(name, namespace);
-  if (body.owner !== undefined) requireRole(caller, 'admin', 'adopt a database for another user');
+  if (body.owner !== undefined) checkOwner(caller, body.owner);
   // Check this first, so that the caller can't learn what runs in other namespaces.
   const outside = deps.adoptionAdmission(caller, namespace);
   if (outside !== null) throw outside;
@@ -154,6 +154,16 @@ function findSpecProblems(driver: Driver, spec: DatabaseSpec, validateSpec: Spec
   const isValid = validateSpec({ ...body, ...(cpu && { cpu }), ...(memory && { memory }) });
   const schedule = checkChange(driver, spec, { backupSchedule });
   return [...(isValid ? [] : listSchemaProblems(validateSpec)), ...schedule];
+}
+
+/** The schema only checks the ASCII characters of the ID. */
+function checkOwner(caller: Caller, owner: string): void {
+  requireRole(caller, 'admin', 'adopt a database for another user');
+  const parsed = parseUserId(owner);
+  if (parsed.ok) return;
+  throw new WindlassError('validation-failed', 'The owner is not a valid user ID.', {
+    fields: [{ field: 'owner', message: parsed.error }],
+  });
 }
 
 /** An admin gives a database back to its former owner, unless the label only has a hash of the ID. */

@@ -13,6 +13,7 @@ const adminToken = 'a-token-of-operators';
 const patiently = { deadlineMs: 75_000 };
 const soon = { deadlineMs: 5_000 };
 const forceRelease = '/api/v1/locks/force-release';
+const longestUser = 'ü'.repeat(127);
 
 let regions: LockmgrRegions<'east' | 'west'>;
 let clients: ReturnType<typeof nodeClients>;
@@ -26,7 +27,7 @@ beforeAll(async () => {
   clients = nodeClients(address);
   api = await startTestApi({
     nats: null,
-    env: { LOCKS_ADDRESS: address, LOCKS_TOKEN: adminToken },
+    env: { LOCKS_ADDRESS: address, LOCKS_TOKEN: adminToken, ADMIN_USERS: `root,${longestUser}` },
   });
 });
 afterAll(async () => {
@@ -144,6 +145,12 @@ it('shows holder and queue, and a force-release grants the lock to the next wait
     1,
   );
   await shown(second, { items: [{ holders: [{ token: await waiter.granted }] }] });
+});
+
+it('passes the longest user ID and reason to the lock manager', async () => {
+  const token = await (await acquire('billing-7', 'long')).granted;
+  const body = { scope: 'REGIONAL', key: 'long', token, reason: 'x'.repeat(750) };
+  expect((await api.call(longestUser, 'POST', forceRelease, { body })).status).toBe(200);
 });
 
 it('releases nothing without the exact token of a current hold', async () => {

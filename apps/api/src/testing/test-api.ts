@@ -217,7 +217,7 @@ function caller(url: string): TestApi['call'] {
       headers: {
         // On a busy machine, the overview and `why` need more than their default of 500 ms.
         prefer: 'wait=10',
-        ...(user === null ? {} : { 'x-user-id': user }),
+        ...(user === null ? {} : { 'x-user-id': Buffer.from(user).toString('latin1') }),
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
         ...headers,
       },

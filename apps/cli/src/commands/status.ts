@@ -141,4 +141,5 @@ export async function whoami({
     ...(pools.size > 0 ? [['pools', [...pools].join(', ')]] : []),
   ]);
   out.print({ data: me, names: [me.userId], lines });
+  for (const warning of me.warnings ?? []) out.note(`warning: ${warning}`);
 }

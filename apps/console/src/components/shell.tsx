@@ -204,6 +204,11 @@ function User() {
         {[...roles].map((text) => (
           <Menu.Label key={text}>{text} </Menu.Label>
         ))}
+        {me.warnings?.map((text) => (
+          <Menu.Label key={text} style={{ overflowWrap: 'anywhere' }}>
+            {text}{' '}
+          </Menu.Label>
+        ))}
       </Menu.Dropdown>
     </Menu>
   );

@@ -164,6 +164,7 @@ function FirstStep() {
       <Section>
         <Empty title="Nothing to show yet">
           <Text c="dimmed">To deploy an app, ask an admin to add {me.userId} to a team.</Text>
+          {me.warnings && <Text c="dimmed">{me.warnings.join(' ')}</Text>}
         </Empty>
       </Section>
     );

@@ -1,5 +1,6 @@
 /** Sign-in with a pasted token, or with any name if the API accepts that, as on the local stack. */
 import { Button, Stack, TextInput } from '@mantine/core';
+import { parseUserId, userIdBytesMax, userIdForm } from '@windlass/base';
 import { type ReactNode, useEffect, useState } from 'react';
 import { Notice } from './notice.tsx';
 import type { ConsoleSettings } from './settings.ts';
@@ -12,15 +13,14 @@ const inputs = {
   name: {
     // The name isn't secret. With localStorage, links also work in a new tab.
     storage: localStorage,
-    // The same rule as in the API. Browsers can't even send some other characters in a header.
-    pattern: /^[A-Za-z0-9][A-Za-z0-9._@:|+/=-]{0,253}$/,
-    rule: 'Use 1 to 254 letters, digits and . _ @ : | + / = -',
+    isValid: (text: string) => parseUserId(text).ok,
+    rule: `Use 1 to ${userIdBytesMax} bytes: ${userIdForm}`,
     label: 'Name',
     description: 'This API accepts any name. On the local stack, "admin" sees everything.',
   },
   token: {
     storage: sessionStorage,
-    pattern: /^[\w-]+\.[\w-]+\.[\w-]+$/,
+    isValid: (text: string) => /^[\w-]+\.[\w-]+\.[\w-]+$/.test(text),
     rule: 'Paste the whole token: three parts, separated by dots.',
     label: 'Token',
     description: 'For a ServiceAccount: kubectl create token NAME -n NAMESPACE --audience AUDIENCE',
@@ -61,7 +61,7 @@ function leave(): void {
 }
 
 function Form({ kind, onSubmit }: Kind & { readonly onSubmit: (text: string) => void }) {
-  const { pattern, rule, label, description } = inputs[kind];
+  const { isValid, rule, label, description } = inputs[kind];
   const [text, setText] = useState('');
   const [isInvalid, setInvalid] = useState(false);
   return (
@@ -69,7 +69,7 @@ function Form({ kind, onSubmit }: Kind & { readonly onSubmit: (text: string) => 
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          if (pattern.test(text.trim())) onSubmit(text.trim());
+          if (isValid(text.trim())) onSubmit(text.trim());
           else setInvalid(true);
         }}
       >

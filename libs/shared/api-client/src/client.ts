@@ -87,13 +87,13 @@ async function getCredentialHeaders(options: ApiClientOptions): Promise<Record<s
   const { userId, groups, token } = options;
   const bearer = typeof token === 'function' ? await token() : token;
   return {
-    ...(userId === undefined ? {} : { 'x-user-id': userId }),
-    ...(groups === undefined ? {} : { 'x-user-groups': asUtf8(groups.join(',')) }),
+    ...(userId === undefined ? {} : { 'x-user-id': toUtf8Header(userId) }),
+    ...(groups === undefined ? {} : { 'x-user-groups': toUtf8Header(groups.join(',')) }),
     ...(bearer === undefined ? {} : { authorization: `Bearer ${bearer}` }),
   };
 }
 
-/** fetch sends each character of a header as one byte. The API reads the groups as UTF-8. */
-function asUtf8(text: string): string {
+/** fetch sends each character of a header as one byte. The API reads names as UTF-8. */
+export function toUtf8Header(text: string): string {
   return Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
 }

@@ -1,7 +1,7 @@
 /** A typed client for the REST API. */
 export { bodyOf, type Schemas } from './calls.ts';
 export type { ChangeOptions } from './change.ts';
-export { type ApiClient, type ApiClientOptions, createApiClient } from './client.ts';
+export { type ApiClient, type ApiClientOptions, createApiClient, toUtf8Header } from './client.ts';
 export type { ChangedDatabase } from './databases.ts';
 export type { ChangedRequest, CreatedRequest } from './deployments.ts';
 export { deploymentDocument, mapDatabaseVariables } from './documents.ts';

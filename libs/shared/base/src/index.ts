@@ -17,7 +17,11 @@ export {
 } from './identifiers.ts';
 export { isUuid, newUuid, newUuidAfter, toShortHash } from './ids.ts';
 export { isObject } from './is-object.ts';
-export { adviseOnRejectedLogin, defaultLoginScope, type LoginRejection } from './login.ts';
+export {
+  adviseOnRejectedLogin,
+  defaultLoginScope,
+  type LoginRejection,
+} from './login.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
 export { type OptionRule, type OptionRules, omitUndefined, option, timerMsMax } from './options.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';
@@ -51,4 +55,11 @@ export {
   formatTable,
   getErrorMessage,
 } from './text.ts';
+export {
+  escapeInvisible,
+  parseUserId,
+  userIdBytesMax,
+  userIdForm,
+  userIdPattern,
+} from './user-ids.ts';
 export { shortenUserName } from './user-names.ts';

@@ -37,10 +37,13 @@ export function formatAllowed(values: readonly string[]): string {
   return values.map((value) => JSON.stringify(value)).join(' or ');
 }
 
-/** As JSON that is safe for logs and terminals. */
+/** As JSON in ASCII, which is safe for logs and terminals. */
 export function formatClaim(value: unknown): string {
   if (value === undefined) return 'missing';
-  const text = JSON.stringify(value).replaceAll(/[^ -~]/g, '?');
+  const text = JSON.stringify(value).replaceAll(
+    /[^ -~]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
   return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}...` : text;
 }
 

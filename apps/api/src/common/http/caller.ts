@@ -1,5 +1,5 @@
 /** The caller, as the rest of the API sees it. Read next: ../../tenancy/authentication/guard.ts, which sets it. */
-import { fail, ok, type Result, type TeamRole, unmapIpv4 } from '@windlass/base';
+import { type TeamRole, unmapIpv4 } from '@windlass/base';
 import type { Actor, Role, Scope, TeamNamespace } from '@windlass/postgres';
 import type { FastifyRequest } from 'fastify';
 
@@ -43,32 +43,14 @@ export type CallerTeams = {
   readonly find: (namespace: string) => TeamNamespace | null;
   readonly findTeam: (namespace: string) => string | null;
   readonly listNamespaces: (team: string) => readonly string[];
+  /** The users with a role whose IDs differ from this one only in case or Unicode normalization. */
+  readonly listOtherSpellings: (userId: string) => readonly string[];
   /** The current teams, for long-running requests such as event streams. Needs no I/O. */
   readonly latest: () => CallerTeams;
 };
 
 /** Identifies the caller, or throws a WindlassError: 400, 401, or 503 if the keys can't be read. */
 export type Authenticate = (request: FastifyRequest) => Identity | Promise<Identity>;
-
-/** Longest user ID: the length of an e-mail address. */
-export const userIdLengthMax = 254;
-
-/** Letters, digits, and the characters of e-mail addresses, URNs and `issuer|subject` IDs. */
-export const userIdForm = '^[A-Za-z0-9][A-Za-z0-9._@:|+/=-]*$';
-const userIdPattern = new RegExp(userIdForm);
-
-/** The user ID, or the rule that it breaks. */
-export function parseUserId(text: string): Result<string, string> {
-  if (text.length > userIdLengthMax) {
-    return fail(`must be at most ${userIdLengthMax} characters long`);
-  }
-  if (!userIdPattern.test(text)) {
-    return fail(
-      'must start with a letter or digit, and contain only letters, digits and . _ @ : | + / = -',
-    );
-  }
-  return ok(text);
-}
 
 /**
  * The client's address, from X-Forwarded-For if a trusted proxy sent it. A client can put any text

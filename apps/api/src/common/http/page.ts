@@ -1,8 +1,9 @@
 /** Pages of lists: their query and schema, and how one is read from a store. */
+import { userIdBytesMax, userIdForm, userIdPattern } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { type Page, type PageInput, pageBytesMax, type Scope } from '@windlass/postgres';
 import { type TProperties, Type } from 'typebox';
-import { type Caller, type CallerTeams, toScope, userIdForm, userIdLengthMax } from './caller.ts';
+import { type Caller, type CallerTeams, toScope } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';
 import { namespaceSchema } from './schemas/parameters.ts';
 import { label, oneOf, text } from './schemas/primitives.ts';
@@ -130,9 +131,9 @@ export const userFilterSchema = Type.String({
   description:
     'Only resources that this user has created. Only admins, viewers and members of teams can select other users.',
   minLength: 1,
-  maxLength: userIdLengthMax,
-  pattern: userIdForm,
-  'x-form': 'letters, digits and . _ @ : | + / = -, such as alice',
+  maxLength: userIdBytesMax,
+  pattern: userIdPattern,
+  'x-form': userIdForm,
 });
 
 /** 127 is the maximum length of `name.namespace`. */

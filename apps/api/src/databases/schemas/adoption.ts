@@ -1,7 +1,8 @@
 /** The body of an adoption. */
+
+import { userIdBytesMax, userIdForm, userIdPattern } from '@windlass/base';
 import { resourceNameLengthMax } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
-import { userIdForm, userIdLengthMax } from '../../common/http/caller.ts';
 import { label, reference } from '../../common/http/schemas/primitives.ts';
 import { engineSchema } from './fields.ts';
 
@@ -16,9 +17,9 @@ export const adoptDatabaseSchema = Type.Object(
     owner: Type.Optional(
       Type.String({
         description: 'Only for admins: the user who gets it.',
-        pattern: userIdForm,
-        'x-form': 'letters, digits and . _ @ : | + / = -, such as alice',
-        maxLength: userIdLengthMax,
+        pattern: userIdPattern,
+        'x-form': userIdForm,
+        maxLength: userIdBytesMax,
       }),
     ),
   },

@@ -67,7 +67,7 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
           type: 'apiKey',
           in: 'header',
           name: 'X-User-ID',
-          description: 'Header mode: set by a trusted proxy.',
+          description: 'Header mode: set by a trusted proxy, in UTF-8.',
         },
         bearer: { type: 'http', scheme: 'bearer', bearerFormat: 'JWT', description: 'JWT mode.' },
       },

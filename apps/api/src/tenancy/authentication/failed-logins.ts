@@ -2,9 +2,9 @@
  * Logs failed logins, so that attempts to guess or forge an identity leave a trace. They aren't in the
  * audit trail, because they belong to no user.
  */
+import { escapeInvisible, userIdBytesMax } from '@windlass/base';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { createRateCheck, outsidersMax, perUserMax } from '../../audit/rate-check.ts';
-import { userIdLengthMax } from '../../common/http/caller.ts';
 
 export type FailedLogins = {
   /** Never pass a token or a secret. */
@@ -42,7 +42,8 @@ export function createFailedLogins(options: {
   };
 }
 
-/** Replaces characters in client input that could forge or hide lines in a terminal. */
+/** Bounds client input, and shows what could forge or hide lines. A valid user ID stays as it is. */
 function sanitize(text: string): string {
-  return text.slice(0, userIdLengthMax).replaceAll(/[^ -~]/g, '?');
+  const isTooLong = text.length > userIdBytesMax;
+  return escapeInvisible(isTooLong ? `${text.slice(0, userIdBytesMax)}...` : text);
 }

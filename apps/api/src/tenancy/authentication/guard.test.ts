@@ -199,8 +199,19 @@ it('logs the user of a rejected token, but not the token, and prevents log injec
   const token = `${part({ alg: 'none' })}.${part({ sub })}.c2lnbmF0dXJl`;
   expect((await call({ authorization: `Bearer ${token}` })).status).toBe(401);
   expect(lines).toHaveLength(1);
-  expect(lines[0]).toMatch(/unverified_user="bob\?\?\[2K\?x{240,250}" /);
+  expect(lines[0]).toMatch(
+    /unverified_user="bob\\\\u\{a}\\\\u\{1b}\[2K\\\\u\{9b}x{240,250}\.{3}" /,
+  );
   expect(lines[0]).not.toContain('c2lnbmF0dXJl');
+});
+
+it('logs different user IDs differently', async () => {
+  const { call, lines } = guarded(behindProxy);
+  const users = ['jürgen@example.com', 'jörgen@example.com', 'j?rgen@example.com'];
+  for (const user of users) {
+    await call({ 'x-user-id': Buffer.from(user).toString('latin1') }, '192.0.2.1');
+  }
+  expect(lines.map((line) => /unverified_user=(\S+)/.exec(line)?.[1])).toEqual(users);
 });
 
 it('limits the failed logins of each user and of all together, and counts the rest', async () => {

@@ -1,4 +1,5 @@
 /** Sets the caller on every request before the body is read. */
+import { formatNames } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import {
@@ -10,6 +11,7 @@ import {
 import { isOpenToViewers } from '../authorization/roles.ts';
 import { getRouteRole, narrowTeams } from '../authorization/team-roles.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
+import { listRoleWarnings } from '../teams/warnings.ts';
 import type { Access } from './authenticate.ts';
 import type { FailedLogins } from './failed-logins.ts';
 import { isPullRequest } from './workload-tokens.ts';
@@ -79,7 +81,7 @@ function getRole({ role }: Identity, request: FastifyRequest) {
 function toCaller(request: FastifyRequest, identity: Identity, found: CallerTeams): Caller {
   const teams = narrowTeams(found, getRouteRole(request));
   const lacksTeam = identity.needsTeam && identity.role === 'user' && teams.roles.size === 0;
-  return { ...(lacksTeam && { denial: notInTeam(identity) }), ...identity, teams };
+  return { ...(lacksTeam && { denial: notInTeam(identity, found) }), ...identity, teams };
 }
 
 /**
@@ -100,13 +102,15 @@ export async function renewCaller(
   throw new WindlassError('forbidden', caller.denial ?? 'The token belongs to another user.');
 }
 
-function notInTeam({ userId, groups }: Identity): string {
-  const orGroup = groups.length > 0 ? `, or to one of your groups: ${groups.join(', ')}` : '';
+function notInTeam(identity: Identity, teams: CallerTeams): string {
+  const { userId, groups } = identity;
+  const orGroup = groups.length > 0 ? `, or to one of your groups: ${formatNames(groups)}` : '';
   const advice = `Ask an admin to give a role in your team's namespace to this name${orGroup}. Roles are set under \`teams\` in the platform chart, or in annotations such as windlass.dev/users.`;
   const warning = isPullRequest(userId)
     ? " Warning: whoever can open a pull request could then read that namespace's secrets, so only use one for previews."
     : '';
-  return `${userId} is not a member of any team. ${advice}${warning}`;
+  const causes = listRoleWarnings(identity, teams);
+  return [`${userId} is not a member of any team.`, ...causes, `${advice}${warning}`].join(' ');
 }
 
 /** Adds a hint to the 404 that a viewer gets for changing a resource that they can read. */

@@ -3,15 +3,10 @@
  * peers may send it; see trusted-proxies.ts.
  */
 import type { IncomingHttpHeaders } from 'node:http';
-import { parseNameList } from '@windlass/base';
+import { parseNameList, parseUserId } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
-import {
-  type Authenticate,
-  getClientAddress,
-  type Identity,
-  parseUserId,
-} from '../../common/http/caller.ts';
+import { type Authenticate, getClientAddress, type Identity } from '../../common/http/caller.ts';
 import { type RoleSettings, resolveRole } from '../authorization/roles.ts';
 import { createHostCheck } from './allowed-hosts.ts';
 import { groupLengthMax, groupsMax, limitGroups, noGroups } from './groups.ts';
@@ -94,7 +89,7 @@ export function createAnyNameCheck(
 
 /** The unverified user ID in the request. Empty if there is none. */
 export function readUnverifiedUser(request: FastifyRequest): string {
-  return getHeader(request, 'x-user-id') ?? '';
+  return readUtf8Header(request, 'x-user-id');
 }
 
 const rolesHeader = 'X-User-Roles';
@@ -140,9 +135,15 @@ function parseListHeader(request: FastifyRequest, name: string): ReturnType<type
     const message = "must be sent once: the proxy must replace the client's header";
     throw invalidHeaderError(name, 'was sent more than once', message);
   }
-  // Node.js reads headers as Latin-1, but proxies send names in UTF-8.
-  const text = Buffer.from(getHeader(request, lowerName) ?? '', 'latin1').toString('utf8');
-  return parseNameList(text);
+  return parseNameList(readUtf8Header(request, lowerName));
+}
+
+/**
+ * Node.js reads headers as Latin-1, but proxies send names in UTF-8. Invalid bytes become U+FFFD.
+ * A fallback to Latin-1 would give `ü` and `Ã¼` the same meaning.
+ */
+function readUtf8Header(request: FastifyRequest, name: string): string {
+  return Buffer.from(getHeader(request, name) ?? '', 'latin1').toString('utf8');
 }
 
 function invalidHeaderError(name: string, problem: string, message: string): WindlassError {

@@ -29,6 +29,7 @@ const api = await startTestApi({
   env: {
     AUTH_MODE: 'jwt',
     ADMIN_ROLE: 'admin',
+    ADMIN_USERS: "sean.o'brien@example.com,zoë@example.com",
     VIEWER_ROLE: 'gitlab:auditor',
     JWT_ISSUERS: JSON.stringify(issuers),
   },
@@ -43,7 +44,14 @@ await api.setTeams([
   {
     namespace: 'shop',
     team: 'shop',
-    users: ['ada', `github:${main}`, `github:${production}`, `gitlab:${project}`],
+    users: [
+      'ada',
+      'jürgen@example.com',
+      'github:jürgen@example.com',
+      `github:${main}`,
+      `github:${production}`,
+      `gitlab:${project}`,
+    ],
     groups: ['devs', 'gitlab:ops', 'github:acme'],
   },
 ]);
@@ -61,6 +69,8 @@ async function call(
 
 it.each([
   [{ sub: 'ada' }, people],
+  [{ sub: 'jürgen@example.com' }, people],
+  [{ sub: 'jürgen@example.com' }, github],
   [{ groups: 'devs' }, people],
   [{ sub: main }, github],
   [{ sub: project, ref_protected: 'true' }, gitlab],
@@ -77,6 +87,8 @@ it.each([
   [{ sub: project, ref_protected: 'false' }, 401, gitlab],
   [{ sub: project }, 401, gitlab],
   [{ sub: `github:${main}` }, 401, people],
+  [{ sub: `\u200bgithub:${main}` }, 401, people],
+  [{ sub: 'j\ud800rgen@example.com' }, 401, people],
   [{ sub: 'system:serviceaccount:windlass:admin' }, 401, people],
 ])('rejects %j with %i, also in the shared namespace', async (claims, status, issuer) => {
   expect((await call(issuer, claims)).status).toBe(status);
@@ -99,6 +111,30 @@ it.each([
   expect(body.detail).toMatch(detail);
 });
 
+it.each(["sean.o'brien@example.com", 'zoë@example.com'])('finds the admin %s', async (sub) => {
+  expect((await call(people, { sub })).body).toMatchObject({ userId: sub, role: 'admin' });
+});
+
+it.each([
+  ['Ada', 'ada'],
+  ['JÜRGEN@example.com', 'jürgen@example.com'],
+  ['ju\u0308rgen@example.com', 'jürgen@example.com'],
+  ['Zoë@Example.com', 'zoë@example.com'],
+])('tells %s of the spelling %s, and gives no role', async (sub, member) => {
+  const { body } = await call(people, { sub });
+  expect(body).toMatchObject({ userId: sub, role: 'user', teams: [] });
+  expect(body.warnings).toEqual([expect.stringContaining(`${member}, which differs`)]);
+  expect(JSON.stringify(body)).not.toContain('shop');
+});
+
+it('names the other spelling in the 403 for a user without a team', async () => {
+  const { status, body } = await call(github, { sub: 'Jürgen@example.com' });
+  expect(status).toBe(403);
+  expect(body.detail).toMatch(/github:jürgen@example.com, which differs .* letter case/);
+  expect(body.detail).not.toContain('shop');
+  expect((await call(github, { sub: 'Ada' })).body.detail).not.toContain('letter case');
+});
+
 it('repeats neither an opaque token, nor all of a hostile claim', async () => {
   const headers = { authorization: 'Bearer an!opaque*token' };
   const opaque = await api.call(null, 'GET', '/api/v1/me', { headers });
@@ -106,7 +142,7 @@ it('repeats neither an opaque token, nor all of a hostile claim', async () => {
     'The token is not valid: it is opaque or damaged, but must be a signed JWT.',
   );
   const hostile = await call(people, { iss: '\u009b'.repeat(1_000) });
-  expect(hostile.body.detail).toMatch(/is "\?{199}\.{3}, but/);
+  expect(hostile.body.detail).toMatch(/is "(?:\\u009b){33}\\\.{3}, but/);
 });
 
 it('tells anybody how to log in', async () => {
@@ -127,7 +163,7 @@ it("ignores another issuer's groups and roles, and doesn't use its keys", async 
 
 it('takes a role with a space as one name, and says why a subject cannot have one', async () => {
   expect((await call(people, { roles: 'billing admin' })).body.role).toBe('user');
-  expect((await call(github, { sub: 'a b' })).body.detail).toContain('only letters, digits');
+  expect((await call(github, { sub: 'a b' })).body.detail).toContain('without spaces');
 });
 
 it.each([

@@ -1,5 +1,5 @@
 /** JWT mode: a bearer token (RFC 6750) from one of the issuers in issuers.ts. */
-import { required } from '@windlass/base';
+import { parseUserId, required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
 import type { Lifetime } from '@windlass/lifecycle';
@@ -15,7 +15,7 @@ import {
 import type { Log } from '@windlass/telemetry';
 import type { FastifyRequest } from 'fastify';
 import type { JWTPayload } from 'jose';
-import { type Authenticate, getClientAddress, parseUserId } from '../../common/http/caller.ts';
+import { type Authenticate, getClientAddress } from '../../common/http/caller.ts';
 import { type RoleSettings, resolveRole } from '../authorization/roles.ts';
 import { getTokenGroups } from './groups.ts';
 import { clientPrefix, clusterUrl, createNamer, type TrustedIssuer } from './issuers.ts';

@@ -38,10 +38,8 @@ describe('header mode on loopback', () => {
     expect(missing.status).toBe(401);
     expect(missing.body.code).toBe('unauthenticated');
     expect(missing.headers.get('www-authenticate')).toBeNull();
-    for (const user of ['a b', 'ä', '-x', "o'brien", 'a'.repeat(255), 'a,b']) {
-      const response = await api.call(null, 'GET', requests, {
-        headers: { 'x-user-id': Buffer.from(user).toString('latin1') },
-      });
+    for (const user of ['a b', '@shop', 'a\u200b', '\ufeffa', 'ü'.repeat(128), 'a,b']) {
+      const response = await api.call(user, 'GET', requests);
       expect({ user, status: response.status }).toEqual({ user, status: 400 });
       expect(response.body.errors[0].field).toBe('header.x-user-id');
     }
@@ -49,6 +47,46 @@ describe('header mode on loopback', () => {
       const { status } = await api.call(user, 'GET', requests);
       expect({ user, status }).toEqual({ user, status: 200 });
     }
+  });
+
+  it('reads the user ID as UTF-8, and never as Latin-1', async () => {
+    // The last byte of `à` is a space in Latin-1.
+    for (const userId of ['jürgen@example.com', 'jÃ¼rgen@example.com', '𠮷田', 'voilà']) {
+      expect((await api.call(userId, 'GET', '/api/v1/me')).body).toMatchObject({ userId });
+    }
+    const headers = { 'x-user-id': 'j\xfcrgen@example.com' };
+    const { status, body } = await api.call(null, 'GET', requests, { headers });
+    expect([status, body.errors[0].message]).toEqual([400, expect.stringContaining('UTF-8')]);
+  });
+
+  it('keeps similar addresses apart in lists, filters, cursors and the audit trail', async () => {
+    const names = ['jürgen', 'ju\u0308rgen', 'Jürgen', 'j?rgen', "o'brien", '{%_$&+#}'];
+    const users = names.map((name) => `${name}@example.com`);
+    for (const [index, user] of users.entries()) {
+      for (const name of [`first-${index}`, `second-${index}`]) {
+        await api.call(user, 'PUT', `/api/v1/deployments/${name}`, { body: { image: 'a:1' } });
+      }
+    }
+    for (const userId of users) {
+      const own = [{ userId }, { userId }];
+      expect((await api.call(userId, 'GET', requests)).body.items).toMatchObject(own);
+      for (const list of [requests, '/api/v1/audit']) {
+        const path = `${list}?limit=1&user=${encodeURIComponent(userId)}`;
+        const { body: first } = await api.call(userId, 'GET', path);
+        const { body: second } = await api.call(
+          userId,
+          'GET',
+          `${path}&cursor=${first.nextCursor}`,
+        );
+        expect([...first.items, ...second.items]).toMatchObject(own);
+      }
+    }
+  });
+
+  it("applies the same rule to a database's new owner", async () => {
+    const body = { namespace: 'default', owner: 'ada\u200b' };
+    const response = await api.call('root', 'POST', '/api/v1/databases/orders/adopt', { body });
+    expect(response.body).toMatchObject({ status: 400, errors: [{ field: 'owner' }] });
   });
 
   it('rejects changes from pages of other sites, and requests to other host names', async () => {

@@ -40,10 +40,12 @@ const outageWaitMsMax = 1_000;
 export function startTeamDirectory(options: {
   readonly store: Pick<TeamStore, 'listNamespaces'>;
   readonly rules: NamespaceRules;
+  /** Their user IDs. */
+  readonly adminsAndViewers?: readonly string[];
   readonly monotonicMs: () => number;
   readonly log: Log;
 }): TeamDirectory {
-  const { store, rules, monotonicMs, log } = options;
+  const { store, rules, adminsAndViewers, monotonicMs, log } = options;
   let known: { readonly membership: Membership; readonly readStartedAtMs: number } | null = null;
   const none = buildMembership([], rules);
   const latest = () => known?.membership ?? none;
@@ -54,7 +56,7 @@ export function startTeamDirectory(options: {
     const readStartedAtMs = monotonicMs();
     const rows = await store.listNamespaces();
     if (known !== null && known.readStartedAtMs > readStartedAtMs) return;
-    known = { membership: buildMembership(rows, rules), readStartedAtMs };
+    known = { membership: buildMembership(rows, rules, adminsAndViewers), readStartedAtMs };
   };
   let reading: Promise<void> | null = null;
   const readShared = () => {

@@ -12,8 +12,16 @@ export type Membership = Omit<CallerTeams, 'roles' | 'own' | 'latest'> & {
   readonly getRoles: (identity: Pick<Identity, 'userId' | 'groups'>) => CallerTeams['roles'];
 };
 
-/** Builds indexes, so that the time of a request doesn't grow with the number of teams. */
-export function buildMembership(rows: readonly TeamNamespace[], rules: NamespaceRules): Membership {
+/**
+ * Builds indexes, so that the time of a request doesn't grow with the number of teams.
+ *
+ * @param adminsAndViewers their user IDs, only for `listOtherSpellings`
+ */
+export function buildMembership(
+  rows: readonly TeamNamespace[],
+  rules: NamespaceRules,
+  adminsAndViewers: readonly string[] = [],
+): Membership {
   const closed = rows.filter((row) => isClosed(row, rules));
   const byName = new Map(closed.map((row) => [row.namespace, row]));
   const labelled = closed.filter(({ team }) => team !== null);
@@ -22,16 +30,25 @@ export function buildMembership(rows: readonly TeamNamespace[], rules: Namespace
     members.map((member) => ({ ...member, namespace })),
   );
   const byMember = Map.groupBy(grants, ({ kind, name }) => `${kind} ${name}`);
+  const users = grants.filter(({ kind }) => kind === 'user').map(({ name }) => name);
+  const bySpelling = Map.groupBy(new Set([...users, ...adminsAndViewers]), foldSpelling);
   return {
     all: [...byName.keys()],
     find: (namespace) => byName.get(namespace) ?? null,
     findTeam: (namespace) => byName.get(namespace)?.team ?? null,
     listNamespaces: (team) => (byTeam.get(team) ?? []).map(({ namespace }) => namespace),
+    listOtherSpellings: (userId) =>
+      (bySpelling.get(foldSpelling(userId)) ?? []).filter((name) => name !== userId),
     getRoles: ({ userId, groups }) => {
       const keys = [`user ${userId}`, ...groups.map((group) => `group ${group}`)];
       return toHighestRoles(keys.flatMap((key) => byMember.get(key) ?? []));
     },
   };
+}
+
+/** Only for hints. At a provider, `Ada` and `ada` can be two people, so roles need the exact ID. */
+function foldSpelling(userId: string): string {
+  return userId.toUpperCase().normalize('NFD');
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Caller } from '../../common/http/caller.ts';
 import { nullableText, oneOf } from '../../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import type { NamespaceRules } from './membership.ts';
+import { listRoleWarnings } from './warnings.ts';
 
 export type NamespaceSettings = NamespaceRules & { readonly defaultNamespace: string };
 
@@ -30,6 +31,12 @@ export const meSchema = Type.Object(
     groupsOmitted: Type.Boolean({
       description: 'True if you are in too many groups. The omitted groups grant no access.',
     }),
+    warnings: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          'Why you may lack a role, for example because a member differs from your user ID only in letter case. Not set if there are none.',
+      }),
+    ),
     teams: Type.Array(Type.String(), { description: 'The teams in which you are a member.' }),
     namespaces: Type.Array(namespaceSchema, {
       description: 'The namespaces of your teams, and the shared ones.',
@@ -84,11 +91,13 @@ function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs'
   const shared = settings.namespacesAllowed
     .filter((name) => find(name) === null && !isReservedNamespace(name, settings))
     .map((name) => ({ name, team: null, hosts: [] }));
+  const warnings = listRoleWarnings(caller, caller.teams);
   return {
     userId: caller.userId,
     role: caller.role,
     groups: caller.groups.toSorted(),
     groupsOmitted: caller.groupsOmitted,
+    ...(warnings.length > 0 && { warnings }),
     teams: [...new Set(own.flatMap((name) => findTeam(name) ?? []))].sort(),
     namespaces: [...ofTeams, ...shared],
     defaultNamespace: settings.defaultNamespace,

@@ -6539,6 +6539,8 @@ export interface components {
             groups: string[];
             /** @description True if you are in too many groups. The omitted groups grant no access. */
             groupsOmitted: boolean;
+            /** @description Why you may lack a role, for example because a member differs from your user ID only in letter case. Not set if there are none. */
+            warnings?: string[];
             /** @description The teams in which you are a member. */
             teams: string[];
             /** @description The namespaces of your teams, and the shared ones. */
