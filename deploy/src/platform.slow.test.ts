@@ -106,6 +106,20 @@ it('lets only its own namespace connect to the bundled servers', async () => {
   expect(policies.map(({ spec }) => spec?.ingress)).toEqual([own, own]);
 });
 
+it('passes on any address, with $$ escaped for Kubernetes', async () => {
+  const users = ["sean.o'brien@example.com", 'jürgen@example.com', '{{#&*`|}}$$@example.com'];
+  const setJson = [
+    `api.settings.VIEWER_USERS=${JSON.stringify(users)}`,
+    `teams.shop.owners.users=${JSON.stringify(users)}`,
+  ];
+  const objects = await render('platform', { setJson });
+  expect(getApiSettings(objects)['VIEWER_USERS']).toBe(
+    "sean.o'brien@example.com,jürgen@example.com,{{#&*`|}}$$$$@example.com",
+  );
+  const annotations = objects.find(({ kind }) => kind === 'Namespace')?.metadata.annotations;
+  expect(JSON.parse(annotations?.['windlass.dev/users'] ?? '')).toEqual(users);
+});
+
 it.each(['{ada,bob}', String.raw`ada\,bob`])('keeps its admin beside %s', async (users) => {
   const set = [`api.settings.ADMIN_USERS=${users}`];
   const settings = getApiSettings(await render('platform', { set, namespace: 'ops' }));

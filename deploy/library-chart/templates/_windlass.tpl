@@ -172,7 +172,8 @@ The worker needs none, because it only passes the address on.
 {{- range $name, $value := $values.settings }}
 {{- if not (kindIs "invalid" $value) }}
 - name: {{ $name }}
-  value: {{ include "windlass.text" $value | quote }}
+  {{- /* Kubernetes turns $$ into $, which would make one user ID into another. It leaves $(NAME) to the admin. */}}
+  value: {{ include "windlass.text" $value | replace "$$" "$$$$" | quote }}
 {{- end }}
 {{- end }}
 {{- range $name, $source := $values.secrets }}
