@@ -69,6 +69,7 @@ import { toConsoleOptions } from './site/console/settings.ts';
 import { createStreamMonitor } from './streams/monitor.ts';
 import { createAccess } from './tenancy/authentication/authenticate.ts';
 import { createFailedLogins } from './tenancy/authentication/failed-logins.ts';
+import { limitsForGroups } from './tenancy/authentication/groups.ts';
 import {
   canDeployTo,
   createAdoptionAdmission,
@@ -266,6 +267,7 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
     rewriteUrl: rewriteConsoleUrl,
     trustProxy: settings.trustedProxies.length === 0 ? false : [...settings.trustedProxies],
     limits: {
+      ...limitsForGroups,
       idleTimeoutMs: Math.max(
         defaultHttpLimits.idleTimeoutMs,
         apiLimits.waitTimeoutMaxMs + idleMarginMs,

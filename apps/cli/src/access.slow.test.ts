@@ -4,7 +4,7 @@
  * The API's access/routes.integration.test.ts tests who is denied.
  */
 import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { on, once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -302,6 +302,21 @@ describe.skipIf(kit.isMissing('postgresql-15'))('access to pods', () => {
     const hint = await run('whoami', {}, { WINDLASS_TOKEN: await issue(user.toUpperCase()) });
     expect(hint.stderr).toContain(`${user}, which differs from your user ID only in letter case`);
     expect(hint.stdout).toMatch(/^teams +-$/m);
+  });
+
+  it('opens and renews with 500 groups, and names the cause beyond that', async () => {
+    const issueWith = (user: string, count: number) =>
+      issue(user, { groups: ['devs', ...Array.from({ length: count - 1 }, () => randomUUID())] });
+    const token = await issueWith('grace', 500);
+    expect(await run('exec web -- true', {}, { WINDLASS_TOKEN: token })).toMatchObject({ code: 0 });
+    const socket = dial(exec, token);
+    const ended = readReason(socket);
+    await once(socket, 'open');
+    // The API can only deny this token after it has read and verified all of it.
+    socket.send(JSON.stringify({ token: await issueWith('eve', 500) }));
+    expect(await ended).toBe('forbidden');
+    const { stderr } = await run('whoami', {}, { WINDLASS_TOKEN: await issueWith('grace', 2_000) });
+    expect(stderr).toContain('too many groups');
   });
 
   it('does not connect without an audit entry', async () => {

@@ -42,3 +42,11 @@ it.each(['get deployments', 'exec web -- true'])(
     expect(Buffer.from(sent, 'latin1').toString()).toBe(user);
   },
 );
+
+it.each([
+  [431, 'Request Header Fields Too Large'],
+  [400, '<title>400 Request Header Or Cookie Too Large</title>'],
+])('names the cause if a proxy rejects a large token with %i', async (status, page) => {
+  const api = await standIn([[status, page]]);
+  expect((await api.run('get deployments')).stderr).toMatch(/for a proxy .* too many groups/);
+});

@@ -1,4 +1,5 @@
 /** `windlass login` and the console's token, with a real provider, cluster and browser. */
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -8,7 +9,7 @@ import { freePorts, isMissing, startTokenIssuer, temporaryFolder } from '@windla
 import { beforeAll, beforeEach, expect, it } from 'vitest';
 import { findDefects, sees } from './testing/browser.ts';
 import { expire, findLoginFile, startCli } from './testing/cli.ts';
-import { button, link, open, stack, start } from './testing/context.ts';
+import { button, link, open, pollOptions, stack, start } from './testing/context.ts';
 import { startProvider } from './testing/provider.ts';
 
 const options = { skip: isMissing('chromium-headless-shell'), timeout: 180_000 };
@@ -149,4 +150,15 @@ it('signs in with any address, and shows a role with another spelling', options,
   await button(other, 'Admin, account').click();
   const warning = other.getByRole('menu').getByText('only in letter case');
   expect(await warning.textContent()).toContain('A role was given to admin,');
+});
+
+it.each([
+  [500, /Overview/],
+  [2_000, /Access denied.*too many groups/s],
+])('signs in with %i groups, or names the cause', options, async (length, text) => {
+  const groups = Array.from({ length }, () => randomUUID());
+  const page = await open(`${url}/console/?login=token`, null);
+  await page.getByLabel('Token').fill(await github.issue('', { aud: url, sub: pipeline, groups }));
+  await button(page, 'Sign in').click();
+  await expect.poll(() => page.locator('body').innerText(), pollOptions).toMatch(text);
 });

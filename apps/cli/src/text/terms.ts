@@ -48,6 +48,7 @@ export function rewordFailure(
 
 /** Fields of the user's file, or of a Deployment to adopt, have no option. They keep their names. */
 function findTerm(field: string, terms: Terms): string {
+  if (field === 'header') return 'the token and the other headers';
   if (field === 'header.x-user-id') return 'the user ID';
   const name = field.replace(/^(?:query|path)\./, '').replace(/^shortName$/, 'identifier');
   const [, parameter] = /^config(?:\.|\[")(.+?)(?:"\])?$/.exec(name) ?? [];

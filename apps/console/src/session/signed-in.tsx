@@ -88,7 +88,7 @@ function NoSession({
   if (!(problem instanceof ApiProblem)) {
     return <Notice title="No connection" problem="The API is unreachable. Retrying…" />;
   }
-  if (problem.status >= 429) {
+  if (problem.status === 429 || problem.status >= 500) {
     return (
       <Notice title="Windlass is unavailable" problem={`${problem.detail} Retrying…`}>
         <Anchor href={`${apiUrl}/runbooks/`}>Runbooks</Anchor>
@@ -97,7 +97,7 @@ function NoSession({
   }
   return (
     <Notice title="Access denied" problem={problem.detail}>
-      {signOut === null && (
+      {signOut === null && problem.code !== 'headers-too-large' && (
         <Text>
           The console needs a proxy that signs you in, or AUTH_MODE=jwt in the API's settings.
         </Text>

@@ -1,5 +1,5 @@
 /** The errors that a call can throw. */
-import { readBody } from '@windlass/base';
+import { describeLargeLogin, readBody } from '@windlass/base';
 
 /** Enough for a page of 200 large specs. Streams have a limit for each event instead. */
 export const RESPONSE_BYTES_MAX = 64 * 2 ** 20;
@@ -72,6 +72,7 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
   const { code, title, detail, errors } = parseObject(text) ?? {};
   const excerpt = text.slice(0, FOREIGN_DETAIL_CHARS_MAX);
   if (typeof code !== 'string') {
+    if (isHeaderRejection(response, text)) return toLargeLoginProblem(response);
     return unexpectedResponse(response, describeRedirect(response) ?? excerpt, retryAfterMs);
   }
   return new ApiProblem({
@@ -91,6 +92,24 @@ export function unexpectedResponse(
 ): ApiProblem {
   const code = UNEXPECTED_ANSWER;
   return new ApiProblem({ status, code, title, detail, errors: [], retryAfterMs });
+}
+
+/** Envoy and Go respond with 431, but nginx with 400 and "Request Header Or Cookie Too Large". */
+function isHeaderRejection({ status }: Response, text: string): boolean {
+  return status === 431 || (status === 400 && /header.{0,20} too (?:large|long)/i.test(text));
+}
+
+function toLargeLoginProblem({ status, statusText: title }: Response): ApiProblem {
+  const cause = describeLargeLogin('a proxy in front of Windlass');
+  const detail = `${cause} An admin can also raise the proxy's limit for headers.`;
+  return new ApiProblem({
+    status,
+    code: 'headers-too-large',
+    title,
+    detail,
+    errors: [],
+    retryAfterMs: null,
+  });
 }
 
 /** Without the query, in which login pages have long secrets. */

@@ -20,6 +20,7 @@ export { isObject } from './is-object.ts';
 export {
   adviseOnRejectedLogin,
   defaultLoginScope,
+  describeLargeLogin,
   type LoginRejection,
 } from './login.ts';
 export { findSplitName, parseNameList } from './name-list.ts';

@@ -42,3 +42,13 @@ function adviseOnScope(scope: string): string {
   const example = scope.includes('offline_access') ? `, such as "${others.join(' ')}"` : '';
   return `The login requested the scope "${scope}". Ask an admin to set scope in JWT_ISSUERS to what the provider allows${example}.`;
 }
+
+/**
+ * Explains a request whose headers are too large. Its other headers are short, and a server that
+ * rejects it has read neither the token nor the cookies.
+ *
+ * @param server who has rejected the request, such as `Windlass`
+ */
+export function describeLargeLogin(server: string): string {
+  return `Your token or cookies are too large for ${server}, usually because you are in too many groups. Ask an admin to let the identity provider send only the groups that Windlass needs.`;
+}

@@ -246,7 +246,8 @@ export const errorRegistry = {
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
     transient: false,
-    description: 'The headers and the request line together are too long.',
+    description:
+      'The headers and the request line together are too long, usually because a token has too many groups.',
   },
   internal: {
     status: 500,

@@ -2,7 +2,7 @@
 export type HttpLimits = {
   /** Size of a body. A full deployment spec has about 20 KiB. */
   readonly bodyBytesMax: number;
-  /** Request line and headers together. Node's default, with room for a large token and cookies. */
+  /** Request line and headers together. Node's default. The API has more, for users' tokens. */
   readonly headersBytesMax: number;
   /** Path and query. Our longest one, a cursor with all filters, has less than 4 KiB. */
   readonly urlLengthMax: number;

@@ -1,7 +1,7 @@
 /** Responses without a Fastify reply: before routing, and if Node's parser rejects a request. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { isObject } from '@windlass/base';
+import { describeLargeLogin, isObject } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
 import type { HttpLimits } from './limits.ts';
 import { securityHeaders } from './security-headers.ts';
@@ -20,7 +20,7 @@ export function toConnectionProblem(
       return null;
     case 'HPE_HEADER_OVERFLOW': {
       const limit = limits.headersBytesMax;
-      return new WindlassError('headers-too-large', `The headers have more than ${limit} bytes.`, {
+      return new WindlassError('headers-too-large', describeLargeLogin('Windlass'), {
         fields: [{ field: 'header', message: `must have at most ${limit} bytes`, limit }],
       });
     }

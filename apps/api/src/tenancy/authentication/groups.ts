@@ -8,6 +8,13 @@ type Groups = Pick<Identity, 'groups' | 'groupsOmitted'>;
 export const groupsMax = 500;
 /** Enough for the path of a nested group in Keycloak. */
 export const groupLengthMax = 512;
+/** The API's HTTP limits, which differ from those of our other servers because of large tokens. */
+export const limitsForGroups = {
+  /** A token with `groupsMax` GUIDs has 27 KiB, and one with names of 90 characters has 62 KiB. */
+  headersBytesMax: 64 * 1024,
+  /** Anybody can fill each with unfinished headers, which takes 300 MiB. The slots need 3,500. */
+  connectionsMax: 4_000,
+};
 
 export const noGroups: Groups = { groups: [], groupsOmitted: false };
 

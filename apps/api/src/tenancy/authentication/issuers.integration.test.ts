@@ -135,6 +135,26 @@ it('names the other spelling in the 403 for a user without a team', async () => 
   expect((await call(github, { sub: 'Ada' })).body.detail).not.toContain('letter case');
 });
 
+const listGroups = (count: number, length: number) =>
+  Array.from({ length: count }, (_, index) => String(index).padStart(length, 'g'));
+
+it.each([36, 90])('accepts 500 groups of %i characters', async (length) => {
+  const { body } = await call(people, { groups: [...listGroups(499, length), 'devs'] });
+  expect(body).toMatchObject({ teams: ['shop'], groupsOmitted: false });
+  expect(body).not.toHaveProperty('warnings');
+});
+
+it('says that a user has too many groups, whether or not their token fits', async () => {
+  const cause = expect.stringContaining('too many groups');
+  const groups = listGroups(501, 36);
+  expect((await call(people, { groups })).body.warnings).toEqual([cause]);
+  const withoutTeam = await call(github, { groups });
+  expect(withoutTeam.body).toMatchObject({ status: 403, detail: cause });
+  expect(withoutTeam.body.detail).toContain('and 480 more');
+  const tooLarge = await call(people, { groups: listGroups(2_000, 36) });
+  expect(tooLarge.body).toMatchObject({ status: 431, detail: cause });
+});
+
 it('repeats neither an opaque token, nor all of a hostile claim', async () => {
   const headers = { authorization: 'Bearer an!opaque*token' };
   const opaque = await api.call(null, 'GET', '/api/v1/me', { headers });
