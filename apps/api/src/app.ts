@@ -69,6 +69,7 @@ import { toConsoleOptions } from './site/console/settings.ts';
 import { createStreamMonitor } from './streams/monitor.ts';
 import { createAccess } from './tenancy/authentication/authenticate.ts';
 import { createFailedLogins } from './tenancy/authentication/failed-logins.ts';
+import { limitsForGroups } from './tenancy/authentication/groups.ts';
 import {
   canDeployTo,
   createAdoptionAdmission,
@@ -178,7 +179,14 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   };
 
   const rules = toSafetyPolicy(settings);
-  const teams = startTeamDirectory({ store: deps.teams, rules, monotonicMs, log });
+  const adminsAndViewers = [...settings.adminUsers, ...settings.viewerUsers];
+  const teams = startTeamDirectory({
+    store: deps.teams,
+    rules,
+    adminsAndViewers,
+    monotonicMs,
+    log,
+  });
   lifetime.onStop('teams', teams.stop);
   health.requiredOnce('postgres', journal.ping);
   health.requiredOnce('teams', teams.ping);
@@ -262,6 +270,7 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
     rewriteUrl: rewriteConsoleUrl,
     trustProxy: settings.trustedProxies.length === 0 ? false : [...settings.trustedProxies],
     limits: {
+      ...limitsForGroups,
       idleTimeoutMs: Math.max(
         defaultHttpLimits.idleTimeoutMs,
         apiLimits.waitTimeoutMaxMs + idleMarginMs,

@@ -143,4 +143,5 @@ export async function whoami({
     ...(pools.size > 0 ? [['pools', [...pools].join(', ')]] : []),
   ]);
   out.print({ data: me, names: [me.userId], lines });
+  for (const warning of me.warnings ?? []) out.note(`warning: ${warning}`);
 }
