@@ -4,6 +4,7 @@
  * elected.
  */
 
+import { systemUserId } from '@windlass/base';
 import type { SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import {
@@ -33,7 +34,7 @@ export type ReconciledDatabase = {
 export type ReconcilerStore = ReturnType<typeof createReconcilerStore>;
 
 /** The user in the audit trail for actions of the system. */
-const system = { userId: 'windlass', role: 'admin', remoteAddress: null } as const;
+const system = { userId: systemUserId, role: 'admin', remoteAddress: null } as const;
 const noLeader = { instanceId: null, leasedUntil: null };
 const uniqueViolation = '23505';
 

@@ -1,5 +1,5 @@
 /** Schedules and starts restore tests. Read next: finish-restore-test.ts. */
-import { shortName } from '@windlass/base';
+import { shortName, systemUserId } from '@windlass/base';
 import { OperationType, type RestoreTestResult } from '@windlass/database-model';
 import type { Actor, Postgres } from '@windlass/postgres';
 import {
@@ -22,7 +22,7 @@ import { listUnsettled } from './open-operation.ts';
 import { queryDatabase } from './read-databases.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
-export const systemActor: Actor = { userId: 'windlass', role: 'admin', remoteAddress: null };
+export const systemActor: Actor = { userId: systemUserId, role: 'admin', remoteAddress: null };
 
 /** The delay after an attempt that has created no copy, which only costs a few reads. */
 const claimMs = 300_000;

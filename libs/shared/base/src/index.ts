@@ -60,6 +60,7 @@ export {
 export {
   escapeInvisible,
   parseUserId,
+  systemUserId,
   userIdBytesMax,
   userIdForm,
   userIdPattern,

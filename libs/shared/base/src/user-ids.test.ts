@@ -18,12 +18,19 @@ test.each([
   expect(escapeInvisible(userId)).toBe(userId);
 });
 
-test.each(['', '@shop', 'a b', 'a,b', '"a"@example.com', '<a>', 'a\\b', 'ü'.repeat(128)])(
-  'rejects %j',
-  (userId) => {
-    expect(parseUserId(userId).ok).toBe(false);
-  },
-);
+test.each([
+  '',
+  '@shop',
+  'a b',
+  'a,b',
+  '"a"@example.com',
+  '<a>',
+  'a\\b',
+  'ü'.repeat(128),
+  'windlass',
+])('rejects %j', (userId) => {
+  expect(parseUserId(userId).ok).toBe(false);
+});
 
 test.each([
   ['a line break', 0xa],

@@ -7,6 +7,9 @@ import { fail, ok, type Result } from './result.ts';
 /** In UTF-8. The length of an e-mail address (RFC 5321, section 4.5.3.1.3). */
 export const userIdBytesMax = 254;
 
+/** The audit trail has this ID for what Windlass does by itself, so no user may have it. */
+export const systemUserId = 'windlass';
+
 /** Controls, the space, and what an address can only have in quotes. Without `,`, IDs fit in lists. */
 const excludedAscii = String.raw`\x00-\x20\x7f"(),;<>\[\\\]`;
 
@@ -32,6 +35,7 @@ export function parseUserId(text: string): Result<string, string> {
   if (new TextEncoder().encode(text).length > userIdBytesMax) {
     return fail(`must be at most ${userIdBytesMax} bytes long`);
   }
+  if (text === systemUserId) return fail(`must not be ${systemUserId}, which is reserved`);
   const hasInvisible = text.search(invisible) !== -1;
   return userIdExpression.test(text) && !hasInvisible ? ok(text) : fail(`must be ${userIdForm}`);
 }

@@ -2,6 +2,7 @@
  * Repeats the newest revision if the cluster shows an older state, because a worker was paused and
  * wrote late. After a deletion, the identifier is in use again until the object is deleted again.
  */
+import { systemUserId } from '@windlass/base';
 import { nextRequestState } from '@windlass/deployment-model';
 import type { Actor, Postgres } from '@windlass/postgres';
 import { retryRaces } from '@windlass/postgres/sql';
@@ -9,7 +10,7 @@ import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
 
 /** The user in the audit trail for actions of the system. */
-export const system: Actor = { userId: 'windlass', role: 'admin', remoteAddress: null };
+export const system: Actor = { userId: systemUserId, role: 'admin', remoteAddress: null };
 
 /**
  * For a finished revision, when the cluster shows an older one. Adds a revision with the same spec,
