@@ -102,7 +102,7 @@ describe('rejections of other teams and of lower roles', () => {
     for (const user of ['rita', 'eve'])
       for (const [method, path] of attempts) await api.call(user, method, `/api/v1/${path}`);
 
-    const listUsers = async (reader: string, target: unknown) =>
+    const listUsers = async (reader: string, target = '') =>
       (await listRejections(reader, `target=${target}`)).map(({ userId }) => userId).join();
     const [byRita, byEve] = ['rita', 'eve'].map((user) => attempts.map(() => user).join());
     for (const form of [short, `${short}.bank`, names.databases[1], names.requests[0]]) {

@@ -123,7 +123,7 @@ const auditEntrySchema = Type.Object(
     }),
     remoteAddress: nullableText('The address of the client.'),
     detail: nullableText(
-      "For a revision or run: its images and Secrets. For a failure: the reason. For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline's requests start with its actor, commit and run.",
+      "For a revision or run: its images and Secrets. For a failure: the reason. For a rejection: the role that was missing, or the existing resources that were tried. For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline's requests start with its actor, commit and run.",
     ),
   },
   { $id: 'AuditEntry', description: 'An entry of the audit trail. Entries are never changed.' },

@@ -57,7 +57,7 @@ export async function closePreview(deps: PreviewDeps, caller: Caller, key: Key):
 }
 
 /** The namespaces of pools in which the caller has the role for this request. */
-export function listPoolNamespaces({ role, teams }: Caller): readonly string[] {
+function listPoolNamespaces({ role, teams }: Caller): readonly string[] {
   const namespaces = role === 'user' ? teams.own : teams.all;
   return namespaces.filter((namespace) => teams.find(namespace)?.pool);
 }

@@ -110,7 +110,7 @@ export default function AuditPage() {
         <Filters>
           <SelectFilter name="last" label="Time" options={periods} />
           <TextFilter name="user" label="User" />
-          <TextFilter name="target" label="Target (exact name)" />
+          <TextFilter name="target" label="Target" />
         </Filters>
         <PagedTable
           fills="card"

@@ -37,7 +37,7 @@ export function databaseAdoptionRoutes(server: ApiServer, deps: DatabaseDeps): v
       operationId: 'adoptDatabase',
       summary: 'Take over a running database',
       description:
-        'Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts.',
+        'Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts. Only admins can adopt in a namespace without a team, for another user, or what an installation of Windlass has created.',
       params: putParams,
       querystring: putQuery,
       headers: createHeaders,

@@ -30,7 +30,7 @@ export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
       operationId: 'adoptDeployment',
       summary: 'Take over a running Deployment',
       description:
-        'Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header.',
+        'Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header. Only admins can adopt in a namespace without a team, or take over what an installation of Windlass has created.',
       tags: ['operations'],
       params: deploymentParams,
       querystring: changeQuery,

@@ -82,7 +82,7 @@ function getRole({ role }: Identity, { routeOptions }: FastifyRequest) {
 
 function toCaller(identity: Identity, teams: CallerTeams): Caller {
   const lacksTeam = identity.needsTeam && identity.role === 'user' && teams.roles.size === 0;
-  return { ...(lacksTeam && { denial: notInTeam(identity, found) }), ...identity, teams };
+  return { ...(lacksTeam && { denial: notInTeam(identity, teams) }), ...identity, teams };
 }
 
 /**

@@ -30,7 +30,7 @@ export const isObsolete = sql`EXISTS (
      AND (r.created_at > l.created_at OR r.operation = ANY(${listOperations('isRemoval')})))`;
 
 /** The operation that dead letter `l` began with. A REPLAY repeats the revision before it. */
-export const originalOperation = sql`(
+const originalOperation = sql`(
   SELECT o.operation FROM revisions o
    WHERE o.identifier = l.identifier AND o.revision <= l.revision AND o.operation <> 'REPLAY'
    ORDER BY o.revision DESC

@@ -536,7 +536,7 @@ export interface paths {
         put?: never;
         /**
          * Take over a running Deployment
-         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header.
+         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header. Only admins can adopt in a namespace without a team, or take over what an installation of Windlass has created.
          *
          *     Lowest role in a team's namespace: owner.
          */
@@ -824,7 +824,7 @@ export interface paths {
         put?: never;
         /**
          * Take over a running database
-         * @description Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts.
+         * @description Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts. Only admins can adopt in a namespace without a team, for another user, or what an installation of Windlass has created.
          *
          *     Lowest role in a team's namespace: owner.
          */
@@ -4945,7 +4945,7 @@ export interface components {
             outcome: string;
             /** @description The address of the client. */
             remoteAddress: string | null;
-            /** @description For a revision or run: its images and Secrets. For a failure: the reason. For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline's requests start with its actor, commit and run. */
+            /** @description For a revision or run: its images and Secrets. For a failure: the reason. For a rejection: the role that was missing, or the existing resources that were tried. For a force-release: scope, token and reason. For a secret: the changed keys. The entries of a pipeline's requests start with its actor, commit and run. */
             detail: string | null;
         };
         AuditList: {
