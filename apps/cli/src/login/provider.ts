@@ -1,5 +1,5 @@
 /** Requests to the OpenID Connect provider, as a public client. Read next: flows.ts. */
-import { type LoginRejection, readBody } from '@windlass/base';
+import { isPermanentRejection, type LoginRejection, readBody } from '@windlass/base';
 import { isSecureUrl } from '@windlass/proxy';
 import * as oauth from 'oauth4webapi';
 import { Failure, getRootMessage } from '../failure.ts';
@@ -55,7 +55,7 @@ export function toTokens(parties: Parties, response: oauth.TokenEndpointResponse
   return { accessToken, parties, ...(token && { renewal: { token, dueAtMs } }) };
 }
 
-/** If the login has ended, the old access token stays, and the API reports its expiry. */
+/** Drops a rejected refresh token. The old access token stays, and the API reports its expiry. */
 export async function refresh({ renewal, ...old }: Tokens, io: Io): Promise<Tokens> {
   const { parties } = old;
   if (parties === undefined || renewal === undefined) return old;
@@ -65,9 +65,11 @@ export async function refresh({ renewal, ...old }: Tokens, io: Io): Promise<Toke
     const response = await oauth.processRefreshTokenResponse(...parties, await sent);
     return toTokens(parties, { refresh_token: renewal.token, ...response });
   } catch (error) {
-    if (error instanceof oauth.ResponseBodyError && error.error === 'invalid_grant') return old;
-    const notes = findRejection(error) === null ? [] : ['Run `windlass login` again.'];
-    throw toProviderFailure(error, parties[0].issuer, notes);
+    const isResponse =
+      error instanceof oauth.ResponseBodyError ||
+      error instanceof oauth.WWWAuthenticateChallengeError;
+    if (isResponse && isPermanentRejection(error)) return old;
+    throw toProviderFailure(error, parties[0].issuer);
   }
 }
 

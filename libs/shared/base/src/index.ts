@@ -17,7 +17,12 @@ export {
 } from './identifiers.ts';
 export { isUuid, newUuid, newUuidAfter, toShortHash } from './ids.ts';
 export { isObject } from './is-object.ts';
-export { adviseOnRejectedLogin, defaultLoginScope, type LoginRejection } from './login.ts';
+export {
+  adviseOnRejectedLogin,
+  defaultLoginScope,
+  isPermanentRejection,
+  type LoginRejection,
+} from './login.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
 export { type OptionRule, type OptionRules, omitUndefined, option, timerMsMax } from './options.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';

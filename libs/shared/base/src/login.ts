@@ -9,6 +9,21 @@ export type LoginRejection = {
   readonly error_description?: string | undefined;
 };
 
+/**
+ * True if the token endpoint will never accept this request, so its refresh token must not be sent
+ * again. The standard's code is `invalid_grant`, but Dex sends `invalid_request`, for example.
+ *
+ * @param response its HTTP status, and the code of OAuth if it has one
+ */
+export function isPermanentRejection(response: {
+  readonly status: number;
+  readonly error?: string;
+}): boolean {
+  const { status, error } = response;
+  const isTransient = error === 'server_error' || error === 'temporarily_unavailable';
+  return [400, 401, 403].includes(status) && !isTransient;
+}
+
 type LoginRequest = {
   readonly clientId: string;
   /** The field of JWT_ISSUERS that names this client. */
