@@ -5,10 +5,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { freePorts, isMissing, startTokenIssuer, temporaryFolder } from '@windlass/testkit';
+import type { Page } from 'playwright-core';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
-import { findDefects, sees } from './testing/browser.ts';
+import { findDefects, openSecondTab, sees } from './testing/browser.ts';
 import { expire, findLoginFile, startCli } from './testing/cli.ts';
-import { button, link, open, stack, start } from './testing/context.ts';
+import { button, link, open, pollOptions, stack, start } from './testing/context.ts';
 import { startProvider } from './testing/provider.ts';
 
 const options = { skip: isMissing('chromium-headless-shell'), timeout: 180_000 };
@@ -138,4 +139,79 @@ it("signs in to the console with a cluster's token", options, async () => {
   await page.reload();
   await button(page, `${account}, account`).waitFor();
   expect(await findDefects(page)).toEqual([]);
+});
+
+/** Its clock only moves in `passMinutes`. The provider's access tokens last 10 minutes. */
+async function signIn() {
+  const page = await open(`${url}/console/`, null);
+  let nowMs = Date.now();
+  await page.clock.setFixedTime(nowMs);
+  await link(page, 'Log in').click();
+  await button(page, 'admin, account').waitFor();
+  /** The bodies of all later requests to the provider, from any tab. */
+  const sent: string[] = [];
+  page.context().on('request', (request) => {
+    if (request.url().startsWith(provider.entry.url)) sent.push(request.postData() ?? '');
+  });
+  const passMinutes = (minutes: number) => page.clock.setFixedTime((nowMs += minutes * 60_000));
+  return { page, sent, passMinutes };
+}
+
+/** Makes the tab send a request, and returns the token with which one has succeeded. */
+async function readToken(tab: Page): Promise<string> {
+  const response = tab.waitForResponse((each) => each.url().includes('/api/v1/') && each.ok());
+  await tab.evaluate("dispatchEvent(new Event('visibilitychange'))");
+  return (await response).request().headers()['authorization'] ?? '';
+}
+
+async function expectNewToken(tabs: readonly Page[], old: string): Promise<string> {
+  const readAll = async () => new Set(await Promise.all(tabs.map(readToken)));
+  await expect.poll(readAll, pollOptions).not.toContain(old);
+  const [token = '', ...others] = await readAll();
+  expect(others).toEqual([]);
+  return token;
+}
+
+it('shares one login between tabs, which outlasts the first tab', options, async () => {
+  const { page, sent, passMinutes } = await signIn();
+  const others = [await openSecondTab(page), await openSecondTab(page)];
+  expect(sent).toEqual([]);
+  const first = await readToken(page);
+  await passMinutes(7);
+  const second = await expectNewToken([page, ...others], first);
+  expect(sent).toHaveLength(1);
+  await page.close();
+  await passMinutes(7);
+  await expectNewToken(others, second);
+  expect([sent.length, new Set(sent).size]).toEqual([2, 2]);
+});
+
+it('retries a renewal that failed, but not one that was rejected', options, async () => {
+  const { page, passMinutes } = await signIn();
+  const other = await openSecondTab(page);
+  const statuses: number[] = [];
+  await page.context().route(`${provider.entry.url}/token`, (route) => {
+    const status = statuses.length === 0 ? 500 : 400;
+    statuses.push(status);
+    // Dex sends this code with both statuses.
+    return route.fulfill({ status, json: { error: 'invalid_request' } });
+  });
+  await passMinutes(7);
+  await expect.poll(() => statuses, pollOptions).toContain(400);
+  for (const tab of [page, other, page, other]) await readToken(tab);
+  expect(statuses).toEqual([500, 400]);
+});
+
+it('switches all tabs to the user who has signed in last', options, async () => {
+  const late = await open(`${url}/console/`, null);
+  await link(late, 'Ada').waitFor();
+  const early = await late.context().newPage();
+  await early.goto(`${url}/console/`, { waitUntil: 'commit' });
+  await link(early, 'Log in').click();
+  await button(early, 'admin, account').waitFor();
+  // The provider must forget the first user.
+  await late.context().clearCookies({ name: /^_session/ });
+  await link(late, 'Ada').click();
+  for (const tab of [late, early]) await sees(tab, /\bada\b/);
+  expect(await early.locator('body').innerText()).not.toMatch(/^admin$/m);
 });

@@ -1,7 +1,7 @@
 /** Sign-in on the login page of an OpenID Connect provider. Read next: oidc.ts. */
 import { Anchor, Button } from '@mantine/core';
 import { getErrorMessage } from '@windlass/base';
-import { type ReactNode, useEffect, useState } from 'react';
+import { type ReactNode, useCallback, useEffect, useState } from 'react';
 import { Notice } from './notice.tsx';
 import type { Login } from './oidc.ts';
 import type { ConsoleSettings, Provider } from './settings.ts';
@@ -19,12 +19,19 @@ type State =
   | { readonly kind: 'signed-out' }
   | { readonly kind: 'failed'; readonly problem: string };
 
+/** Aborted by a sign-out. Signing in again loads the page again. */
+const signedIn = new AbortController();
+
 export function ByProvider({ provider, regions, children }: ByProviderProps) {
   const [state, setState] = useState<State>({ kind: 'waiting' });
-  useEffect(() => onSignOutInOtherTab(() => setState({ kind: 'signed-out' })), []);
+  const leave = useCallback(() => {
+    signedIn.abort();
+    setState({ kind: 'signed-out' });
+  }, []);
+  useEffect(() => onSignOutInOtherTab(leave), [leave]);
   useEffect(() => {
     import('./oidc.ts')
-      .then(({ logIn }) => logIn(provider))
+      .then(({ logIn }) => logIn(provider, signedIn.signal))
       // Another tab may have signed out in the meantime.
       .then((login) =>
         setState((now) =>
@@ -58,7 +65,7 @@ export function ByProvider({ provider, regions, children }: ByProviderProps) {
     case 'signed-in': {
       const { token, logOut } = state.login;
       const signOut = () => {
-        setState({ kind: 'signed-out' });
+        leave();
         signOutOtherTabs();
         logOut();
       };

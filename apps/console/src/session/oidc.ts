@@ -1,18 +1,31 @@
 /**
  * The authorization code flow with PKCE (RFC 7636), for a public client. Tokens are only in memory,
- * so each load of the page goes to the provider, which usually still knows the user.
+ * so a page that loads gets them from another tab. If there is none, it goes to the provider, which
+ * usually still knows the user. Read next: shared-login.ts.
  */
 
-import { adviseOnRejectedLogin, defaultLoginScope, getErrorMessage } from '@windlass/base';
+import {
+  adviseOnRejectedLogin,
+  defaultLoginScope,
+  getErrorMessage,
+  isPermanentRejection,
+} from '@windlass/base';
 import * as oauth from 'oauth4webapi';
 import { consolePath } from '../data/api-url.ts';
 import type { Provider } from './settings.ts';
-import { keepToken, type Tokens } from './token-keeper.ts';
+import { SharedLogin, type Tokens } from './shared-login.ts';
+import { type Grant, keepToken } from './token-keeper.ts';
 
 export type Login = {
   readonly token: () => Promise<string>;
   /** Also ends the session at the provider, if it offers that. */
   readonly logOut: () => void;
+};
+
+/** Has all that another tab needs to renew the login, and to end it. */
+type ProviderLogin = Tokens & {
+  readonly server: oauth.AuthorizationServer;
+  readonly idToken: string | undefined;
 };
 
 /** What must survive the visit to the provider. It is used once. */
@@ -24,45 +37,78 @@ const redirectUri = `${location.origin}${home}`;
 /** API requests wait for a renewal, so it must not hang. */
 const deadlineMs = 5_000;
 
-/** Null if the browser is leaving for the login page. The messages of errors are for the user. */
-export async function logIn(provider: Provider): Promise<Login | null> {
+/**
+ * Null if the browser is leaving for the login page. The messages of errors are for the user.
+ *
+ * @param signedOut abort it when the user signs out in any tab
+ */
+export async function logIn(provider: Provider, signedOut: AbortSignal): Promise<Login | null> {
   if (!isSecureContext) throw new Error('Sign-in requires HTTPS. Open the console with https://.');
   const callback = takeCallback();
-  const server = await discover(provider);
-  if (callback === null) {
-    await visitProvider(server, provider);
+  const own = callback === null ? null : await finishLogin(provider, callback);
+  const shared = new SharedLogin<ProviderLogin>({
+    // One origin can have several installations.
+    name: `windlass.login ${consolePath} ${provider.issuer} ${provider.clientId}`,
+    signedOut,
+    onOtherUser: () => location.reload(),
+  });
+  if (own === null) await shared.join();
+  else shared.publish(own);
+  const goToProvider = async () => {
+    if (!signedOut.aborted) await visitProvider(await discover(provider), provider);
+  };
+  if (shared.current === null) {
+    await goToProvider();
     return null;
   }
-  const client = { client_id: provider.clientId };
-  const first = await redeem(server, provider, callback).catch((error: unknown) =>
-    explain(error, provider),
-  );
-  const token = keepToken(toTokens(first), {
+  const { server } = shared.current;
+  const token = keepToken(shared, {
     nowMs: () => Date.now(),
-    refresh: async (refreshToken) => {
-      const options = getRequestOptions(provider);
-      const response = await oauth.refreshTokenGrantRequest(
-        server,
-        client,
-        oauth.None(),
-        refreshToken,
-        options,
-      );
-      return toTokens(await oauth.processRefreshTokenResponse(server, client, response));
-    },
+    refresh: (refreshToken) => refresh(server, provider, refreshToken),
     logInAgain: async () => {
       // Don't redirect while a dialog is open. Nor if the provider is down, because then the
       // browser's error page would replace the last data.
-      if (document.querySelector('[role=dialog]') !== null) return;
-      await visitProvider(await discover(provider), provider);
+      if (document.querySelector('[role=dialog]') === null) await goToProvider();
     },
   });
   const logOut = () => {
     if (server.end_session_endpoint === undefined) return;
-    const hint = first.id_token === undefined ? {} : { id_token_hint: first.id_token };
-    visit(server.end_session_endpoint, { ...client, ...hint });
+    const idToken = shared.current?.idToken;
+    const hint = idToken === undefined ? {} : { id_token_hint: idToken };
+    visit(server.end_session_endpoint, { client_id: provider.clientId, ...hint });
   };
   return { token, logOut };
+}
+
+async function finishLogin(provider: Provider, callback: Callback): Promise<ProviderLogin> {
+  const server = await discover(provider);
+  const response = await redeem(server, provider, callback).catch((error: unknown) =>
+    explain(error, provider),
+  );
+  // Without an ID token, each login counts as another user's.
+  const user = oauth.getValidatedIdTokenClaims(response)?.sub ?? crypto.randomUUID();
+  const nowMs = Date.now();
+  const idToken = response.id_token;
+  return { ...toGrant(response), user, version: nowMs, receivedAtMs: nowMs, server, idToken };
+}
+
+async function refresh(
+  server: oauth.AuthorizationServer,
+  provider: Provider,
+  refreshToken: string,
+): Promise<Grant | 'rejected'> {
+  const parties = [server, { client_id: provider.clientId }] as const;
+  const options = getRequestOptions(provider);
+  try {
+    const sent = oauth.refreshTokenGrantRequest(...parties, oauth.None(), refreshToken, options);
+    return toGrant(await oauth.processRefreshTokenResponse(...parties, await sent));
+  } catch (error) {
+    const isResponse =
+      error instanceof oauth.ResponseBodyError ||
+      error instanceof oauth.WWWAuthenticateChallengeError;
+    if (isResponse && isPermanentRejection(error)) return 'rejected';
+    throw error;
+  }
 }
 
 type Callback = { readonly parameters: URLSearchParams; readonly attempt: Attempt };
@@ -155,7 +201,7 @@ function explain(cause: unknown, { clientId, scope = defaultLoginScope }: Provid
   throw new Error(`The identity provider did not issue a token: ${reason}. ${advice}`, { cause });
 }
 
-function toTokens(response: oauth.TokenEndpointResponse): Tokens {
+function toGrant(response: oauth.TokenEndpointResponse): Grant {
   return {
     accessToken: response.access_token,
     refreshToken: response.refresh_token ?? null,

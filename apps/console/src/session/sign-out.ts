@@ -1,7 +1,8 @@
-/** Signs out in all tabs. Each tab has its own credentials in memory, which would otherwise stay valid. */
+/** Signs out in all tabs. Each tab has the credentials in its memory, where they would otherwise stay valid. */
+import { consolePath } from '../data/api-url.ts';
 
-/** A channel doesn't receive its own messages. */
-const channel = new BroadcastChannel('windlass.sign-out');
+/** One for each installation on this origin. A channel doesn't receive its own messages. */
+const channel = new BroadcastChannel(`windlass.sign-out ${consolePath}`);
 
 export function signOutOtherTabs(): void {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has no target

@@ -1,16 +1,15 @@
 /** Decides when a token is renewed. It needs no timer, because each API request calls it. */
+import { required } from '@windlass/base';
+import type { SharedLogin, Tokens } from './shared-login.ts';
 
-export type Tokens = {
-  readonly accessToken: string;
-  readonly refreshToken: string | null;
-  /** Infinite if the provider sent no expiry. */
-  readonly lifetimeMs: number;
-};
+/** What the provider sends for a refresh token. Without a new one, the old one stays valid. */
+export type Grant = Pick<Tokens, 'accessToken' | 'refreshToken' | 'lifetimeMs'>;
 
 type Renewal = {
-  /** The wall clock, because it keeps running while a laptop sleeps. */
+  /** The wall clock. */
   readonly nowMs: () => number;
-  readonly refresh: (refreshToken: string) => Promise<Tokens>;
+  /** @throws after a transient failure */
+  readonly refresh: (refreshToken: string) => Promise<Grant | 'rejected'>;
   /** Leaves the page. */
   readonly logInAgain: () => Promise<void>;
 };
@@ -22,32 +21,47 @@ const logInShare = 0.9;
 const logInAgeMinMs = 30_000;
 
 /** The function never fails. If it can't renew the token, the page shows the API's 401. */
-export function keepToken(first: Tokens, renewal: Renewal): () => Promise<string> {
-  let tokens = first;
-  let receivedAtMs = renewal.nowMs();
+export function keepToken<Login extends Tokens>(
+  shared: SharedLogin<Login>,
+  renewal: Renewal,
+): () => Promise<string> {
   /** Shared by all calls, because a refresh token may only work once. */
   let running: Promise<void> | null = null;
-  const ageMs = () => renewal.nowMs() - receivedAtMs;
+  const read = () => required(shared.current, 'a login');
+  const ageMs = () => renewal.nowMs() - read().receivedAtMs;
+  const hasUsed = (share: number) => ageMs() >= read().lifetimeMs * share;
+
+  async function getNext(old: Login, refreshToken: string): Promise<Login | null> {
+    const grant = await renewal.refresh(refreshToken).catch(() => null);
+    if (grant === null) return null;
+    const next = { ...old, version: old.version + 1 };
+    if (grant === 'rejected') return { ...next, refreshToken: null };
+    const receivedAtMs = renewal.nowMs();
+    return { ...next, ...grant, refreshToken: grant.refreshToken ?? refreshToken, receivedAtMs };
+  }
 
   async function renew(): Promise<void> {
-    const { refreshToken } = tokens;
-    const next =
-      refreshToken === null ? null : await renewal.refresh(refreshToken).catch(() => null);
-    if (next !== null) {
-      tokens = { ...next, refreshToken: next.refreshToken ?? refreshToken };
-      receivedAtMs = renewal.nowMs();
-    } else if (ageMs() >= Math.max(tokens.lifetimeMs * logInShare, logInAgeMinMs)) {
+    const old = read();
+    const { refreshToken } = old;
+    if (refreshToken !== null) {
+      // While the old token is good, a frozen tab must not delay this tab's requests.
+      const hasTried = await shared.replace(() => getNext(old, refreshToken), hasUsed(logInShare));
+      // A tab that was frozen can receive tokens that are already due.
+      const hasReceived = !hasTried && read() !== old;
+      if (hasReceived && hasUsed(refreshShare)) return renew();
+    }
+    if (hasUsed(logInShare) && ageMs() >= logInAgeMinMs) {
       await renewal.logInAgain().catch(() => null);
     }
   }
 
   return async () => {
-    if (ageMs() >= tokens.lifetimeMs * refreshShare) {
+    if (hasUsed(refreshShare)) {
       running ??= renew().finally(() => {
         running = null;
       });
       await running;
     }
-    return tokens.accessToken;
+    return read().accessToken;
   };
 }

@@ -78,7 +78,7 @@ async function logIn(
   const choice = request.url?.split('?')[1];
   if (choice === undefined) {
     response.setHeader('content-type', 'text/html');
-    response.end('<a href="?admin">Log in</a> <a href="?cancel">Cancel</a>');
+    response.end('<a href="?admin">Log in</a> <a href="?ada">Ada</a> <a href="?cancel">Cancel</a>');
   } else if (choice === 'cancel') {
     await provider.interactionFinished(request, response, { error: 'access_denied' });
   } else {
