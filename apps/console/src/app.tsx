@@ -4,6 +4,7 @@ import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
 import { ErrorBoundary } from './components/error-boundary.tsx';
 import { Empty, Loading, Page, Section } from './components/page.tsx';
+import { PreviewBoundary } from './components/preview-boundary.tsx';
 import { Shell } from './components/shell.tsx';
 import { PageLink } from './components/text.tsx';
 import { consolePath } from './data/api-url.ts';
@@ -33,7 +34,9 @@ export function App() {
     <Router base={consolePath}>
       <DialogHost>
         <Shell>
-          <Routes />
+          <PreviewBoundary>
+            <Routes />
+          </PreviewBoundary>
         </Shell>
       </DialogHost>
     </Router>

@@ -6,7 +6,7 @@ export function hasStatus(error: unknown, ...statuses: readonly number[]): error
 
 /** The API rejected the request: retrying won't help, and cached data is no longer valid. */
 export function isRejection(error: unknown): boolean {
-  return hasStatus(error, 400, 403, 404) && error.code !== UNEXPECTED_ANSWER;
+  return hasStatus(error, 400, 403, 404, 410) && error.code !== UNEXPECTED_ANSWER;
 }
 
 export function describeError(error: Error): string {

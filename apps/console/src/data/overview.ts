@@ -5,7 +5,7 @@ import { useScope } from './scope.ts';
 
 /** The frame and the pages share one request. It has the header's filter. */
 export function useOverview(): QueryResult<Schemas['Overview']> {
-  return useOverviewFrom(useSession().api);
+  return useOverviewFrom(useSession().globalApi);
 }
 
 export function useOverviewFrom(api: ApiClient): QueryResult<Schemas['Overview']> {

@@ -29,6 +29,12 @@ export function isInPool(me: Me, namespace: Namespace): boolean {
   return me.namespaces.some(({ name, pool }) => name === namespace && pool !== undefined);
 }
 
+/** A viewer also sees the namespaces of other teams, about which `me` says nothing. */
+export function mayBeInPool(me: Me, namespace: string): boolean {
+  const isListed = me.namespaces.some(({ name }) => name === namespace);
+  return isListed ? isInPool(me, namespace) : me.role === 'viewer';
+}
+
 /** For menus. A pool has up to 100 namespaces, to which the page for previews links instead. */
 export function listNamespacesOutsidePools({ namespaces }: Me): Me['namespaces'] {
   return namespaces.filter(({ pool }) => pool === undefined);

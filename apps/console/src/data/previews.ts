@@ -4,9 +4,9 @@ import { type QueryResult, usePoll } from './poll.ts';
 
 /** One item for each namespace of the user's pools, including the free ones. */
 export function usePreviews(): QueryResult<readonly Schemas['Preview'][]> {
-  const { api } = useSession();
+  const { globalApi } = useSession();
   return usePoll(
     ['previews'],
-    async (signal) => (await bodyOf(api.GET('/api/v1/previews', { signal }))).items,
+    async (signal) => (await bodyOf(globalApi.GET('/api/v1/previews', { signal }))).items,
   );
 }

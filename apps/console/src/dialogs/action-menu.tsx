@@ -2,7 +2,7 @@ import { ActionIcon, Menu } from '@mantine/core';
 import { IconDots } from '@tabler/icons-react';
 import { createContext, type ReactNode, type RefObject, use, useRef } from 'react';
 import { disableWithoutRole } from '../components/role.tsx';
-import { type Dialog, useDialogs } from './dialog.ts';
+import { type Dialog, useOpenDialog } from './dialog.ts';
 import { useMissingRole } from './required-role.ts';
 
 const MenuButton = createContext<RefObject<HTMLElement | null>>({ current: null });
@@ -30,7 +30,7 @@ export function ActionMenu({ children }: { readonly children: ReactNode }) {
 }
 
 export function ActionItem({ label, dialog }: { readonly label: string; readonly dialog: Dialog }) {
-  const { open } = useDialogs();
+  const open = useOpenDialog();
   const button = use(MenuButton);
   const missingRole = useMissingRole({ dialog });
   const isAllowed = missingRole === null;

@@ -5,11 +5,10 @@ import type { DialogProps } from './dialog.ts';
 /** The ID is the one that the user saw, so a later preview of the same name is never closed. */
 export function ClosePreviewDialog({ preview }: DialogProps<'close-preview'>) {
   const { id, pool, name, namespace } = preview;
-  const { api } = useSession();
+  const { connectToPreview } = useSession();
   const close = async () => {
-    await api.DELETE('/api/v1/previews/{pool}/{name}', {
+    await connectToPreview(id).DELETE('/api/v1/previews/{pool}/{name}', {
       params: { path: { pool, name } },
-      headers: { 'X-Preview-ID': id },
     });
     return `Preview ${name} is closing`;
   };

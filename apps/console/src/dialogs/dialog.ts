@@ -1,6 +1,7 @@
-import type { Schemas } from '@windlass/api-client';
+import type { ApiClient, Schemas } from '@windlass/api-client';
 import { required } from '@windlass/base';
 import { createContext, use } from 'react';
+import { useSession } from '../session/session.ts';
 
 /** Identifies the dialog that a button opens. The dialog fetches its own data. */
 export type Dialog =
@@ -84,7 +85,8 @@ export type Accepted = {
 };
 
 export type Dialogs = {
-  readonly open: (dialog: Dialog) => void;
+  /** @param api the client for the dialog's requests, and for following its change */
+  readonly open: (dialog: Dialog, api: ApiClient) => void;
   readonly cancel: () => void;
   /** After a change: shows the affected page and a success message. */
   readonly finish: (result: string | Accepted) => Promise<void>;
@@ -94,4 +96,15 @@ export const DialogsContext = createContext<Dialogs | null>(null);
 
 export function useDialogs(): Dialogs {
   return required(use(DialogsContext), 'a host for dialogs');
+}
+
+/** A dialog keeps the client of its page, and so its preview, whatever the page shows later. */
+export function useOpenDialog(): (dialog: Dialog) => void {
+  const { open } = useDialogs();
+  const { api, globalApi } = useSession();
+  return (dialog) => {
+    // These forms offer other namespaces than the page's, and none of a pool.
+    const choosesNamespace = ['create-deployment', 'create-database'].includes(dialog.kind);
+    open(dialog, choosesNamespace ? globalApi : api);
+  };
 }

@@ -1,5 +1,6 @@
 /** Renders the open dialog outside of the rows and buttons, which a poll can remove. */
 import { useQueryClient } from '@tanstack/react-query';
+import type { ApiClient } from '@windlass/api-client';
 import { raceDeadline } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -9,6 +10,7 @@ import { Time } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
 import { useOutage } from '../data/outage.ts';
 import { getPagePath } from '../data/steps.ts';
+import { SessionContext, useSession } from '../session/session.ts';
 import { type Accepted, type Dialog, type Dialogs, DialogsContext } from './dialog.ts';
 
 const AnyDialog = lazy(() => import('./any-dialog.tsx'));
@@ -21,7 +23,9 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
   const queryClient = useQueryClient();
   const [path, navigate] = useLocation();
   const [dialog, setDialog] = useState<Dialog | null>(null);
-  const [accepted, setAccepted] = useState<Accepted | null>(null);
+  const session = useSession();
+  const [api, setApi] = useState(session.api);
+  const [accepted, setAccepted] = useState<{ newest: Accepted; api: ApiClient } | null>(null);
   const opener = useRef<Element | null>(null);
   const [shownPath, setShownPath] = useState(path);
 
@@ -36,8 +40,9 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
   }, [dialog]);
 
   const dialogs: Dialogs = {
-    open: (next) => {
+    open: (next, nextApi) => {
       opener.current = document.activeElement;
+      setApi(nextApi);
       setDialog(next);
     },
     cancel: () => setDialog(null),
@@ -48,7 +53,7 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
       await raceDeadline(refreshed, REFRESH_WAIT_MS, () => null);
       opener.current = null;
       setDialog(null);
-      setAccepted(next);
+      setAccepted({ newest: next, api });
       const result = next.path ?? (dialog && getResultPath(dialog));
       if (result === path) scrollTo(0, 0);
       else if (result) navigate(result);
@@ -59,14 +64,16 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
       {dialog && (
         <ErrorBoundary>
           <Suspense>
-            <AnyDialog dialog={dialog} />
+            <SessionContext value={{ ...session, api }}>
+              <AnyDialog dialog={dialog} />
+            </SessionContext>
           </Suspense>
         </ErrorBoundary>
       )}
       {children}
       <div className="notices" role="status" aria-atomic={false}>
         <ErrorBoundary>
-          <Suspense>{accepted && <Notifier newest={accepted} />}</Suspense>
+          <Suspense>{accepted && <Notifier {...accepted} />}</Suspense>
         </ErrorBoundary>
         <OutageNotice />
       </div>

@@ -9,7 +9,6 @@ import type { ApiClient } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { useEffect } from 'react';
 import { PageLink } from '../components/text.tsx';
-import { useSession } from '../session/session.ts';
 import type { Accepted } from './dialog.ts';
 import { followChanges, type Progress } from './follow.ts';
 
@@ -25,8 +24,8 @@ const icons = {
   critical: IconExclamationMark,
 };
 
-export default function Notifier({ newest }: { readonly newest: Accepted }) {
-  const { api } = useSession();
+export default function Notifier(props: { readonly newest: Accepted; readonly api: ApiClient }) {
+  const { newest, api } = props;
   const queryClient = useQueryClient();
   useEffect(() => {
     void notify(api, newest, () => void queryClient.invalidateQueries({ queryKey: ['poll'] }));

@@ -1,7 +1,7 @@
 import { Anchor, Button, type ButtonProps } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { disableWithoutRole } from '../components/role.tsx';
-import { useDialogs } from './dialog.ts';
+import { useOpenDialog } from './dialog.ts';
 import { type Action, useMissingRole } from './required-role.ts';
 
 type OpenerProps = Action & {
@@ -14,7 +14,7 @@ type OpenerProps = Action & {
 
 function useOpener(props: OpenerProps) {
   const { dialog, label, children } = props;
-  const { open } = useDialogs();
+  const open = useOpenDialog();
   const control = { 'aria-label': label, onClick: () => open(dialog), children };
   return disableWithoutRole(useMissingRole(props), control);
 }

@@ -1,4 +1,5 @@
 import {
+  ApiProblem,
   ApiUnreachable,
   type FollowLogsOptions,
   type LogEvent,
@@ -141,6 +142,21 @@ describe('following', () => {
     expect(getTexts().join('\n')).toMatch(
       /^one\n.*restarted.*\ntwo\n.*Continuing with b.*\nthree$/,
     );
+  });
+
+  it('stops reconnecting once its preview is closed', async () => {
+    const broken = new ApiUnreachable('network', 1, null);
+    const closed = new ApiProblem({
+      status: 410,
+      code: 'preview-closed',
+      title: '',
+      detail: 'It is closed.',
+      errors: [],
+      retryAfterMs: null,
+    });
+    const { log, queries } = follow({}, [ready('a'), broken], [closed], [finished]);
+    await vi.runAllTimersAsync();
+    expect([queries.length, log.state, log.message]).toEqual([2, 'failed', 'It is closed.']);
   });
 
   it('continues all pods from the oldest position, after each kind of outage', async () => {

@@ -4,7 +4,12 @@ import { required } from '@windlass/base';
 import { createContext, use } from 'react';
 
 export type Session = {
+  /** On a preview's page and in its dialogs, it only reaches that preview: preview-boundary.tsx. */
   readonly api: ApiClient;
+  /** For requests that don't depend on the page. */
+  readonly globalApi: ApiClient;
+  /** Returns a client that sends this ID with every request. */
+  readonly connectToPreview: (id: string) => ApiClient;
   /** Refetched periodically, because `jobs` can change. */
   readonly me: Schemas['Me'];
   /** The name of this region; null if it has none. */

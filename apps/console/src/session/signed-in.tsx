@@ -26,14 +26,8 @@ type SignedInProps = Pick<ConsoleSettings, 'regions'> & {
 export function SignedIn({ credentials, regions, signOut, children }: SignedInProps) {
   const [isExpired, setExpired] = useState(false);
   const [problem, setProblem] = useState<Error | null>(null);
-  const [api] = useState(() =>
-    createApiClient({
-      ...credentials,
-      baseUrl: apiUrl,
-      deadlineMs: callDeadlineMs,
-      fetch: (request) => fetchInSession(request, setExpired),
-    }),
-  );
+  const [clients] = useState(() => createClients(credentials, setExpired));
+  const { api } = clients;
   const { data: me, error } = useQuery({
     queryKey: ['session', 'me'],
     queryFn: ({ signal }) => api.me({ signal }),
@@ -46,13 +40,31 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
     if (me === undefined) return null;
     const here = regions.find(({ url }) => url === `${apiUrl}/console/`);
     const otherRegions = regions.filter((each) => each !== here);
-    return { api, me, region: here?.name ?? null, otherRegions, isExpired, signOut };
-  }, [api, me, regions, isExpired, signOut]);
+    return { ...clients, me, region: here?.name ?? null, otherRegions, isExpired, signOut };
+  }, [clients, me, regions, isExpired, signOut]);
 
   if (session === null) {
     return problem ? <NoSession problem={problem} signOut={signOut} /> : <Starting api={api} />;
   }
   return <SessionContext value={session}>{children}</SessionContext>;
+}
+
+function createClients(
+  credentials: SignedInProps['credentials'],
+  setExpired: (isExpired: boolean) => void,
+): Pick<Session, 'api' | 'globalApi' | 'connectToPreview'> {
+  const options: ApiClientOptions = {
+    ...credentials,
+    baseUrl: apiUrl,
+    deadlineMs: callDeadlineMs,
+    fetch: (request) => fetchInSession(request, setExpired),
+  };
+  const api = createApiClient(options);
+  return {
+    api,
+    globalApi: api,
+    connectToPreview: (id) => createApiClient({ ...options, headers: { 'x-preview-id': id } }),
+  };
 }
 
 /** When their session ends, proxies redirect to a login page, or send it with 401 or 403. */
