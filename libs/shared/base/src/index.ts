@@ -24,6 +24,7 @@ export {
   adviseOnRejectedLogin,
   defaultLoginScope,
   describeLargeLogin,
+  isPermanentRejection,
   type LoginRejection,
 } from './login.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
