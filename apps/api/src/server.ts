@@ -147,7 +147,7 @@ function readNamedNamespace(request: FastifyRequest): string | null {
 
 /** All endpoints that need a user. */
 function addRoutes(server: ApiServer, options: ApiServerOptions): void {
-  const { deployments, authorization, rejections, locks, overview } = options;
+  const { deployments, authorization, previews, rejections, locks, overview } = options;
   const addGroup = <Deps>(tag: string, routes: readonly AddRoutes<Deps>[], deps: Deps) =>
     void server.register(async (group: ApiServer) => {
       setSchemaDefaults(group, { tags: [tag] });
@@ -156,10 +156,15 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   // Unknown parameters are rejected, also where a route has none.
   setSchemaDefaults(server, { querystring: noQuery });
   addGroup('deployments', deploymentRoutes, deployments);
-  addGroup('dead letters', [deadLetterRoutes], { ...deployments, authorization, rejections });
+  addGroup('dead letters', [deadLetterRoutes], {
+    ...deployments,
+    authorization,
+    previews,
+    rejections,
+  });
   addGroup('databases', databaseRoutes, options.databases);
   addGroup('secrets', [secretRoutes], options.secrets);
-  addGroup('previews', [previewRoutes], options.previews);
+  addGroup('previews', [previewRoutes], previews);
   addGroup('locks', [lockRoutes], locks);
   addGroup('overview', [overviewRoutes], overview);
   accessRoutes(server, options);

@@ -50,9 +50,10 @@ export function toRejection(
 /** A team sees the rejections of its members. Those of other users could flood its trail. */
 function findAccessibleNamespace(
   { teams }: Caller,
-  { namespace, resource }: Target,
+  { namespace, resource, hiddenResource }: Target,
 ): string | null {
-  if (resource !== null) return resource.namespace;
+  // With both, the caller's own resource is deleted, and somebody else has its name now.
+  if (resource !== null) return hiddenResource === null ? resource.namespace : null;
   return namespace !== null && teams.roles.has(namespace) ? namespace : null;
 }
 

@@ -18,8 +18,8 @@ export async function requireDatabase(
 }
 
 /**
- * The database that backups belong to. It may be deleted, because backups outlive it. A name means
- * the same database on every route, so the caller may only be a reader there.
+ * The database that backups belong to. It may be deleted, because backups outlive it. The caller's
+ * role must not change what a name means, so they may only be a reader there.
  */
 export async function requireSource(
   { databases }: Pick<DatabaseDeps, 'databases'>,

@@ -8,14 +8,14 @@ import type { DatabaseDeps } from './dependencies.ts';
 type OperationRequest = { readonly caller: Caller; readonly params: { readonly id: string } };
 
 /** Responders may restart, resume, back up, grow and resize. The other types need a deployer. */
-export function requireRoleOfType(request: {
+export function needsRoleOfType(request: {
   readonly body: { readonly type: OperationType };
 }): FurtherRole {
   return { role: databaseOperationRoles[request.body.type] };
 }
 
 /** Otherwise, a responder could repeat a failed deletion. */
-export async function requireRoleOfOriginal(
+export async function needsRoleOfOriginal(
   { databases }: DatabaseDeps,
   { caller, params }: OperationRequest,
 ): Promise<FurtherRole | null> {
@@ -24,7 +24,7 @@ export async function requireRoleOfOriginal(
 }
 
 /** A deletion that waits for this operation would start if it were cancelled. */
-export async function requireOwnerIfDeletionWaits(
+export async function needsOwnerIfDeletionWaits(
   { databases }: DatabaseDeps,
   { caller, params }: OperationRequest,
 ): Promise<FurtherRole | null> {

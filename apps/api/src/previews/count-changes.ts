@@ -1,4 +1,6 @@
 /** Counts a preview's changes while they run, so that its cleanup can wait for them. */
+import { fail, ok, type Result } from '@windlass/base';
+import type { WindlassError } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { previewClosed } from '../common/use-cases/open-preview.ts';
 import { isUsable } from '../tenancy/authorization/decide.ts';
@@ -10,28 +12,30 @@ export function countPreviewChanges(server: FastifyInstance, deps: PreviewDeps):
     const { handler } = route;
     route.handler = (request, reply) => {
       const run = () => handler.call(request.server, request, reply);
-      const { previewId } = request.caller;
-      const isCounted = previewId !== undefined && request.facts.isChange;
-      return isCounted ? runCounted(deps, request, previewId, run) : run();
+      if (request.caller.previewId === undefined) return run();
+      return runCounted(deps, request, run).then((result) => {
+        if (!result.ok) throw result.error;
+        return result.value;
+      });
     };
   });
 }
 
-async function runCounted(
+/** Only counts a change in a preview. Fails if that was closed after the request was authorized. */
+export async function runCounted<Value>(
   { previews, log }: PreviewDeps,
-  { facts: { previewRule, pool } }: FastifyRequest,
-  id: string,
-  run: () => unknown,
-): Promise<unknown> {
-  const preview = await previews.enterPreview(id);
-  if (preview === null) throw previewClosed();
+  { caller: { previewId }, facts }: Pick<FastifyRequest, 'caller' | 'facts'>,
+  run: () => Value | Promise<Value>,
+): Promise<Result<Value, WindlassError>> {
+  if (previewId === undefined || !facts.isChange) return ok(await run());
+  const preview = await previews.enterPreview(previewId);
+  if (preview === null) return fail(previewClosed());
   try {
-    // It may have been closed since the request was authorized.
-    if (!isUsable(preview, previewRule, pool?.hasId ?? false)) throw previewClosed();
-    return await run();
+    const hasId = facts.pool?.hasId ?? false;
+    return isUsable(preview, facts.previewRule, hasId) ? ok(await run()) : fail(previewClosed());
   } finally {
     // This only delays the cleanup, so it must not fail a change that was accepted.
-    await previews.leavePreview(id).catch((error: unknown) => {
+    await previews.leavePreview(previewId).catch((error: unknown) => {
       log.warn('preview_request_not_released', { namespace: preview.namespace, error });
     });
   }

@@ -1,7 +1,7 @@
 /** Finds out which database a name or an ID stands for, before the API knows the caller's scope. */
 import { isUuid } from '@windlass/base';
-import type { Postgres, ResourceIdentity } from '@windlass/postgres';
-import { type Sql, sql } from '@windlass/postgres/sql';
+import type { Postgres, ResourceIdentity, Scope } from '@windlass/postgres';
+import { inScope, type Sql, sql } from '@windlass/postgres/sql';
 
 /** The databases that have these names, or had them last. In no order, and in any scope. */
 export function identifyByNames(
@@ -12,6 +12,18 @@ export function identifyByNames(
     postgres,
     sql`d.id = ANY(ARRAY(SELECT DISTINCT ON (name) id FROM databases WHERE name = ANY(${names}::text[])
                           ORDER BY name, status = 'gone', id DESC))`,
+  );
+}
+
+/** The last database in the scope that had this name, or nothing. */
+export function identifyLastInScope(
+  postgres: Postgres,
+  scope: Scope,
+  name: string,
+): Promise<readonly ResourceIdentity[]> {
+  return identify(
+    postgres,
+    sql`d.name = ${name} AND ${inScope('d', scope)} ORDER BY d.id DESC LIMIT 1`,
   );
 }
 
@@ -35,9 +47,9 @@ export async function identifyByOperation(
   );
 }
 
-/** A deleted database keeps its name while its data is kept. */
-function identify({ hotPath }: Postgres, condition: Sql): Promise<readonly ResourceIdentity[]> {
+/** A deleted database keeps its name while its data is kept. @param rest the SQL after WHERE */
+function identify({ hotPath }: Postgres, rest: Sql): Promise<readonly ResourceIdentity[]> {
   return hotPath.$queryRaw`
     SELECT d.name, d.namespace, d.user_id AS "userId", d.status = 'gone' AS "isDeleted"
-      FROM databases d WHERE ${condition}`;
+      FROM databases d WHERE ${rest}`;
 }

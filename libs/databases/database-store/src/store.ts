@@ -13,7 +13,12 @@ import {
   listKnownResources,
   readStalledOperations,
 } from './due-operations.ts';
-import { identifyById, identifyByNames, identifyByOperation } from './identify.ts';
+import {
+  identifyById,
+  identifyByNames,
+  identifyByOperation,
+  identifyLastInScope,
+} from './identify.ts';
 import { readLeader } from './leadership.ts';
 import {
   leaseDatabase,
@@ -55,6 +60,7 @@ export function createDatabaseStore(postgres: Postgres) {
     ...bindAll(postgres, {
       createDatabase,
       identifyByNames,
+      identifyLastInScope,
       identifyById,
       identifyByOperation,
       getDatabase,

@@ -83,7 +83,7 @@ export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
       operationId: 'putDatabase',
       summary: 'Create or update a database',
       description:
-        'Creates the database if it does not exist. Otherwise, the differences become operations, which are accepted together or not at all. Without a difference, nothing is changed.',
+        'Creates the database if it does not exist. Otherwise, the differences become operations, which are accepted together or not at all. Without a difference, nothing is changed. A restored copy must be in the namespace of its source.',
       params: putParams,
       querystring: putQuery,
       headers: putHeaders,

@@ -14,9 +14,9 @@ import { addWaitReason, readOperation } from '../complete.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
 import {
-  requireOwnerIfDeletionWaits,
-  requireRoleOfOriginal,
-  requireRoleOfType,
+  needsOwnerIfDeletionWaits,
+  needsRoleOfOriginal,
+  needsRoleOfType,
 } from '../operation-roles.ts';
 import { presentOperation, startOperationReference } from '../schemas/operation.ts';
 import { databaseParams, operationParams, operationWaitQuery } from '../schemas/parameters.ts';
@@ -36,7 +36,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     config: {
       action: 'database.operate',
       role: 'responder',
-      furtherRole: requireRoleOfType,
+      furtherRole: needsRoleOfType,
       target: { kind: 'database', name: 'path.id' },
       previews: whileOpenWithoutBackups,
     },
@@ -122,7 +122,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     config: {
       action: 'operation.cancel',
       role: 'responder',
-      furtherRole: requireOwnerIfDeletionWaits.bind(null, deps),
+      furtherRole: needsOwnerIfDeletionWaits.bind(null, deps),
       target: { kind: 'operation', name: 'path.id' },
       previews: 'while-open',
     },
@@ -152,7 +152,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
     config: {
       action: 'operation.retry',
       role: 'responder',
-      furtherRole: requireRoleOfOriginal.bind(null, deps),
+      furtherRole: needsRoleOfOriginal.bind(null, deps),
       target: { kind: 'operation', name: 'path.id' },
       previews: 'while-open',
     },

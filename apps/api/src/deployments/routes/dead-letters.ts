@@ -15,6 +15,8 @@ import {
   jsonResponse,
   problemResponses,
 } from '../../common/http/schemas/responses.ts';
+import { runCounted } from '../../previews/count-changes.ts';
+import type { PreviewDeps } from '../../previews/previews.ts';
 import { type AuthorizationDeps, readFacts } from '../../tenancy/authorization/authorize.ts';
 import { decide } from '../../tenancy/authorization/decide.ts';
 import type { Declaration, FurtherRole } from '../../tenancy/authorization/declaration.ts';
@@ -67,6 +69,7 @@ const replayBody = Type.Unsafe<{ ids?: string[]; limit?: number } | null>({
 
 type Deps = DeploymentDeps & {
   readonly authorization: AuthorizationDeps;
+  readonly previews: PreviewDeps;
   readonly rejections: RejectionAudit;
 };
 
@@ -118,7 +121,7 @@ export function deadLetterRoutes(server: ApiServer, deps: Deps): void {
 
   const replayOne: Declaration = {
     role: 'responder',
-    furtherRole: requireRoleOfOriginal.bind(null, deps),
+    furtherRole: needsRoleOfOriginal.bind(null, deps),
     target: { kind: 'dead-letter', name: 'path.id' },
     previews: 'while-open',
   };
@@ -200,7 +203,7 @@ export function deadLetterRoutes(server: ApiServer, deps: Deps): void {
 }
 
 /** Otherwise, a responder could repeat a failed deletion. */
-async function requireRoleOfOriginal(
+async function needsRoleOfOriginal(
   { deadLetters }: Deps,
   { caller, params }: { readonly caller: Caller; readonly params: { readonly id: string } },
 ): Promise<FurtherRole | null> {
@@ -208,7 +211,7 @@ async function requireRoleOfOriginal(
   return letter === null ? null : { role: getReplayRole(letter.operation) };
 }
 
-/** Authorizes and audits one of several replays as if it were a request of its own. */
+/** Authorizes, counts and audits one of several replays as if it were a request of its own. */
 async function replayAsPart(
   deps: Deps,
   route: Declaration,
@@ -218,9 +221,14 @@ async function replayAsPart(
   const request = { caller, method, headers, params: { id }, query: {}, body: null };
   const facts = await readFacts(deps.authorization, route, request);
   const decision = decide(caller, facts);
-  const result: ReplayResult = decision.ok
-    ? await tryReplay(deps, decision.value, id)
-    : { kind: 'rejected', error: decision.error };
+  const counted = decision.ok
+    ? await runCounted(deps.previews, { caller: decision.value, facts }, () =>
+        tryReplay(deps, decision.value, id),
+      )
+    : decision;
+  const result: ReplayResult = counted.ok
+    ? counted.value
+    : { kind: 'rejected', error: counted.error };
   if (result.kind === 'rejected' || result.kind === 'not-found') {
     const error = result.kind === 'rejected' ? result.error : noDeadLetter();
     deps.rejections.record(toRejection(caller, replayAllAction, facts.target, error));

@@ -1,4 +1,4 @@
-/** Operations on a deployment: POST /api/v1/deployments/:id/<operation>. */
+/** POST /api/v1/deployments/:id/scale, /restart, /pause, /resume and /rollback */
 
 import { acceptRiskRole } from '@windlass/base';
 import { Operation } from '@windlass/deployment-model';
@@ -73,7 +73,7 @@ export const deploymentOperationRoutes = [
   }),
 ];
 
-function requireDeployerToAcceptRisk(request: {
+function needsDeployerToAcceptRisk(request: {
   readonly query: { readonly acceptRisk?: string };
 }): FurtherRole | null {
   return request.query.acceptRisk === undefined ? null : { role: acceptRiskRole };
@@ -98,8 +98,9 @@ function createOperationRoute<Body>(route: OperationRoute<Body>) {
     server.post(`/api/v1/deployments/:id/${verb}`, {
       config: {
         action: `deployment.${verb}`,
+        // A deployer, if it would deploy a revision that was never applied: ../unapplied-spec.ts.
         role: 'responder',
-        furtherRole: requireDeployerToAcceptRisk,
+        furtherRole: needsDeployerToAcceptRisk,
         target: { kind: 'deployment', name: 'path.id' },
         previews: 'while-open',
       },

@@ -34,7 +34,7 @@ declare module 'fastify' {
 export function authorizeRequests(server: FastifyInstance, deps: AuthorizationDeps): void {
   server.decorateRequest('target');
   server.decorateRequest('facts');
-  server.addHook('onRoute', checkDeclaration);
+  server.addHook('onRoute', (route) => checkDeclaration(route, (id) => server.getSchema(id)));
   server.addHook('preHandler', async (request) => {
     request.facts = await readFacts(deps, getDeclaration(request.routeOptions.config), request);
     request.target = request.facts.target;
@@ -76,11 +76,15 @@ function hasEveryRole({ role, teams }: Caller): boolean {
 
 async function readSelectedPreview(
   { previews }: AuthorizationDeps,
-  { headers }: Request,
+  { caller, headers }: Request,
 ): Promise<Facts['pool']> {
   const id = headers['x-preview-id'];
   if (id === undefined) return null;
-  return { hasId: true, row: await previews.findPreview({ id: String(id) }) };
+  const row = await previews.findPreview({ id: String(id) });
+  // Another team's ID counts as unknown, also for the target, which the caller's trail shows.
+  const isVisible =
+    row !== null && (caller.role !== 'user' || caller.teams.roles.has(row.namespace));
+  return { hasId: true, row: isVisible ? row : null };
 }
 
 async function readPoolOfTarget(

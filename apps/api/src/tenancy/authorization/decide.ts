@@ -3,7 +3,7 @@
  *
  * A denial tells a member what is missing. Other users get none, so that they learn nothing: the
  * resource is outside their scope, and the route responds as if it didn't exist. That scope is also
- * narrowed to the required role, and every query applies it. So a wrong target gives no rights.
+ * narrowed to the required role, and every query applies it. So a wrong target gives no role.
  */
 import {
   chooseHigherRole,
@@ -26,7 +26,7 @@ import {
   getRouteRole,
   type PreviewRule,
 } from './declaration.ts';
-import { checkTeamRole, narrowTeams } from './team-roles.ts';
+import { checkTeamRole, getRequiredRole, narrowTeams } from './team-roles.ts';
 
 /** All that the decision depends on, besides the caller. authorize.ts reads it. */
 export type Facts = {
@@ -55,7 +55,8 @@ export function decide(authenticated: Caller, facts: Facts): Decision {
   const needed = chooseHigherRole(getRouteRole(facts.route), facts.furtherRole?.role ?? 'reader');
   const denial = checkRole(caller, facts, needed) ?? checkPreviewRules(facts);
   if (denial !== null) return fail(denial);
-  return ok({ ...caller, teams: narrowTeams(caller.teams, needed, mayReachPools(facts)) });
+  const required = getRequiredRole(caller, facts.target.namespace, needed);
+  return ok({ ...caller, teams: narrowTeams(caller.teams, required, mayReachPools(facts)) });
 }
 
 function checkRole(caller: Caller, facts: Facts, needed: TeamRole): WindlassError | null {
@@ -79,6 +80,7 @@ function enterPool(caller: Caller, { pool, previewRule, target, isChange }: Fact
   const { hasId, row } = pool;
   if (!hasId) {
     const namespace = target.namespace ?? '';
+    // Without a row, no worker has checked yet that the namespace is empty.
     if (row === null || row.state === 'occupied') {
       return ok({ ...caller, occupiedNamespace: namespace });
     }
@@ -86,7 +88,7 @@ function enterPool(caller: Caller, { pool, previewRule, target, isChange }: Fact
   }
   if (!row?.id || !isUsable(row, previewRule, hasId)) return fail(previewClosed());
   const teams = confineTeams(caller.role, caller.teams, row.namespace);
-  // Another team's ID gets the same response as an unknown one.
+  // The caller may have left the team before a token was renewed.
   if (teams.roles.size === 0) return fail(previewClosed());
   const confinement = {
     previewId: row.id,

@@ -1,4 +1,5 @@
 import fastify, { type FastifyContextConfig } from 'fastify';
+import { Type } from 'typebox';
 import { expect, it } from 'vitest';
 import { authorizeRequests } from './authorize.ts';
 import { readTarget, type TargetDeclaration } from './declaration.ts';
@@ -12,10 +13,12 @@ const complete = {
 const { role: _role, ...withoutRole } = complete;
 const { action: _action, ...withoutAction } = complete;
 
+const schema = { params: Type.Object({ id: Type.String() }) };
+
 function addRoute(config: FastifyContextConfig): void {
   const server = fastify();
   authorizeRequests(server, null as never);
-  server.get('/things/:id', { config }, () => '');
+  server.get('/things/:id', { config, schema }, () => '');
 }
 
 it.each<[FastifyContextConfig, string]>([
@@ -23,7 +26,8 @@ it.each<[FastifyContextConfig, string]>([
   [withoutRole, 'must declare role, target and previews'],
   [withoutAction, 'must have an action'],
   [{ ...complete, target: { kind: 'deployment' } }, 'must have a name'],
-  [{ ...complete, target: { kind: 'deployment', name: 'path.name' } }, "path doesn't have"],
+  [{ ...complete, target: { kind: 'deployment', name: 'path.name' } }, "schema doesn't have"],
+  [{ ...complete, target: { ...complete.target, namespace: 'body.ns' } }, "schema doesn't have"],
 ])("doesn't add a route with the config %j", (config, problem) => {
   expect(() => addRoute(complete)).not.toThrow();
   expect(() => addRoute(config)).toThrow(new RegExp(`^GET /things/:id: .*${problem}`));

@@ -2,7 +2,7 @@
  * What each route declares in its `config`, so that you can read there who may call it:
  *
  *     role: 'responder',
- *     furtherRole: requireDeployerToAcceptRisk,
+ *     furtherRole: needsDeployerToAcceptRisk,
  *     target: { kind: 'deployment', name: 'path.id' },
  *     previews: 'while-open',
  *
@@ -64,13 +64,13 @@ export type TargetDeclaration = {
     | 'preview'
     | 'none';
   readonly name?: Field;
-  /** The namespace in a long name takes precedence. */
+  /** The namespace in a long name takes precedence. Without either, it is that of the resource. */
   readonly namespace?: Field;
   /** Only for previews. */
   readonly pool?: Field;
-  /** If there is no such resource, the request creates it, by default in the default namespace. */
+  /** If there is no such resource, the request creates it, by default in the default namespace. In a preview, it needs a long name. */
   readonly creates?: true;
-  /** The database in whose namespace a copy is created by default. */
+  /** The source of a copy. Its namespace replaces the default one. */
   readonly copyOf?: Field;
 };
 
@@ -90,25 +90,40 @@ export function getDeclaration(config: FastifyContextConfig): Declaration {
   return { role, target, previews, ...(furtherRole && { furtherRole }) };
 }
 
+/** Returns the schema that was added with this `$id`. */
+type GetSchema = (id: string) => unknown;
+
 /** For `onRoute`. @throws Error that names the route, and what its declaration lacks */
-export function checkDeclaration({ method, url, config = {} }: RouteOptions): void {
-  const problem = findProblem(config, url.split('/'));
+export function checkDeclaration(route: RouteOptions, getSchema: GetSchema): void {
+  const problem = findProblem(route, getSchema);
   if (problem === null) return;
-  throw new Error(`${String(method)} ${url}: ${problem}. See docs/internals/add-an-endpoint.md.`);
+  const title = `${String(route.method)} ${route.url}`;
+  throw new Error(`${title}: ${problem}. See docs/internals/add-an-endpoint.md.`);
 }
 
-function findProblem(config: FastifyContextConfig, segments: readonly string[]): string | null {
+function findProblem({ config = {}, schema = {} }: RouteOptions, getSchema: GetSchema) {
   const { role, target, previews, action } = config;
   if (role === undefined || target === undefined || previews === undefined) {
     return 'its config must declare role, target and previews';
   }
-  const { kind, name, namespace, pool } = target;
-  const inPath = [name, namespace, pool].filter((field) => field?.startsWith('path.'));
-  const unknown = inPath.find((field) => !segments.includes(`:${field?.slice('path.'.length)}`));
-  if (unknown !== undefined) return `its target is in ${unknown}, which the path doesn't have`;
+  const { kind, name, namespace, pool, copyOf } = target;
+  const parts = {
+    properties: { path: schema.params, query: schema.querystring, body: schema.body },
+  };
+  const fields = [name, namespace, pool, copyOf].filter((field) => field !== undefined);
+  const unknown = fields.find((field) => !hasField(parts, field.split('.'), getSchema));
+  if (unknown !== undefined) return `its target is in ${unknown}, which its schema doesn't have`;
   if (kind === 'none') return null;
   if (name === undefined && namespace === undefined) return 'its target must have a name';
   return action === undefined ? 'its config must have an action for the audit trail' : null;
+}
+
+function hasField(schema: unknown, keys: readonly string[], getSchema: GetSchema): boolean {
+  if (!isObject(schema)) return false;
+  const { $ref, properties } = schema;
+  if (typeof $ref === 'string') return hasField(getSchema($ref.replace('#', '')), keys, getSchema);
+  const [key, ...rest] = keys;
+  return key === undefined || (isObject(properties) && hasField(properties[key], rest, getSchema));
 }
 
 /** The lowest role in a team that the route accepts. */

@@ -21,6 +21,7 @@ beforeAll(async () => {
   api = await startTestApi({ nats: null });
   await api.setTeams([
     { namespace: 'shop', team: 'shop', users: ['ada'] },
+    { namespace: 'lab', team: 'lab', users: ['bob'] },
     { namespace: 'blog', team: 'blog', users: ['ada'] },
   ]);
 });
@@ -83,4 +84,14 @@ it("doesn't let a repeated deletion continue with the same name in the default n
   expect((await send('DELETE databases/twice?data=delete')).status).toBe(202);
   await finishOldestOperation(api, database.resourceName);
   expect((await send('DELETE databases/twice?data=delete')).status).toBe(404);
+  expect((await send('PUT databases/twice', { engine, namespace: 'lab' }, 'bob')).status).toBe(202);
+  expect((await send('DELETE databases/twice?data=delete')).status).toBe(404);
+});
+
+it("doesn't take a copy for a database of that name in the default namespace", async () => {
+  await send('PUT databases/source.shop', { engine });
+  await send('PUT databases/copy.default', { engine });
+  const restore = { database: 'source.shop', backup: 'nightly' };
+  const { body } = await send('PUT databases/copy', { engine, restore });
+  expect(body.detail).toBe('The database source has no operator yet.');
 });

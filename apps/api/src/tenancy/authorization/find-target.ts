@@ -1,5 +1,5 @@
 /** Finds the resource and the namespace that a request is about. Read next: decide.ts. */
-import { isUuid, qualifyName, shortName } from '@windlass/base';
+import { isUuid, listNameForms, shortName } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { RequestStore } from '@windlass/deployment-store';
 import { isInScope, type ResourceIdentity } from '@windlass/postgres';
@@ -23,7 +23,7 @@ export type TargetDeps = {
 /** Who asks. With `X-Preview-ID`, they only see that preview's namespace, and a plain name is in it. */
 type Viewpoint = { readonly caller: Caller; readonly previewNamespace: string | null };
 
-/** At most one query, and another one for the source of a copy. @param request validated */
+/** Usually takes one query. @param request validated */
 export async function findTarget(
   deps: TargetDeps,
   viewpoint: Viewpoint,
@@ -31,13 +31,17 @@ export async function findTarget(
   request: RequestParts,
 ): Promise<Target> {
   const written = readTarget(declared, request);
-  const found = await findResource(deps, viewpoint, declared, written);
+  const source = written.namespace === null ? readField(request, declared.copyOf) : null;
+  const original =
+    source && (await deps.databases.getLastDatabase(toReadScope(viewpoint.caller), source));
+  const defaultNamespace =
+    viewpoint.previewNamespace ?? (original ? original.namespace : deps.defaultNamespace);
+  const found = await findResource({ ...deps, defaultNamespace }, viewpoint, declared, written);
+  // If these two differ, the use case rejects the request, because no resource can move.
   const namespace = written.namespace ?? found.resource?.namespace ?? null;
-  if (namespace !== null || !declared.creates) return { ...found, namespace };
-  const source = readField(request, declared.copyOf);
-  if (source === null) return { ...found, namespace: deps.defaultNamespace };
-  const original = await deps.databases.getLastDatabase(toReadScope(viewpoint.caller), source);
-  return { ...found, namespace: original?.namespace ?? null };
+  const lacksSource = source !== null && !original;
+  if (namespace !== null || !declared.creates || lacksSource) return { ...found, namespace };
+  return { ...found, namespace: defaultNamespace };
 }
 
 type Found = Omit<Target, 'namespace'>;
@@ -48,8 +52,7 @@ async function findResource(
   { kind, creates }: TargetDeclaration,
   written: WrittenTarget,
 ): Promise<Found> {
-  const { requests, databases } = deps;
-  const defaultNamespace = viewpoint.previewNamespace ?? deps.defaultNamespace;
+  const { requests, databases, defaultNamespace } = deps;
   const { name } = written;
   const nothing = { name, resource: null, hiddenResource: null };
   if (name === '') return nothing;
@@ -59,11 +62,13 @@ async function findResource(
     const [resource = null] = visible;
     return { name, resource, hiddenResource: resource === null ? (hidden[0] ?? null) : null };
   };
-  const byName = async (store: Pick<RequestStore, 'identifyByNames'>): Promise<Found> => {
-    const plain = shortName(name);
-    const forms = [plain, qualifyName(plain, written.namespace ?? defaultNamespace)];
-    const candidates = divide(viewpoint, await store.identifyByNames(forms));
-    const found = chooseByName(written, candidates, { creates, defaultNamespace });
+  const byName = async (store: NameStore): Promise<Found> => {
+    const namespace = written.namespace ?? defaultNamespace;
+    const identities = await identifyBothForms(store, viewpoint.caller, name, namespace);
+    const found = chooseByName(written, divide(viewpoint, identities), {
+      creates,
+      defaultNamespace,
+    });
     return { name: found.resource?.name ?? name, ...found };
   };
 
@@ -87,6 +92,23 @@ async function findResource(
     default:
       return kind satisfies never;
   }
+}
+
+type NameStore = Pick<RequestStore, 'identifyByNames' | 'identifyLastInScope'>;
+
+/** Others can take a plain name once it is free. It then still means the caller's deleted resource. */
+async function identifyBothForms(
+  store: NameStore,
+  caller: Caller,
+  name: string,
+  namespace: string,
+): Promise<readonly ResourceIdentity[]> {
+  const scope = toReadScope(caller);
+  const plain = shortName(name);
+  const holders = await store.identifyByNames(listNameForms(name, namespace));
+  const isTakenByOthers = holders.some((each) => each.name === plain && !isInScope(scope, each));
+  if (!isTakenByOthers) return holders;
+  return [...holders, ...(await store.identifyLastInScope(scope, plain))];
 }
 
 /** Any role counts, so that a name means the same resource on every route. */

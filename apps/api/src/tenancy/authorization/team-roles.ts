@@ -31,7 +31,18 @@ export class RoleDenial extends WindlassError {
   }
 }
 
-/** All pull requests are deployers, and can't delete what they would create there. */
+/**
+ * In an occupied namespace, what usually needs a deployer needs an owner. All pull requests are
+ * deployers, and they couldn't delete what they would create there.
+ */
+export function getRequiredRole(
+  caller: Caller,
+  namespace: string | null,
+  usual: TeamRole,
+): TeamRole {
+  return usual === 'deployer' && namespace === caller.occupiedNamespace ? 'owner' : usual;
+}
+
 const occupiedReason =
   'The namespace is in a pool for previews, but it is occupied. Until an owner frees it, deployers can only do what responders can.';
 
@@ -46,11 +57,10 @@ export function checkTeamRole(
   needed: TeamRole,
   reason?: string,
 ): RoleDenial | null {
-  if (needed === 'deployer' && namespace === caller.occupiedNamespace) {
-    return checkTeamRole(caller, namespace, 'owner', occupiedReason);
-  }
   const role = caller.teams.roles.get(namespace);
-  if (caller.role === 'admin' || role === undefined || includesRole(role, needed)) return null;
-  const denial = describeMissingRole(role, namespace, needed);
-  return new RoleDenial(namespace, reason === undefined ? denial : `${denial} ${reason}`);
+  const required = getRequiredRole(caller, namespace, needed);
+  if (caller.role === 'admin' || role === undefined || includesRole(role, required)) return null;
+  const denial = describeMissingRole(role, namespace, required);
+  const cause = required === needed ? reason : occupiedReason;
+  return new RoleDenial(namespace, cause === undefined ? denial : `${denial} ${cause}`);
 }

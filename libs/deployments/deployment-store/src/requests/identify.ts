@@ -1,7 +1,7 @@
 /** Finds out which deployment a name or an ID stands for, before the API knows the caller's scope. */
 import { isUuid } from '@windlass/base';
-import type { Postgres, ResourceIdentity } from '@windlass/postgres';
-import { type Sql, sql } from '@windlass/postgres/sql';
+import type { Postgres, ResourceIdentity, Scope } from '@windlass/postgres';
+import { inScope, type Sql, selectShortName, sql } from '@windlass/postgres/sql';
 
 /** The deployments that have these identifiers, or had them last. In no order, and in any scope. */
 export function identifyByNames(
@@ -12,6 +12,16 @@ export function identifyByNames(
     postgres,
     sql`q.id = ANY(ARRAY(SELECT request_id FROM identifiers WHERE identifier = ANY(${identifiers}::text[])))`,
   );
+}
+
+/** The last deployment in the scope that had this plain identifier, or nothing. */
+export function identifyLastInScope(
+  postgres: Postgres,
+  scope: Scope,
+  identifier: string,
+): Promise<readonly ResourceIdentity[]> {
+  const hasName = sql`${selectShortName(sql`q.identifier`)} = ${identifier} AND q.identifier = ${identifier}`;
+  return identify(postgres, sql`${hasName} AND ${inScope('q', scope)} ORDER BY q.id DESC LIMIT 1`);
 }
 
 /** The request with this ID, and then the user's request with this idempotency key. In any scope. */

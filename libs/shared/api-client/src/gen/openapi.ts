@@ -769,7 +769,7 @@ export interface paths {
         get: operations["getDatabase"];
         /**
          * Create or update a database
-         * @description Creates the database if it does not exist. Otherwise, the differences become operations, which are accepted together or not at all. Without a difference, nothing is changed.
+         * @description Creates the database if it does not exist. Otherwise, the differences become operations, which are accepted together or not at all. Without a difference, nothing is changed. A restored copy must be in the namespace of its source.
          *
          *     Lowest role in a team's namespace: deployer.
          */
