@@ -153,6 +153,8 @@ const sensible: Readonly<Record<string, readonly string[]>> = {
   namespace: ['default'],
   identifier: ['fuzz-a'],
   user: ['fuzzer'],
+  kind: ['deployment', 'database'],
+  role: ['reader', 'owner'],
   dryRun: ['server'],
   timeoutSeconds: ['1'],
   tailLines: ['10'],
@@ -164,7 +166,9 @@ const sensible: Readonly<Record<string, readonly string[]>> = {
 };
 
 function generateCall(operation: Operation, known: Known, random: Random): Call {
-  const path = operation.path.replace('{id}', () => encodedId(operation.path, known, random));
+  const path = operation.path.replace(/\{id(entifier)?\}/, () =>
+    encodedId(operation.path, known, random),
+  );
   const query = operation.parameters
     .filter((parameter) => parameter.in === 'query' && random.chance(0.25))
     // Waiting takes time, and has its own tests.

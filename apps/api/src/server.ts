@@ -57,8 +57,14 @@ import { guardRoutes } from './tenancy/authentication/guard.ts';
 import { loginRoute } from './tenancy/authentication/login-route.ts';
 import { type AuthorizationDeps, authorizeRequests } from './tenancy/authorization/authorize.ts';
 import { getDeclaration, readTarget } from './tenancy/authorization/declaration.ts';
+import { resolvedNameSchema, resolveNameRoute } from './tenancy/names/route.ts';
 import type { TeamDirectory } from './tenancy/teams/directory.ts';
-import { meRoute, meSchema, type NamespaceSettings } from './tenancy/teams/route.ts';
+import {
+  checkNamespaceRoute,
+  meRoute,
+  meSchema,
+  type NamespaceSettings,
+} from './tenancy/teams/route.ts';
 
 export type ApiServerOptions = {
   readonly deployments: DeploymentDeps;
@@ -99,6 +105,7 @@ const namedSchemas = new Set([
   ...lockSchemas,
   ...streamSchemas,
   meSchema,
+  resolvedNameSchema,
   ...overviewSchemas,
 ]);
 
@@ -167,6 +174,8 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   listAuditRoute(server, options.journal, authorization);
   getStreamsRoute(server, options.streams);
   meRoute(server, options.namespaces, overview.connectedSystems, locks.enforcesTenants);
+  checkNamespaceRoute(server, options.namespaces);
+  resolveNameRoute(server, { ...authorization, rules: options.namespaces });
 }
 
 type AddRoutes<Deps> = (server: ApiServer, deps: Deps) => void;

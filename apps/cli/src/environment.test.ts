@@ -27,7 +27,7 @@ async function serve(listener: RequestListener) {
 function withLog(line: string): RequestListener {
   return ({ headers, url }, response) => {
     if (headers.accept !== 'text/event-stream') {
-      response.end(url?.includes('shortName=') ? '{"items": [], "nextCursor": null}' : `${line}\n`);
+      response.end(url?.includes('/names/') ? '{"name": "web"}' : `${line}\n`);
       return;
     }
     response.writeHead(200, { 'content-type': headers.accept });

@@ -33,7 +33,7 @@ it('exits quietly if stdout is closed', async () => {
 it.each([
   ['apply -f - --no-wait', 202, 0],
   ['apply -f - --no-wait', 409, 3],
-  ['drop a b c', 204, 0],
+  ['drop a b c', 202, 0],
 ])(
   'finishes `%s` without stdout and stderr, if the last response is %i',
   async (line, last, code) => {

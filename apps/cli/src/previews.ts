@@ -59,13 +59,8 @@ export function selectPreview(preview: Preview, reference: string): SelectedPrev
   return { reference, id, namespace, host };
 }
 
-/** A preview has the same names as production, so a name alone never selects one. */
-export async function omitPreviews<Item extends { readonly namespace: string }>(
-  session: Connected,
-  items: readonly Item[],
-): Promise<readonly Item[]> {
+export async function isInPool(session: Connected, namespace: string): Promise<boolean> {
   // The namespaces of a pool are numbered, which saves most commands the request.
-  if (!items.some(({ namespace }) => /-\d+$/.test(namespace))) return items;
-  const inPools = new Set((await listPreviews(session)).map(({ namespace }) => namespace));
-  return items.filter(({ namespace }) => !inPools.has(namespace));
+  if (!/-\d+$/.test(namespace)) return false;
+  return (await listPreviews(session)).some((each) => each.namespace === namespace);
 }

@@ -67,6 +67,7 @@ export function callRoute(
   const query = path.endsWith('/deployments/{id}/tunnel') ? '?port=80' : '';
   const filled = path
     .replace('{id}', id)
+    .replace('{identifier}', target.name)
     .replace('{pool}', 'a-pool')
     .replace('{name}', 'a-run')
     .replace('{namespace}', target.namespace);

@@ -26,6 +26,8 @@ const withoutRows = [
   'GET /api/v1/login',
   'GET /api/v1/ping',
   'GET /api/v1/me',
+  'GET /api/v1/namespaces/{namespace}',
+  'GET /api/v1/names/{identifier}',
   'GET /api/v1/databases/engines',
   'GET /api/v1/locks',
   'GET /api/v1/locks/cluster',
@@ -60,6 +62,12 @@ export async function expectReachable(
   const name = `open-${user}-${creator}-${namespace}`;
   const resources = await createdEarlier(api, creator, namespace, name);
   expect(await listsWith(api, user, routes, resources)).toEqual(routes.filter(isList));
+  const resolved = await api.call(
+    user,
+    'GET',
+    `/api/v1/names/${name}?namespace=${namespace}&role=owner`,
+  );
+  expect(resolved.body).toMatchObject({ name, namespace, state: 'present' });
   for (const route of routes.filter((each) => each.includes('{id}'))) {
     const [id = ''] = resources.names[getResourceKind(route)];
     const response = await probeRoute(api, user, route, resources, id);
@@ -100,6 +108,7 @@ export async function expectHidden(
     else await expectMissing(api, user, route, resources);
   }
   await expectNoRestore(api, user, resources);
+  await expectUnresolved(api, user, resources);
   expect(await acceptedEntries(api, name)).toEqual(before);
 }
 
@@ -214,6 +223,20 @@ async function expectMissing(
   expect(missing).toMatchObject({ route, status: 404 });
   for (const id of resources.names[kind]) {
     expect(await probeRoute(api, user, route, resources, id)).toEqual(missing);
+  }
+}
+
+/** A search for a name or an ID has the same result as one for something that doesn't exist. */
+async function expectUnresolved(api: TestApi, user: string, resources: Resources): Promise<void> {
+  const { name, namespace, names } = resources;
+  const resolve = async (id: string, query: string) => {
+    const { status, body } = await api.call(user, 'GET', `/api/v1/names/${id}?${query}`);
+    return `${status} ${JSON.stringify(body).replaceAll(id, '{id}')}`;
+  };
+  const [, databaseId = ''] = names.databases;
+  for (const query of ['', 'role=owner', `namespace=${namespace}`, 'kind=database&role=owner']) {
+    expect(await resolve(name, query)).toBe(await resolve('no-such-name', query));
+    expect(await resolve(databaseId, query)).toBe(await resolve(missingNames.operations, query));
   }
 }
 

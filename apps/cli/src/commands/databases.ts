@@ -9,7 +9,6 @@ import { formatValue } from '../text/lines.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { assertValid, type DeleteOptions } from './deployments.ts';
 import {
-  assertRoleForDatabase,
   defined,
   fetchDatabase,
   inNamespace,
@@ -237,7 +236,9 @@ export async function retry(session: Session, id: string, options: RetryOptions)
   const failed = await bodyOf(session.api.GET('/api/v1/operations/{id}', withId(id)));
   // An ID doesn't show what it stands for.
   if (failed.change['data'] === 'delete') {
-    await assertRoleForDatabase(session, failed.database, databaseOperationRoles.delete);
+    const database = await fetchDatabase(session, failed.database);
+    if (database !== null)
+      await resolveName(session, 'database', database.id, databaseOperationRoles.delete);
     const action = `delete database ${formatIdentifier(failed.database)} and its data permanently`;
     await confirm(session, action, options.yes);
   }

@@ -15,10 +15,21 @@ it('only patches the image if the deployment is created concurrently', async () 
 });
 
 it("requires the namespace before an admin changes a team's deployment", async () => {
-  const items = [{ identifier: 'web.shop', namespace: 'shop', team: 'shop', userId: 'ada' }];
-  const api = await standIn([], undefined, [200, { items, nextCursor: null }]);
+  const problem = { code: 'validation-failed', namespaces: ['shop'] };
+  const api = await standIn([], undefined, () => [400, problem]);
   const stderr = expect.stringContaining('add -n shop');
   expect(await api.run('restart web')).toMatchObject({ code: 2, stderr });
+});
+
+it('resolves a name, and checks the role, in one request', async () => {
+  const api = await standIn([[202, request]], undefined, () => [200, { name: 'web.shop' }]);
+  const urls: unknown[] = [];
+  api.server.on('request', ({ url }) => url !== '/api/v1/ping' && urls.push(url));
+  expect((await api.run('restart web --no-wait')).code).toBe(0);
+  expect(urls).toEqual([
+    '/api/v1/names/web?kind=deployment&role=responder',
+    '/api/v1/deployments/web.shop/restart',
+  ]);
 });
 
 it.each([
@@ -38,6 +49,7 @@ it('replays and drops dead letters', async () => {
   const api = await standIn([
     [202, { ...request, operation: 'REPLAY' }],
     [200, healthy],
+    ...['b', 'c'].map((identifier) => [200, { identifier, namespace: 'shop' }] as const),
     [204, ''],
   ]);
   expect((await api.run('replay a')).stdout).toBe(
@@ -50,15 +62,16 @@ it.each([
   ['replay', 'owner'],
   ['drop', 'deployer'],
 ])('does not %s any dead letter if a later one needs the role %s', async (verb, needed) => {
-  const namespaces = [
-    { name: 'dev', role: 'owner' },
-    { name: 'prod', role: 'responder' },
-  ];
-  const letters = namespaces.map(
-    ({ name }) => [200, { namespace: name, replayRole: 'owner' }] as const,
+  const letters = ['dev', 'prod'].map(
+    (namespace) => [200, { identifier: 'web', namespace, replayRole: 'owner' }] as const,
   );
-  const api = await standIn(letters, undefined, undefined, { namespaces });
-  const stderr = `error: You are a responder in prod. This needs the role ${needed}.\n`;
+  const detail = `You are a responder in prod. This needs the role ${needed}.`;
+  const api = await standIn(letters, undefined, (url) =>
+    url.endsWith(`role=${needed}&namespace=prod`)
+      ? [403, { code: 'forbidden', detail }]
+      : [200, {}],
+  );
+  const stderr = `error: ${detail}\n`;
   expect(await api.run(`${verb} a b`)).toMatchObject({ code: 3, stderr });
   expect(api.calls.map(({ method }) => method)).toEqual(['GET', 'GET']);
 });

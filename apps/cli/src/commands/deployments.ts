@@ -10,14 +10,14 @@ import { patchImage, suggestRestart } from './image.ts';
 import {
   defined,
   fetchRequest,
-  findMatch,
   inNamespace,
+  lookUpName,
   parseName,
   parseObjectName,
   resolveName,
   withId,
 } from './names.ts';
-import { assertRole, assertRoleForDeadLetters } from './roles.ts';
+import { assertRoleForDeadLetters } from './roles.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
 import { noteVolumeClaims } from './volume-claims.ts';
@@ -60,10 +60,8 @@ export async function deploy(
   text: string,
   options: DeployOptions,
 ): Promise<void> {
-  const match = await findMatch(session, 'deployment', parseName('deployment', text));
-  const name = await resolveName(session, 'deployment', text, routeRoles.putDeployment, match);
-  const known = match?.isDeleted ? undefined : match?.request;
-  const change = await setImage(session, name, options, known).catch((error: unknown) => {
+  const name = await resolveName(session, 'deployment', text, routeRoles.putDeployment);
+  const change = await setImage(session, name, options).catch((error: unknown) => {
     // The deployment was created or changed concurrently.
     if (isProblem(error, 'version-mismatch')) return setImage(session, name, options);
     throw error;
@@ -78,11 +76,10 @@ async function setImage(
   session: Session,
   name: string,
   { create, image }: DeployOptions,
-  known?: Request,
 ): Promise<Change> {
   const { api } = session;
   const body = { image };
-  const request = known ?? (await fetchRequest(session, name));
+  const request = await fetchRequest(session, name);
   if (request === null) {
     if (!create && session.io.prompt === null) {
       const text = `Deployment ${formatIdentifier(name)} not found. To create it, add --create.`;
@@ -164,14 +161,15 @@ export async function remove(
 /** A deleted deployment may have left data. Its name alone could mean any earlier preview. */
 async function resolveDeletion(session: Session, text: string, { deleteData }: DeleteOptions) {
   const name = parseName('deployment', text);
-  const match = await findMatch(session, 'deployment', name);
-  const mayHaveData = deleteData && match?.isDeleted && match.team;
-  if (!mayHaveData)
-    return resolveName(session, 'deployment', text, routeRoles.deleteDeployment, match);
-  assertRole(await session.api.me(), match.namespace, routeRoles.deleteDeployment);
-  if (session.namespace !== null || name.includes('.')) return match.name;
-  const detail = `The deployment "${name}" is already deleted. To delete its data, add -n ${match.namespace}.`;
-  throw new Failure('usage', detail);
+  const hasNamespace = session.namespace !== null || name.includes('.');
+  if (deleteData && !hasNamespace) {
+    const { state, team, namespace } = await lookUpName(session, name, { kind: 'deployment' });
+    if (state === 'deleted' && team !== null) {
+      const detail = `The deployment "${name}" is already deleted. To delete its data, add -n ${namespace}.`;
+      throw new Failure('usage', detail);
+    }
+  }
+  return resolveName(session, 'deployment', text, routeRoles.deleteDeployment);
 }
 
 export async function deleteDeployment(

@@ -10,7 +10,7 @@ import {
   assertAccess,
   fetchDatabase,
   fetchRequest,
-  findMatch,
+  lookUpName,
   notFound,
   type Owner,
   splitName,
@@ -31,8 +31,11 @@ export async function exportAll(session: Session, texts: readonly string[]): Pro
   const documents = new Map<string, object>();
   for (const text of texts) {
     const { kind, name } = splitName(text);
-    const find = (each: Owner['kind']) =>
-      each === (kind ?? each) ? findMatch(session, each, name) : null;
+    const find = async (each: Owner['kind']) => {
+      if (each !== (kind ?? each)) return null;
+      const found = await orNull(lookUpName(session, name, { kind: each }));
+      return found?.state === 'present' ? found : null;
+    };
     const [ofDatabase, ofDeployment] = [await find('database'), await find('deployment')];
     const database = ofDatabase && (await fetchDatabase(session, ofDatabase.name));
     const request = ofDeployment && (await fetchRequest(session, ofDeployment.name));

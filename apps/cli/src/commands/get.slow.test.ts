@@ -2,11 +2,11 @@
 import { expect, it } from 'vitest';
 import { standIn } from '../testing/stand-in.ts';
 
-it("doesn't mistake a shared namespace with a wildcard for that of others", async () => {
-  const me = { role: 'user', namespaces: [{ name: 'dev-*', team: null }] };
-  const api = await standIn([[200, { items: [] }]], undefined, undefined, me);
-  expect(await api.run('get deployments -n dev-1')).toMatchObject({ code: 0 });
-  expect(await api.run('get deployments -n my-dev-1')).toMatchObject({ code: 3 });
+it('explains an empty list if the namespace belongs to others', async () => {
+  const problem = { code: 'not-found', detail: 'blog is not one of your namespaces (shop).' };
+  const api = await standIn([[200, { items: [] }]], undefined, () => [404, problem]);
+  const stderr = `error: ${problem.detail}\n`;
+  expect(await api.run('get deployments -n blog')).toMatchObject({ code: 3, stderr });
 });
 
 it('shows the recovery window below the backups', async () => {
@@ -34,6 +34,7 @@ it.each([
   ['secret delete secret/keys --yes -n shop', '/secrets/shop/keys'],
   ['secret unset secret/keys A -n shop', '/secrets/shop/keys'],
   ['get audit secret/keys -n shop', 'target=shop/keys'],
+  ['get audit deployment/web -n shop', 'target=web.shop'],
   ['get audit deployment/web.shop', 'target=web.shop'],
 ])('accepts the name from -o name in: %s', async (line, expected) => {
   const api = await standIn([[200, { items: [] }]]);

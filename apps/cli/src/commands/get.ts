@@ -16,10 +16,10 @@ import { findLock } from './locks.ts';
 import {
   assertAccess,
   defined,
-  listIdentifiers,
   notFound,
   type Owner,
   parseName,
+  qualifyInSession,
   resolveName,
   resolveOwner,
   splitName,
@@ -80,7 +80,7 @@ export async function get(given: Session, kind: KindName, typed: Query): Promise
   const query = { ...typed, name, namespace: session.namespace ?? undefined };
   const read = async () => {
     const view = await readers[kind](session, query);
-    if (kind in owners && view.names.length === 0) await assertAccess(session, name);
+    if (kind in owners && name === '' && view.names.length === 0) await assertAccess(session);
     return view;
   };
   if (query.watch) await watch(session, read);
@@ -286,7 +286,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     return { data: application, names, lines: streamDetails(session, application), note };
   },
   audit: async (session, { name, user, since, limit = HISTORY_LIMIT }) => {
-    const target = name === '' ? undefined : await findAuditTarget(session, name);
+    const target = name === '' ? undefined : toAuditTarget(session, name);
     const from = since === undefined ? undefined : new Date(Date.now() - since).toISOString();
     const query = defined({ ...PAGE, user, target, since: from });
     return toListView(tables.audit, session.api.list('/api/v1/audit', { query }), limit);
@@ -294,13 +294,12 @@ const readers: Readonly<Record<KindName, Reader>> = {
 };
 
 /** The audit trail has no kinds, and names a secret as NAMESPACE/NAME. */
-async function findAuditTarget(session: Session, text: string): Promise<string | undefined> {
+function toAuditTarget(session: Session, text: string): string {
   if (text.startsWith('secret/') && session.namespace !== null)
     return text.replace('secret', session.namespace);
   // Short kinds are left alone, because `db/migration` is more likely the key of a lock.
   const name = /^(?:deployment|database)\//.test(text) ? splitName(text).name : text;
-  const [identifier] = await listIdentifiers(session, name);
-  return identifier;
+  return qualifyInSession(session, name);
 }
 
 function ingressLines(url: string | null, ingress: Schemas['IngressStatus'] | null): string[] {

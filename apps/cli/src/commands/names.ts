@@ -1,11 +1,9 @@
 /** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatNames, isUuid, qualifyName, splitIdentifier, type TeamRole } from '@windlass/base';
-import { Failure, orNull } from '../failure.ts';
-import { omitPreviews } from '../previews.ts';
+import { isUuid, qualifyName, splitIdentifier, type TeamRole } from '@windlass/base';
+import { Failure, isProblem, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { assertRole, findRole, hasRoleEverywhere } from './roles.ts';
 
 /** `name` is the identifier. */
 export type Owner = { readonly kind: 'deployment' | 'database'; readonly name: string };
@@ -69,56 +67,38 @@ export function inNamespace(session: Session, namespace: string): Session {
   return { ...session, namespace, endpoint: { ...session.endpoint, namespace } };
 }
 
-type Match = Pick<Schemas['Database'], 'name' | 'namespace' | 'userId' | 'team'> & {
-  /** A deleted database doesn't count as deleted while its data is kept. */
-  readonly isDeleted: boolean;
-  /** Only in the first match, because a later one may not be its deployment's newest request. */
-  readonly request?: Schemas['DeploymentRequest'] | undefined;
-};
+type NameQuery = { readonly kind?: Owner['kind']; readonly role?: TeamRole };
 
-/** Deleted previews can leave many requests with the same name. */
-const MATCHES_MAX = 10_000;
-
-async function* listMatches(
-  { api }: Session,
-  kind: Owner['kind'],
-  filter: { readonly shortName: string; readonly namespace?: string },
-): AsyncIterable<Match> {
-  const options = { query: { ...filter, limit: 200 } };
-  if (kind === 'database') {
-    for await (const each of api.list('/api/v1/databases', options))
-      yield { ...each, isDeleted: false };
-  } else {
-    for await (const each of api.list('/api/v1/deployments/requests', options))
-      yield { ...each, name: each.identifier, isDeleted: isDeleted(each), request: each };
+/**
+ * Finds either form of the name, in one request. Without a kind, a deployment comes first.
+ *
+ * @throws if the user lacks the role or the namespace, or has to choose a namespace with -n
+ */
+export async function lookUpName(
+  session: Session,
+  identifier: string,
+  query: NameQuery = {},
+): Promise<Schemas['ResolvedName']> {
+  const written = splitIdentifier(identifier).namespace;
+  if (written !== null) assertNamespace(session, written);
+  const namespace = written ?? session.namespace ?? undefined;
+  const params = { path: { identifier }, query: defined({ ...query, namespace }) };
+  try {
+    return await bodyOf(session.api.GET('/api/v1/names/{identifier}', { params }));
+  } catch (error) {
+    throw suggestNamespace(error);
   }
 }
 
-/**
- * Finds either form of the name. A deleted deployment only counts if no other has the name.
- *
- * @throws Failure if the name exists in several namespaces, and the session has none
- */
-export async function findMatch(
-  session: Session,
-  kind: Owner['kind'],
-  text: string,
-): Promise<Match | null> {
-  const { name, namespace: written } = splitIdentifier(text);
-  if (written !== null) assertNamespace(session, written);
-  const namespace = written ?? session.namespace ?? undefined;
-  const all: Match[] = [];
-  const filter = { shortName: name, ...defined({ namespace }) };
-  for await (const each of listMatches(session, kind, filter))
-    if (all.push(all[0] ? { ...each, request: undefined } : each) === MATCHES_MAX) break;
-  const matches = namespace === undefined ? await omitPreviews(session, all) : all;
-  const live = matches.filter((each) => !each.isDeleted);
-  const namespaces = [...new Set(live.map((each) => each.namespace))].sort();
-  if (namespaces.length > 1) {
-    const detail = `The ${kind} "${name}" exists in several namespaces. Choose one with -n.`;
-    throw new Failure('usage', detail, { notes: [`namespaces: ${namespaces.join(', ')}`] });
-  }
-  return live[0] ?? matches[0] ?? null;
+/** Adds the option to an error of the API that asks for a namespace. */
+function suggestNamespace(error: unknown): unknown {
+  if (!isProblem(error, 'validation-failed')) return error;
+  const namespaces = error.extra?.['namespaces'];
+  if (!Array.isArray(namespaces)) return error;
+  if (namespaces.length === 1)
+    return new Failure('usage', `${error.detail} To change it, add -n ${namespaces[0]}.`);
+  const notes = [`namespaces: ${namespaces.join(', ')}`];
+  return new Failure('usage', `${error.detail} Choose one with -n.`, { notes });
 }
 
 /** A name on the command line can override the default namespace, but not -n or --preview. */
@@ -153,52 +133,13 @@ export async function resolveName(
   kind: Owner['kind'],
   text: string,
   needed: TeamRole,
-  found?: Match | null,
 ): Promise<string> {
   const name = parseName(kind, text);
-  const isChange = needed !== 'reader';
-  if (kind === 'database' && isUuid(name)) {
-    if (isChange) await assertRoleForDatabase(session, name, needed);
-    return name;
-  }
-  const match = found === undefined ? await findMatch(session, kind, name) : found;
-  // A deleted deployment still has its history.
-  if (match === null || (match.isDeleted && isChange)) {
-    await assertAccess(session, name, needed);
-    return toNewIdentifier(session, name);
-  }
-  if (isChange) await assertMayChange(session, { kind, name }, match, needed);
-  return match.name;
-}
-
-export async function assertRoleForDatabase(
-  session: Session,
-  id: string,
-  needed: TeamRole,
-): Promise<void> {
-  const me = await session.api.me();
-  if (hasRoleEverywhere(me, needed)) return;
-  const database = await fetchDatabase(session, id);
-  if (database !== null) assertRole(me, database.namespace, needed);
-}
-
-/** @param typed has the name as the user has written it */
-async function assertMayChange(session: Session, typed: Owner, match: Match, needed: TeamRole) {
-  const { kind, name } = typed;
-  const me = await orNull(session.api.me());
-  if (me === null) return;
-  assertRole(me, match.namespace, needed);
-  const isCreator = match.userId === me.userId;
-  const hasAccess = match.team ? findRole(me, match.namespace) !== undefined : isCreator;
-  if (me.role === 'viewer' && !hasAccess)
-    throw new Failure('forbidden', `You have read-only access to ${match.namespace}.`);
-  const isOwn = isCreator || me.teams.includes(match.team ?? '');
-  const hasNamespace = session.namespace !== null || name.includes('.');
-  const isInDefault = match.name === name && match.namespace === me.defaultNamespace;
-  if (me.role === 'admin' && !isOwn && !hasNamespace && !isInDefault) {
-    const detail = `The ${kind} "${name}" belongs to others. To change it, add -n ${match.namespace}.`;
-    throw new Failure('usage', detail);
-  }
+  const isId = kind === 'database' && isUuid(name);
+  if (isId && needed === 'reader') return name;
+  const found = await lookUpName(session, name, { kind, role: needed });
+  // The name may belong to another database by now.
+  return isId ? name : found.name;
 }
 
 /**
@@ -206,28 +147,20 @@ async function assertMayChange(session: Session, typed: Owner, match: Match, nee
  *
  * @param name may contain a namespace, which replaces that of the session
  */
-export async function assertAccess(
-  session: Session,
-  name = '',
-  needed: TeamRole = 'reader',
-): Promise<void> {
+export async function assertAccess(session: Session, name = ''): Promise<void> {
   const namespace = splitIdentifier(name).namespace ?? session.namespace;
-  const isRead = needed === 'reader';
-  if (namespace === null && isRead) return;
-  const me = await orNull(session.api.me());
-  // Admins can adopt in any namespace.
-  if (me === null || me.role === 'admin' || (me.role === 'viewer' && isRead)) return;
-  assertRole(me, namespace ?? me.defaultNamespace, needed);
-  if (namespace === null) return;
-  const names = me.namespaces.map((each) => each.name);
-  if (names.some((each) => new RegExp(`^${each.replaceAll('*', '.*')}$`).test(namespace))) return;
-  const choices = me.namespaces.filter(({ pool }) => pool === undefined).map((each) => each.name);
-  const detail = `${namespace} is not one of your namespaces (${formatNames(choices) || 'none'}).`;
-  throw new Failure('not-found', detail);
+  if (!namespace) return;
+  await session.api.GET('/api/v1/namespaces/{namespace}', { params: { path: { namespace } } });
 }
 
-export function toNewIdentifier({ namespace }: Session, name: string): string {
-  return namespace === null || name.includes('.') ? name : qualifyName(name, namespace);
+/** False for a long name, an ID, and most keys of locks. */
+export function isPlainName(text: string): boolean {
+  return /^[a-z\d-]{1,63}$/.test(text) && !isUuid(text);
+}
+
+/** Adds the session's namespace to a plain name. The API then finds both forms, and only there. */
+export function qualifyInSession({ namespace }: Session, text: string): string {
+  return namespace !== null && isPlainName(text) ? qualifyName(text, namespace) : text;
 }
 
 /** A name without a kind is looked up as a deployment first, then as a database. */
@@ -237,24 +170,9 @@ export async function resolveOwner(session: Session, text: string): Promise<Owne
     const kind = given === 'database' ? given : 'deployment';
     return { kind, name: await resolveName(session, kind, text, 'reader') };
   }
-  for (const kind of ['deployment', 'database'] as const) {
-    const match = await findMatch(session, kind, name);
-    if (match?.isDeleted === false) return { kind, name: match.name };
-  }
-  await assertAccess(session, name);
+  const found = await lookUpName(session, name);
+  if (found.state === 'present') return { kind: found.kind, name: found.name };
   throw notFound('deployment or database', name, session.namespace);
-}
-
-/** What a name of any kind can stand for, the most likely first. It may also be a lock's key. */
-export async function listIdentifiers(
-  session: Session,
-  name: string,
-  kinds: readonly Owner['kind'][] = ['deployment', 'database'],
-): Promise<string[]> {
-  if (!/^[a-z\d-]{1,63}$/.test(name)) return [name];
-  const matches = await Promise.all(kinds.map((kind) => findMatch(session, kind, name)));
-  const found = matches.flatMap((match) => match?.name ?? []);
-  return [...new Set([...found, name])];
 }
 
 export function notFound(what: string, name: string, namespace: string | null = null): Failure {

@@ -123,8 +123,7 @@ it('stops a tunnel when a connection finds that the preview is closed', async ()
 it('explains a deployment once, although both forms of its name find it', async () => {
   const texts = { title: '', summary: '', stillWorks: null, causes: [], next: [] };
   const web1 = { ...texts, kind: 'deployment', name: 'web.a-1', namespace: 'a-1' };
-  const lookup = list({ ...web1, ...request, identifier: web1.name });
-  const { run } = await standIn([list(preview), list(web1)], undefined, lookup);
+  const { run } = await standIn([list(preview), list(web1)]);
   const { stdout, stderr } = await run('--preview pr-1 why deployment/web -o name');
   expect(stdout + stderr).toBe('deployment/web.a-1\n');
 });

@@ -1,22 +1,18 @@
 /**
  * Checks the user's role before a command asks a question, or makes the first of several changes.
- * The API checks each request again. For deployments and databases, `resolveName` calls this.
+ * The API checks each request again. For deployments and databases, `resolveName` does this.
  */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { acceptRiskRole, describeMissingRole, includesRole, type TeamRole } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { inNamespace, lookUpName, withId } from './names.ts';
 
 type Me = Schemas['Me'];
 
 /** Undefined in a shared namespace, and in those of other teams. */
 export function findRole({ namespaces }: Me, namespace: string): TeamRole | undefined {
   return namespaces.find(({ name }) => name === namespace)?.role;
-}
-
-/** If so, a command doesn't have to look up the namespace behind an ID. */
-export function hasRoleEverywhere({ namespaces }: Me, needed: TeamRole): boolean {
-  return namespaces.every(({ role }) => role === undefined || includesRole(role, needed));
 }
 
 /** @throws Failure if the user is a member of the namespace, but has a lower role */
@@ -30,7 +26,7 @@ export function assertRole(me: Me, namespace: string, needed: TeamRole): void {
 export async function warnIfRiskNeedsRole({ api, out }: Session, id: string): Promise<void> {
   const [me, deployment] = await Promise.all([
     api.me().catch(() => null),
-    bodyOf(api.GET('/api/v1/deployments/{id}', { params: { path: { id } } })).catch(() => null),
+    bodyOf(api.GET('/api/v1/deployments/{id}', withId(id))).catch(() => null),
   ]);
   if (me === null || deployment === null) return;
   const role = findRole(me, deployment.namespace);
@@ -40,18 +36,17 @@ export async function warnIfRiskNeedsRole({ api, out }: Session, id: string): Pr
   );
 }
 
-/** @throws Failure for the first dead letter that needs a higher role */
+/** @throws for the first dead letter that needs a higher role */
 export async function assertRoleForDeadLetters(
-  { api }: Session,
+  session: Session,
   ids: readonly string[],
   getNeededRole: (letter: Schemas['DeadLetter']) => TeamRole,
 ): Promise<void> {
   // A single request can't stop halfway.
   if (ids.length === 1) return;
-  const me = await api.me();
-  if (hasRoleEverywhere(me, 'owner')) return;
   for (const id of ids) {
-    const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', { params: { path: { id } } }));
-    assertRole(me, letter.namespace, getNeededRole(letter));
+    const letter = await bodyOf(session.api.GET('/api/v1/dead-letters/{id}', withId(id)));
+    const query = { kind: 'deployment', role: getNeededRole(letter) } as const;
+    await lookUpName(inNamespace(session, letter.namespace), letter.identifier, query);
   }
 }

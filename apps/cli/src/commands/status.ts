@@ -3,17 +3,18 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { orNull, toFailure } from '../failure.ts';
-import { omitPreviews } from '../previews.ts';
+import { isInPool } from '../previews.ts';
 import type { Session } from '../session.ts';
 import { diagnosisLines, overviewLines } from '../text/diagnosis.ts';
 import { aligned } from '../text/lines.ts';
 import {
   assertAccess,
-  listIdentifiers,
+  isPlainName,
+  lookUpName,
   notFound,
   preferWait,
+  qualifyInSession,
   splitName,
-  toNewIdentifier,
 } from './names.ts';
 import { watch } from './watch.ts';
 
@@ -49,8 +50,7 @@ async function findPoolNamespace(session: Session): Promise<string | null> {
   if (preview !== null) return preview.namespace;
   if (!hasNamespaceOption || namespace === null) return null;
   // `status` must work while PostgreSQL is down. The overview then reports that.
-  const others = await omitPreviews(session, [{ namespace }]).catch(() => null);
-  return others?.length === 0 ? namespace : null;
+  return (await isInPool(session, namespace).catch(() => false)) ? namespace : null;
 }
 
 export async function why(session: Session, text: string): Promise<void> {
@@ -67,13 +67,8 @@ export async function why(session: Session, text: string): Promise<void> {
     );
     return { ...all, items };
   };
-  const kinds = (['deployment', 'database'] as const).filter((each) => each === (kind ?? each));
-  const keys = await listIdentifiers(session, name, kinds).catch((error: unknown) => {
-    // Unlike the lists, /why works while PostgreSQL is down.
-    if (toFailure(error, session.advice).exitCode !== ExitCode.TryAgain) throw error;
-    return [...new Set([toNewIdentifier(session, name), name])];
-  });
-  const reads = keys.map((key) => orNull(read(kind, key)));
+  const keys = new Set([...(await listIdentifiers(session, kind, name)), name]);
+  const reads = [...keys].map((key) => orNull(read(kind, key)));
   // A key that matches nothing fails if locks can't be read. That must not hide what another found.
   const found = await Promise.all(reads.map((each) => each.catch(() => null)));
   const results = found.some((each) => each?.items.length) ? found : await Promise.all(reads);
@@ -99,6 +94,20 @@ export async function why(session: Session, text: string): Promise<void> {
     lines: items.flatMap((item) => ['', ...diagnosisLines(item, endpoint)]).slice(1),
     note: all.note,
   });
+}
+
+/** The deployment and the database that a plain name can stand for. */
+async function listIdentifiers(session: Session, kind: string | null, name: string) {
+  if (session.namespace !== null || !isPlainName(name)) return [qualifyInSession(session, name)];
+  const kinds = (['deployment', 'database'] as const).filter((each) => each === (kind ?? each));
+  try {
+    const found = await Promise.all(kinds.map((each) => lookUpName(session, name, { kind: each })));
+    return found.map((each) => each.name);
+  } catch (error) {
+    // Unlike this search, /why works while PostgreSQL is down.
+    if (toFailure(error, session.advice).exitCode === ExitCode.TryAgain) return [];
+    throw error;
+  }
 }
 
 function selectNamespace(all: Schemas['Overview'], namespace: string | null): Schemas['Overview'] {

@@ -23,19 +23,30 @@ export const dryRun = (...problems: object[]): StubResponse => [
 ];
 export const found = (spec = {}): StubResponse => [200, { items: [{ ...request, spec }] }];
 
+/** No name exists, and all namespaces are the user's. */
+function findNothing(url: string): StubResponse {
+  const { pathname, searchParams } = new URL(url, 'http://api');
+  if (pathname.startsWith('/api/v1/namespaces/')) return [204, ''];
+  const identifier = pathname.replace('/api/v1/names/', '');
+  const namespace = identifier.includes('.') ? null : searchParams.get('namespace');
+  const name = namespace === null ? identifier : `${identifier}.${namespace}`;
+  return [200, { name, state: 'missing' }];
+}
+
 /**
- * Pings, /me and lookups of names have fixed responses. The others come in order, and the last one
+ * Pings, /me and lookups of names and namespaces have fixed responses. The others come in order, and the last one
  * is repeated. The server, and the `folder` for the config file, last until the test ends.
  */
 export async function standIn(
   responses: readonly StubResponse[] | ((url: string) => StubResponse),
   ping: StubResponse = [200, {}],
-  lookup: StubResponse = [200, { items: [], nextCursor: null }],
+  lookUp: (url: string) => StubResponse = findNothing,
   me: object = { userId: 'root', role: 'admin', teams: [], namespaces: [] },
 ) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
-    const fixed = call.url === '/api/v1/ping' ? ping : call.url?.includes('shortName=') && lookup;
+    const isLookup = /^\/api\/v1\/(names|namespaces)\//.test(call.url ?? '');
+    const fixed = call.url === '/api/v1/ping' ? ping : isLookup && lookUp(call.url ?? '');
     const isMe = call.url === '/api/v1/me';
     const count = fixed || isMe ? 0 : calls.push(call);
     const stub: StubResponse | undefined =

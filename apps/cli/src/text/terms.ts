@@ -49,7 +49,7 @@ export function rewordFailure(
 /** Fields of the user's file, or of a Deployment to adopt, have no option. They keep their names. */
 function findTerm(field: string, terms: Terms): string {
   if (field === 'header.x-user-id') return 'the user ID';
-  const name = field.replace(/^(?:query|path)\./, '').replace(/^shortName$/, 'identifier');
+  const name = field.replace(/^(?:query|path)\./, '');
   const [, parameter] = /^config(?:\.|\[")(.+?)(?:"\])?$/.exec(name) ?? [];
   if (parameter !== undefined && terms.has('config')) return `--config ${parameter}`;
   // `name` is the new database, even if the command has an argument with that name.

@@ -1,7 +1,7 @@
 /** Finds out which database a name or an ID stands for, before the API knows the caller's scope. */
 import { isUuid } from '@windlass/base';
-import type { Postgres, ResourceIdentity } from '@windlass/postgres';
-import { type Sql, sql } from '@windlass/postgres/sql';
+import type { NameSearch, Postgres, ResourceIdentity, Scope } from '@windlass/postgres';
+import { type Sql, selectMatches, sql } from '@windlass/postgres/sql';
 
 /** The databases that have these names, or had them last. In no order, and in any scope. */
 export function identifyByNames(
@@ -13,6 +13,16 @@ export function identifyByNames(
     sql`d.id = ANY(ARRAY(SELECT DISTINCT ON (name) id FROM databases WHERE name = ANY(${names}::text[])
                           ORDER BY name, status = 'gone', id DESC))`,
   );
+}
+
+/** The databases in the scope that have either form of the name. */
+export function searchByName(
+  postgres: Postgres,
+  scope: Scope,
+  search: NameSearch,
+): Promise<readonly ResourceIdentity[]> {
+  const matches = selectMatches('d', sql`d.name`, scope, search);
+  return identify(postgres, sql`d.status <> 'gone' AND ${matches}`);
 }
 
 /** The database with this ID, or nothing. In any scope. */

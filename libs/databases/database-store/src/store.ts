@@ -13,7 +13,7 @@ import {
   listKnownResources,
   readStalledOperations,
 } from './due-operations.ts';
-import { identifyById, identifyByNames, identifyByOperation } from './identify.ts';
+import { identifyById, identifyByNames, identifyByOperation, searchByName } from './identify.ts';
 import { readLeader } from './leadership.ts';
 import {
   leaseDatabase,
@@ -57,6 +57,7 @@ export function createDatabaseStore(postgres: Postgres) {
       identifyByNames,
       identifyById,
       identifyByOperation,
+      searchByName,
       getDatabase,
       getLastDatabase,
       resolveDatabase,

@@ -6,6 +6,7 @@ export * from './health/index.ts';
 export * from './jobs/index.ts';
 export * from './pod/index.ts';
 export * from './policy/index.ts';
+export { matchesAny } from './policy/wildcard.ts';
 export * from './preflight/index.ts';
 export * from './release/index.ts';
 export * from './requests/index.ts';

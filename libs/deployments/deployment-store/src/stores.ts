@@ -40,7 +40,12 @@ import { findManaging, getAdopted } from './requests/adopted.ts';
 import { listLiveRecords } from './requests/clear-namespace.ts';
 import { findHealthySpec } from './requests/find-rollback-spec.ts';
 import { findRevisionByKey, getAwaited, readWarnings } from './requests/get-awaited.ts';
-import { identifyByDeadLetter, identifyByNames, identifyByRequest } from './requests/identify.ts';
+import {
+  identifyByDeadLetter,
+  identifyByNames,
+  identifyByRequest,
+  searchByName,
+} from './requests/identify.ts';
 import { listAppliedSpecs } from './requests/list-applied-specs.ts';
 import { listDatabaseUsers } from './requests/list-database-users.ts';
 import { listDatabaseReleaseCommands, listReleaseCommands } from './requests/list-releases.ts';
@@ -95,6 +100,7 @@ export function createDeploymentStores(postgres: Postgres) {
         identifyByNames,
         identifyByRequest,
         identifyByDeadLetter,
+        searchByName,
         getRequest,
         listRequests,
         getDeployment,

@@ -33,6 +33,8 @@ export class ApiProblem extends Error {
   readonly errors: readonly ProblemField[];
   /** From Retry-After: when to try again. null without this header. */
   readonly retryAfterMs: number | null;
+  /** The other members of the document. An endpoint's description names those that it adds. */
+  readonly extra?: Readonly<Record<string, unknown>>;
 
   constructor(problem: Omit<ApiProblem, keyof Error>) {
     const fields = problem.errors.map(({ field, message }) => `${field} ${message}`).join('; ');
@@ -44,6 +46,7 @@ export class ApiProblem extends Error {
     this.detail = problem.detail;
     this.errors = problem.errors;
     this.retryAfterMs = problem.retryAfterMs;
+    this.extra = problem.extra ?? {};
   }
 }
 
@@ -69,7 +72,7 @@ export class ApiUnreachable extends Error {
 export async function readProblem(response: Response, nowMs: number): Promise<ApiProblem> {
   const text = (await (await readBody(response, RESPONSE_BYTES_MAX))?.text()) ?? '';
   const retryAfterMs = parseRetryAfterMs(response.headers, nowMs);
-  const { code, title, detail, errors } = parseObject(text) ?? {};
+  const { code, title, detail, errors, ...extra } = parseObject(text) ?? {};
   const excerpt = text.slice(0, FOREIGN_DETAIL_CHARS_MAX);
   if (typeof code !== 'string') {
     return unexpectedResponse(response, describeRedirect(response) ?? excerpt, retryAfterMs);
@@ -81,6 +84,7 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
     detail: typeof detail === 'string' ? detail : excerpt,
     errors: Array.isArray(errors) ? errors : [],
     retryAfterMs,
+    extra,
   });
 }
 

@@ -38,6 +38,14 @@ export type ResourceIdentity = {
   readonly isDeleted: boolean;
 };
 
+/** A search for both forms of a name. */
+export type NameSearch = {
+  /** Without a namespace: `web`. */
+  readonly name: string;
+  /** Null: all namespaces outside of pools, because previews have the same names as production. */
+  readonly namespace: string | null;
+};
+
 /** For the overview, which the caller can narrow further. */
 export type FilteredScope = Scope & { readonly namespaces?: readonly string[] };
 

@@ -40,4 +40,5 @@ export {
 } from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
 export { inFilter, inScope, isInPreview } from './scope.ts';
+export { selectMatches } from './search-by-name.ts';
 export { toSanitizedJson, toStrictJson, truncateMessage } from './text.ts';

@@ -9,6 +9,7 @@ import {
 } from '../../common/http/caller.ts';
 import { decide } from '../authorization/decide.ts';
 import { getDeclaration, getRouteRole } from '../authorization/declaration.ts';
+import { getEffectiveRole } from '../authorization/roles.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
 import type { Access } from './authenticate.ts';
 import type { FailedLogins } from './failed-logins.ts';
@@ -72,10 +73,8 @@ export function guardRoutes(
   });
 }
 
-/** Except on a reader's routes, a viewer is a regular user. So changes needn't know about viewers. */
 function getRole({ role }: Identity, { routeOptions }: FastifyRequest) {
-  if (role !== 'viewer') return role;
-  return getRouteRole(getDeclaration(routeOptions.config)) === 'reader' ? role : 'user';
+  return getEffectiveRole(role, getRouteRole(getDeclaration(routeOptions.config)));
 }
 
 function toCaller(identity: Identity, teams: CallerTeams): Caller {

@@ -1,4 +1,5 @@
 /** Determines who is an admin or a viewer. */
+import type { TeamRole } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Caller, CallerRole } from '../../common/http/caller.ts';
 
@@ -20,6 +21,11 @@ export function resolveRole(
     users.includes(userId) || (role !== null && roles.includes(role));
   if (has(settings.adminUsers, settings.adminRole)) return 'admin';
   return has(settings.viewerUsers, settings.viewerRole) ? 'viewer' : 'user';
+}
+
+/** Except on a reader's routes, a viewer is a regular user. So changes needn't know about viewers. */
+export function getEffectiveRole(role: CallerRole, needed: TeamRole): CallerRole {
+  return role === 'viewer' && needed !== 'reader' ? 'user' : role;
 }
 
 /**

@@ -1,11 +1,16 @@
-/** GET /api/v1/me */
-import { omitUndefined, required, teamRoles } from '@windlass/base';
-import { isReservedNamespace } from '@windlass/deployment-model';
+/** GET /api/v1/me and /api/v1/namespaces/:namespace */
+import { formatNames, omitUndefined, required, teamRoles } from '@windlass/base';
+import { isReservedNamespace, matchesAny } from '@windlass/deployment-model';
+import { WindlassError } from '@windlass/errors';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import type { Caller } from '../../common/http/caller.ts';
-import { nullableText, oneOf } from '../../common/http/schemas/primitives.ts';
-import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
+import { nullableText, oneOf, text } from '../../common/http/schemas/primitives.ts';
+import {
+  emptyResponse,
+  jsonResponse,
+  problemResponses,
+} from '../../common/http/schemas/responses.ts';
 import type { NamespaceRules } from './membership.ts';
 
 export type NamespaceSettings = NamespaceRules & { readonly defaultNamespace: string };
@@ -75,7 +80,42 @@ export function meRoute(
   });
 }
 
-function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs' | 'canListLocks'> {
+export function checkNamespaceRoute(server: ApiServer, rules: NamespaceRules): void {
+  server.get('/api/v1/namespaces/:namespace', {
+    config: {
+      role: 'none',
+      target: { kind: 'none' },
+      previews: 'always',
+      worksWithoutPostgres: true,
+    },
+    schema: {
+      operationId: 'checkNamespace',
+      summary: 'Check that a namespace is one of yours',
+      description: 'Use it to explain an empty list: a namespace of others looks empty.',
+      tags: ['teams'],
+      params: Type.Object({ namespace: text('The namespace.', 512, 1) }),
+      response: { 204: emptyResponse('You can read it.'), ...problemResponses('not-found') },
+    },
+    handler: ({ caller, params }, reply) => {
+      checkOwnNamespace(caller, rules, params.namespace);
+      return reply.code(204).send();
+    },
+  });
+}
+
+/** Reveals only what /me does. @throws WindlassError `not-found`, which lists the namespaces */
+export function checkOwnNamespace(caller: Caller, rules: NamespaceRules, namespace: string): void {
+  // Admins can adopt in any namespace, and viewers can read all.
+  if (caller.role !== 'user') return;
+  const namespaces = listNamespaces(caller, rules);
+  const patterns = namespaces.map(({ name }) => name);
+  if (matchesAny(patterns, namespace)) return;
+  const choices = namespaces.filter(({ pool }) => pool === undefined).map(({ name }) => name);
+  const detail = `${namespace} is not one of your namespaces (${formatNames(choices) || 'none'}).`;
+  throw new WindlassError('not-found', detail);
+}
+
+function listNamespaces(caller: Caller, rules: NamespaceRules): Me['namespaces'] {
   const { own, all, find, findTeam, roles } = caller.teams;
   const ofTeams = (caller.role === 'admin' ? all : own)
     .map((name) => ({
@@ -86,16 +126,21 @@ function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs'
       ...omitUndefined({ pool: find(name)?.pool?.name }),
     }))
     .filter(({ team }) => team !== null);
-  const shared = settings.namespacesAllowed
-    .filter((name) => find(name) === null && !isReservedNamespace(name, settings))
+  const shared = rules.namespacesAllowed
+    .filter((name) => find(name) === null && !isReservedNamespace(name, rules))
     .map((name) => ({ name, team: null, hosts: [] }));
+  return [...ofTeams, ...shared];
+}
+
+function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs' | 'canListLocks'> {
+  const { own, findTeam } = caller.teams;
   return {
     userId: caller.userId,
     role: caller.role,
     groups: caller.groups.toSorted(),
     groupsOmitted: caller.groupsOmitted,
     teams: [...new Set(own.flatMap((name) => findTeam(name) ?? []))].sort(),
-    namespaces: [...ofTeams, ...shared],
+    namespaces: listNamespaces(caller, settings),
     defaultNamespace: settings.defaultNamespace,
   };
 }

@@ -1,7 +1,7 @@
 /** Finds out which deployment a name or an ID stands for, before the API knows the caller's scope. */
 import { isUuid } from '@windlass/base';
-import type { Postgres, ResourceIdentity } from '@windlass/postgres';
-import { type Sql, sql } from '@windlass/postgres/sql';
+import type { NameSearch, Postgres, ResourceIdentity, Scope } from '@windlass/postgres';
+import { type Sql, selectMatches, sql } from '@windlass/postgres/sql';
 
 /** The deployments that have these identifiers, or had them last. In no order, and in any scope. */
 export function identifyByNames(
@@ -12,6 +12,17 @@ export function identifyByNames(
     postgres,
     sql`q.id = ANY(ARRAY(SELECT request_id FROM identifiers WHERE identifier = ANY(${identifiers}::text[])))`,
   );
+}
+
+/** The deployments in the scope that have either form of the name, or had it last. */
+export function searchByName(
+  postgres: Postgres,
+  scope: Scope,
+  search: NameSearch,
+): Promise<readonly ResourceIdentity[]> {
+  const isNewest = sql`q.id = (SELECT request_id FROM identifiers WHERE identifier = q.identifier)`;
+  const matches = selectMatches('q', sql`q.identifier`, scope, search);
+  return identify(postgres, sql`${isNewest} AND ${matches}`);
 }
 
 /** The request with this ID, and then the user's request with this idempotency key. In any scope. */

@@ -135,6 +135,50 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/namespaces/{namespace}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Check that a namespace is one of yours
+         * @description Use it to explain an empty list: a namespace of others looks empty.
+         *
+         *     Lowest role: none.
+         */
+        get: operations["checkNamespace"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/names/{identifier}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find a deployment or database by its name
+         * @description Searches your namespaces for either form of a name. With `role`, it also denies in advance what a change with that role would be denied. It returns 404 only for a namespace that is not yours. If it needs a namespace, the 400 has the member `namespaces`: either the name exists in several, or an admin would change what belongs to others in that one.
+         *
+         *     Lowest role in a team's namespace: reader.
+         */
+        get: operations["resolveName"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/deployments/requests/create": {
         parameters: {
             query?: never;
@@ -6564,6 +6608,25 @@ export interface components {
             /** @description Used if a request names no namespace. */
             defaultNamespace: string;
         };
+        /** @description The deployment or database that a name stands for. */
+        ResolvedName: {
+            /**
+             * @description The kind of the resource.
+             * @enum {string}
+             */
+            kind: "deployment" | "database";
+            /** @description The stored name, or the one with which to create it. */
+            name: string;
+            /** @description Where it is, or would be created. Null for an unknown ID. */
+            namespace: string | null;
+            /** @description The team that its namespace belongs to; null: none. */
+            team: string | null;
+            /**
+             * @description `deleted`: a deployment that only has its history. If `role` is higher than reader, it counts as `missing`. A deleted database is `present` while its data is kept.
+             * @enum {string}
+             */
+            state: "present" | "deleted" | "missing";
+        };
         /** @description The status of this region, limited to what the caller may see. */
         Overview: {
             /**
@@ -7206,6 +7269,177 @@ export interface operations {
                 };
             };
             403: components["responses"]["forbidden"];
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            410: components["responses"]["preview-closed"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    checkNamespace: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The namespace. */
+                namespace: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description You can read it. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            410: components["responses"]["preview-closed"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    resolveName: {
+        parameters: {
+            query?: {
+                /** @description By default a deployment, or else a database. */
+                kind?: "deployment" | "database";
+                /** @description By default all that you can read, except those of pools. */
+                namespace?: string;
+                /** @description The role that your next requests need. */
+                role?: "reader" | "responder" | "deployer" | "owner";
+            };
+            header?: never;
+            path: {
+                /** @description A name such as web or web.shop, or the ID of a database. */
+                identifier: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What the name stands for. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ResolvedName"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Permission denied. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
             410: components["responses"]["preview-closed"];
