@@ -50,7 +50,7 @@ export function rewordFailure(
 function findTerm(field: string, terms: Terms): string {
   if (field === 'header') return 'the token and the other headers';
   if (field === 'header.x-user-id') return 'the user ID';
-  const name = field.replace(/^(?:query|path)\./, '').replace(/^shortName$/, 'identifier');
+  const name = field.replace(/^(?:query|path)\./, '');
   const [, parameter] = /^config(?:\.|\[")(.+?)(?:"\])?$/.exec(name) ?? [];
   if (parameter !== undefined && terms.has('config')) return `--config ${parameter}`;
   // `name` is the new database, even if the command has an argument with that name.

@@ -18,6 +18,7 @@ import {
   identifyByNames,
   identifyByOperation,
   identifyLastInScope,
+  searchByName,
 } from './identify.ts';
 import { readLeader } from './leadership.ts';
 import {
@@ -63,6 +64,7 @@ export function createDatabaseStore(postgres: Postgres) {
       identifyLastInScope,
       identifyById,
       identifyByOperation,
+      searchByName,
       getDatabase,
       getLastDatabase,
       resolveDatabase,

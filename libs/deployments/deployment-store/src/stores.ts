@@ -45,6 +45,7 @@ import {
   identifyByNames,
   identifyByRequest,
   identifyLastInScope,
+  searchByName,
 } from './requests/identify.ts';
 import { listAppliedSpecs } from './requests/list-applied-specs.ts';
 import { listDatabaseUsers } from './requests/list-database-users.ts';
@@ -101,6 +102,7 @@ export function createDeploymentStores(postgres: Postgres) {
         identifyLastInScope,
         identifyByRequest,
         identifyByDeadLetter,
+        searchByName,
         getRequest,
         listRequests,
         getDeployment,

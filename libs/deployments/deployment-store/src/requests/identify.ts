@@ -1,7 +1,7 @@
 /** Finds out which deployment a name or an ID stands for, before the API knows the caller's scope. */
 import { isUuid } from '@windlass/base';
-import type { Postgres, ResourceIdentity, Scope } from '@windlass/postgres';
-import { inScope, type Sql, selectShortName, sql } from '@windlass/postgres/sql';
+import type { NameSearch, Postgres, ResourceIdentity, Scope } from '@windlass/postgres';
+import { inScope, type Sql, selectMatches, selectShortName, sql } from '@windlass/postgres/sql';
 
 /** The deployments that have these identifiers, or had them last. In no order, and in any scope. */
 export function identifyByNames(
@@ -22,6 +22,17 @@ export function identifyLastInScope(
 ): Promise<readonly ResourceIdentity[]> {
   const hasName = sql`${selectShortName(sql`q.identifier`)} = ${identifier} AND q.identifier = ${identifier}`;
   return identify(postgres, sql`${hasName} AND ${inScope('q', scope)} ORDER BY q.id DESC LIMIT 1`);
+}
+
+/** The deployments in the scope that have either form of the name, or had it last. */
+export function searchByName(
+  postgres: Postgres,
+  scope: Scope,
+  search: NameSearch,
+): Promise<readonly ResourceIdentity[]> {
+  const isNewest = sql`q.id = (SELECT request_id FROM identifiers WHERE identifier = q.identifier)`;
+  const matches = selectMatches('q', sql`q.identifier`, scope, search);
+  return identify(postgres, sql`${isNewest} AND ${matches}`);
 }
 
 /** The request with this ID, and then the user's request with this idempotency key. In any scope. */
