@@ -81,7 +81,7 @@ function addDatabaseTunnel(server: ApiServer, deps: Deps): void {
       action: 'database.tunnel',
       role: 'owner',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     }),
     schema: {
       tags: ['databases'],
@@ -104,7 +104,7 @@ function addReadOnlyTunnel(server: ApiServer, deps: Deps): void {
       action: 'database.read-only-tunnel',
       role: 'deployer',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     }),
     schema: {
       tags: ['databases'],
@@ -128,7 +128,7 @@ function addDeploymentTunnel(server: ApiServer, deps: Deps): void {
       action: 'deployment.tunnel',
       role: 'owner',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     }),
     schema: {
       tags: ['deployments'],
@@ -154,7 +154,7 @@ function addExec(server: ApiServer, deps: Deps): void {
       action: 'deployment.exec',
       role: 'owner',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     }),
     schema: {
       tags: ['deployments'],

@@ -56,7 +56,7 @@ export function listAuditRoute(
     config: {
       role: 'reader',
       target: { kind: 'none', namespace: 'query.namespace' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listAudit',

@@ -51,7 +51,7 @@ export function streamEventsRoute(
       action: 'events.stream',
       role: 'reader',
       target: { kind: 'request', name: 'query.request' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'streamEvents',

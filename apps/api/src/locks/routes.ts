@@ -20,7 +20,7 @@ export function lockRoutes(server: ApiServer, locks: LockDeps): void {
     config: {
       role: 'reader',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
       worksWithoutPostgres: true,
     },
     schema: {
@@ -50,7 +50,7 @@ export function lockRoutes(server: ApiServer, locks: LockDeps): void {
     config: {
       role: 'viewer',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
       worksWithoutPostgres: true,
     },
     schema: {
@@ -72,7 +72,7 @@ export function lockRoutes(server: ApiServer, locks: LockDeps): void {
       action: forceReleaseAction,
       role: 'responder',
       target: { kind: 'lock', name: 'body.key' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'forceReleaseLock',

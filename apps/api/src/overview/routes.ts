@@ -27,7 +27,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
     config: {
       role: 'reader',
       target: { kind: 'none', namespace: 'query.namespace' },
-      previews: 'always',
+      previews: 'allowed',
       worksWithoutPostgres: true,
     },
     schema: {
@@ -52,7 +52,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
     config: {
       role: 'reader',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
       worksWithoutPostgres: true,
     },
     schema: {

@@ -12,7 +12,7 @@ export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
       action: 'preview.list',
       role: 'reader',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listPreviews',
@@ -50,7 +50,7 @@ export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
       action: 'preview.close',
       role: 'deployer',
       target: { kind: 'preview', name: 'path.name', pool: 'path.pool' },
-      previews: 'while-closing',
+      previews: 'even-if-closed',
     },
     schema: {
       operationId: 'closePreview',

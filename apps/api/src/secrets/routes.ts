@@ -92,7 +92,7 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
       action: 'secret.list',
       role: 'reader',
       target: { kind: 'secret', namespace: 'path.namespace' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -159,7 +159,7 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
       action: 'secret.delete',
       role: 'owner',
       target: { kind: 'secret', name: 'path.name', namespace: 'path.namespace' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {

@@ -10,7 +10,7 @@ export function getStreamsRoute(server: ApiServer, streams: StreamDeps): void {
       action: 'streams.read',
       role: 'viewer',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
       worksWithoutPostgres: true,
     },
     schema: {

@@ -60,7 +60,7 @@ export function changeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
       action: 'database.delete',
       role: 'owner',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'deleteDatabase',

@@ -105,7 +105,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.connection',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -129,7 +129,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.credentials',
       role: 'owner',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -155,7 +155,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.read-only-credentials',
       role: 'deployer',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -182,7 +182,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.pods',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -207,7 +207,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.graphs',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -230,7 +230,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.events',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: eventsRateLimit,
     },
     schema: {
@@ -260,7 +260,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.logs',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -292,7 +292,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.backups',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -334,7 +334,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       action: 'database.drift',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {

@@ -63,7 +63,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
       action: 'database.operations',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listDatabaseOperations',
@@ -97,7 +97,7 @@ export function databaseOperationRoutes(server: ApiServer, deps: DatabaseDeps): 
       action: 'operation.read',
       role: 'reader',
       target: { kind: 'operation', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'getOperation',

@@ -45,7 +45,7 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
     config: {
       role: 'reader',
       target: { kind: 'none', namespace: 'query.namespace' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listDatabases',
@@ -66,7 +66,7 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
     config: {
       role: 'none',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listEngines',
@@ -92,7 +92,7 @@ export function readDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): void 
       action: 'database.read',
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'getDatabase',

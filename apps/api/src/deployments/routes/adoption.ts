@@ -97,7 +97,7 @@ export function adoptionRoutes(server: ApiServer, deps: DeploymentDeps): void {
     config: {
       role: 'viewer',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listUnknownObjects',

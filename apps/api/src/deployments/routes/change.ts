@@ -68,7 +68,7 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
       action: 'request.delete',
       role: 'owner',
       target: { kind: 'request', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'deleteDeploymentRequest',
@@ -94,7 +94,7 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
       action: 'deployment.delete',
       role: 'owner',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'deleteDeployment',

@@ -79,7 +79,7 @@ export function deadLetterRoutes(server: ApiServer, deps: Deps): void {
     config: {
       role: 'reader',
       target: { kind: 'none', namespace: 'query.namespace' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listDeadLetters',
@@ -101,7 +101,7 @@ export function deadLetterRoutes(server: ApiServer, deps: Deps): void {
       action: 'dead-letter.read',
       role: 'reader',
       target: { kind: 'dead-letter', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'getDeadLetter',
@@ -181,7 +181,7 @@ export function deadLetterRoutes(server: ApiServer, deps: Deps): void {
       action: 'dead-letter.drop',
       role: 'deployer',
       target: { kind: 'dead-letter', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'dropDeadLetter',

@@ -45,7 +45,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       action: 'deployment.pods',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -75,7 +75,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       action: 'deployment.graphs',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -102,7 +102,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       action: 'deployment.ingress',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -127,7 +127,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       action: 'deployment.logs',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {
@@ -149,7 +149,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       action: 'deployment.events',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: eventsRateLimit,
     },
     schema: {
@@ -176,7 +176,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       action: 'deployment.export',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {

@@ -44,7 +44,7 @@ export function readRequestRoutes(server: ApiServer, deps: DeploymentDeps): void
     config: {
       role: 'reader',
       target: { kind: 'none', namespace: 'query.namespace' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listDeploymentRequests',
@@ -73,7 +73,7 @@ export function readRequestRoutes(server: ApiServer, deps: DeploymentDeps): void
       action: 'request.read',
       role: 'reader',
       target: { kind: 'request', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'getDeploymentRequest',

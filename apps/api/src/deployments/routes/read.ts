@@ -48,7 +48,7 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
     config: {
       role: 'reader',
       target: { kind: 'none', namespace: 'query.namespace' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listDeployments',
@@ -78,7 +78,7 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
       action: 'deployment.read',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'getDeployment',
@@ -113,7 +113,7 @@ export function readDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): v
       action: 'deployment.history',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'listDeploymentRevisions',

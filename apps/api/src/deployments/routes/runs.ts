@@ -21,7 +21,7 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
       action: 'run.list',
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
-      previews: 'always',
+      previews: 'allowed',
       rateLimit: clusterRateLimit,
     },
     schema: {

@@ -45,7 +45,7 @@ function guarded(env: Headers, nowMs = () => 0) {
       getLastKnownTeams: getTeams,
     });
     const declare = (role: TeamRole) =>
-      ({ config: { role, target: { kind: 'none' }, previews: 'always' } }) as const;
+      ({ config: { role, target: { kind: 'none' }, previews: 'allowed' } }) as const;
     api.get('/', declare('reader'), (request, reply) => reply.send(request.caller));
     api.post('/', declare('deployer'), (request, reply) => reply.send(request.caller));
   });
@@ -96,14 +96,14 @@ function renew(roles: Record<string, TeamRole>, role: TeamRole, pool: Facts['poo
     access: { challenge: 'Bearer', authenticate: () => ({ ...readCaller(), needsTeam: true }) },
     teams: { getLastKnownTeams: () => readCaller().teams },
   };
-  const route = { role, target: { kind: 'deployment' }, previews: 'always' } as const;
+  const route = { role, target: { kind: 'deployment' }, previews: 'allowed' } as const;
   const target = { name: 'web', namespace: 'shop', resource: null, hiddenResource: null };
   const facts: Facts = {
     route,
     target,
     pool,
     furtherRole: null,
-    previewRule: 'always',
+    previewRule: 'allowed',
     isChange: false,
   };
   const request = { caller: readCaller(), routeOptions: { config: route }, facts };

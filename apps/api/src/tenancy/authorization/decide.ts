@@ -109,8 +109,8 @@ function confineTeams(role: Caller['role'], teams: CallerTeams, namespace: strin
 
 /** Whether the state of a pool's namespace allows a request with this rule. */
 export function isUsable({ state }: PreviewRecord, rule: PreviewRule, hasId: boolean): boolean {
-  if (state === 'open' || rule === 'while-closing') return true;
-  return rule === 'always' && !hasId;
+  if (state === 'open' || rule === 'even-if-closed') return true;
+  return rule === 'allowed' && !hasId;
 }
 
 function checkPreviewRules({ route, target, pool, previewRule }: Facts): WindlassError | null {

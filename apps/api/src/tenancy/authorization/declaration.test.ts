@@ -8,7 +8,7 @@ const complete = {
   action: 'deployment.read',
   role: 'reader',
   target: { kind: 'deployment', name: 'path.id' },
-  previews: 'always',
+  previews: 'allowed',
 } as const;
 const { role: _role, ...withoutRole } = complete;
 const { action: _action, ...withoutAction } = complete;

@@ -33,14 +33,14 @@ export type FurtherRole = { readonly role: TeamRole; readonly reason?: string };
 /**
  * Whether a request works in a namespace of a pool. `X-Preview-ID` always confines it to one.
  *
- * - `always`: also while no preview is open, as reads and deletions do. An ID must be that of an open one.
+ * - `allowed`: also while no preview is open, as reads and deletions are. But an ID must be that of an open one.
  * - `while-open`: only while a preview is open.
- * - `while-closing`: like `always`, but also with the ID of a preview that is being closed.
+ * - `even-if-closed`: like `allowed`, but also with the ID of a preview that is still being cleaned up.
  * - `never`: with the reason.
  *
  * An `occupied` namespace has no preview. There, only owners may do what usually needs a deployer.
  */
-export type PreviewRule = 'always' | 'while-open' | 'while-closing' | { readonly never: string };
+export type PreviewRule = 'allowed' | 'while-open' | 'even-if-closed' | { readonly never: string };
 
 /** A part of a request, such as `path.id` or `body.restore.database`. */
 type Field = `${'path' | 'query' | 'body'}.${string}`;

@@ -104,7 +104,7 @@ export function readFactsOfUse(
 ): Promise<Facts> {
   const { identifier, role } = question;
   // A rule for previews belongs to a route, so this uses the one that allows the most.
-  const route: Declaration = { role, target: { kind, name: 'path.id' }, previews: 'always' };
+  const route: Declaration = { role, target: { kind, name: 'path.id' }, previews: 'allowed' };
   const namespace = resource?.namespace ?? selected ?? deps.defaultNamespace;
   const id = isId(kind, identifier) ? identifier : qualifyName(shortName(identifier), namespace);
   const request = { caller: actAs(caller, role), method, headers, query: {}, body: null };

@@ -43,7 +43,7 @@ export function resolveNameRoute(server: ApiServer, deps: NameDeps): void {
       role: 'reader',
       // The handler searches for it, and then authorizes the role in the query.
       target: { kind: 'none', name: 'path.identifier', namespace: 'query.namespace' },
-      previews: 'always',
+      previews: 'allowed',
     },
     schema: {
       operationId: 'resolveName',

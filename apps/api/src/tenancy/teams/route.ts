@@ -69,7 +69,7 @@ export function meRoute(
     config: {
       role: 'none',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
       worksWithoutPostgres: true,
     },
     schema: {
@@ -92,7 +92,7 @@ export function checkNamespaceRoute(server: ApiServer, rules: NamespaceRules): v
     config: {
       role: 'none',
       target: { kind: 'none' },
-      previews: 'always',
+      previews: 'allowed',
       worksWithoutPostgres: true,
     },
     schema: {
