@@ -5,6 +5,7 @@ import type { AuditedResource } from '@windlass/postgres';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Caller } from '../common/http/caller.ts';
 import type { Target } from '../common/http/target.ts';
+import { AbortedWait } from '../common/use-cases/errors.ts';
 import { getDeclaration, readTarget } from '../tenancy/authorization/declaration.ts';
 import { RoleDenial } from '../tenancy/authorization/team-roles.ts';
 import type { Rejection, RejectionAudit } from './rejections.ts';
@@ -16,7 +17,7 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
     const { caller, target }: Partial<FastifyRequest> = request;
     const { config } = request.routeOptions;
     const { action = caller?.denial && 'login' } = config;
-    if (action !== undefined && caller !== undefined) {
+    if (action !== undefined && caller !== undefined && !(error instanceof AbortedWait)) {
       const written = readTarget(getDeclaration(config).target, request);
       const known = target ?? { ...written, resource: null, hiddenResource: null };
       rejections.record(toRejection(caller, action, known, error));

@@ -85,6 +85,16 @@ describe('a wait', () => {
     await eventually(async () => (await send(preview, `GET ${list}`)).body.items.length > 0);
     await close(preview);
     expect((await waiting).body.code).toBe('preview-closed');
+
+    // Rejections are audited in order, so the one of the wait would come before this one.
+    await send(preview, `DELETE ${path}`);
+    await eventually(async () => {
+      const { items } = (await send({}, `GET audit?target=web.${kind}-1`)).body;
+      expect(items).toMatchObject([
+        { action: expect.stringMatching(/delete$/) },
+        { outcome: 'accepted' },
+      ]);
+    });
   });
 
   it('continues for a deletion without the ID, which frees a closing namespace', async () => {

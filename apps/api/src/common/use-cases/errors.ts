@@ -6,10 +6,13 @@ export function payloadMismatch(): WindlassError {
   return new WindlassError('idempotency-payload-mismatch', detail);
 }
 
+/** The request itself was accepted, so the audit trail doesn't record this as its rejection. */
+export class AbortedWait extends WindlassError {}
+
 export function accessLost(): WindlassError {
   const detail =
     'You lost access to this resource while waiting. A change that was already accepted is still applied.';
-  return new WindlassError('not-found', detail);
+  return new AbortedWait('not-found', detail);
 }
 
 /** Null if there are no violations. */

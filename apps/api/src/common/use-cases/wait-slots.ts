@@ -9,6 +9,7 @@ import type { Caller } from '../http/caller.ts';
 import { toClaimant } from '../http/claimant.ts';
 import { createSlots, describeLimit } from '../http/slots.ts';
 import type { Command, Wait } from './command.ts';
+import { AbortedWait } from './errors.ts';
 import { isPreviewClosed, type PreviewReader, previewClosed } from './open-preview.ts';
 
 /** The state is also checked without a change in the feed, for example for a revoked role. */
@@ -111,7 +112,7 @@ export function createWaitSlots(options: {
       for (;;) {
         const hasFinished = await isDone();
         const isClosed = await nullIfUnavailable(isPreviewClosed(options.previews, caller));
-        if (isClosed) throw previewClosed();
+        if (isClosed) throw new AbortedWait('preview-closed', previewClosed().detail);
         if (hasFinished) return 'done';
         const leftMs = deadlineAtMs - monotonicMs();
         if (changes.isAborted()) return 'interrupted';
