@@ -121,6 +121,21 @@ describe('rejections of other teams and of lower roles', () => {
     ]);
   });
 
+  it('include attempts to copy a database, which tell the user nothing', async () => {
+    await createResources(api, 'ada', { name: 'gold', namespace: 'bank' });
+    for (const database of ['gold.bank', 'lead.bank']) {
+      const body = { name: 'copy.lab', engine: 'postgres', restore: { database } };
+      await api.call('eve', 'POST', '/api/v1/databases', { body });
+    }
+    const own = { target: 'copy.lab', namespace: null, detail: null };
+    await eventually(async () =>
+      expect(await listRejections('eve', 'target=copy.lab')).toMatchObject([own, own]),
+    );
+    expect(await listRejections('root', 'target=gold')).toMatchObject([
+      { userId: 'eve', target: 'copy.lab', detail: 'Tried: gold.bank.' },
+    ]);
+  });
+
   it("can't be hidden among requests for invented names", async () => {
     await createResources(api, 'ada', { name: 'vault', namespace: 'bank' });
     const names = Array.from({ length: 60 }, (_, index) => (index === 50 ? 'vault' : `x${index}`));

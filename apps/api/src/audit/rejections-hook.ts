@@ -34,8 +34,10 @@ export function toRejection(
   error: unknown,
 ): Rejection {
   const denial = error instanceof RoleDenial ? error : null;
-  const namespace = denial?.namespace ?? findAccessibleNamespace(caller, target);
-  const tried = findTriedResource(caller, target);
+  // A copy would have all the data of its source, so the attempt belongs in that trail.
+  const subject = target.source ?? target;
+  const namespace = denial?.namespace ?? findAccessibleNamespace(caller, subject);
+  const tried = findTriedResource(caller, subject);
   const mayName = tried !== null && (namespace === null || namespace === tried.namespace);
   return {
     caller,

@@ -19,7 +19,7 @@ const queueMax = 1_000;
 /** A crash loses the counts of this time. */
 const summaryMs = 2_000;
 /** The resources that a summary names. With 256 characters each, it stays below 20 KiB. */
-const summarizedResourcesMax = 50;
+export const summarizedResourcesMax = 50;
 /** Maximum length of a stored target. Identifiers have up to 127 characters, request IDs 200. */
 export const targetLengthMax = 256;
 

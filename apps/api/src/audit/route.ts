@@ -26,7 +26,7 @@ import {
 } from '../common/http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import type { TargetDeps } from '../tenancy/authorization/find-target.ts';
-import { targetLengthMax } from './rejections.ts';
+import { summarizedResourcesMax, targetLengthMax } from './rejections.ts';
 
 const querySchema = listQuery({
   ...namespaceQuery,
@@ -137,7 +137,8 @@ function presentAudit({ resources, ...record }: AuditRecord): AuditEntry {
   const isTarget = (each: AuditedResource) =>
     each.namespace === namespace && [target, shortName(target)].includes(each.name);
   if (resources.every(isTarget)) return { ...record, at: at.toISOString() };
-  const tried = `Tried: ${resources.map(formatResource).join(', ')}.`;
+  const rest = resources.length === summarizedResourcesMax ? ', and possibly more' : '';
+  const tried = `Tried: ${resources.map(formatResource).join(', ')}${rest}.`;
   const detail = record.detail === null ? tried : `${record.detail} ${tried}`;
   return { ...record, at: at.toISOString(), detail };
 }

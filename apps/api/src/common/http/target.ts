@@ -18,6 +18,8 @@ export type Target = {
   readonly resource: ResourceIdentity | null;
   /** The one that the caller can't see. Only for the audit trail: no response may depend on it. */
   readonly hiddenResource: ResourceIdentity | null;
+  /** For a copy of a database: the one that it is restored from. */
+  readonly source?: Target;
 };
 
 /**

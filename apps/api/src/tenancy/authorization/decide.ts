@@ -128,7 +128,7 @@ function checkPreviewRules({ route, target, pool, previewRule }: Facts): Windlas
   const message = `must be ${qualifyName(shortName(target.name), namespace)}`;
   return new WindlassError(
     'validation-failed',
-    'In a preview, a name must include its namespace.',
+    "In a preview, a name must end in the preview's namespace.",
     {
       fields: [{ field: field.replace(/^body\./, ''), message }],
     },

@@ -1,5 +1,5 @@
 /** Finds the resource and the namespace that a request is about. Read next: decide.ts. */
-import { isUuid, listNameForms, shortName } from '@windlass/base';
+import { isUuid, listNameForms, shortName, splitIdentifier } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { RequestStore } from '@windlass/deployment-store';
 import { isInScope, type ResourceIdentity } from '@windlass/postgres';
@@ -31,17 +31,28 @@ export async function findTarget(
   request: RequestParts,
 ): Promise<Target> {
   const written = readTarget(declared, request);
-  const source = written.namespace === null ? readField(request, declared.copyOf) : null;
-  const original =
-    source && (await deps.databases.getLastDatabase(toReadScope(viewpoint.caller), source));
+  const source = await findSource(deps, viewpoint, readField(request, declared.copyOf), written);
   const defaultNamespace =
-    viewpoint.previewNamespace ?? (original ? original.namespace : deps.defaultNamespace);
+    viewpoint.previewNamespace ?? source?.resource?.namespace ?? deps.defaultNamespace;
   const found = await findResource({ ...deps, defaultNamespace }, viewpoint, declared, written);
   // If these two differ, the use case rejects the request, because no resource can move.
   const namespace = written.namespace ?? found.resource?.namespace ?? null;
-  const lacksSource = source !== null && !original;
-  if (namespace !== null || !declared.creates || lacksSource) return { ...found, namespace };
-  return { ...found, namespace: defaultNamespace };
+  const createsByDefault = declared.creates && source?.resource !== null;
+  const fallback = createsByDefault ? defaultNamespace : null;
+  return { ...found, namespace: namespace ?? fallback, ...(source && { source }) };
+}
+
+/** The database that a copy is restored from. A plain name is in the copy's namespace, if it has one. */
+async function findSource(
+  deps: TargetDeps,
+  viewpoint: Viewpoint,
+  name: string | null,
+  copy: WrittenTarget,
+): Promise<Target | null> {
+  if (name === null) return null;
+  const namespace = splitIdentifier(name).namespace ?? copy.namespace;
+  const found = await findResource(deps, viewpoint, { kind: 'database' }, { name, namespace });
+  return { ...found, namespace: found.resource?.namespace ?? namespace };
 }
 
 type Found = Omit<Target, 'namespace'>;
