@@ -24,6 +24,8 @@ const MESSAGE_BYTES_MAX = 128 * 1024;
 const UNREAD_MESSAGES_MAX = 4;
 /** The API watches the pod for 5 seconds. */
 const EXPLANATION_MS_MAX = 10_000;
+/** The API may notice that a resource or preview is gone before its pod shows a cause. */
+const EXPLAINING_REASONS = ['pod-stopped', 'connection-lost', 'access-lost', 'preview-closed'];
 
 export type PodSocket = {
   /** The caller must close it. */
@@ -128,7 +130,7 @@ export function requestExplanation(socket: WebSocket): Promise<string | null> {
     const { reason, message } = JSON.parse(String(data));
     // `finished` may have been on its way already.
     if (reason === 'finished') return;
-    resolve(['pod-stopped', 'connection-lost'].includes(reason) ? message : null);
+    resolve(EXPLAINING_REASONS.includes(reason) ? message : null);
   });
   socket.send(JSON.stringify({ explain: true }));
   return raceDeadline(promise, EXPLANATION_MS_MAX, () => null);

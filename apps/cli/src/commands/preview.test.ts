@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import { expect, it } from 'vitest';
 import { WebSocketServer } from 'ws';
+import { ExecChannel, encodeMessage } from '../channels.ts';
 import { runWindlass } from '../testing/run.ts';
 import { request, type StubResponse, standIn } from '../testing/stand-in.ts';
 import { parseDocuments } from '../text/documents.ts';
@@ -119,6 +120,20 @@ it('stops a tunnel when a connection finds that the preview is closed', async ()
   const { code, stderr } = await runWindlass(line, env, '', { stdout: useTunnel });
   expect(`${code} ${stderr}`).toMatch(/^3 .*error: It is closed/s);
 });
+
+it.each(['preview-closed', 'access-lost'])(
+  'says why a command was killed, if the API reports %s before the pod shows a cause',
+  async (reason) => {
+    const { server, run } = await standIn([list(preview)]);
+    const killed = { reason: 'NonZeroExitCode', details: { causes: [{ message: '137' }] } };
+    new WebSocketServer({ server }).on('connection', (socket) => {
+      socket.send(encodeMessage(ExecChannel.Status, Buffer.from(JSON.stringify(killed))));
+      socket.once('message', () => socket.send(JSON.stringify({ reason, message: 'It is gone.' })));
+    });
+    const { code, stderr } = await run('--preview pr-1 exec web -- sleep 60');
+    expect(`${code} ${stderr}`).toBe('137 error: The command ended with code 137. It is gone.\n');
+  },
+);
 
 it('explains a deployment once, although both forms of its name find it', async () => {
   const texts = { title: '', summary: '', stillWorks: null, causes: [], next: [] };
