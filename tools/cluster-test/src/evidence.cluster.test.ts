@@ -1,8 +1,9 @@
 /** A crash is still explained after a rollback has removed its pods. */
+import { assert } from '@windlass/base';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { installApplicationTeam, shopImage } from './application-team.test-support.ts';
 import { kubectl } from './cluster.ts';
-import { connectAccount, type Windlass } from './windlass.ts';
+import { connectAccount, createAccountToken, type Windlass } from './windlass.ts';
 
 const namespace = 'evidence';
 const inTeam = ['-n', namespace];
@@ -19,7 +20,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  const names = ['web', 'quick', 'hungry', 'first'];
+  const names = ['web', 'quick', 'hungry', 'first', 'written', 'copied', 'migrated'];
   await Promise.all(names.map((name) => ada.run('delete', name, '--yes', ...inTeam)));
 });
 
@@ -35,6 +36,21 @@ function apply(deployment: string, fields: object, ...args: string[]) {
 async function listPods(name: string): Promise<string[]> {
   const table = await kubectl(...inTeam, 'get', 'pods');
   return table.split('\n').filter((row) => row.startsWith(`${name}-`));
+}
+
+/** The responses about a deployment that anybody in its team can poll without an audit entry. */
+async function readUnaudited(name: string): Promise<string> {
+  const id = `${name}.${namespace}`;
+  const parts = ['', '/pods', '/events', '/runs', '/history'];
+  const paths = [...parts.map((part) => `deployments/${id}${part}`), `why/${id}`, 'overview'];
+  const headers = { authorization: `Bearer ${await createAccountToken('ken')}` };
+  let text = '';
+  for (const path of paths) {
+    const response = await fetch(`${ken.url}/api/v1/${path}`, { headers });
+    assert(response.ok, `${path} can be read`);
+    text += await response.text();
+  }
+  return text;
 }
 
 async function isInDump(text: string, ...options: string[]): Promise<boolean> {
@@ -90,6 +106,29 @@ describe('the evidence', { concurrent: true, timeout: 400_000 }, () => {
     expect(await read('why', 'hungry')).toMatch(/container cache .*exit code 137/);
     expect(await read('logs', 'hungry', '-p')).toBe('filling\n');
   });
+
+  // The shell computes the message, so that it isn't in the spec.
+  const writes = shell('echo starting; echo secret$((6 * 9)) > /dev/termination-log; exit 3');
+  const prints = shell('echo starting; echo secret$((6 * 9)); exit 3');
+  it.for([
+    ['written', writes],
+    ['copied', { ...prints, terminationMessagePolicy: 'FallbackToLogsOnError' }],
+    ['migrated', { release: writes }],
+  ] as const)(
+    'has a termination message only in the audited log: %s',
+    async ([name, fields], { expect }) => {
+      expect(await apply(name, {})).toMatchObject({ exitCode: 0 });
+      expect(await apply(name, fields)).toMatchObject({ exitCode: 1 });
+      expect(await readUnaudited(name)).not.toContain('secret54');
+
+      const [release] = JSON.parse(await read('get', 'runs', name, '--output=json')).items;
+      const source = release ? `--run=${release.name}` : '--previous';
+      await expect.poll(() => read('logs', name, source), slowly).toBe('starting\nsecret54\n');
+      const trail = await read('get', 'audit', name);
+      expect(trail).toMatch(/ken +deployment.logs .* accepted/);
+      expect(trail).not.toContain('secret54');
+    },
+  );
 
   it('includes a row for a first release that runs, and then fails', async ({ expect }) => {
     await apply('first', { release: shell('sleep 30; exit 4') }, '--no-wait');

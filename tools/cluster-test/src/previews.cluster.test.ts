@@ -7,9 +7,11 @@ import { readTraefikAddress } from './add-ons.ts';
 import { installApplicationTeam, shopImage } from './application-team.test-support.ts';
 import { kubectl } from './cluster.ts';
 import { root } from './settings.ts';
-import { connectAccount, type Windlass } from './windlass.ts';
+import { connectAccount, createAccountToken, type Windlass } from './windlass.ts';
 
-type Preview = Readonly<Record<'name' | 'namespace' | 'state' | 'url' | 'expiresAt', string>>;
+type Preview = Readonly<
+  Record<'id' | 'name' | 'namespace' | 'state' | 'url' | 'expiresAt', string>
+>;
 
 const pool = 'shop-preview';
 const slowly = { timeout: 420_000, interval: 5_000 };
@@ -133,4 +135,28 @@ it('lets the other preview expire', async () => {
   await expect.poll(renew, slowly).toBeLessThan(Date.now() + hourMs);
   await expectCleanedUp(second);
   await expectOrders(successor, 1);
+});
+
+it('ends commands, followed logs and event streams with their preview', async () => {
+  const owner = await connectAccount('ada');
+  const inPreview = `--preview=${successor.name}`;
+  const command = owner.run('exec', 'worker', inPreview, '--', 'sh', '-c', '>/tmp/open; sleep 900');
+  const log = deployer.run('logs', 'worker', inPreview, '--follow');
+  const authorization = `Bearer ${await createAccountToken('linus')}`;
+  const headers = { authorization, 'x-preview-id': successor.id };
+  const openEvents = () => fetch(`${deployer.url}/api/v1/events`, { headers });
+  const events = await openEvents();
+  expect(events.status).toBe(200);
+  const inWorker = ['-n', successor.namespace, 'exec', 'deployment/worker', '--'];
+  await expect.poll(() => kubectl(...inWorker, 'ls', '/tmp'), slowly).toContain('open');
+  const readTrail = () => deployer.succeed('get', 'audit', 'worker', inPreview);
+  await expect.poll(readTrail, slowly).toContain('deployment.logs');
+
+  await deployer.succeed('preview', 'down', successor.name);
+  // The pod may be gone before the API's next check of the preview.
+  const cause = /preview is not open|was replaced or deleted/;
+  expect((await command).stderr).toMatch(cause);
+  expect((await log).stderr).toMatch(cause);
+  await events.text();
+  expect(await (await openEvents()).json()).toMatchObject({ code: 'preview-closed' });
 });

@@ -22,6 +22,8 @@ const blog = {
   quota: { 'requests.memory': '512Mi' },
   allowFrom: ['shop'],
 };
+/** Kubernetes turns `$$` in a variable into `$`. */
+const admins = 'a$$b@example.com,jürgen@example.com';
 const locksAddress = 'lockmgr.windlass.svc:9090';
 /** Has no team, like the namespace of an ingress controller. */
 const infrastructure = 'windlass-clients';
@@ -55,6 +57,11 @@ it('adds a team without replacing a pod', async () => {
   ]);
   expect(await listPods()).toBe(before);
   await helm('test', 'windlass', '-n', 'windlass');
+});
+
+it("passes the admins' IDs to the API unchanged", async () => {
+  const inApi = ['-n', 'windlass', 'exec', 'deployment/windlass-api', '--'];
+  expect(await kubectl(...inApi, 'node', '--print', 'process.env.ADMIN_USERS')).toContain(admins);
 });
 
 it('lets each team deploy with its domain, and only to its own namespace', async () => {
@@ -169,7 +176,8 @@ it('admits connections from the team, `allowFrom` and the infrastructure only', 
 /** Also upgrades. */
 function install(teams: object): Promise<string> {
   const worker = { settings: { IGNORE_MISSING_METRICS: true } };
-  return installPlatform({ global: { locks: true }, worker, teams });
+  const api = { settings: { ADMIN_USERS: admins } };
+  return installPlatform({ global: { locks: true }, api, worker, teams });
 }
 
 async function logIn(account: string, namespace: string): Promise<Windlass> {
