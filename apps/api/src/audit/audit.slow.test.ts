@@ -57,6 +57,18 @@ describe('the audit trail', () => {
   });
 });
 
+it("doesn't record the polling of a deployment that isn't in the cluster, except for its logs", async () => {
+  await api.call('poller', 'PUT', `${deployments}/polled`, { body: { image: 'nginx:1' } });
+  for (const path of ['', '/pods', '/events', '/logs'])
+    expect((await api.call('poller', 'GET', `${deployments}/polled${path}`)).status).toBe(404);
+  await eventually(async () =>
+    expect((await api.call('poller', 'GET', '/api/v1/audit')).body.items).toMatchObject([
+      { action: 'deployment.logs', outcome: 'not-found' },
+      { outcome: 'accepted' },
+    ]),
+  );
+});
+
 it('records who has joined and left a team, once, and only for that team', async () => {
   const own = { namespace: 'shop', team: 'shop', users: ['eve'] };
   const other = { namespace: 'pay', team: 'pay', users: ['ada'] };

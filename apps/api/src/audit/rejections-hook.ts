@@ -2,7 +2,7 @@
 import { shortName } from '@windlass/base';
 import { getErrorCode } from '@windlass/errors';
 import type { AuditedResource } from '@windlass/postgres';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from 'fastify';
 import type { Caller } from '../common/http/caller.ts';
 import type { Target } from '../common/http/target.ts';
 import { AbortedWait } from '../common/use-cases/errors.ts';
@@ -17,13 +17,21 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
     const { caller, target }: Partial<FastifyRequest> = request;
     const { config } = request.routeOptions;
     const { action = caller?.denial && 'login' } = config;
-    if (action !== undefined && caller !== undefined && !(error instanceof AbortedWait)) {
+    if (action !== undefined && caller !== undefined) {
       const written = readTarget(getDeclaration(config).target, request);
       const known = target ?? { ...written, resource: null, hiddenResource: null };
-      rejections.record(toRejection(caller, action, known, error));
+      const isRejection = !(error instanceof AbortedWait) && !isPolling(config, known, error);
+      if (isRejection) rejections.record(toRejection(caller, action, known, error));
     }
     done();
   });
+}
+
+/** A reader waits for a resource of theirs that isn't in the cluster yet, or is no longer there. */
+function isPolling(config: FastifyContextConfig, target: Target, error: unknown): boolean {
+  const isPlainRead = config.role === 'reader' && !config.auditsReads;
+  const isOwn = target.resource !== null && target.hiddenResource === null;
+  return isPlainRead && isOwn && ['not-found', 'conflict'].includes(getErrorCode(error));
 }
 
 /** The user reads the entry too, so it shows them nothing that they couldn't already see. */

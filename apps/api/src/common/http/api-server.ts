@@ -31,6 +31,8 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Name of this route in the audit trail. Without it, rejections aren't recorded. */
     action?: string;
+    /** Its handler audits each read, so the trail also gets each read that fails. */
+    auditsReads?: boolean;
     /** Serves admins and viewers during an outage of PostgreSQL, with the last known teams. */
     worksWithoutPostgres?: boolean;
   }

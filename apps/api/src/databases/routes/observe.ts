@@ -258,6 +258,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
     exposeHeadRoute: false,
     config: {
       action: 'database.logs',
+      auditsReads: true,
       role: 'reader',
       target: { kind: 'database', name: 'path.id' },
       previews: 'allowed',

@@ -125,6 +125,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
     exposeHeadRoute: false,
     config: {
       action: 'deployment.logs',
+      auditsReads: true,
       role: 'reader',
       target: { kind: 'deployment', name: 'path.id' },
       previews: 'allowed',
