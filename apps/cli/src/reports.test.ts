@@ -58,11 +58,11 @@ describe('a database with an archive', () => {
 it('shows the fields that an adoption would set, or why it would be rejected', async () => {
   const line = 'db adopt shop/orders --dry-run';
   const operations = [{ change: { replicas: 3, cpu: null, storage: '5Gi' } }];
-  const me = { userId: 'ada', role: 'user', teams: [], namespaces: [{ name: 'shop' }] };
-  const accepted = await run(line, { me, adopt: { valid: true, problems: [], operations } });
+  const orders = { name: 'orders.shop', state: 'missing' };
+  const accepted = await run(line, { orders, adopt: { valid: true, problems: [], operations } });
   expect(accepted.stdout).toMatch(/would be adopted.*\n +replicas: 3\n +storage: 5Gi\n$/);
   const problems = [{ code: 'conflict', field: null, message: 'Helm manages it.' }];
-  const rejected = await run(line, { me, adopt: { valid: false, problems, operations: [] } });
+  const rejected = await run(line, { orders, adopt: { valid: false, problems, operations: [] } });
   expect(rejected).toEqual({ code: 3, stdout: '', stderr: expect.stringContaining('Helm') });
 });
 
