@@ -1,6 +1,7 @@
 /** The error of a failed command: a message for people, and a code for programs. */
 import { ApiProblem, ApiUnreachable, type ProblemField } from '@windlass/api-client';
 import { type ErrorEntry, ExitCode, errorRegistry } from '@windlass/errors';
+import { type Endpoint, formatSteps } from './text/next-steps.ts';
 
 /** The CLI's own error codes. All others come from the API. */
 const ownCodes: Readonly<Record<string, ExitCode>> = {
@@ -82,7 +83,13 @@ export function getRootMessage(error: unknown): string {
 }
 
 /** The API's URL, and hints for connection errors (`address`) and for 401s (`login`). */
-export type Advice = { readonly url: string; readonly address: string; readonly login: string };
+export type Advice = {
+  readonly url: string;
+  readonly address: string;
+  readonly login: string;
+  /** For the commands in an error's next steps. There is none during a login. */
+  readonly endpoint?: Endpoint;
+};
 
 export function toFailure(error: unknown, advice: Advice | null): Failure {
   if (error instanceof Failure) return error;
@@ -108,9 +115,12 @@ export function toFailure(error: unknown, advice: Advice | null): Failure {
 }
 
 function problemToFailure(problem: ApiProblem, advice: Advice): Failure {
-  const { status, code, detail, errors } = problem;
-  const login = status === 401 ? [advice.login] : [];
-  if (code !== 'unexpected-answer') return new Failure(code, detail, { errors, notes: login });
+  const { status, code, detail, errors, next } = problem;
+  if (code !== 'unexpected-answer') {
+    const { url, endpoint = { url, context: null } } = advice;
+    const notes = status === 401 ? [advice.login] : formatSteps(next, endpoint);
+    return new Failure(code, detail, { errors, notes });
+  }
   const text = `The response from ${advice.url} (HTTP ${status}) did not come from the Windlass API.`;
   if (status === 401 || status === 403) {
     const proxy =

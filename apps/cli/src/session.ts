@@ -1,4 +1,5 @@
 /** What every command gets. This module, and all that it imports, is loaded when a command runs. */
+import type { Schemas } from '@windlass/api-client';
 import { shortName } from '@windlass/base';
 import { chooseNamespace, readTarget } from './config.ts';
 import { type Api, connect, requireConfirmation } from './connect.ts';
@@ -7,9 +8,11 @@ import type { CommonOptions, Io } from './io.ts';
 import { createOutput, errorText, type Output, protectTerminal } from './output.ts';
 import { findPreview, type SelectedPreview, selectPreview } from './previews.ts';
 import { withProxy } from './target-proxy.ts';
-import { addContext, type Endpoint } from './text/next-steps.ts';
-import { inTermsOfCommand, rewordFailure, type Terms } from './text/terms.ts';
+import { type Endpoint, formatSteps } from './text/next-steps.ts';
+import { inTermsOfCommand, type Terms } from './text/terms.ts';
 import { trackChanges } from './unconfirmed.ts';
+
+type Warning = { readonly message: string; readonly next?: readonly Schemas['NextStep'][] };
 
 export type Session = {
   readonly api: Api;
@@ -26,7 +29,7 @@ export type Session = {
   /** From --accept-risk: the query of each change of a deployment. */
   readonly risk: { readonly acceptRisk?: 'all' };
   /** Prints each warning once, although the dry run and the rollout both report it. */
-  readonly warn: (deployment: string, warnings?: readonly { readonly message: string }[]) => void;
+  readonly warn: (deployment: string, warnings?: readonly Warning[]) => void;
   /** Separate from `io.stdout`, which would strip the escape sequence. */
   readonly clearScreen: () => void;
 };
@@ -58,7 +61,7 @@ export async function withSession<Result>(
       risk: options.acceptRisk ? { acceptRisk: 'all' } : {},
       warn: createWarn(out, endpoint),
       endpoint,
-      advice: target,
+      advice: { ...target, endpoint },
       clearScreen,
       namespace,
       hasNamespaceOption: options.namespace !== undefined,
@@ -88,6 +91,7 @@ export async function withPreview<Result>(
     api: anywhere.api.withHeaders({ 'x-preview-id': preview.id }),
     warn: createWarn(anywhere.out, endpoint),
     endpoint,
+    advice: { ...anywhere.advice, endpoint },
     namespace,
     hasNamespaceOption: true,
     preview,
@@ -98,7 +102,7 @@ export async function withPreview<Result>(
     const failure = toFailure(error, session.advice);
     // Its notes would suggest commands for things that are being deleted.
     if (failure.code === 'preview-closed') throw new Failure(failure.code, failure.message);
-    throw rewordFailure(failure, endpoint);
+    throw failure;
   }
 }
 
@@ -119,10 +123,11 @@ async function runTracked<Result>(
 function createWarn(out: Output, endpoint: Endpoint): Session['warn'] {
   const printed = new Set<string>();
   return (deployment, warnings = []) => {
-    for (const { message } of warnings) {
-      const text = addContext(message, { ...endpoint, namespace: null });
-      const line = `warning: deployment ${shortName(deployment)}: ${text}`;
-      if (!printed.has(line)) out.note(line);
+    for (const { message, next } of warnings) {
+      const line = `warning: deployment ${shortName(deployment)}: ${message}`;
+      if (printed.has(line)) continue;
+      out.note(line);
+      for (const step of formatSteps(next, endpoint)) out.note(`  ${step}`);
       printed.add(line);
     }
   };
@@ -138,7 +143,7 @@ export async function runTask(
   try {
     return (await task(protectTerminal(io))) ?? 0;
   } catch (error) {
-    const failure = inTermsOfCommand(toFailure(error, null), terms, options);
+    const failure = inTermsOfCommand(toFailure(error, null), terms);
     createOutput(protectTerminal(io), options.output).fail(failure);
     return failure.exitCode;
   }

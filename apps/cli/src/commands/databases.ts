@@ -101,7 +101,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const body = { namespace, resource, ...defined({ engine, owner }) };
   const data = await bodyOf(session.api.POST('/api/v1/databases/{id}/adopt', { params, body }));
   if (!('valid' in data)) return report(session, data, options);
-  assertValid(data);
+  assertValid(session, data);
   const fields = Object.entries(data.operations[0]?.change ?? {}).filter(([, value]) => value);
   const lines = [
     `database ${formatIdentifier(id)} would be adopted, and no pod restarts`,

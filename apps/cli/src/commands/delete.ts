@@ -94,9 +94,9 @@ async function fetchAfterDeletion(session: Session, id: string, options: DeleteO
 }
 
 /** The API has none for databases. */
-async function dryRunDeletion({ api }: Session, { kind, name }: Document) {
+async function dryRunDeletion(session: Session, { kind, name }: Document) {
   if (kind === 'database') return;
   const params = { path: { id: name }, query: { dryRun: 'server' } } as const;
-  const dryRun = await bodyOf(api.DELETE('/api/v1/deployments/{id}', { params }));
-  if ('valid' in dryRun) assertValid(dryRun);
+  const dryRun = await bodyOf(session.api.DELETE('/api/v1/deployments/{id}', { params }));
+  if ('valid' in dryRun) assertValid(session, dryRun);
 }

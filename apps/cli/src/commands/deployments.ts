@@ -6,6 +6,7 @@ import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
+import { formatSteps } from '../text/next-steps.ts';
 import { patchImage, suggestRestart } from './image.ts';
 import {
   defined,
@@ -208,7 +209,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
     /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];
   if (warning !== undefined) session.out.note(`warning: ${warning}`);
   if (!('valid' in response)) return report(session, response, options);
-  const view = dryRunView(id, 'adopted', response);
+  const view = dryRunView(session, id, 'adopted', response);
   const lines = [
     `deployment ${formatIdentifier(id)} would be adopted: nothing changes, and no pod restarts`,
   ];
@@ -219,21 +220,33 @@ export async function adopt(session: Session, text: string, options: AdoptOption
 }
 
 /** @throws Failure if the API would reject the change */
-export function assertValid({ problems }: Pick<Schemas['DryRun'], 'problems'>): void {
+export function assertValid(
+  { endpoint }: Session,
+  { problems }: Pick<Schemas['DryRun'], 'problems'>,
+): void {
   if (problems[0] === undefined) return;
   const errors = problems.map(({ code, field, message }) => ({
     field: code === 'unsafe-change' ? '' : (field ?? ''),
     message,
   }));
-  throw new Failure(problems[0].code, 'The change would be rejected.', { errors });
+  const notes = formatSteps(
+    problems.flatMap(({ next = [] }) => next),
+    endpoint,
+  );
+  throw new Failure(problems[0].code, 'The change would be rejected.', { errors, notes });
 }
 
 function formatBriefly(value: unknown): string | null {
   return value === null ? null : formatValue(value).replace(/(?<=^.{200}).+/s, '…');
 }
 
-export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']): View {
-  assertValid(dryRun);
+export function dryRunView(
+  session: Session,
+  name: string,
+  verb: string,
+  dryRun: Schemas['DryRun'],
+): View {
+  assertValid(session, dryRun);
   // If the spec stays the same, the cluster may still be repaired.
   const repairs = dryRun.diff.map(({ path, before, after }) => ({
     field: path,

@@ -84,7 +84,7 @@ async function dryRunDatabase(session: Session, document: Document, earlier: Ear
   };
   const dryRun = await bodyOf(session.api.PUT('/api/v1/databases/{id}', init));
   if (!('valid' in dryRun)) throw new Error('the API ignored the dry run');
-  assertValid(dryRun);
+  assertValid(session, dryRun);
   await warnIfArchiveEnds(session, name, init.body);
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
   if (!isNew) earlier.newDatabases.delete(name);
@@ -138,7 +138,7 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
   const mayUseNewDatabase = (!dryRun.valid || dryRun.warnings) && earlier.newDatabases.size > 0;
   if (mayUseNewDatabase || earlier.readOnlyLogins.size > 0) {
     const namespace = request?.namespace ?? (await findNewNamespace(session, name));
-    const { known, usesNewLogin } = replaceNewVariables(body, namespace, earlier);
+    const { known, usesNewLogin } = replaceNewVariables(session, body, namespace, earlier);
     if (!isDeepStrictEqual(known, body)) dryRun = await send(known);
     if (usesNewLogin) dryRun = hideChanges(dryRun);
   }
@@ -157,7 +157,12 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
     ({ field, before, after }) => countsReplicas(field) && Number(after) < Number(before),
   );
   const verb = chooseVerb(request === null, dryRun);
-  return dryRunView(name, verb, { ...dryRun, problems, warnings, valid: problems.length === 0 });
+  return dryRunView(session, name, verb, {
+    ...dryRun,
+    problems,
+    warnings,
+    valid: problems.length === 0,
+  });
 }
 
 /**
@@ -166,7 +171,12 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
  *
  * @throws Failure if a variable needs a read-only login that the earlier documents leave off
  */
-function replaceNewVariables(body: Document['body'], namespace: string, earlier: Earlier) {
+function replaceNewVariables(
+  session: Session,
+  body: Document['body'],
+  namespace: string,
+  earlier: Earlier,
+) {
   const problems: Problem[] = [];
   let usesNewLogin = false;
   const known = mapDatabaseVariables(body, (variable, database) => {
@@ -183,7 +193,7 @@ function replaceNewVariables(body: Document['body'], namespace: string, earlier:
     usesNewLogin = true;
     return { ...variable, database: reference };
   });
-  assertValid({ problems });
+  assertValid(session, { problems });
   return { known, usesNewLogin };
 }
 

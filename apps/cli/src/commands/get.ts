@@ -10,7 +10,7 @@ import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { ago, aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
-import { addContext, commandLine, type Endpoint } from '../text/next-steps.ts';
+import { commandLine, type Endpoint } from '../text/next-steps.ts';
 import { restoreTestLines } from '../text/restore-tests.ts';
 import { findLock } from './locks.ts';
 import {
@@ -227,12 +227,9 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const lines = [...view.lines, ...recoveryWindowLines(data)];
     return { ...view, data: { ...data, items: data.items.slice(0, view.names.length) }, lines };
   },
-  drift: async ({ api, endpoint }, { name }) => {
+  drift: async ({ api }, { name }) => {
     const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/drift', withId(name)));
-    return toListView(
-      tables.drift,
-      items.map((each) => ({ ...each, reason: addContext(each.reason, endpoint) })),
-    );
+    return toListView(tables.drift, items);
   },
   connection: async ({ api }, { name }) => {
     const data = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(name)));

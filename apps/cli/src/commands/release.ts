@@ -3,7 +3,7 @@ import type { Schemas, WaitedRequest } from '@windlass/api-client';
 import { pause } from '@windlass/base';
 import { toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { addContext, quote } from '../text/next-steps.ts';
+import { quote } from '../text/next-steps.ts';
 import { followRun } from './follow-run.ts';
 
 type Change = { readonly request: Schemas['DeploymentRequest']; readonly changed: boolean };
@@ -115,12 +115,11 @@ async function printRelease(
 }
 
 export function printDataWarning(
-  { out, endpoint }: Session,
+  { out }: Session,
   from: Pick<Schemas['DryRun'], 'dataWarning'>,
 ): void {
   if (from.dataWarning === undefined) return;
   out.note(`warning: ${from.dataWarning.message}`);
   const { releases, restores = [] } = from.dataWarning;
-  for (const { message } of [...releases, ...restores])
-    out.note(`  ${addContext(message, endpoint)}.`);
+  for (const { message } of [...releases, ...restores]) out.note(`  ${message}.`);
 }

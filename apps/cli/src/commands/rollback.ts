@@ -37,12 +37,12 @@ export async function rollback(
   if (planned && 'valid' in planned) {
     const refusals = planned.problems.filter(({ code }) => code === 'unsafe-change');
     if (refusals.length > 0) await warnIfRiskNeedsRole(session, id);
-    assertValid({ problems: refusals });
+    assertValid(session, { problems: refusals });
     session.warn(id, planned.warnings);
   }
   if (options.dryRun) {
     if (planned === null || !('valid' in planned)) throw new Error('the API ignored the dry run');
-    return out.print(dryRunView(id, 'rolled back', planned));
+    return out.print(dryRunView(session, id, 'rolled back', planned));
   }
   // Scripts continue, because a rollback that stops to ask would prolong an outage.
   if (planned?.dataWarning && 'valid' in planned && planned.changes[0] && io.prompt !== null)

@@ -5,6 +5,7 @@ import { formatCount, shortName } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
+import { commandLine } from '../text/next-steps.ts';
 import { confirm } from './wait.ts';
 
 export type TakeoverOptions = { readonly yes?: true; readonly dryRun?: true };
@@ -22,7 +23,7 @@ export async function takeover(
   const { items } = await bodyOf(session.api.GET('/api/v1/unknown-objects'));
   const objects = items.filter((each) => each.installation === installation);
   if (objects.length === 0) {
-    const detail = `No Deployments of installation ${installation} are left to take over. Run \`windlass status\` to see the installation IDs.`;
+    const detail = `No Deployments of installation ${installation} are left to take over. Run \`${commandLine(session.endpoint, 'status')}\` to see the installation IDs.`;
     throw new Failure('not-found', detail);
   }
   const count = formatCount(objects.length, 'deployment');

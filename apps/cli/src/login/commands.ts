@@ -18,6 +18,7 @@ import { Failure, getRootMessage, isProblem, toFailure } from '../failure.ts';
 import type { CommonOptions, Io } from '../io.ts';
 import { createOutput } from '../output.ts';
 import { withProxy } from '../target-proxy.ts';
+import { commandLine } from '../text/next-steps.ts';
 import { confirmToken, createAsk } from './consent.ts';
 import { withLock, writePrivate } from './files.ts';
 import { logInAt } from './flows.ts';
@@ -102,7 +103,7 @@ async function getTokens(
     if (accessToken === '') throw new Failure('usage', 'There is no token on stdin.');
     return { accessToken };
   }
-  const { kind, provider } = await readLoginMethod(target, io);
+  const { kind, provider } = await readLoginMethod(target, options, io);
   if (provider !== undefined) {
     const ask = createAsk(target.url, io, options.yes);
     const tokens = await logInAt(provider, options.deviceCode === true, ask, io);
@@ -119,16 +120,18 @@ async function getTokens(
   throw new Failure('usage', 'This API has no login page.', { notes: [advice[kind]] });
 }
 
-async function readLoginMethod(target: Target, io: Io) {
+async function readLoginMethod(target: Target, options: LoginOptions, io: Io) {
   const api = await connect(target, io);
   try {
     return await bodyOf(api.GET('/api/v1/login'));
   } catch (error) {
     if (!mayBeLoginPage(error)) throw error;
     const { code, message } = toFailure(error, target);
+    const endpoint = { url: target.url, context: options.context ?? null };
+    const withToken = commandLine(endpoint, 'login', target.url, '--token-stdin');
     const notes = [
       `If the URL is correct, a proxy requires its own login. Ask an admin to let /api/v1/login and bearer tokens through, as in ${proxyGuide}.`,
-      `If you have a token that the proxy accepts, pass it to \`windlass login ${target.url} --token-stdin\`.`,
+      `If you have a token that the proxy accepts, pass it to \`${withToken}\`.`,
     ];
     throw new Failure(code, message, { notes });
   }

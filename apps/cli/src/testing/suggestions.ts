@@ -1,52 +1,29 @@
-/** Finds the commands that Windlass can suggest: as next steps, and in backticks in its sentences. */
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { nextSteps } from '../text/next-steps.ts';
+/** Finds the commands that Windlass can suggest, and those that an output does suggest. */
+import { type StepAction, stepActions } from '@windlass/base';
+import { toCommand } from '@windlass/diagnosis';
+import { quote } from '../text/next-steps.ts';
 
-const root = new URL('../../../..', import.meta.url).pathname;
 /** Stands for any name, ID or number. */
 const anyWord = '000';
 
-function listStepCommands(): string[] {
-  const { components } = JSON.parse(readFileSync(join(root, 'apps/api/openapi.json'), 'utf8'));
-  const actions: 'logs'[] = components.schemas.NextStep.properties.action.enum;
-  const dependency = { name: anyWord, namespace: anyWord, text: '' };
-  return actions
-    .flatMap((action) => {
-      const next = [{ action, label: '', id: anyWord }];
-      const commands = (['deployment', 'database'] as const).flatMap((kind) =>
-        nextSteps({ kind, name: anyWord, next, dependency }, { url: '', context: null }),
-      );
-      // An action of the API that the CLI doesn't know is reported by its name.
-      return commands.map((command) => command.replace('windlass ', '')).join('|') || action;
-    })
-    .filter((alternatives) => alternatives !== '|');
+/** The command of an action for a deployment, and for a database. */
+function listCommands(action: StepAction): string[] {
+  const words = { id: anyWord, key: anyWord, engine: anyWord, storage: anyWord, copy: anyWord };
+  const step = { action, label: '', object: { name: anyWord }, ...words };
+  return (['deployment', 'database'] as const).map((kind) => {
+    const command = toCommand(step, { kind, name: anyWord, namespace: anyWord });
+    // An action that has no command is reported by its name.
+    return command?.args.map(quote).join(' ') ?? action;
+  });
 }
 
-function listSentenceCommands(): string[] {
-  const exclude = (file: string) => /node_modules|\.test\.ts$|\/(gen|testing|testkit)$/.test(file);
-  const files = globSync(
-    [
-      'apps/{api,worker,reconciler}/src/**/*.ts',
-      'libs/{deployments,databases,shared/diagnosis}/**/*.ts',
-    ],
-    { cwd: root, exclude },
-  );
-  return files
-    .flatMap((file) => [
-      ...readFileSync(join(root, file), 'utf8').matchAll(
-        /^(?! *(?:\/?\*|\/\/)).*?`windlass ([a-z].*?)\\?`/gm,
-      ),
-    ])
-    .map(([, command = '']) => command.replaceAll(/(?:\$\{[^}]+\})+/g, anyWord));
-}
-
-/** One pattern for each suggestion. It matches the command without `windlass`. */
+/** One pattern for each action of a next step. It matches the command without `windlass`. */
 export function listSuggestions(): RegExp[] {
-  return [...listStepCommands(), ...listSentenceCommands()].map(
-    (text) =>
-      new RegExp(`^(${text.replaceAll('*', '\\*').replaceAll(anyWord, '\\S+(?: -n \\S+)?')})`),
-  );
+  const actions = Object.keys(stepActions) as StepAction[];
+  return actions
+    .filter((action) => action !== 'runbook')
+    .map((action) => listCommands(action).join('|'))
+    .map((text) => new RegExp(`^(${text.replaceAll('*', '\\*').replaceAll(anyWord, '\\S+')})`));
 }
 
 /** A command that an output suggests. */
@@ -59,8 +36,8 @@ export type Suggestion = {
   readonly isReadOnly: boolean;
 };
 
-/** In backticks, or at the end of a line: after a colon, or as a further next step. */
-const commandPattern = /`windlass ([^`]+)`|(?:^ +|(?<!usage): )windlass (.+)$/gm;
+/** In backticks, or at the end of a line: after a colon, or as a further next step. A condition may follow. */
+const commandPattern = /`windlass ([^`]+)`|(?:^ +|(?<!usage): )windlass (.+?)(?: {2}# .*)?$/gm;
 
 /**
  * The commands in an output, in order and once each. They can be alternatives, such as `replay` and

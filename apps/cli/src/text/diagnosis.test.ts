@@ -37,7 +37,9 @@ const dependant: Schemas['Diagnosis'] = {
   ...diagnosis,
   summary: diagnosis.title,
   dependency: { name: 'orders', namespace: 'sales', text: '' },
-  next: [{ action: 'database', label: '' }],
+  next: [
+    { action: 'why', label: '', target: { kind: 'database', name: 'orders', namespace: 'sales' } },
+  ],
 };
 
 it("leads to the database in the database's namespace", () => {

@@ -3,7 +3,7 @@ import type { Schemas } from '@windlass/api-client';
 import { formatIdentifier, formatNames, formatNumber, shortenUserName } from '@windlass/base';
 import { formatGroupSize, groupProblems, type ProblemGroup } from '@windlass/diagnosis';
 import { ago, aligned, type Line, toned } from './lines.ts';
-import { addContext, commandLine, type Endpoint, nextSteps } from './next-steps.ts';
+import { commandLine, type Endpoint, formatSteps } from './next-steps.ts';
 
 type Diagnosis = Schemas['Diagnosis'];
 
@@ -13,14 +13,12 @@ const sharedNamesMax = 5;
 const marks = { critical: '!!', warning: '! ', none: '  ' };
 
 /** The causes, the impact and the next steps. One command per line, so it can be copied. */
-export function explanation(diagnosis: Diagnosis, region: Endpoint): string[] {
-  const endpoint = { ...region, namespace: diagnosis.namespace };
-  const { causes, stillWorks } = diagnosis;
-  const steps = nextSteps(diagnosis, endpoint);
+export function explanation(diagnosis: Diagnosis, endpoint: Endpoint): string[] {
+  const { causes, stillWorks, next } = diagnosis;
   return [
-    ...causes.map((cause) => addContext(cause, endpoint)),
+    ...causes,
     ...(stillWorks === null ? [] : [stillWorks]),
-    ...steps.map((step, index) => `${index === 0 ? 'next:' : '     '} ${step}`),
+    ...formatSteps(next, endpoint, diagnosis),
   ];
 }
 
@@ -29,16 +27,15 @@ function formatSubject(kind: string, name: string): string {
 }
 
 /** @param prefix precedes the headline */
-export function diagnosisLines(diagnosis: Diagnosis, region: Endpoint, prefix = ''): Line[] {
-  const endpoint = { ...region, namespace: diagnosis.namespace };
+export function diagnosisLines(diagnosis: Diagnosis, endpoint: Endpoint, prefix = ''): Line[] {
   const { kind, name, title, summary, severity } = diagnosis;
   const subject = ['deployment', 'database', 'stream'].includes(kind)
     ? formatSubject(kind, name)
     : name;
-  const details = summary === title ? [] : [addContext(summary, endpoint)];
+  const details = summary === title ? [] : [summary];
   const indent = ' '.repeat(prefix.length + 2);
   return [
-    toned(`${prefix}${subject}: ${addContext(title, endpoint)}`, severity),
+    toned(`${prefix}${subject}: ${title}`, severity),
     ...[...details, ...explanation(diagnosis, endpoint)].map((line) => indent + line),
   ];
 }
@@ -63,7 +60,7 @@ function groupLines(
     ...diagnosisLines(problem, endpoint, `${marks[severity]} `),
     ...dependants.flatMap((each) => {
       // The database's own steps are just above.
-      const next = each.next.filter(({ action }) => action !== 'database');
+      const next = each.next.filter(({ action }) => action !== 'why');
       return diagnosisLines({ ...each, next }, endpoint, `     ${marks[each.severity]} `);
     }),
   ];

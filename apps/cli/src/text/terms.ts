@@ -1,7 +1,5 @@
 /** Translates the field names in an API error to the options and arguments of the command. */
 import { Failure } from '../failure.ts';
-import type { CommonOptions } from '../io.ts';
-import { addContext, type Endpoint } from './next-steps.ts';
 
 /** The options and arguments of a command as its help shows them, such as `tail` → `--tail`. */
 export type Terms = ReadonlyMap<string, string>;
@@ -23,26 +21,12 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'restore.archive': ['archive'],
 };
 
-export function inTermsOfCommand(failure: Failure, terms: Terms, options: CommonOptions): Failure {
-  const endpoint = { context: options.context ?? null, namespace: options.namespace ?? null };
-  return rewordFailure(failure, endpoint, terms);
-}
-
-/** Adds the endpoint's options to the suggested commands. Without `terms`, fields keep their names. */
-export function rewordFailure(
-  failure: Failure,
-  endpoint: Omit<Endpoint, 'url'>,
-  terms?: Terms,
-): Failure {
-  const reword = (text: string) => addContext(text, endpoint);
-  return new Failure(failure.code, reword(failure.message), {
-    errors: failure.errors.map((each) => ({
-      ...each,
-      field: terms === undefined ? each.field : findTerm(each.field, terms),
-      message: reword(each.message),
-    })),
-    notes: failure.notes.map(reword),
-    others: failure.others.map((each) => rewordFailure(each, endpoint, terms)),
+export function inTermsOfCommand(failure: Failure, terms: Terms): Failure {
+  const { code, message, errors, notes, others } = failure;
+  return new Failure(code, message, {
+    errors: errors.map((each) => ({ ...each, field: findTerm(each.field, terms) })),
+    notes,
+    others: others.map((each) => inTermsOfCommand(each, terms)),
   });
 }
 

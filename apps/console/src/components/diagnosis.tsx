@@ -19,6 +19,7 @@ import { ChangeSummary } from './change-summary.tsx';
 import { LastLogLine } from './last-log-line.tsx';
 import { SharedIssue } from './shared-issue.tsx';
 import { Chip, StateBadge } from './state.tsx';
+import { StepCommands } from './step-commands.tsx';
 import { Age, Ago, PageLink, RunbookLink, UserName } from './text.tsx';
 
 type Diagnosis = Schemas['Diagnosis'];
@@ -145,6 +146,10 @@ function Explanation({ diagnosis, here, readsLog }: IssueProps & { readonly read
             <Sentence text={line} />
           </Text>
         ))}
+        <StepCommands
+          steps={diagnosis.next.filter((step) => getStepTarget(diagnosis, step) === null)}
+          subject={diagnosis}
+        />
         {diagnosis.stillWorks && (
           <Text {...detail}>
             <IconCheck size={14} stroke={2.5} data-tone="healthy" /> {diagnosis.stillWorks}
@@ -189,7 +194,7 @@ function Line({ text, of: { suspect } }: { readonly text: string; readonly of: D
   );
 }
 
-/** The API puts commands in backticks. */
+/** The API puts fields and kubectl commands in backticks. */
 export function Sentence({ text }: { readonly text: string }) {
   const parts = text.split(/(`[^`]+`)/);
   return parts.map((it) => (/^`.+`$/.test(it) ? <Chip key={it}>{it.slice(1, -1)}</Chip> : it));

@@ -1,10 +1,13 @@
 /** The building blocks of all pages. */
+
 import { Card, Group, Skeleton, Stack, Text, Title, VisuallyHidden } from '@mantine/core';
+import { ApiProblem } from '@windlass/api-client';
 import { Fragment, type ReactNode, useEffect } from 'react';
 import { describeError, hasStatus, isRejection } from '../data/errors.ts';
 import type { QueryResult } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { OwnRole, PageNamespace } from './role.tsx';
+import { StepCommands } from './step-commands.tsx';
 import { RunbookLink } from './text.tsx';
 
 type Children = { readonly children: ReactNode };
@@ -172,12 +175,20 @@ export function Loaded<Data>(props: {
   if (data !== undefined) return props.children(data);
   if (error === null) return <Loading />;
   const isRetried = !props.once && !isRejection(error) && !hasStatus(error, 401);
-  if (!props.fills)
-    return <Failure>{describeError(error) + (isRetried ? ' Retrying…' : '')}</Failure>;
+  const steps = error instanceof ApiProblem && <StepCommands steps={error.next} />;
+  if (!props.fills) {
+    return (
+      <>
+        <Failure>{describeError(error) + (isRetried ? ' Retrying…' : '')}</Failure>
+        {steps}
+      </>
+    );
+  }
   const failure = (
     <div role="alert">
       <Empty title="This page could not be loaded">
         <div data-tone="critical">{describeError(error)}</div>
+        {steps}
         {isRetried && 'Retrying every few seconds. You do not need to reload.'}
         {isRetried && <RunbookLink path="/runbooks">View the runbooks</RunbookLink>}
       </Empty>

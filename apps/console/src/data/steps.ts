@@ -2,7 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import type { Dialog } from '../dialogs/dialog.ts';
 
-type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'dependency'>;
+type Subject = Pick<Schemas['Diagnosis'], 'name' | 'scope'> & { readonly kind: string };
 
 export type Target =
   | { readonly kind: 'page'; readonly path: string }
@@ -38,8 +38,11 @@ function toLogParameter({ revision, previous }: Schemas['NextStep']): string {
   return previous ? '&previous=true' : '';
 }
 
-/** Null for an action of a newer API. */
-export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Target | null {
+/** Null if the console can only show the step's command, as for an action of a newer API. */
+export function getStepTarget(diagnosis: Subject, step: Schemas['NextStep']): Target | null {
+  // A button would hide the condition.
+  if (step.condition !== undefined) return null;
+  const subject: Subject = step.target ?? diagnosis;
   const { kind, name } = subject;
   const { action, revision, id, path } = step;
   switch (action) {
@@ -52,9 +55,8 @@ export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Targ
       return page(`${getPagePath(subject)}?tab=${action}`);
     case 'run-logs':
       return page(`${getPagePath(subject)}?tab=logs&run=${encodeURIComponent(id ?? '')}`);
-    case 'database':
-      if (subject.dependency === undefined) return null;
-      return page(`/databases/${encodeURIComponent(subject.dependency.name)}`);
+    case 'why':
+      return page(getPagePath(subject) ?? '/');
     case 'run-job':
       return open({ kind: 'run', name, job: id });
     case 'delete':

@@ -1,15 +1,17 @@
 /** The confirmation dialog for all changes: a question, the consequences, and two buttons. */
+
 import { Alert, Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
 import { useMediaQuery } from '@mantine/hooks';
 import { IconAlertTriangle } from '@tabler/icons-react';
 import { useMutation } from '@tanstack/react-query';
-import { ApiUnreachable } from '@windlass/api-client';
+import { ApiProblem, ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { DataTable } from '../components/data-table.tsx';
 import { Failure } from '../components/page.tsx';
 import { StateBadge, ValueChange } from '../components/state.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
@@ -134,6 +136,7 @@ export function Confirm(props: {
         </Stack>
         <div className="dialog-footer">
           {error && <Failure>{failureText(error)}</Failure>}
+          {error instanceof ApiProblem && <StepCommands steps={error.next} />}
           {input === 'warned' && <Failure>To discard your input, close the dialog again.</Failure>}
           <Group justify="end" gap="sm">
             {isPending && <Quiet>Sending…</Quiet>}

@@ -1,5 +1,5 @@
 /** The errors that a call can throw. */
-import { describeLargeLogin, readBody } from '@windlass/base';
+import { describeLargeLogin, type NextStep, readBody } from '@windlass/base';
 
 /** Enough for a page of 200 large specs. Streams have a limit for each event instead. */
 export const RESPONSE_BYTES_MAX = 64 * 2 ** 20;
@@ -31,6 +31,8 @@ export class ApiProblem extends Error {
   readonly detail: string;
   /** All invalid fields. Often empty. */
   readonly errors: readonly ProblemField[];
+  /** What the user can do about it. */
+  readonly next?: readonly NextStep[];
   /** From Retry-After: when to try again. null without this header. */
   readonly retryAfterMs: number | null;
   /** The other members of the document. An endpoint's description names those that it adds. */
@@ -45,6 +47,7 @@ export class ApiProblem extends Error {
     this.title = problem.title;
     this.detail = problem.detail;
     this.errors = problem.errors;
+    this.next = problem.next ?? [];
     this.retryAfterMs = problem.retryAfterMs;
     this.extra = problem.extra ?? {};
   }
@@ -72,7 +75,7 @@ export class ApiUnreachable extends Error {
 export async function readProblem(response: Response, nowMs: number): Promise<ApiProblem> {
   const text = (await (await readBody(response, RESPONSE_BYTES_MAX))?.text()) ?? '';
   const retryAfterMs = parseRetryAfterMs(response.headers, nowMs);
-  const { code, title, detail, errors, ...extra } = parseObject(text) ?? {};
+  const { code, title, detail, errors, next, ...extra } = parseObject(text) ?? {};
   const excerpt = text.slice(0, FOREIGN_DETAIL_CHARS_MAX);
   if (typeof code !== 'string') {
     if (isHeaderRejection(response, text)) return toLargeLoginProblem(response);
@@ -84,6 +87,7 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
     title: String(title),
     detail: typeof detail === 'string' ? detail : excerpt,
     errors: Array.isArray(errors) ? errors : [],
+    next: Array.isArray(next) ? next : [],
     retryAfterMs,
     extra,
   });

@@ -7,52 +7,56 @@ import {
   formatAge,
   formatNumber,
   includesRole,
+  type NextStep,
   routeRoles,
+  type StepAction,
   shortName,
   type TeamRole,
 } from '@windlass/base';
 import type { DiagnosisState } from './states.ts';
 import type { Tile } from './tile.ts';
 
-const readActions = [
+const readActions: readonly StepAction[] = [
+  'why',
   'logs',
   'run-logs',
   'events',
   'compare',
   'backups',
-  'database',
   'runbook',
-] as const;
+];
 
 /** These fix a problem, and lose nothing. */
 const remedies = ['rollback', 'restart', 'resume', 'recreate', 'retry', 'backup', 'replay'];
 
-export type NextStep = {
-  readonly action:
-    | (typeof readActions)[number]
-    | ('rollback' | 'restart' | 'resume' | 'recreate' | 'retry' | 'backup' | 'delete' | 'run-job')
-    | ('schedule-backups' | 'dead-letters' | 'replay' | 'drop' | 'lock' | 'locks' | 'streams');
-  readonly label: string;
-  readonly revision?: number;
-  readonly previous?: boolean;
-  readonly id?: string;
-  readonly path?: string;
-  readonly primary?: boolean;
-  /** A finding only sets it for `retry` and `replay`. See `restrictToAccess` for responses. */
-  readonly requiredRole?: TeamRole;
-};
-
 /** The steps that change something. */
-const stepRoles: Partial<Record<NextStep['action'], TeamRole>> = {
+const stepRoles: Partial<Record<StepAction, TeamRole>> = {
   rollback: routeRoles.rollbackDeployment,
   restart: routeRoles.restartDeployment,
   resume: routeRoles.resumeDeployment,
   'run-job': routeRoles.startRun,
   drop: routeRoles.dropDeadLetter,
   delete: routeRoles.deleteDeployment,
+  adopt: routeRoles.adoptDeployment,
+  unadopt: routeRoles.unadoptDeployment,
+  takeover: routeRoles.adoptDeployment,
+  cancel: routeRoles.cancelOperation,
+  unprotect: routeRoles.changeDatabase,
+  verify: routeRoles.verifyDatabase,
+  restore: routeRoles.putDatabase,
+  'set-secret': routeRoles.patchSecret,
+  'set-certificate': routeRoles.patchSecret,
+  create: databaseOperationRoles.create,
   recreate: databaseOperationRoles.recreate,
+  grow: databaseOperationRoles.grow,
+  halt: databaseOperationRoles.halt,
+  'turn-off-synchronous': databaseOperationRoles.scale,
+  'turn-on-read-only-login': databaseOperationRoles['set-access'],
+  'rotate-credentials': databaseOperationRoles['rotate-credentials'],
+  'rotate-read-only-credentials': databaseOperationRoles['rotate-read-only-credentials'],
   backup: databaseOperationRoles.backup,
   'schedule-backups': databaseOperationRoles['schedule-backups'],
+  'decline-backups': databaseOperationRoles['schedule-backups'],
 };
 
 /** A change in a few words. Never has the value of a variable, or the contents of a file. */
@@ -135,7 +139,7 @@ export function toDiagnosis(
     steps.filter(({ action }) => action !== 'runbook').map((step) => [step.label, step]),
   );
   const runbooks = steps.filter(({ action }) => action === 'runbook');
-  const remedy = main.next?.find(({ action }) => remedies.includes(action));
+  const remedy = main.next?.find(isRemedy);
   if (remedy) actions.set(remedy.label, { ...remedy, primary: true });
   const { sharedIssue, ...finding } = main;
   // One line for many resources must not hide a finding that only this one has.
@@ -154,6 +158,10 @@ export function toDiagnosis(
   };
 }
 
+function isRemedy({ action, condition }: NextStep): boolean {
+  return remedies.includes(action) && condition === undefined;
+}
+
 function describeOther({ title, summary }: Finding): string {
   return summary === undefined ? `Also: ${title}` : `Also: ${title}. ${summary}`;
 }
@@ -168,11 +176,14 @@ export function restrictToAccess(
   role: TeamRole | null,
 ): Diagnosis {
   if (role === null) {
-    const next = diagnosis.next.filter(({ action }) => readActions.some((each) => each === action));
+    const next = diagnosis.next.filter(({ action }) => readActions.includes(action));
     return { ...diagnosis, next };
   }
-  const marked = { ...diagnosis, next: diagnosis.next.map((step) => markIfDenied(step, role)) };
-  const text = diagnosis.team === null ? adviceWithoutTeam : advice;
+  const hasTeam = diagnosis.team !== null;
+  // Windlass only manages the secrets of teams.
+  const steps = diagnosis.next.filter(({ target }) => hasTeam || target?.kind !== 'secret');
+  const marked = { ...diagnosis, next: steps.map((step) => markIfDenied(step, role)) };
+  const text = hasTeam ? advice : adviceWithoutTeam;
   return text === undefined ? marked : { ...addCause(marked, text), advice: text };
 }
 

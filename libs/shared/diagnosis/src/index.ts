@@ -1,5 +1,6 @@
 /** Diagnoses, and the overview of all systems. Pure. Read next: diagnosis.ts, overview.ts. */
 export { diagnoseBoundaries } from './boundaries.ts';
+export { type Command, type StepSubject, toCommand } from './commands.ts';
 export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
 export * from './dependencies.ts';
 export * from './diagnosis.ts';

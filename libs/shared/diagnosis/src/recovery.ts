@@ -1,5 +1,5 @@
 /** What the overview reports after the PostgreSQL database of Windlass was restored or lost. */
-import { formatCount } from '@windlass/base';
+import { formatCount, type NextStep } from '@windlass/base';
 import { type Diagnosis, type Finding, formatSince, runbook, toDiagnosis } from './diagnosis.ts';
 
 /** Nothing is left to repair, so the warning expires. The audit trail keeps the details. */
@@ -48,40 +48,55 @@ export function diagnoseUnknownObjects(
       since: null,
       title: `${formatCount(group.length, `${noun} has`, `${noun}s have`)} Windlass labels, but no record`,
       summary: `Found in the cluster: ${listNames(group.map((each) => `${each.namespace}/${each.name}`))}`,
-      causes:
-        installation === null
-          ? adviseAdoption(group)
-          : adviseTakeover(installation, ownInstallation),
+      ...(installation === null
+        ? adviseAdoption(group)
+        : adviseTakeover(installation, ownInstallation)),
     });
   });
 }
 
-function adviseAdoption(databases: readonly UnknownObject[]): readonly string[] {
-  return databases
-    .slice(0, namesShownMax)
-    .map(({ namespace, name, identifier, testOf }) =>
-      testOf
-        ? `${namespace}/${name} is the temporary copy of a restore test. An admin can delete it, as the runbook shows`
-        : `Unless another installation manages it, an admin can run \`windlass db adopt ${namespace}/${name} --as ${identifier}\``,
-    );
+type Advice = Required<Pick<Finding, 'causes' | 'next'>>;
+
+function adviseAdoption(databases: readonly UnknownObject[]): Advice {
+  const shown = databases.slice(0, namesShownMax);
+  const causes = shown.map(({ namespace, name, testOf }) =>
+    testOf
+      ? `${namespace}/${name} is the temporary copy of a restore test. An admin can delete it, as the runbook shows`
+      : `Unless another installation manages ${namespace}/${name}, an admin can adopt it`,
+  );
+  return { causes, next: shown.filter(({ testOf }) => !testOf).map(toAdoptionStep) };
 }
 
-/** The command isn't a next step, so that users read its condition before they paste it. */
-function adviseTakeover(installation: string, ownInstallation: string | null): readonly string[] {
-  const command = `an admin can run \`windlass takeover ${installation}\``;
+function toAdoptionStep({ namespace, name, identifier }: UnknownObject): NextStep {
+  return {
+    action: 'adopt',
+    label: `Adopt ${namespace}/${name}`,
+    condition: 'unless another installation manages it',
+    target: { kind: 'database', name: identifier, namespace },
+    object: { name },
+  };
+}
+
+function adviseTakeover(installation: string, ownInstallation: string | null): Advice {
+  const takeover = { action: 'takeover', label: 'Take them over', id: installation } as const;
   if (installation === ownInstallation) {
-    return [`They are newer than the restored backup. To manage them again, ${command}.`];
+    const cause = 'They are newer than the restored backup. An admin can take them over';
+    return { causes: [cause], next: [takeover] };
   }
-  return [
-    `They belong to another installation. If that installation is permanently lost, ${command}.`,
-    'If it is still running, add its ID to the setting OTHER_INSTALLATIONS',
-  ];
+  return {
+    causes: [
+      `They belong to the installation ${installation}. If it is permanently lost, an admin can take them over`,
+      'If it is still running, add its ID to the setting OTHER_INSTALLATIONS',
+    ],
+    next: [{ ...takeover, condition: 'only if that installation is permanently lost' }],
+  };
 }
 
 function toProblem(name: string, stillWorks: string, finding: Omit<Finding, 'severity'>) {
+  const next = [...(finding.next ?? []), runbook('backup-and-restore')];
   return toDiagnosis(
     { kind: 'windlass', name, stillWorks },
-    { ...finding, severity: 'warning', next: [runbook('backup-and-restore')] },
+    { ...finding, severity: 'warning', next },
   );
 }
 

@@ -1,4 +1,5 @@
 /** Converts errors for callers: RFC 9457 problem documents, gRPC statuses and exit codes. */
+import type { NextStep } from '@windlass/base';
 import { ExitCode } from './exit-codes.ts';
 import { GrpcStatus } from './grpc.ts';
 import { type ErrorCode, getErrorEntry } from './registry.ts';
@@ -8,7 +9,7 @@ export const problemMediaType = 'application/problem+json';
 
 const problemTypeBase = 'https://windlass.dev/problems/';
 
-/** RFC 9457, section 3. `code`, `errors` and the members of `extra` are extensions. */
+/** RFC 9457, section 3. `code`, `errors`, `next` and the members of `extra` are extensions. */
 export type ProblemDocument = {
   readonly type: string;
   readonly title: string;
@@ -18,6 +19,8 @@ export type ProblemDocument = {
   readonly instance: string;
   readonly code: ErrorCode;
   readonly errors: readonly FieldProblem[];
+  /** Omitted if there are none. */
+  readonly next?: readonly NextStep[];
 };
 
 /**
@@ -32,6 +35,7 @@ export function toProblem(
 ): ProblemDocument & Readonly<Record<string, unknown>> {
   const known = error instanceof WindlassError && error.code !== 'internal' ? error : null;
   const code = known?.code ?? 'internal';
+  const next = known?.next ?? [];
   const { title, status } = getErrorEntry(code);
   return {
     ...known?.extra,
@@ -42,6 +46,7 @@ export function toProblem(
     instance,
     code,
     errors: known?.fields ?? [],
+    ...(next.length > 0 && { next }),
   };
 }
 

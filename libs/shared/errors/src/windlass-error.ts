@@ -1,3 +1,4 @@
+import type { NextStep } from '@windlass/base';
 import { type ErrorCode, getErrorEntry } from './registry.ts';
 
 /** A problem with one field of the request. */
@@ -22,6 +23,8 @@ function truncateProblem(problem: FieldProblem): FieldProblem {
 export type WindlassErrorOptions = {
   /** Only the first 100 are kept. */
   readonly fields?: readonly FieldProblem[];
+  /** What the caller can do about it. `detail` never contains a command. */
+  readonly next?: readonly NextStep[] | undefined;
   readonly cause?: unknown;
   /** Sent as Retry-After, rounded up to whole seconds. */
   readonly retryAfterMs?: number;
@@ -38,6 +41,7 @@ export class WindlassError extends Error {
   override readonly name = 'WindlassError';
   readonly code: ErrorCode;
   readonly fields: readonly FieldProblem[];
+  readonly next: readonly NextStep[];
   readonly retryAfterMs: number | null;
   readonly extra: Readonly<Record<string, unknown>>;
 
@@ -45,6 +49,7 @@ export class WindlassError extends Error {
     super(detail, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.fields = (options.fields ?? []).slice(0, fieldsMax).map(truncateProblem);
+    this.next = options.next ?? [];
     this.retryAfterMs = options.retryAfterMs ?? null;
     this.extra = options.extra ?? {};
   }

@@ -136,7 +136,14 @@ export const groupedOverview: Overview = {
       summary: 'Progressing for 4 min, with no pods serving traffic (NotReady)',
       causes: [outageText],
       dependency: { name: 'orders', namespace: 'shop', text: outageText },
-      next: [{ action: 'database', label: 'View database orders', primary: true }],
+      next: [
+        {
+          action: 'why',
+          target: { kind: 'database', name: 'orders', namespace: 'shop' },
+          label: 'View database orders',
+          primary: true,
+        },
+      ],
     },
     {
       ...down,

@@ -1,6 +1,7 @@
 /** The problems that a dry run lists, for deployments and databases. */
 import type { WindlassError } from '@windlass/errors';
 import { type Static, Type } from 'typebox';
+import { nextSteps } from './schemas/diagnosis.ts';
 import { nullableText } from './schemas/primitives.ts';
 
 export const problemSchema = Type.Object({
@@ -9,6 +10,7 @@ export const problemSchema = Type.Object({
   }),
   field: nullableText('The invalid field, if there is one.'),
   message: Type.String(),
+  next: Type.Optional(nextSteps),
 });
 
 export const dryRunProperties = {
@@ -22,7 +24,9 @@ export function toDryRunProblems({
   code,
   detail,
   fields,
+  next,
 }: WindlassError): Static<typeof problemSchema>[] {
   const named = fields.map(({ field, message }) => ({ code, field, message }));
-  return named.length > 0 ? named : [{ code, field: null, message: detail }];
+  const [first = { code, field: null, message: detail }, ...others] = named;
+  return [{ ...first, ...(next.length > 0 && { next: [...next] }) }, ...others];
 }

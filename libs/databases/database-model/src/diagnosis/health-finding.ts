@@ -1,12 +1,11 @@
 /** The finding about a database's health: whether it is a problem, and what the user can do. */
-import { shortenUserName, shortName, toNameArguments } from '@windlass/base';
+import { type NextStep, shortenUserName, shortName, toNameArguments } from '@windlass/base';
 import {
   capitalize,
   describeDeletedNamespace,
   describeUnknownHealth,
   type Finding,
   formatSince,
-  type NextStep,
   problemThresholds,
   runbook,
   showEvents,

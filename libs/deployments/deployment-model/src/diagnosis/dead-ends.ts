@@ -1,5 +1,6 @@
 /** Removes the next steps that the API would reject, or that have just failed. */
-import { addCause, type Diagnosis, type NextStep } from '@windlass/diagnosis';
+import type { NextStep } from '@windlass/base';
+import { addCause, type Diagnosis } from '@windlass/diagnosis';
 import { isDeleted, type Operation } from '../requests/index.ts';
 import type { DeploymentDetails, Revision } from './types.ts';
 

@@ -1,6 +1,6 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
-import { canonicalJson, shortenUserName } from '@windlass/base';
-import { formatSince, type NextStep, type Suspect } from '@windlass/diagnosis';
+import { canonicalJson, type NextStep, shortenUserName } from '@windlass/base';
+import { formatSince, type Suspect } from '@windlass/diagnosis';
 import { isNodeReason } from '@windlass/kube-model';
 import { pickDependentFields } from '../changes/index.ts';
 import { describeRevision, hasSamePodFields, summarizeRevision } from '../spec/index.ts';

@@ -104,8 +104,8 @@ const twoOutages = new Map([
 
 /** Each has the suspects, and the primary action. */
 const cases: [string, DeploymentDetails, string, string?][] = [
-  ['the database went down first', failing(19), 'orders.shop', 'database'],
-  ['the pods were lost just now', failing(1, justLost), 'orders.shop', 'database'],
+  ['the database went down first', failing(19), 'orders.shop', 'why'],
+  ['the pods were lost just now', failing(1, justLost), 'orders.shop', 'why'],
   [
     'a change lost them just before',
     failing(1, {
@@ -115,18 +115,18 @@ const cases: [string, DeploymentDetails, string, string?][] = [
     }),
     '',
   ],
-  ['the outage was noticed late', failing(20.5), 'orders.shop', 'database'],
+  ['the outage was noticed late', failing(20.5), 'orders.shop', 'why'],
   ['the pods failed first', failing(25), ''],
   ['a change failed just before', failing(20.5, { last: change(20.5) }), '41', 'rollback'],
-  ['a change had worked briefly', failing(19, { last: brieflyHealthy }), 'orders.shop', 'database'],
+  ['a change had worked briefly', failing(19, { last: brieflyHealthy }), 'orders.shop', 'why'],
   [
     'that change added the database',
     failing(19, { last: { ...brieflyHealthy, previousSpec: good } }),
     'orders.shop 41',
-    'database',
+    'why',
   ],
-  ['a change during the outage', failing(15, { last: change(15) }), 'orders.shop 41', 'database'],
-  ['a change after the failure', failing(19, { last: change(15) }), 'orders.shop', 'database'],
+  ['a change during the outage', failing(15, { last: change(15) }), 'orders.shop 41', 'why'],
+  ['a change after the failure', failing(19, { last: change(15) }), 'orders.shop', 'why'],
   [
     'a missing image',
     failing(15, { last: change(15), healthReason: 'ErrImagePull' }),
@@ -138,7 +138,7 @@ const cases: [string, DeploymentDetails, string, string?][] = [
     'no connections after a change',
     failing(19, { last: brieflyHealthy, outage: exhausted }),
     'orders.shop 41',
-    'database',
+    'why',
   ],
   ['deleted with its Secret', failing(19, { ...noSecret, outage: gone }), 'orders.shop'],
   ['still in back-off', failing(19, { outage: recovered(2) }), 'orders.shop'],
@@ -150,11 +150,11 @@ const cases: [string, DeploymentDetails, string, string?][] = [
     '41',
     'rollback',
   ],
-  ['one of two has recovered', { ...failing(19), outages: twoOutages }, 'cache.shop', 'database'],
+  ['one of two has recovered', { ...failing(19), outages: twoOutages }, 'cache.shop', 'why'],
   ['an unknown database', failing(15, { last: change(15), outage: unknown }), '41', 'rollback'],
   ['stale pods', failing(19, { unreadSince: ago(5) }), ''],
   ['healthy pods', failing(19, healthy), ''],
-  ['a release during the outage', release(15), 'orders.shop 41', 'database'],
+  ['a release during the outage', release(15), 'orders.shop 41', 'why'],
   ['a release before it', release(25), '41'],
   [
     'a job during a past outage',

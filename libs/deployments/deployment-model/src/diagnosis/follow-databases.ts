@@ -3,13 +3,12 @@
  * cause if the failure began during its outage, and is of a kind that an outage can cause. Any other
  * current outage is only mentioned. See ADR 0099.
  */
-import { shortName } from '@windlass/base';
+import { type NextStep, shortName } from '@windlass/base';
 import {
   addCause,
   type Dependant,
   type Diagnosis,
   formatResource,
-  type NextStep,
   type Outage,
 } from '@windlass/diagnosis';
 import { isCrash } from '../health/index.ts';
@@ -225,9 +224,10 @@ function removeSuspect({ suspect, ...found }: Diagnosis): Diagnosis {
   };
 }
 
-function suggestDatabase({ name, state }: Outage): NextStep[] {
+function suggestDatabase({ name, namespace, state }: Outage): NextStep[] {
   if (state === 'gone' || state === 'recovered') return [];
-  return [{ action: 'database', label: `View database ${shortName(name)}`, primary: true }];
+  const target = { kind: 'database', name, namespace } as const;
+  return [{ action: 'why', label: `View database ${shortName(name)}`, target, primary: true }];
 }
 
 function describeOutage(outage: Outage, { namespace }: Diagnosis): string {

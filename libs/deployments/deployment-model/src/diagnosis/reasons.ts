@@ -1,6 +1,6 @@
 /** The title and the next steps for each reason why a rollout fails. */
-import { shortName } from '@windlass/base';
-import { type Finding, type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
+import { type NextStep, shortName } from '@windlass/base';
+import { type Finding, runbook, showEvents, showLogs } from '@windlass/diagnosis';
 import { isNodeReason, NodeReason } from '@windlass/kube-model';
 import { isCrash, isProbeRedirect } from '../health/index.ts';
 import { listVariables } from '../spec/index.ts';

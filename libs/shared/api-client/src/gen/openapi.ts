@@ -1552,6 +1552,8 @@ export interface components {
                 /** @description The limit that was exceeded. */
                 limit?: number | string;
             }[];
+            /** @description What you can do next, in the recommended order. */
+            next?: components["schemas"]["NextStep"][];
         } & {
             [key: string]: unknown;
         };
@@ -3649,6 +3651,8 @@ export interface components {
                 /** @description The invalid field, if there is one. */
                 field: string | null;
                 message: string;
+                /** @description What you can do next, in the recommended order. */
+                next?: components["schemas"]["NextStep"][];
                 /**
                  * @description Only with the code `unsafe-change`: what `acceptRisk` must list.
                  * @enum {string}
@@ -5839,6 +5843,8 @@ export interface components {
                 /** @description The invalid field, if there is one. */
                 field: string | null;
                 message: string;
+                /** @description What you can do next, in the recommended order. */
+                next?: components["schemas"]["NextStep"][];
             }[];
             /** @description The operations that would be added, in order. */
             operations: {
@@ -6307,20 +6313,92 @@ export interface components {
         /** @description A suggested action. */
         NextStep: {
             /**
-             * @description What to do with the resource. Clients should ignore unknown actions.
+             * @description What to do. Clients should ignore unknown actions.
+             *
+             *     - `why`: Diagnose the target.
+             *     - `logs`: Read its logs: the `previous` ones, or those saved for a `revision`.
+             *     - `run-logs`: Read the log of the run `id`.
+             *     - `events`: List its Kubernetes events.
+             *     - `compare`: Show what `revision` has changed.
+             *     - `backups`: List its backups.
+             *     - `runbook`: Read the page at `path`.
+             *     - `rollback`: Roll back to `revision`. Without one, only restore the pods.
+             *     - `restart`: Restart it.
+             *     - `resume`: Resume it.
+             *     - `run-job`: Run its cron job `id` now.
+             *     - `delete`: Delete it. A database loses its data.
+             *     - `adopt`: Adopt the Kubernetes `object` as the target.
+             *     - `unadopt`: Stop managing it, and leave it running.
+             *     - `takeover`: Take over the Deployments of the installation `id`.
+             *     - `create`: Create the database with `engine`.
+             *     - `recreate`: Create its missing resource again.
+             *     - `retry`: Retry the operation `id`.
+             *     - `cancel`: Cancel the operation `id`.
+             *     - `grow`: Expand its volumes to `storage`.
+             *     - `halt`: Stop its pods, and keep its data.
+             *     - `unprotect`: Turn off its deletion protection.
+             *     - `turn-off-synchronous`: Turn off synchronous replication.
+             *     - `turn-on-read-only-login`: Turn on its read-only login.
+             *     - `rotate-credentials`: Replace its password.
+             *     - `rotate-read-only-credentials`: Replace the password of its read-only login.
+             *     - `backup`: Back it up now.
+             *     - `schedule-backups`: Schedule backups.
+             *     - `decline-backups`: Record that it needs no backups.
+             *     - `verify`: Start a restore test.
+             *     - `restore`: Restore it as the new database `copy`, as it was at `time` if that is set.
+             *     - `set-secret`: Set the `key` of the secret.
+             *     - `set-certificate`: Store a certificate and its private key in the secret.
+             *     - `dead-letters`: List the dead letters.
+             *     - `replay`: Replay the dead letter `id`.
+             *     - `drop`: Drop the dead letter `id`.
+             *     - `lock`: Show the lock.
+             *     - `locks`: Show the nodes of the lock manager.
+             *     - `streams`: Show the consumers of the stream.
              * @enum {string}
              */
-            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "run-job" | "resume" | "recreate" | "retry" | "database" | "backups" | "backup" | "schedule-backups" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
+            action: "why" | "logs" | "run-logs" | "events" | "compare" | "backups" | "runbook" | "rollback" | "restart" | "resume" | "run-job" | "delete" | "adopt" | "unadopt" | "takeover" | "create" | "recreate" | "retry" | "cancel" | "grow" | "halt" | "unprotect" | "turn-off-synchronous" | "turn-on-read-only-login" | "rotate-credentials" | "rotate-read-only-credentials" | "backup" | "schedule-backups" | "decline-backups" | "verify" | "restore" | "set-secret" | "set-certificate" | "dead-letters" | "replay" | "drop" | "lock" | "locks" | "streams";
             /** @description A label for a link or button, such as `Roll back to revision 40`. */
             label: string;
+            /** @description In a diagnosis, the default is its resource. */
+            target?: {
+                /**
+                 * @description The kind of resource.
+                 * @enum {string}
+                 */
+                kind: "deployment" | "database" | "secret";
+                /** @description The identifier, or the name of a secret. */
+                name: string;
+                namespace: string;
+            };
+            /** @description When to take this step, such as `only if that installation is permanently lost`. Always show it with the step. */
+            condition?: string;
             /** @description For `compare`, `logs` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
             /** @description For `logs`: read the logs of the crashed container. */
             previous?: boolean;
-            /** @description The operation, dead letter, run or job. */
+            /** @description The operation, dead letter, run, job or installation. */
             id?: string;
             /** @description For `runbook`: its path on this server. */
             path?: string;
+            /** @description For `set-secret`. */
+            key?: string;
+            /** @description For `create`. */
+            engine?: string;
+            /** @description For `grow`, such as `20Gi`. */
+            storage?: string;
+            /** @description For `restore`: a name for the new database. */
+            copy?: string;
+            /** @description For `restore`: the point in time, in RFC 3339. */
+            time?: string;
+            /** @description For `adopt`: the Deployment, or the resource of the database. */
+            object?: {
+                /** @description Its name in the target's namespace. */
+                name: string;
+                /** @description A Deployment's main container. */
+                container?: string;
+                /** @description Helm has managed it. */
+                isFromHelm?: boolean;
+            };
             /**
              * @description The role that this step needs. Only set if yours is lower.
              * @enum {string}
@@ -6402,7 +6480,7 @@ export interface components {
                 /** @description The line of `causes` that says the same in words. */
                 text: string;
             };
-            /** @description The database whose outage has probably made this deployment fail. The action `database` leads to it. */
+            /** @description The database whose outage has probably made this deployment fail. The action `why` leads to it. */
             dependency?: {
                 /** @description The identifier. */
                 name: string;
@@ -6426,7 +6504,7 @@ export interface components {
             sharedIssue?: string;
             /** @description What is not affected, such as `3 pods are serving traffic`. */
             stillWorks: string | null;
-            /** @description In the recommended order. */
+            /** @description What you can do next, in the recommended order. */
             next: components["schemas"]["NextStep"][];
         };
         /** @description The workers that read one stream together. */

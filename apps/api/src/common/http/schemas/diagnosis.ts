@@ -1,8 +1,8 @@
 /** The schemas of a diagnosis, which the overview and several systems return. */
-import { teamRoles } from '@windlass/base';
-import type { Diagnosis, NextStep } from '@windlass/diagnosis';
+import { type NextStep, type StepAction, stepActions, teamRoles } from '@windlass/base';
+import type { Diagnosis } from '@windlass/diagnosis';
 import { type Static, type TSchema, Type } from 'typebox';
-import { nullableText, nullableTimestamp, oneOf, timestamp } from './primitives.ts';
+import { codeOf, nullableText, nullableTimestamp, oneOf, timestamp } from './primitives.ts';
 
 type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 type IfSame<Left, Right> = [Left, Right] extends [Right, Left] ? unknown : never;
@@ -17,36 +17,28 @@ export function schemaFor<Model>(): SchemaCheck<Model> {
   return (schema) => schema;
 }
 
+const optionalText = (description: string) => Type.Optional(Type.String({ description }));
+
 const stepSchema = schemaFor<NextStep>()(
   Type.Object(
     {
-      action: oneOf('What to do with the resource. Clients should ignore unknown actions.', [
-        'logs',
-        'run-logs',
-        'events',
-        'compare',
-        'rollback',
-        'restart',
-        'run-job',
-        'resume',
-        'recreate',
-        'retry',
-        'database',
-        'backups',
-        'backup',
-        'schedule-backups',
-        'dead-letters',
-        'replay',
-        'drop',
-        'delete',
-        'lock',
-        'locks',
-        'streams',
-        'runbook',
-      ]),
+      action: codeOf<StepAction>('What to do. Clients should ignore unknown actions.', stepActions),
       label: Type.String({
         description: 'A label for a link or button, such as `Roll back to revision 40`.',
       }),
+      target: Type.Optional(
+        Type.Object(
+          {
+            kind: oneOf('The kind of resource.', ['deployment', 'database', 'secret']),
+            name: Type.String({ description: 'The identifier, or the name of a secret.' }),
+            namespace: Type.String(),
+          },
+          { description: 'In a diagnosis, the default is its resource.' },
+        ),
+      ),
+      condition: optionalText(
+        'When to take this step, such as `only if that installation is permanently lost`. Always show it with the step.',
+      ),
       revision: Type.Optional(
         Type.Integer({
           description:
@@ -56,8 +48,23 @@ const stepSchema = schemaFor<NextStep>()(
       previous: Type.Optional(
         Type.Boolean({ description: 'For `logs`: read the logs of the crashed container.' }),
       ),
-      id: Type.Optional(Type.String({ description: 'The operation, dead letter, run or job.' })),
-      path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
+      id: optionalText('The operation, dead letter, run, job or installation.'),
+      path: optionalText('For `runbook`: its path on this server.'),
+      key: optionalText('For `set-secret`.'),
+      engine: optionalText('For `create`.'),
+      storage: optionalText('For `grow`, such as `20Gi`.'),
+      copy: optionalText('For `restore`: a name for the new database.'),
+      time: optionalText('For `restore`: the point in time, in RFC 3339.'),
+      object: Type.Optional(
+        Type.Object(
+          {
+            name: Type.String({ description: "Its name in the target's namespace." }),
+            container: optionalText("A Deployment's main container."),
+            isFromHelm: Type.Optional(Type.Boolean({ description: 'Helm has managed it.' })),
+          },
+          { description: 'For `adopt`: the Deployment, or the resource of the database.' },
+        ),
+      ),
       requiredRole: Type.Optional(
         oneOf('The role that this step needs. Only set if yours is lower.', teamRoles),
       ),
@@ -70,6 +77,10 @@ const stepSchema = schemaFor<NextStep>()(
     { $id: 'NextStep', description: 'A suggested action.' },
   ),
 );
+
+export const nextSteps = Type.Array(Type.Unsafe<NextStep>({ $ref: 'NextStep#' }), {
+  description: 'What you can do next, in the recommended order.',
+});
 
 export const changeSummary = {
   action: nullableText('Such as `rolled back`. Null if the fields say it all.'),
@@ -111,7 +122,7 @@ const dependencySchema = Type.Object(
   { ...resource, text: sameInWords },
   {
     description:
-      'The database whose outage has probably made this deployment fail. The action `database` leads to it.',
+      'The database whose outage has probably made this deployment fail. The action `why` leads to it.',
   },
 );
 
@@ -177,9 +188,7 @@ const diagnosisSchema = schemaFor<Diagnosis>()(
         }),
       ),
       stillWorks: nullableText('What is not affected, such as `3 pods are serving traffic`.'),
-      next: Type.Array(Type.Unsafe<NextStep>({ $ref: 'NextStep#' }), {
-        description: 'In the recommended order.',
-      }),
+      next: nextSteps,
     },
     { $id: 'Diagnosis', description: 'The state of one resource, its cause, and what to do next.' },
   ),

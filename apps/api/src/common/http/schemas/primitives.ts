@@ -78,6 +78,19 @@ export function oneOf<const Value extends string>(
   return Type.Unsafe<Value>({ type: 'string', enum: [...values], description });
 }
 
+/** One of several codes. The description lists each with its meaning. */
+export function codeOf<Code extends string>(
+  description: string,
+  meanings: Readonly<Record<Code, string>>,
+): TUnsafe<Code> {
+  const list = Object.entries<string>(meanings).map(([code, text]) => `- \`${code}\`: ${text}`);
+  return Type.Unsafe<Code>({
+    type: 'string',
+    enum: Object.keys(meanings),
+    description: [description, '', ...list].join('\n'),
+  });
+}
+
 export function timestamp(description: string) {
   return Type.String({ description, format: 'date-time' });
 }

@@ -1,6 +1,7 @@
 /** The responses in the OpenAPI document: a named schema, headers, and the errors. */
 import { type ErrorCode, getErrorEntry, problemMediaType } from '@windlass/errors';
 import { type TUnsafe, Type } from 'typebox';
+import { nextSteps } from './diagnosis.ts';
 
 export const problemSchema = Type.Object(
   {
@@ -23,6 +24,7 @@ export const problemSchema = Type.Object(
       }),
       { description: 'All invalid fields.' },
     ),
+    next: Type.Optional(nextSteps),
   },
   {
     $id: 'Problem',
