@@ -1,5 +1,7 @@
 /** Operations: the body that starts one, and the response for a row. */
+
 import { canCancel, getDriver, OperationType, toRequestName } from '@windlass/database-model';
+import { isRejection, operationCodes } from '@windlass/database-model/operation-codes';
 import {
   type DatabaseOperation,
   OperationOrigin,
@@ -9,6 +11,7 @@ import {
 import { type Static, Type } from 'typebox';
 import { pageSchema } from '../../common/http/page.ts';
 import {
+  codeOf,
   nullableText,
   nullableTimestamp,
   oneOf,
@@ -46,6 +49,9 @@ export const startOperationSchema = Type.Object(
 export type StartOperationBody = Static<typeof startOperationSchema>;
 export const startOperationReference = reference<StartOperationBody>('StartOperation');
 
+const rejections = Object.keys(operationCodes).filter(isRejection);
+const codeDescription = `Why it has finished. Missing until then. Later versions can add codes. These codes are rejections, after which nothing was tried: ${rejections.join(', ')}.`;
+
 export const operationSchema = Type.Object(
   {
     id: Type.String({ format: 'uuid' }),
@@ -59,8 +65,9 @@ export const operationSchema = Type.Object(
     origin: oneOf('drift: reverts a direct edit.', Object.values(OperationOrigin)),
     status: oneOf('Its state: `queued`, `running`, or its result.', Object.values(OperationStatus)),
     step: oneOf('The current step.', Object.values(OperationStep)),
+    code: Type.Optional(codeOf(codeDescription, operationCodes)),
     reason: Type.String({
-      description: 'The reason for its result, or what it is waiting for.',
+      description: 'The reason for its result, or what it is waiting for. The wording can change.',
     }),
     cancellable: Type.Boolean({ description: 'Whether it can be cancelled now.' }),
     canRetry: Type.Optional(Type.Boolean({ description: 'Only in lists.' })),
@@ -103,6 +110,7 @@ export function presentOperation(record: DatabaseOperation): Operation {
     origin: record.origin,
     status: record.status,
     step,
+    ...(record.endedAt !== null && { code: 'unknown' }),
     reason: record.reason,
     requestName: requestNameIn(record),
     cancellable: !record.isSettled && !record.isCancelled && canCancel(record, Date.now()),

@@ -5713,7 +5713,37 @@ export interface components {
              * @enum {string}
              */
             step: "queued" | "starting" | "pending" | "progressing" | "ended";
-            /** @description The reason for its result, or what it is waiting for. */
+            /**
+             * @description Why it has finished. Missing until then. Later versions can add codes. These codes are rejections, after which nothing was tried: dependency-failed, write-rejected, quota-exceeded, backups-unavailable, resource-missing, resource-replaced, manifest-needed, record-lost, volumes-lost, data-exists, data-not-kept, login-missing, precondition-failed.
+             *
+             *     - `done`: It has succeeded.
+             *     - `cancelled`: It was cancelled.
+             *     - `superseded`: A later operation has replaced it.
+             *     - `deadline`: It did not finish in time.
+             *     - `dependency-failed`: It depends on an earlier operation, which did not succeed.
+             *     - `write-rejected`: Kubernetes or the operator has rejected the change.
+             *     - `quota-exceeded`: It would exceed a ResourceQuota.
+             *     - `backups-unavailable`: The cluster lacks something that backups need, such as a backup store.
+             *     - `resource-missing`: The database's resource doesn't exist.
+             *     - `resource-replaced`: Another resource has the name of the adopted one.
+             *     - `manifest-needed`: Windlass can't create an adopted resource again.
+             *     - `record-lost`: The database already runs, but Windlass has no record of it.
+             *     - `volumes-lost`: The database's volumes are gone.
+             *     - `data-exists`: A restore would overwrite data.
+             *     - `data-not-kept`: The operator can't keep the data of a deleted database.
+             *     - `login-missing`: The database has no read-only login.
+             *     - `precondition-failed`: Another check before the change has failed.
+             *     - `operator-failed`: The operator has tried, and failed.
+             *     - `change-undone`: The database didn't accept the new values, so the old ones were restored.
+             *     - `changed-outside`: Its change, request or resource was removed outside of Windlass.
+             *     - `restore-incomplete`: The restored data is incomplete. A retry accepts it.
+             *     - `stop-rejected`: Kubernetes has rejected the attempt to stop it.
+             *     - `failed`: It has failed for another reason.
+             *     - `unknown`: An earlier version of Windlass has finished it, and recorded no code.
+             * @enum {string}
+             */
+            code?: "done" | "cancelled" | "superseded" | "deadline" | "dependency-failed" | "write-rejected" | "quota-exceeded" | "backups-unavailable" | "resource-missing" | "resource-replaced" | "manifest-needed" | "record-lost" | "volumes-lost" | "data-exists" | "data-not-kept" | "login-missing" | "precondition-failed" | "operator-failed" | "change-undone" | "changed-outside" | "restore-incomplete" | "stop-rejected" | "failed" | "unknown";
+            /** @description The reason for its result, or what it is waiting for. The wording can change. */
             reason: string;
             /** @description Whether it can be cancelled now. */
             cancellable: boolean;
