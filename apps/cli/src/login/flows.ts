@@ -1,13 +1,13 @@
-/** The interactive logins: in a browser with PKCE (RFC 8252), and with a device code (RFC 8628). */
+/** The interactive logins: in a browser with PKCE (RFC 8252), or with a device code (device.ts). */
 import { spawn } from 'node:child_process';
 import { on, once } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { adviseOnRejectedLogin, assert, defaultLoginScope } from '@windlass/base';
 import * as oauth from 'oauth4webapi';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Io } from '../io.ts';
 import type { Ask } from './consent.ts';
+import { logInWithCode } from './device.ts';
 import {
   findRejection,
   getRequestOptions,
@@ -27,10 +27,8 @@ type Provider = {
 };
 type Flow = { parties: Parties; scope: string; io: Io; signal: AbortSignal };
 
-/** Enough to find a password and a second factor. */
+/** For the browser: enough to find a password and a second factor. */
 const LOGIN_DEADLINE_MS = 600_000;
-/** The default interval of RFC 8628, and its increase after `slow_down`. */
-const POLL_SECONDS = 5;
 /** Entra ID's global cloud, and its national ones. */
 const ENTRA_HOSTS = new Set([
   'login.microsoftonline.com',
@@ -55,7 +53,7 @@ export async function logInAt(
   const flow = { parties, scope, io, signal: AbortSignal.timeout(LOGIN_DEADLINE_MS) };
   try {
     const response = wantsCode ? null : await logInWithBrowser(flow, cliPort);
-    return toTokens(parties, response ?? (await logInWithCode(flow)));
+    return toTokens(parties, response ?? (await logInWithCode(parties, scope, io)));
   } catch (error) {
     throw toLoginFailure(error, flow, provider);
   }
@@ -99,7 +97,8 @@ function toLoginFailure(
 ): Failure {
   const [{ issuer }, { client_id: clientId }] = parties;
   const clientField = provider.cliClientId === undefined ? 'clientId' : 'cliClientId';
-  if (signal.aborted) {
+  const isTimeout = signal.aborted && error instanceof Error && error.name === 'AbortError';
+  if (isTimeout) {
     // A provider reports a wrong client or redirect URI only on its own page.
     const advice = `If the provider showed an error, ask an admin to check the client "${clientId}" (${clientField} in JWT_ISSUERS) and its redirect URIs.`;
     return new Failure('timeout', 'Timed out waiting for the login.', { notes: [advice] });
@@ -172,30 +171,4 @@ async function openBrowser(page: URL, { env }: Io): Promise<boolean> {
   const child = spawn(program, [page.href], { env, stdio: 'ignore', detached: true });
   child.unref();
   return once(child, 'spawn').then(Boolean, () => false);
-}
-
-async function logInWithCode({ parties, scope, io, signal }: Flow) {
-  const options = getRequestOptions(io);
-  // RFC 8628 has no PKCE, but Keycloak requires it here too. Providers ignore unknown parameters.
-  const code_verifier = oauth.generateRandomCodeVerifier();
-  const code_challenge = await oauth.calculatePKCECodeChallenge(code_verifier);
-  const query = { scope, code_challenge, code_challenge_method: 'S256' };
-  const asked = oauth.deviceAuthorizationRequest(...parties, oauth.None(), query, options);
-  const device = await oauth.processDeviceAuthorizationResponse(...parties, await asked);
-  io.stderr(`To log in, open ${device.verification_uri} and enter the code ${device.user_code}\n`);
-  let seconds = device.interval ?? POLL_SECONDS;
-  for (;;) {
-    await sleep(seconds * 1_000, null, { signal });
-    const sent = oauth.deviceCodeGrantRequest(...parties, oauth.None(), device.device_code, {
-      ...options,
-      additionalParameters: { code_verifier },
-    });
-    try {
-      return await oauth.processDeviceCodeResponse(...parties, await sent);
-    } catch (error) {
-      const code = error instanceof oauth.ResponseBodyError ? error.error : null;
-      if (code === 'slow_down') seconds += POLL_SECONDS;
-      else if (code !== 'authorization_pending') throw error;
-    }
-  }
 }
