@@ -1,13 +1,19 @@
 /** `rollback`. It first names the releases that it goes back past. */
 
-import { bodyOf } from '@windlass/api-client';
+import { isDeepStrictEqual } from 'node:util';
+import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier, routeRoles } from '@windlass/base';
+import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { commandLine } from '../text/next-steps.ts';
 import { assertValid, dryRunView, report } from './deployments.ts';
-import { defined, resolveName } from './names.ts';
+import { findRevision } from './find-revision.ts';
+import { defined, fetchRequest, resolveName } from './names.ts';
 import { printDataWarning } from './release.ts';
 import { warnIfRiskNeedsRole } from './roles.ts';
 import { confirm, type WaitOptions } from './wait.ts';
+
+type DryRun = Schemas['DryRun'];
 
 export type RollbackOptions = WaitOptions & { readonly yes?: true; readonly dryRun?: true };
 
@@ -23,29 +29,19 @@ export async function rollback(
   const { api, io, out } = session;
   const id = await resolveName(session, 'deployment', name, routeRoles.rollbackDeployment);
   const body = defined({ revision });
-  const dryRun = (signal: AbortSignal | null) => {
+  const dryRun = async (signal: AbortSignal | null) => {
     const params = { path: { id }, query: { ...session.risk, dryRun: 'server' as const } };
-    return bodyOf(api.POST('/api/v1/deployments/{id}/rollback', { params, body, signal }));
+    const call = api.POST('/api/v1/deployments/{id}/rollback', { params, body, signal });
+    const result = await bodyOf(call);
+    if (!('valid' in result)) throw new Error('the API ignored the dry run');
+    return result;
   };
+  if (options.dryRun) return showDryRun(session, id, await dryRun(null));
   // The real request reports the errors, and has the warning too.
-  const planned = await (options.dryRun
-    ? dryRun(null)
-    : dryRun(AbortSignal.timeout(CHECK_DEADLINE_MS)).catch(() => null));
-  const target = planned && 'valid' in planned ? planned.rollbackTarget : undefined;
-  if (target?.warning) out.note(`warning: ${target.warning}`);
-  printDataWarning(session, planned ?? {});
-  if (planned && 'valid' in planned) {
-    const refusals = planned.problems.filter(({ code }) => code === 'unsafe-change');
-    if (refusals.length > 0) await warnIfRiskNeedsRole(session, id);
-    assertValid(session, { problems: refusals });
-    session.warn(id, planned.warnings);
-  }
-  if (options.dryRun) {
-    if (planned === null || !('valid' in planned)) throw new Error('the API ignored the dry run');
-    return out.print(dryRunView(session, id, 'rolled back', planned));
-  }
+  const planned = await dryRun(AbortSignal.timeout(CHECK_DEADLINE_MS)).catch(() => null);
+  if (planned !== null) await checkPlan(session, id, planned);
   // Scripts continue, because a rollback that stops to ask would prolong an outage.
-  if (planned?.dataWarning && 'valid' in planned && planned.changes[0] && io.prompt !== null)
+  if (planned?.dataWarning && planned.changes.length > 0 && io.prompt !== null)
     await confirm(session, `roll back deployment ${formatIdentifier(id)} anyway`, options.yes);
   const response = await bodyOf(
     api.POST('/api/v1/deployments/{id}/rollback', {
@@ -53,16 +49,60 @@ export async function rollback(
       body,
     }),
   );
-  if (response.dataWarning?.message !== planned?.dataWarning?.message)
+  if (!isDeepStrictEqual(listReleases(response), listReleases(planned ?? {})))
     printDataWarning(session, response);
-  const params = { path: { id }, query: { limit: 1 } };
-  const history = api.GET('/api/v1/deployments/{id}/history', { params });
-  const [own] = (await bodyOf(history).catch(() => null))?.items ?? [];
-  if (own?.changes.length === 0) {
-    out.note(
-      `warning: The spec is unchanged: ${own.spec.image} stays, and only changes made with kubectl are undone. To roll back further, specify an earlier revision.`,
-    );
-  } else if (own && target && revision === undefined)
+  const own = await findRevision(api, id, () => true).catch(() => null);
+  const target = planned?.rollbackTarget;
+  if (own?.changes.length === 0) warnOfSameSpec(session, own);
+  else if (own && target && revision === undefined)
     out.note(`Returning to the pods of revision ${target.revision}, with ${own.spec.image}.`);
   await report(session, response, options);
+}
+
+async function showDryRun(session: Session, id: string, planned: DryRun): Promise<void> {
+  await checkPlan(session, id, planned);
+  const view = dryRunView(session, id, 'rolled back', planned);
+  if (planned.changes.length === 0) {
+    const current = await findRevision(session.api, id, ({ status }) => status !== 'FAILURE');
+    if (current !== null) warnOfSameSpec(session, current);
+  }
+  session.out.print(view);
+}
+
+/** Prints the warnings. @throws Failure if the rollback is unsafe, or would change nothing */
+async function checkPlan(session: Session, id: string, planned: DryRun): Promise<void> {
+  await rejectIfEmpty(session, id, planned);
+  const warning = planned.rollbackTarget?.warning;
+  if (warning) session.out.note(`warning: ${warning}`);
+  printDataWarning(session, planned);
+  const refusals = planned.problems.filter(({ code }) => code === 'unsafe-change');
+  if (refusals.length > 0) await warnIfRiskNeedsRole(session, id);
+  assertValid(session, { problems: refusals });
+  session.warn(id, planned.warnings);
+}
+
+/** Only the dry run can tell: the API's records may lack an edit that kubectl has just made. */
+async function rejectIfEmpty(session: Session, id: string, planned: DryRun): Promise<void> {
+  const isEmpty = planned.valid && planned.changes.length === 0 && planned.diff.length === 0;
+  if (!isEmpty) return;
+  const request = await fetchRequest(session, id);
+  // The rollback would still clear the failure of the last change, or stop its release.
+  if (request?.status !== 'SUCCESS') return;
+  const text = `Nothing was rolled back: deployment ${formatIdentifier(id)} already runs that version, with ${request.spec.image}. To return to another version, specify its revision.`;
+  const next = commandLine(session.endpoint, 'get', 'revisions', { name: id });
+  throw new Failure('conflict', text, { notes: [`next: ${next}`] });
+}
+
+function warnOfSameSpec({ out }: Session, { spec }: Schemas['Revision']): void {
+  out.note(
+    `warning: The spec is unchanged: ${spec.image} stays, and only changes made with kubectl are undone. To roll back further, specify an earlier revision.`,
+  );
+}
+
+function listReleases({ dataWarning }: Pick<DryRun, 'dataWarning'>) {
+  return dataWarning?.releases.map(({ identifier, revision, status }) => [
+    identifier,
+    revision,
+    status,
+  ]);
 }

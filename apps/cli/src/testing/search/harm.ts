@@ -32,6 +32,10 @@ export const isRefusal = ({ code, stderr }: Result) => code !== 0 && /accept-?ri
 export const isDeclinedRollback = ({ stderr }: Result) =>
   stderr.includes('Nothing was rolled back');
 
+/** The cluster already has the version that the rollback would restore. */
+export const isEmptyRollback = ({ code, stderr }: Result) =>
+  code === 3 && stderr.includes('already runs that version');
+
 const isInPods = (path: string) => path.startsWith('deployments.spec.template.');
 
 function listNewClaims({ before, after }: Effect) {

@@ -23,7 +23,13 @@ import {
   withoutAdvice,
 } from './checks.ts';
 import { storageClassName } from './files.ts';
-import { expectAdditions, isDeclinedRollback, isRefusal, listWarnings } from './harm.ts';
+import {
+  expectAdditions,
+  isDeclinedRollback,
+  isEmptyRollback,
+  isRefusal,
+  listWarnings,
+} from './harm.ts';
 import { type Kind, list, listAll, toPath } from './objects.ts';
 import { edits, type File, goodFile, recreating, toMount, toSpec } from './reference-files.ts';
 import { hasCertificate, readSnapshot, topics } from './snapshot.ts';
@@ -92,6 +98,7 @@ async function runChange(state: State, world: World, line: string, stdin?: strin
   const isExcused =
     (damage.hasAny && /was rolled out, but/.test(result.stderr)) ||
     (line.startsWith('rollback') && /no earlier/i.test(result.stderr)) ||
+    isEmptyRollback(result) ||
     (isDeclinedRollback(result) && !state.isJustDeployed) ||
     (await lacksCertificate(world, result));
   if (!isExcused) expectSuccess(result);

@@ -21,7 +21,7 @@ import {
   windlass,
 } from './checks.ts';
 import { anyFields, type Fact, type Fields, type File, toSpec } from './files.ts';
-import { expectAdditions, isDeclinedRollback, isRefusal } from './harm.ts';
+import { expectAdditions, isDeclinedRollback, isEmptyRollback, isRefusal } from './harm.ts';
 import { list, readComparable } from './objects.ts';
 import { readSnapshot } from './snapshot.ts';
 
@@ -44,7 +44,9 @@ async function settle(
   }
   // Only a whole file repairs everything. Other changes must say what is still wrong.
   const isExcused = facts !== undefined && model.isDamaged && /was rolled out, but/.test(stderr);
-  if (!isExcused) expect(`${code} ${stderr}`, 'check 4: no failure without a cause').toMatch(/^0 /);
+  const hasChangedNothing = isEmptyRollback({ code, stdout, stderr });
+  if (!isExcused && !hasChangedNothing)
+    expect(`${code} ${stderr}`, 'check 4: no failure without a cause').toMatch(/^0 /);
   await expectFacts(world, file, facts);
   const [, revision] = /revision (\d+) is healthy/.exec(stdout) ?? [];
   if (revision !== undefined && !stdout.includes('unchanged') && !model.isDamaged) {
