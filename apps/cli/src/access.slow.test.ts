@@ -350,7 +350,7 @@ describe.skipIf(kit.isMissing('postgresql-15'))('access to pods', () => {
     const { result } = await openShell();
     await pod.stop();
     expect(await result).toMatchObject({
-      code: 1,
+      code: 125,
       stderr: expect.stringMatching(/API is restarting.*may still be running/),
     });
   });

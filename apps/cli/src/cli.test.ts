@@ -22,7 +22,6 @@ describe('the program', () => {
     ['scale web many', 'Use a whole number.'],
     ['restart web --timeout 5', 'such as 90s'],
     ['logs web --tail 0', 'Use at least 1.'],
-    ['exec web ls', 'put -- before the command'],
     ['port-forward web 1:70000', 'up to 65535'],
     ['delete', 'either a name or --file'],
     ['apply -f a --rollback-on-failure --no-wait', 'cannot be used with'],
@@ -31,6 +30,11 @@ describe('the program', () => {
     const { code, stdout, stderr } = await runWindlass(`${line} -o json`, {});
     expect([code, JSON.parse(stdout).error.code]).toEqual([2, 'usage']);
     expect(stderr).toContain(text);
+  });
+
+  it('rejects "exec web ls"', async () => {
+    const stderr = expect.stringContaining('put -- before the command');
+    expect(await runWindlass('exec web ls', {})).toMatchObject({ code: 125, stderr });
   });
 
   it.each([

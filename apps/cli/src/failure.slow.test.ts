@@ -59,7 +59,7 @@ it('says what is missing or was done', async () => {
 });
 
 it.each<[string, StubResponse, number, RegExp]>([
-  ['run web -- bill', [504, ''], 1, /^(?!.*Try again).*may have run.*windlass get runs web/s],
+  ['run web -- bill', [504, ''], 125, /^(?!.*Try again).*may have run.*windlass get runs web/s],
   ['drop a', 'cut', 4, /may have been made.*windlass get audit/],
   ['drop a', [409, { code: 'conflict', detail: 'No.' }], 3, /^error: No.\n$/],
 ])('says whether the outcome of `%s` is unknown after %j', async (line, response, code, text) => {

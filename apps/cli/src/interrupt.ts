@@ -1,5 +1,7 @@
 /** The exit code that shells report for SIGINT. */
 export const INTERRUPTED = 130;
+/** The exit code that shells report for SIGTERM. */
+export const TERMINATED = 143;
 
 /**
  * After Ctrl+C, a shell only stops its script if the command was killed by the signal. So this

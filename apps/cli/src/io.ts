@@ -19,7 +19,7 @@ export type Io = {
   readonly prompt: ((question: string, options?: { isHidden: true }) => Promise<string>) | null;
   /** From now on, the process continues even if stdout is closed. */
   readonly beginChange: () => void;
-  /** On Ctrl+C, prints the text that `finish` returns, and exits. Returns a function that cancels this. */
+  /** On SIGINT or SIGTERM, prints the text that `finish` returns, and exits. Returns a function that cancels this. */
   readonly onInterrupt: (finish: () => Promise<string>) => () => void;
 };
 

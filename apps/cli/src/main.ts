@@ -3,7 +3,8 @@
 import { readFileSync } from 'node:fs';
 import module from 'node:module';
 import { homedir } from 'node:os';
-import { exitWithSigint, INTERRUPTED } from './interrupt.ts';
+import { exitWithSigint, INTERRUPTED, TERMINATED } from './interrupt.ts';
+import { OWN_FAILURE, passesExitCode } from './pass-through.ts';
 
 // Without a listener, Node.js opens its debugger, which every user of the machine can reach.
 process.on('SIGUSR1', () => undefined);
@@ -19,6 +20,8 @@ const { runProgram } = await import('./program/program.ts');
 const PIPE_CLOSED = 141;
 
 const { stdin, stdout, stderr } = process;
+const args = process.argv.slice(2);
+const outputLostCode = passesExitCode(args) ? OWN_FAILURE : 1;
 
 let mustFinish = false;
 
@@ -27,9 +30,9 @@ for (const stream of [stdout, stderr]) stream.on('error', () => undefined);
 stdout.once('error', (error: NodeJS.ErrnoException) => {
   const isClosed = error.code === 'EPIPE';
   if (!isClosed) stderr.write(`error: cannot write to stdout: ${error.message}\n`);
-  if (!mustFinish) process.exit(isClosed ? PIPE_CLOSED : 1);
+  if (!mustFinish) process.exit(isClosed ? PIPE_CLOSED : outputLostCode);
   // With a full disk, for example, somebody still needs the output.
-  if (!isClosed) process.once('exit', (code) => process.exit(code || 1));
+  if (!isClosed) process.once('exit', (code) => process.exit(code || outputLostCode));
 });
 
 async function prompt(question: string, { isHidden = false } = {}): Promise<string> {
@@ -47,7 +50,21 @@ async function prompt(question: string, { isHidden = false } = {}): Promise<stri
   return [...pasted, lines.line].join('\n').replace(/\n+$/, '');
 }
 
-const exitCode = await runProgram(process.argv.slice(2), {
+function onInterrupt(finish: () => Promise<string>): () => void {
+  let isEnding = false;
+  const end = (signal: NodeJS.Signals) => {
+    if (isEnding) return;
+    isEnding = true;
+    if (signal === 'SIGINT') exitWithSigint();
+    const code = signal === 'SIGINT' ? INTERRUPTED : TERMINATED;
+    void finish().then((text) => stderr.write(`\n${text}\n`, () => process.exit(code)));
+  };
+  // A second Ctrl+C exits at once. A second SIGTERM must not: `timeout` and `npx` can repeat it.
+  process.once('SIGINT', end).on('SIGTERM', end);
+  return () => void process.off('SIGINT', end).off('SIGTERM', end);
+}
+
+const exitCode = await runProgram(args, {
   // The path is the same from src and from dist.
   version: JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version,
   env: process.env,
@@ -60,14 +77,7 @@ const exitCode = await runProgram(process.argv.slice(2), {
   beginChange: () => {
     mustFinish = true;
   },
-  onInterrupt: (finish) => {
-    const end = () => {
-      exitWithSigint();
-      void finish().then((text) => stderr.write(`\n${text}\n`, () => process.exit(INTERRUPTED)));
-    };
-    process.once('SIGINT', end);
-    return () => void process.off('SIGINT', end);
-  },
+  onInterrupt,
 });
 // `lock run` sets its own exit code.
 process.exitCode ??= exitCode;

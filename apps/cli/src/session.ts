@@ -133,19 +133,20 @@ function createWarn(out: Output, endpoint: Endpoint): Session['warn'] {
   };
 }
 
-/** Prints a failure, and returns the exit code. */
+/** Prints a failure, and returns the exit code. @param failureCode replaces that of every failure */
 export async function runTask(
   io: Io,
   options: CommonOptions,
   task: Task,
   terms: Terms,
+  failureCode?: number,
 ): Promise<number> {
   try {
     return (await task(protectTerminal(io))) ?? 0;
   } catch (error) {
     const failure = inTermsOfCommand(toFailure(error, null), terms);
     createOutput(protectTerminal(io), options.output).fail(failure);
-    return failure.exitCode;
+    return failureCode ?? failure.exitCode;
   }
 }
 

@@ -135,7 +135,7 @@ it('returns the log and the exit code of a command', async () => {
 it('fails a command that exits with 0 when it times out', async () => {
   const command = ['sh', '-c', 'trap "echo bye; exit 0" TERM; sleep 600 & wait'];
   const result = await shop.run('run', 'web', '--timeout=10s', ...staging, '--', ...command);
-  expect(result).toMatchObject({ exitCode: 1, stdout: 'bye\n' });
+  expect(result).toMatchObject({ exitCode: 125, stdout: 'bye\n' });
   expect(result.stderr).toContain('timed out after 10 s');
 });
 

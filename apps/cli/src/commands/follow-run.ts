@@ -1,7 +1,8 @@
 /** Follows the log of a run or a release. The result is polled, so a broken log can't lose it. */
-import { ApiUnreachable, bodyOf, type Schemas } from '@windlass/api-client';
+import { bodyOf, type Schemas } from '@windlass/api-client';
 import { pause, raceDeadline } from '@windlass/base';
-import { isProblem, toFailure } from '../failure.ts';
+import { ExitCode } from '@windlass/errors';
+import { toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 
 const pollMs = 500;
@@ -47,7 +48,7 @@ export async function followRun(
 }
 
 async function waitForRun(
-  { api, out }: Session,
+  { api, out, advice }: Session,
   id: string,
   name: string,
   signal: AbortSignal,
@@ -63,7 +64,7 @@ async function waitForRun(
       if (run.reason && run.reason !== reported) out.note(`Waiting: ${name} ${run.message}`);
       [reported, seenAtMs] = [run.reason, Date.now()];
     } catch (error) {
-      const isOutage = error instanceof ApiUnreachable || isProblem(error, 'unavailable');
+      const isOutage = toFailure(error, advice).exitCode === ExitCode.TryAgain;
       if (!isOutage || Date.now() - seenAtMs > outageMsMax) throw error;
     }
   }

@@ -69,17 +69,23 @@ it('names the leftovers if the name is still closing after --timeout', async () 
   expect(result).toEqual({ code: 4, stdout: '', stderr: expect.stringContaining('Pod/web') });
 });
 
+it("keeps waiting for the preview after a proxy's error", async () => {
+  const closing = { ...preview, state: 'closing', leftovers: [] };
+  const { env } = await standIn([list(closing), [202, closing], [502, ''], [410, closed]]);
+  expect((await runWindlass('preview up pr-1 -f -', env, web)).stderr).toContain('It is closed');
+});
+
 it.each([
-  ['restart web', '/restart'],
-  ['logs deployment/web --follow', 'follow=true'],
-  ['exec web -- true', '/exec'],
-])('sends the ID with each request of "%s"', async (line, path) => {
+  ['restart web', '/restart', 3],
+  ['logs deployment/web --follow', 'follow=true', 3],
+  ['exec web -- true', '/exec', 125],
+])('sends the ID with each request of "%s"', async (line, path, exitCode) => {
   const { run, calls } = await standIn((url) => {
     if (url === '/api/v1/previews') return list(preview);
     return url.includes(path) ? [410, closed] : list();
   });
   const { code, stderr } = await run(`--preview pr-1 ${line}`);
-  expect(`${code} ${stderr}`).toMatch(/^3 .*It is closed/s);
+  expect(`${code} ${stderr}`).toMatch(new RegExp(`^${exitCode} .*It is closed`, 's'));
   const withoutId = calls.filter(({ headers }) => headers['x-preview-id'] !== preview.id);
   expect(withoutId.map(({ url }) => url)).toEqual(['/api/v1/previews']);
 });

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bodyOf } from '@windlass/api-client';
 import { formatAge, formatCount, formatNames, includesRole, routeRoles } from '@windlass/base';
+import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
 import { createOutput } from '../output.ts';
 import {
@@ -158,7 +159,13 @@ function listPools(previews: readonly Preview[]): string[] {
 async function open(session: Session, key: Key, { timeout }: WaitOptions): Promise<Preview> {
   const deadlineAtMs = performance.now() + timeout;
   for (let lastState = ''; ; await sleep(OPEN_INTERVAL_MS)) {
-    const preview = await bodyOf(session.api.PUT(url, { params: { path: key } }));
+    const call = bodyOf(session.api.PUT(url, { params: { path: key } }));
+    const preview = await call.catch((error: unknown) => {
+      const isWaiting = lastState !== '' && performance.now() < deadlineAtMs;
+      if (isWaiting && toFailure(error, session.advice).exitCode === ExitCode.TryAgain) return null;
+      throw error;
+    });
+    if (preview === null) continue;
     const { state, leftovers } = preview;
     if (state === 'open') return preview;
     if (performance.now() >= deadlineAtMs) {

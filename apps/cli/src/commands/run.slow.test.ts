@@ -16,11 +16,40 @@ it('run prints each line once and returns the exit code, even if the log keeps b
   expect(await api.run('run web -- false')).toEqual({ code: 7, stdout: 'a\nb\n', stderr });
 });
 
-it('Ctrl+C stops a run', async () => {
+it.each([
+  ['SIGINT', [null, 'SIGINT']],
+  ['SIGTERM', [143, null]],
+] as const)('%s stops a run', async (signal, exit) => {
   const api = await standIn((url) => (url.includes('?') ? 'never' : [200, running]));
   const { child, seen, exited } = start(['run', 'web', '--', 'sleep', '9'], api.env);
   await eventually(() => expect(seen.stderr).toContain('Started'));
-  child.kill('SIGINT');
-  expect(await exited).toEqual([null, 'SIGINT']);
+  child.kill(signal);
+  expect(await exited).toEqual(exit);
   expect(api.calls.map(({ url }) => url)).toContain('/api/v1/deployments/web/runs/job/stop');
+});
+
+it('a second SIGTERM does not abort the stop of a run', async () => {
+  let stops = 0;
+  const api = await standIn((url) => {
+    if (!url.endsWith('/stop')) return url.includes('?') ? 'never' : [200, running];
+    stops += 1;
+    if (stops > 1) return [200, running];
+    child.kill('SIGTERM');
+    return 'cut';
+  });
+  const { child, seen, exited } = start(['run', 'web', '--', 'sleep', '9'], api.env);
+  await eventually(() => expect(seen.stderr).toContain('Started'));
+  child.kill('SIGTERM');
+  expect([await exited, stops]).toEqual([[143, null], 2]);
+});
+
+it("run keeps waiting after a proxy's error", async () => {
+  const succeeded = { ...running, state: 'succeeded', active: false };
+  const api = await standIn([
+    [202, running],
+    [504, ''],
+    [200, { items: [succeeded] }],
+    [200, ''],
+  ]);
+  expect((await api.run('run web -- true')).code).toBe(0);
 });

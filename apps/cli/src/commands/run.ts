@@ -1,9 +1,10 @@
 /** `run`: starts a one-off command, follows its log, and returns its exit code. */
 
-import { bodyOf } from '@windlass/api-client';
+import { bodyOf, type Schemas } from '@windlass/api-client';
 import { routeRoles } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import { disarmCommands } from '../output.ts';
+import { OWN_FAILURE } from '../pass-through.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { followRun } from './follow-run.ts';
@@ -59,8 +60,14 @@ export async function run(
     out.print({ data: result, names: [name], lines: [] });
     if (result.state === 'succeeded') return 0;
     out.note(`error: The command ${result.message}`);
-    return result.exitCode || 1;
+    return toExitCode(result);
   } finally {
     forget();
   }
+}
+
+/** A command that has timed out, or was stopped or evicted, may have any exit code, even 0. */
+function toExitCode({ exitCode, reason }: Schemas['Run']): number {
+  const hasEndedByItself = ['Error', 'OOMKilled'].includes(reason ?? 'Error');
+  return hasEndedByItself && exitCode ? exitCode : OWN_FAILURE;
 }

@@ -22,7 +22,7 @@ export function addAccess(program: Command, run: Run): void {
   define(
     program,
     'exec <name> [command...]',
-    'Open a shell, or run a command, in a running pod',
+    "Open a shell, or run a command, in a running pod\nExits with the command's exit code, or with 125 after an error of Windlass.",
     'exec checkout',
     'exec checkout -- ls /app',
   )

@@ -8,6 +8,7 @@ import type { ReleaseOptions } from '../commands/locks.ts';
 import type { ContextOptions } from '../contexts.ts';
 import type { CommonOptions, Io } from '../io.ts';
 import { addLockRun } from '../lock-run/command.ts';
+import { OWN_FAILURE, passesExitCode } from '../pass-through.ts';
 import { addAccess } from './access.ts';
 import { addDatabases } from './databases.ts';
 import { define, parseCount, type Run, scopeOption, withCommonOptions } from './define.ts';
@@ -47,10 +48,12 @@ API and credentials, in order of precedence:
   Tokens need https or localhost, unless WINDLASS_ALLOW_HTTP=true.
 
 Exit codes:
-  1  the change failed, or status found a problem
+  1  the change was tried and failed, or status found a problem
   2  invalid input
-  3  not allowed, or not possible in the current state
-  4  a service was unavailable or timed out: try again`;
+  3  rejected: not allowed, or not possible in the current state
+  4  a service was unavailable or timed out: try again
+  run and exec exit with the code of your command, or with 125 instead of these.
+  After SIGINT the code is 130, and after SIGTERM it is 143.`;
 
 export function createProgram(
   io: Pick<Io, 'stdout' | 'stderr' | 'version'>,
@@ -102,10 +105,13 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
   let exitCode = 0;
   let options: ContextOptions = {};
   const terms = new Map<string, string>();
+  const failureCode = passesExitCode(args) ? OWN_FAILURE : undefined;
   const run: Run = async (load, task, checkRole) => {
     const [{ runTask, withSession }, module] = await Promise.all([import('../session.ts'), load()]);
-    const runOne = (ownIo: Io, own: CommonOptions) =>
-      runTask(ownIo, own, () => withSession(ownIo, own, (session) => task(module, session)), terms);
+    const runOne = (ownIo: Io, own: CommonOptions) => {
+      const inSession = () => withSession(ownIo, own, (session) => task(module, session));
+      return runTask(ownIo, own, inSession, terms, failureCode);
+    };
     const checkOne = async (own: CommonOptions) => {
       if (checkRole) await withSession(io, own, (session) => checkRole(module, session));
     };
@@ -145,6 +151,6 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
     if (format === 'json' || format === 'yaml') {
       (await import('../session.ts')).printUsageError(io, format, error.message);
     }
-    return USAGE;
+    return failureCode ?? USAGE;
   }
 }

@@ -96,7 +96,8 @@ export function testRoles(endToEnd: EndToEnd, getPod: () => EndToEndPod): void {
       for (const line of lines) {
         const result = await runWindlass(line, actAs(role), file, { prompt });
         const stderr = expect.stringContaining(reason);
-        expect.soft(result, line).toEqual({ code: 3, stdout: '', stderr });
+        const code = /^(?:run|exec) /.test(line) ? 125 : 3;
+        expect.soft(result, line).toEqual({ code, stdout: '', stderr });
       }
     }
   });
