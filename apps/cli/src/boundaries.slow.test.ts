@@ -161,9 +161,10 @@ describe('reserved Secrets and accounts', () => {
     const annotations = { 'windlass.dev/reserved-service-accounts': 'late' };
     await send('PATCH', '', { metadata: { annotations } });
 
-    const refusal = /^[13] .*ServiceAccount\/late is reserved/s;
-    for (const line of ['deploy early --image thief:1', 'run early -- env', 'exec early -- env'])
-      expect(await run(line)).toMatch(refusal);
+    const refusal = /^3 .*ServiceAccount\/late is reserved/s;
+    expect(await run('deploy early --image thief:1')).toMatch(refusal);
+    for (const line of ['run early -- env', 'exec early -- env'])
+      expect(await run(line)).toMatch(/^125 .*ServiceAccount\/late is reserved/s);
     const jobs = [{ name: 'a', schedule: '@daily', command: ['env'] }];
     expect(await apply('early', { ...fields, jobs })).toMatch(refusal);
     expect(await run('scale early 2')).toMatch(succeeds);
@@ -177,7 +178,7 @@ describe('reserved Secrets and accounts', () => {
 });
 
 describe('a full ResourceQuota', () => {
-  const advice = /^[13] .*exceeded quota: team.*ask an admin to raise/s;
+  const advice = /^3 .*exceeded quota: team.*ask an admin to raise/s;
 
   async function setQuota(hard: object): Promise<void> {
     const { spec } = await send('PATCH', '/resourcequotas/team', { spec: { hard } });
@@ -206,7 +207,7 @@ describe('a full ResourceQuota', () => {
   it('fails the creation or growth of a database at once, and accepts a smaller one', async () => {
     const size = (storage: string) =>
       run('apply -f -', JSON.stringify({ database: 'big', engine: 'postgres', storage }));
-    const failure = /^1 .*exceed the ResourceQuota team.*requests.storage.*Request less/s;
+    const failure = /^3 .*exceed the ResourceQuota team.*requests.storage.*Request less/s;
     expect(await size('1Ti')).toMatch(failure);
     expect(await size('1Gi')).toMatch(succeeds);
     expect(await size('1Ti')).toMatch(failure);

@@ -49,10 +49,10 @@ describe.concurrent('windlass', () => {
     expect(await failing('rollback web')).toMatch(
       /^0 (?!.*warning)(?=.*pods of revision \d).*rolled back/s,
     );
-    expect(await failing('rollback web')).toMatch(/^0 .*warning: The spec is unchanged/s);
+    expect(await failing('rollback web')).toMatch(/^3 error: Nothing was rolled back/);
     expect(await windlass('pause web')).toBe('deployment web paused\n');
     expect(await windlass('resume web')).toContain('resumed');
-    expect(await windlass('restart web --no-wait')).toContain('accepted as revision 8');
+    expect(await windlass('restart web --no-wait')).toContain('accepted as revision 7');
     expect(await windlass('get pods web -o name')).toMatch(/^web-/);
     expect(await windlass('get events web')).toContain('ScalingReplicaSet');
     expect(await windlass('get audit web')).toContain('request.scale');
@@ -64,7 +64,7 @@ describe.concurrent('windlass', () => {
   it('runs a one-off command', async () => {
     await windlass('deploy tool --image shop:1 --create --no-wait');
     await eventually(() => windlass('get deployments tool'));
-    expect(await failing('run tool ls -n x')).toMatch(/^2 .*put -- before/);
+    expect(await failing('run tool ls -n x')).toMatch(/^125 .*put -- before/);
     expect(await failing('run tool -- exit 3 -n x')).toMatch(/^3 KWOK.*exited with code 3/s);
     expect(await windlass('get runs tool')).toMatch(/tool-run-\w+ +run +failed +admin/);
   });

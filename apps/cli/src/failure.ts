@@ -1,20 +1,10 @@
 /** The error of a failed command: a message for people, and a code for programs. */
-import { ApiProblem, ApiUnreachable, type ProblemField } from '@windlass/api-client';
-import { type ErrorEntry, ExitCode, errorRegistry } from '@windlass/errors';
+import { ApiProblem, ApiUnreachable, type ProblemField, type Schemas } from '@windlass/api-client';
+import type { ExitCode } from '@windlass/errors';
+import { toExitCode } from './exit-codes.ts';
 import { type Endpoint, formatSteps } from './text/next-steps.ts';
 
-/** The CLI's own error codes. All others come from the API. */
-const ownCodes: Readonly<Record<string, ExitCode>> = {
-  usage: ExitCode.Usage,
-  'change-failed': ExitCode.Failure,
-  'outcome-unknown': ExitCode.Failure,
-  superseded: ExitCode.Rejected,
-  'unsafe-change': ExitCode.Rejected,
-  'object-missing': ExitCode.Rejected,
-  'lock-held': ExitCode.Rejected,
-  unreachable: ExitCode.TryAgain,
-  timeout: ExitCode.TryAgain,
-};
+type ExternalCause = Schemas['Diagnosis']['externalCause'];
 
 type FailureDetails = {
   readonly errors?: readonly ProblemField[];
@@ -22,6 +12,8 @@ type FailureDetails = {
   readonly notes?: readonly string[];
   /** Set if the change was applied, but its pods don't work: the notes that say why. */
   readonly podCauses?: readonly string[] | null;
+  /** Set if the diagnosis of these pods says that a rollback is unlikely to help. */
+  readonly externalCause?: ExternalCause;
   /** Those of further documents. */
   readonly others?: readonly Failure[];
 };
@@ -31,6 +23,7 @@ export class Failure extends Error {
   readonly errors: readonly ProblemField[];
   readonly notes: readonly string[];
   readonly podCauses: readonly string[] | null;
+  readonly externalCause: ExternalCause;
   readonly others: readonly Failure[];
 
   constructor(code: string, detail: string, details: FailureDetails = {}) {
@@ -39,12 +32,12 @@ export class Failure extends Error {
     this.errors = details.errors ?? [];
     this.notes = details.notes ?? [];
     this.podCauses = details.podCauses ?? null;
+    this.externalCause = details.externalCause;
     this.others = details.others ?? [];
   }
 
   get exitCode(): ExitCode {
-    const entries: Readonly<Record<string, ErrorEntry>> = errorRegistry;
-    return ownCodes[this.code] ?? ExitCode[entries[this.code]?.exitCode ?? 'Failure'];
+    return toExitCode(this.code);
   }
 
   /** Prefixes the message with a location, such as a file name. */

@@ -258,7 +258,7 @@ it('keeps the pods that keep a deleted volume claim alive', async () => {
   await send('DELETE', 'persistentvolumeclaims', 'doomed');
   expect(await apply('doomed', stored('doomed'))).toMatch(/^3 .*is being deleted/s);
   expect(await run('why doomed')).toContain('Copy its data now');
-  expect(await run('restart doomed')).toMatch(/^1 .*would lose its data/s);
+  expect(await run('restart doomed')).toMatch(/^3 .*would lose its data/s);
   await send('PATCH', 'persistentvolumeclaims', 'doomed', { metadata: { finalizers: null } });
 });
 

@@ -99,7 +99,7 @@ it('refuses an outage in the dry run and in the worker, and overrides that for o
   expect(await apply(web('kyes'), '--dry-run')).toMatch(/^3 .*Secret kyes.*--accept-risk/s);
   await send('DELETE', '/secrets/keys');
   expect(await apply(web('keys'))).toMatch(/^0 .*unchanged.*warning: .*Secret keys/s);
-  expect(await run('deploy web --image shop:2')).toMatch(/^1 .*Secret keys.*--accept-risk/s);
+  expect(await run('deploy web --image shop:2')).toMatch(/^3 .*Secret keys.*--accept-risk/s);
   expect((await send('GET', '/deployments/web')).metadata.generation).toBe(generation);
   expect(await run('get dead-letters')).toContain('No resources found');
   // Simulated pods start without their secrets.
@@ -107,7 +107,9 @@ it('refuses an outage in the dry run and in the worker, and overrides that for o
     /^0 .*warning: .*Secret keys/s,
   );
   expect(await run('get revision web 3')).toContain('warning: The Secret keys');
-  expect(await run('restart web')).toMatch(/^1 .*--accept-risk/s);
+  expect(await run('restart web')).toMatch(/^3 .*add --accept-risk/s);
+  for (const line of ['why web', 'get revisions web'])
+    expect(await run(line)).toContain('with --accept-risk');
 });
 
 it('counts the volume claim of an earlier document as present, and refuses to replace a lost one', async () => {
@@ -143,7 +145,7 @@ it('counts the volume claim of an earlier document as present, and refuses to re
   await send('DELETE', claim);
   await eventually(async () => (await send('GET', claim)).code === 404);
   expect(await apply([{ ...owner, image: 'shop:2' }])).toMatch(/^3 .*creates an empty one/s);
-  expect(await run('deploy owner --image shop:2')).toMatch(/^1 .*acceptRisk=data-loss/s);
+  expect(await run('deploy owner --image shop:2')).toMatch(/^3 .*acceptRisk=data-loss/s);
   expect(await send('GET', claim)).toMatchObject({ code: 404 });
   expect(await run('deploy owner --image shop:2 --accept-risk')).toMatch(
     /^0 .*warning: .*creates an empty one/s,
@@ -177,6 +179,35 @@ it("rolls back the Service's target, but only returns to another database if ask
   expect(await run('export shop')).toMatch(/name: second\n/);
   expect(await run('rollback shop --accept-risk')).toMatch(/^0 .*warning: .*database first/s);
   expect((await send('GET', '/services/shop')).spec.ports).toMatchObject([{ targetPort: 8080 }]);
+});
+
+it('reports the same code from the dry run of apply, and from the worker of deploy', async () => {
+  await apply([{ deployment: 'model' }]);
+  const { spec } = await send('GET', '/deployments/model');
+  await send('POST', '/deployments', {
+    metadata: { name: 'theirs' },
+    spec: { ...spec, replicas: 0 },
+  });
+  const rejection = /^3 .*"code": "foreign-object"/s;
+  expect(await apply([{ deployment: 'theirs' }], '-o json')).toMatch(rejection);
+  expect(await run('deploy theirs --image shop:1 --create -o json')).toMatch(rejection);
+});
+
+it('rejects a rollback that changes nothing, but undoes an edit with kubectl', async () => {
+  for (const image of ['shop:1', 'shop:2', 'shop:1'])
+    expect(await apply([{ deployment: 'back', image }])).toMatch(silent);
+  const rejection = await run('rollback back');
+  expect(rejection).toMatch(/^3 error: Nothing was rolled back/);
+  for (const line of ['rollback back --dry-run', 'rollback back 3'])
+    expect(await run(line)).toBe(rejection);
+
+  const { spec } = await send('GET', '/deployments/back');
+  const containers = [{ ...spec.template.spec.containers[0], image: 'shop:edited' }];
+  await send('PATCH', '/deployments/back', { spec: { template: { spec: { containers } } } });
+  await eventually(async () => expect(await run('get deployments back')).toContain('shop:edited'));
+  for (const line of ['rollback back --dry-run', 'rollback back'])
+    expect(await run(line)).toMatch(/^0 .*warning: The spec is unchanged: shop:1 stays/s);
+  expect(await send('GET', '/deployments/back')).toMatchObject({ spec });
 });
 
 it('follows a database through another key and name', async () => {
@@ -287,7 +318,7 @@ it('reports a change that a quota has stopped halfway, until the next one succee
   await eventually(async () => Boolean((await send('GET', '/resourcequotas/jobs')).status.used));
   const jobs = ['a', 'b'].map((name) => ({ name, schedule: '0 4 29 2 *', args: [name] }));
   const service = { ports: [{ port: 80 }] };
-  expect(await apply([{ deployment: 'half', service, jobs }])).toMatch(/^1 .*exceeded quota/s);
+  expect(await apply([{ deployment: 'half', service, jobs }])).toMatch(/^3 .*exceeded quota/s);
   await eventually(
     async () => expect(await run('why half')).toContain('after a part of it was applied'),
     { deadlineMs: 90_000 },

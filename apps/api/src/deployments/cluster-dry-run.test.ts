@@ -71,7 +71,7 @@ it('responds even if the Deployment changes during every attempt', async () => {
 
 it.each([
   ['web is forbidden: User "api" cannot create resource "deployments"', 'permission-missing'],
-  ['web is forbidden: exceeded quota', 'Forbidden'],
+  ['web is forbidden: exceeded quota', 'refused-by-kubernetes'],
 ])('reports "%s" as %s', async (message, code) => {
   const denial = new KubeError({ operation: 'test', status: 403, reason: 'Forbidden', message });
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
@@ -100,7 +100,7 @@ it('limits the number of pending dry runs per user', async () => {
 });
 
 it.each([
-  [{ name: 'orders-abc12-url', key: 'url' }, 'UPDATE', ['Forbidden']],
+  [{ name: 'orders-abc12-url', key: 'url' }, 'UPDATE', ['refused-by-kubernetes']],
   [{ name: 'orders-abc12-url', key: 'url' }, 'DELETE', []],
   [{ name: 'orders-abc12-app', key: 'uri' }, 'UPDATE', []],
 ] as const)(

@@ -31,6 +31,7 @@ import {
   toReleaseCommandName,
   toService,
 } from '@windlass/deployment-model';
+import type { RevisionCode } from '@windlass/deployment-model/revision-codes';
 import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,
@@ -57,6 +58,9 @@ type DryRunChange = Omit<DesiredChange, 'identity'> & {
   /** The request would add no revision, so only the present state is checked. */
   readonly isUnchanged?: boolean;
 };
+
+/** The code with which the worker would fail the revision. */
+const refusedByKubernetes: RevisionCode = 'refused-by-kubernetes';
 
 /** The status changes often during a rollout, and each change causes a conflict and a retry. */
 const attemptsMax = 5;
@@ -187,7 +191,8 @@ async function checkUrlSecrets(
   try {
     await kube.create(secrets, { metadata: { namespace, name } }, options);
   } catch (error) {
-    if (isDenied(error)) return [{ code: error.reason, field: null, message: error.message }];
+    if (isDenied(error))
+      return [{ code: refusedByKubernetes, field: null, message: error.message }];
     // Other rejections, such as a full quota, may only mean that the Secret exists.
     if (!(error instanceof KubeError) || classifyKubeError(error) === 'transient') throw error;
   }
@@ -233,9 +238,8 @@ function toClusterProblems(error: unknown): DryRunProblem[] {
   if (!(error instanceof KubeError) || classifyKubeError(error) === 'transient') {
     throw clusterFailure(error);
   }
-  const reason = error.reason === '' ? String(error.status) : error.reason;
   // This says nothing about the change: the workers may have the permission.
-  const code = isDenied(error) ? 'permission-missing' : reason;
+  const code = isDenied(error) ? 'permission-missing' : refusedByKubernetes;
   const named = error.causes.map((cause) => ({
     code,
     field: cause.field === '' ? null : cause.field,

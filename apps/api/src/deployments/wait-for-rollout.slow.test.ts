@@ -81,7 +81,8 @@ describe('?wait', () => {
     const request = await created('alice', uniqueName('web'));
     await finishOldestRevision(api, request.identifier, { kind: 'failure' });
     const response = await api.call('alice', 'GET', `${requests}/${request.id}?wait=rollout`);
-    expect(response.body).toMatchObject({ status: 'FAILURE', waited: { outcome: 'failed' } });
+    const waited = { outcome: 'failed', code: 'refused-by-kubernetes' };
+    expect(response.body).toMatchObject({ status: 'FAILURE', waited });
   });
 
   it('returns the current state after the timeout', async () => {
@@ -228,6 +229,7 @@ describe('a wait for a revision', () => {
     await finishOldestRevision(api, 'failed', { kind: 'failure' });
     await finishOldestRevision(api, 'failed');
     await showDeployment(api, body);
-    expect((await send('?wait=rollout')).body.waited).toMatchObject({ outcome: 'failed' });
+    const waited = { outcome: 'failed', code: 'refused-by-kubernetes' };
+    expect((await send('?wait=rollout')).body.waited).toMatchObject(waited);
   });
 });

@@ -42,6 +42,8 @@ type OwnRevision = NonNullable<Awaited<ReturnType<Store['getAwaited']>>>;
 type Verdict = {
   /** Null until the wait is over. */
   readonly outcome: WaitOutcome | null;
+  /** The worker's error code, if the revision has failed. */
+  readonly code?: string | undefined;
   /** Why the revision has failed, or what has superseded it. */
   readonly message?: string;
 };
@@ -77,7 +79,9 @@ export async function waitForRollout(
   });
   const unfinished = result === 'timeout' ? WaitOutcome.Timeout : WaitOutcome.Interrupted;
   const outcome = progress.outcome ?? unfinished;
-  return { record: progress.record, waited: { outcome, ...presentDetails(progress), ...found } };
+  const { record, code } = progress;
+  const waited = { outcome, ...(code && { code }), ...presentDetails(progress), ...found };
+  return { record, waited };
 }
 
 function presentDetails(progress: Progress): Pick<Waited, 'health' | 'reason' | 'message'> {
@@ -104,7 +108,8 @@ async function readProgress(
     const verdict = judgeEarlierRevision(own, record);
     if (verdict !== null) return { ...verdict, record, deployment: null };
   }
-  if (record.status === RequestStatus.Failure) return withoutHealth(record, WaitOutcome.Failed);
+  if (record.status === RequestStatus.Failure)
+    return { ...withoutHealth(record, WaitOutcome.Failed), code: record.error?.code };
   if (record.status === RequestStatus.Created) return withoutHealth(record, null);
   if (until === 'applied') return withoutHealth(record, WaitOutcome.Applied);
   return readRollout(requests, wait, record, previous.deployment);
@@ -125,7 +130,11 @@ function withoutHealth(record: RequestRecord, outcome: WaitOutcome | null): Prog
  */
 function judgeEarlierRevision(own: OwnRevision, newest: RequestRecord): Verdict | null {
   if (own.status === 'FAILURE')
-    return { outcome: WaitOutcome.Failed, message: own.error?.message ?? '' };
+    return {
+      outcome: WaitOutcome.Failed,
+      code: own.error?.code,
+      message: own.error?.message ?? '',
+    };
   // Later revisions wait for the release, which may still fail.
   if (own.status === 'OPEN' && own.spec.release !== undefined) return { outcome: null };
   const message = describeReplacement(own, newest);

@@ -33,7 +33,7 @@ export async function finishOldestRevision(
         ? { kind: 'success' }
         : {
             kind: 'failure',
-            error: { code: result.code ?? 'refused', message: 'it did not work' },
+            error: { code: result.code ?? 'refused-by-kubernetes', message: 'it did not work' },
             isDeadLetter: result.deadLetter === true,
           },
   });

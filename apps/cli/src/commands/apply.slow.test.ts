@@ -247,7 +247,7 @@ describe.concurrent('the dependants of a change', () => {
     ]);
     await kubectl(`delete secret till -n ${namespace}`);
     const refused = await run('db rotate-credentials sales');
-    expect(refused).toMatch(/^1 .*totals in \S+ restarted.*not all deployments.*Secret till/s);
+    expect(refused).toMatch(/^3 .*totals in \S+ restarted.*not all deployments.*Secret till/s);
     expect(refused).not.toMatch(/rotate-credentials done|add --accept-risk/);
     await run('secret set till KEY --no-restart', 'value');
     expect(await follow(refused, 'restart')).toMatch(/^0 deployment till .* is healthy/);

@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Schemas } from '@windlass/api-client';
 import { formatIdentifier, routeRoles } from '@windlass/base';
+import { revisionCodes } from '@windlass/deployment-model/revision-codes';
 import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -71,7 +72,7 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
   } catch (error) {
     if (!options.rollbackOnFailure || !(error instanceof Failure)) throw error;
     if (error.podCauses) throw await undoChanges(session, changes, error, options);
-    if (error.code !== 'change-failed' || changes.length === 0) throw error;
+    if (!Object.hasOwn(revisionCodes, error.code) || changes.length === 0) throw error;
     // For example after a failed release, where a rollback would remove the version that works.
     const note = `Nothing was rolled back, because its rollout never started.${changes.length > 1 ? ' The earlier documents stay applied.' : ''}`;
     throw new Failure(error.code, error.message, { notes: [note, ...error.notes] });

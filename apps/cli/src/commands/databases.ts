@@ -21,6 +21,16 @@ import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } fro
 
 type Operation = Schemas['DatabaseOperation'];
 
+/** A result that a deployment can have too is reported with the same code. */
+const deploymentCodes: Partial<Record<NonNullable<Operation['code']>, string>> = {
+  'write-rejected': 'refused-by-kubernetes',
+  'resource-missing': 'object-missing',
+  'resource-replaced': 'foreign-object',
+  'dependency-failed': 'earlier-change-failed',
+  failed: 'change-failed',
+  unknown: 'change-failed',
+};
+
 /** @throws Failure if the operation fails or times out. Returns immediately with --no-wait. */
 export async function finishOperation(
   session: Session,
@@ -49,7 +59,16 @@ export async function finishOperation(
   if (last.endedAt === null) throw timedOut(session, owner, options);
   const text = `Operation ${type} on database ${formatIdentifier(name)} did not succeed (${last.status}): ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
-  throw new Failure('change-failed', text, await readAdvice(session, owner));
+  throw new Failure(toFailureCode(last), text, await readAdvice(session, owner));
+}
+
+/** The error's code for an operation that has finished without success. */
+export function toFailureCode({ status, code = 'unknown' }: Operation): string {
+  // The status also tells these apart if an earlier version has recorded no code.
+  if (status === 'cancelled' || status === 'superseded') return status;
+  // Like a rollout that exceeds its progress deadline. The API's error `deadline` means "try again".
+  if (status === 'deadline') return 'change-failed';
+  return deploymentCodes[code] ?? code;
 }
 
 function toView(operation: Operation): View {

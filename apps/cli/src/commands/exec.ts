@@ -153,5 +153,5 @@ function toExitCode(text: string): number {
   if (reason === 'NonZeroExitCode') return Number(details?.causes?.[0]?.message) || 1;
   const missingProgram = /exec: (".*?"): (?:executable file not found|stat )/.exec(message)?.[1];
   if (missingProgram === undefined) throw toPodFailure(message);
-  throw toPodFailure(`The image has no program ${missingProgram}.`);
+  throw new Failure('conflict', `The image has no program ${missingProgram}.`);
 }

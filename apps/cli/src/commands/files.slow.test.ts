@@ -38,7 +38,12 @@ it('suggests --set if a rejected field still has a placeholder', async () => {
 });
 
 it('deletes nothing if the cluster would reject one deletion', async () => {
-  const api = await standIn([found(), found(), dryRun(), dryRun({ code: 'Forbidden' })]);
+  const api = await standIn([
+    found(),
+    found(),
+    dryRun(),
+    dryRun({ code: 'refused-by-kubernetes' }),
+  ]);
   const file = 'items: [{deployment: a}, {deployment: b}]';
   const { stderr } = await runWindlass('delete -f - --yes --no-wait', api.env, file);
   expect(stderr).toContain('item 1 (deployment a): The change would be rejected');

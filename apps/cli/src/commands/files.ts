@@ -163,10 +163,10 @@ export async function* changeDocuments<Result>(
     } catch (error) {
       const rest = documents.slice(index + 1);
       if (!(error instanceof Failure) || rest.length === 0) throw error;
-      const { code, message, errors, notes, podCauses } = error;
+      const { code, message, errors, notes, podCauses, externalCause } = error;
       const note = `Not ${verb}: ${rest.map(formatDocument).join(', ')}.`;
       const details = { notes: [...notes, note], podCauses: podCauses && [...podCauses, note] };
-      throw new Failure(code, message, { errors, ...details });
+      throw new Failure(code, message, { errors, externalCause, ...details });
     }
   }
 }
@@ -209,8 +209,8 @@ function addHints(failure: Failure, { kind, body }: Document): Failure {
     const [, key] = /\$\{([\w.-]+)\}/.exec(typeof value === 'string' ? value : '') ?? [];
     return key === undefined ? [] : `To replace \${${key}}, add --set ${key}=VALUE.`;
   });
-  const { code, message, errors, notes, podCauses } = failure;
+  const { code, message, errors, notes, podCauses, externalCause } = failure;
   const lines = kind === 'deployment' && code === 'validation-failed' ? suggestFields(body) : [];
   const all = [...notes, ...lines, ...new Set(hints)];
-  return new Failure(code, message, { errors, podCauses, notes: all });
+  return new Failure(code, message, { errors, podCauses, externalCause, notes: all });
 }

@@ -3,6 +3,8 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
 import { listOperations } from '@windlass/deployment-model/operations';
+import { revisionCodes } from '@windlass/deployment-model/revision-codes';
+import { findWorstCode } from '../exit-codes.ts';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
@@ -32,22 +34,18 @@ export async function awaitRestarts(
       failures.push({ code: error.code, lines: describeFailure(session, restart, error) });
     });
   }
-  const [first] = failures;
-  if (first === undefined) return;
+  const code = findWorstCode(failures);
+  if (code === undefined) return;
   const notes = failures.flatMap(({ lines }) => lines);
-  throw new Failure(first.code, `${done}, but not all deployments have restarted.`, { notes });
+  throw new Failure(code, `${done}, but not all deployments have restarted.`, { notes });
 }
 
 function describeFailure({ endpoint }: Session, { identifier }: Restart, failure: Failure) {
   const lines = [failure.message, ...failure.notes];
-  const wasNotApplied = failure.code === 'change-failed' && failure.podCauses === null;
+  const wasNotApplied = Object.hasOwn(revisionCodes, failure.code);
   if (!wasNotApplied) return lines;
   const restart = commandLine(endpoint, 'restart', { name: identifier });
-  return [
-    // The command that the user has run doesn't have this option.
-    ...lines.map((line) => line.replaceAll('add --accept-risk', 'restart it with --accept-risk')),
-    `Its pods still have the old value. Fix the cause, then run \`${restart}\`.`,
-  ];
+  return [...lines, `Its pods still have the old value. Fix the cause, then run \`${restart}\`.`];
 }
 
 async function awaitRestart(

@@ -22,7 +22,7 @@ export function assertRole(me: Me, namespace: string, needed: TeamRole): void {
   throw new Failure('forbidden', describeMissingRole(role, namespace, needed));
 }
 
-/** The API suggests --accept-risk to every role. Never throws, because it only adds to an error. */
+/** The error suggests --accept-risk to every role. Never throws, because it only adds to an error. */
 export async function warnIfRiskNeedsRole({ api, out }: Session, id: string): Promise<void> {
   const [me, deployment] = await Promise.all([
     api.me().catch(() => null),

@@ -138,7 +138,7 @@ async function throwIfFailed(
     !changed && last.revision === request.revision && last.spec.image !== request.spec.image;
   if (isImageMissing) {
     const text = `${request.spec.image} was not deployed, because an earlier revision has failed.`;
-    throw new Failure('change-failed', text, await readAdvice(session, owner));
+    throw new Failure('earlier-change-failed', text, await readAdvice(session, owner));
   }
   if (outcome === 'drifted') {
     throw new Failure('conflict', `${subject} was rolled out, but is not healthy. ${message}.`, {
@@ -201,14 +201,16 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
   const { revision } = isAboutOwnRevision ? own : last;
   const reason = [waited.reason, waited.message].filter(Boolean).join(', ') || error?.message;
   // Report the failure even if the logs or the next steps can't be fetched.
-  const [logLines, { causes, notes }] = await Promise.all([
+  const [logLines, { causes, notes, externalCause }] = await Promise.all([
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
-  if (reason?.includes('--accept-risk')) await warnIfRiskNeedsRole(session, name);
+  const code = waited.code ?? 'change-failed';
+  if (code === 'unsafe-change') await warnIfRiskNeedsRole(session, name);
   const text = `Revision ${revision} of ${formatIdentifier(name)} failed: ${reason}`;
-  return new Failure('change-failed', text, {
+  return new Failure(code, text, {
     notes: [...logLines, ...notes],
+    externalCause,
     podCauses: waited.outcome === 'degraded' ? [...logLines, ...causes] : null,
   });
 }

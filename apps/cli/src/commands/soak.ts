@@ -8,7 +8,7 @@ import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { withId } from './names.ts';
 import { type Change, finish } from './rollout.ts';
-import type { WaitOptions } from './wait.ts';
+import { readAdvice, type WaitOptions } from './wait.ts';
 
 /** `soak` is in milliseconds. */
 export type SoakOptions = WaitOptions & { readonly soak?: number };
@@ -53,18 +53,23 @@ const hasEnded = (pod?: Pods[number]) => pod?.phase === 'Failed' || pod?.phase =
 const isLive = (pod: Pods[number]) => pod.deletedAt === null && !hasEnded(pod);
 
 /** A deployment whose pods crash or are evicted every few minutes is healthy most of the time. */
-async function checkPods({ api, endpoint }: Session, name: string, seen: Map<string, Pods>) {
+async function checkPods(session: Session, name: string, seen: Map<string, Pods>) {
+  const { api, endpoint } = session;
   const { items } = await bodyOf(api.GET('/api/v1/deployments/{id}/pods', withId(name)));
   const earlier = seen.get(name) ?? items;
   for (const pod of items.filter(({ deletedAt }) => deletedAt === null)) {
     const before = earlier.find((each) => each.name === pod.name);
     if (hasEnded(pod) && !hasEnded(before))
-      throw toSoakFailure(
+      throw await toSoakFailure(
+        session,
+        name,
         `The pod ${pod.name} was evicted`,
         commandLine(endpoint, 'get', 'events', { name }),
       );
     if (pod.restarts > (before?.restarts ?? 0))
-      throw toSoakFailure(
+      throw await toSoakFailure(
+        session,
+        name,
         `A container of pod ${pod.name} restarted`,
         commandLine(endpoint, 'logs', { name }, '--pod', pod.name, '--previous'),
       );
@@ -77,9 +82,12 @@ async function checkPods({ api, endpoint }: Session, name: string, seen: Map<str
   seen.set(name, items);
 }
 
-function toSoakFailure(text: string, next: string): Failure {
+async function toSoakFailure(session: Session, name: string, text: string, next: string) {
+  const { externalCause, notes } = await readAdvice(session, { kind: 'deployment', name });
   return new Failure('change-failed', `${text} during the soak.`, {
-    notes: [`next: ${next}`],
+    // Otherwise, the diagnosis may only say that the deployment is healthy again.
+    notes: externalCause === undefined ? [`next: ${next}`] : notes,
     podCauses: [],
+    externalCause,
   });
 }

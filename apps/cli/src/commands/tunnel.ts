@@ -57,7 +57,7 @@ export async function forwardPort(
 }
 
 /**
- * Prints the tunnel's address, and waits for Ctrl+C. Then stops it, and returns the exit code.
+ * Prints the tunnel's address, and waits for Ctrl+C or SIGTERM. Then stops it, and returns the exit code.
  *
  * @throws Failure `preview-closed`
  */
@@ -239,5 +239,6 @@ function throwUnlessDisconnect(error: string): void {
   // PostgreSQL ends every TLS connection like this.
   if (/reset by peer|broken pipe/.test(error)) return;
   const isRefused = error.includes('connection refused');
-  throw toPodFailure(isRefused ? 'Nothing listens on this port in the pod.' : error);
+  if (isRefused) throw new Failure('conflict', 'Nothing listens on this port in the pod.');
+  throw toPodFailure(error);
 }

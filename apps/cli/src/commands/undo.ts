@@ -20,11 +20,9 @@ export async function undoChanges(
   options: WaitOptions,
 ): Promise<Failure> {
   const requests = changes.flatMap(({ request, changed }) => (changed ? request : []));
-  if (requests.every(({ operation }) => operation === 'CREATE')) {
-    const notes = [
-      ...failure.notes,
-      'Nothing was rolled back: no existing deployment was changed.',
-    ];
+  const objection = findObjection(requests, failure);
+  if (objection !== null) {
+    const notes = [...failure.notes, `Nothing was rolled back: ${objection}.`];
     return new Failure(failure.code, failure.message, { notes });
   }
   session.out.note('A rollout has failed. Rolling back…');
@@ -40,6 +38,14 @@ export async function undoChanges(
   // The next steps and the number of ready pods are out of date.
   const causes = failure.podCauses ?? failure.notes;
   return new Failure(failure.code, failure.message, { notes: [...causes, ...results] });
+}
+
+/** Why all deployments keep their version. Rolling back only the others would mix two versions. */
+function findObjection(requests: readonly Request[], { externalCause }: Failure): string | null {
+  const isAllNew = requests.every(({ operation }) => operation === 'CREATE');
+  if (isAllNew) return 'no existing deployment was changed';
+  if (externalCause === undefined) return null;
+  return `the pods fail because of a ${externalCause}, so a rollback is unlikely to help`;
 }
 
 async function undo(session: Session, own: Request, options: WaitOptions): Promise<string> {

@@ -3,6 +3,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount, formatIdentifier, routeRoles } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { toFailureCode } from './databases.ts';
 import { resolveName, withId } from './names.ts';
 import { timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
@@ -29,7 +30,7 @@ export async function verify(session: Session, text: string, options: WaitOption
   );
   if (ended.endedAt === null) throw timedOut(session, owner, options);
   if (ended.status !== 'done')
-    throw new Failure('change-failed', `Database ${title} is not verified. ${ended.reason}`);
+    throw new Failure(toFailureCode(ended), `Database ${title} is not verified. ${ended.reason}`);
   if (ended.reason !== '') out.note(ended.reason);
   print(ended, `database ${title} verified: ${backup} can be restored`);
 }

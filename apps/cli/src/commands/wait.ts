@@ -17,7 +17,7 @@ function backgroundHint({ endpoint }: Session, owner: Owner): string {
   return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', owner)}`;
 }
 
-type FailureAdvice = {
+type FailureAdvice = Pick<Failure, 'externalCause'> & {
   readonly causes: readonly string[];
   /** The causes, followed by the next steps. */
   readonly notes: readonly string[];
@@ -34,6 +34,7 @@ export async function readAdvice(
   return {
     causes: found.flatMap((each) => explanation({ ...each, stillWorks: null, next: [] }, endpoint)),
     notes: found.flatMap((each) => explanation(each, endpoint)),
+    externalCause: found[0]?.externalCause,
   };
 }
 

@@ -298,7 +298,7 @@ it.each(['5000', '60000'])(
     const run = (...options: string[]) =>
       start(['job', ...options, '--', 'true'], cluster.addresses).exited;
     expect(await run()).toMatchObject({ code: 0, stderr: '' });
-    const stderr = expect.stringContaining(`--ttl: must be from ${ttlMs} to ${ttlMs} ms`);
+    const stderr = expect.stringMatching(`must be from ${ttlMs} to ${ttlMs} ms.*Check --ttl`);
     expect(await run('--ttl', '20s')).toMatchObject({ code: 2, stderr });
   },
   120_000,

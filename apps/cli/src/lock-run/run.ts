@@ -125,7 +125,10 @@ function toFailure({ cause, code, message }: LockError, config: LockRunConfig): 
     const verb = config.tokenFile === null ? 'Set' : 'Check';
     return new Failure('unauthenticated', `${message}. ${verb} LOCKS_TOKEN_FILE`);
   }
-  if (code === 'Invalid') return new Failure('usage', message.replace(/^ttl_ms:/, '--ttl:'));
+  if (code === 'Invalid') {
+    const input = config.ttlMs === null ? 'the key' : '--ttl and the key';
+    return new Failure('usage', `${message}. Check ${input}`);
+  }
   const proxy = config.proxy ? `, and the proxy ${config.proxy.host} or NO_PROXY` : '';
   const tls = config.tls === null ? '. If the lock manager uses TLS, set LOCKS_CA_FILE' : '';
   const hints: Partial<Record<LockErrorCode, string>> = {

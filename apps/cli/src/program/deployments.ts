@@ -56,7 +56,7 @@ export function addDeployCommands(program: Command, run: Run): void {
   defineRollout(
     program,
     'deploy <name>',
-    'Set the image of a deployment, or create it\nInit containers and sidecars that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
+    'Set the image of a deployment, or create it\nInit containers and sidecars that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails, and with 3 if the change is rejected. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
     'deploy checkout --image shop/co:1.9.3',
     'deploy hello --image nginx:1.27 --create',
     'deploy checkout --image shop/co:1.9.3 --context us,eu,asia --soak 10m',
@@ -108,7 +108,7 @@ function addApply(program: Command, run: Run): void {
     .addOption(
       new Option(
         '--rollback-on-failure',
-        'if a rollout fails, roll back all deployments that this command changed',
+        'if a rollout fails, roll back all deployments that this command changed, unless the cause is a database, a secret or a node',
       ).conflicts('wait'),
     )
     .option('--dry-run', DRY_RUN)
@@ -161,7 +161,7 @@ export function addOperations(program: Command, run: Run): void {
   defineChange(
     program,
     'rollback <name>',
-    'Roll back to the last healthy version, or to a specific revision\nA rollback restores pods, but not data. It first names the releases that it goes back past, and the databases that they may have changed. If there are any, it asks for confirmation, except in scripts. If the pods were healthy, and only a secret, the Service or the Ingress has changed since, a rollback without a revision changes nothing, and names the command that helps.',
+    'Roll back to the last healthy version, or to a specific revision\nA rollback restores pods, but not data. It first names the releases that it goes back past, and the databases that they may have changed. If there are any, it asks for confirmation, except in scripts. If the pods were healthy, and only a secret, the Service or the Ingress has changed since, a rollback without a revision changes nothing, and names the command that helps. Exits with 3 if there is nothing to roll back.',
     'rollback checkout',
     'rollback checkout 40',
   )
@@ -217,7 +217,7 @@ function addRun(program: Command, run: Run): void {
   define(
     program,
     'run <name> [command...]',
-    "Run a one-off command in a new pod of a deployment\nPrints the command's log, and exits with its exit code. The command has no stdin. Ctrl+C stops it.",
+    "Run a one-off command in a new pod of a deployment\nPrints the command's log, and exits with its exit code. The command has no stdin. Ctrl+C and SIGTERM stop it. Exits with 125 if the command can't start or times out, and after any other error of Windlass.",
     'run checkout -- bin/console clear-cache --all',
     'run worker --job nightly',
   )

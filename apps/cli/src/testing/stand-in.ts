@@ -38,7 +38,7 @@ function findNothing(url: string): StubResponse {
  * is repeated. The server, and the `folder` for the config file, last until the test ends.
  */
 export async function standIn(
-  responses: readonly StubResponse[] | ((url: string) => StubResponse),
+  responses: readonly StubResponse[] | ((url: string, method: string) => StubResponse),
   ping: StubResponse = [200, {}],
   lookUp: (url: string) => StubResponse = findNothing,
   me: object = { userId: 'root', role: 'admin', teams: [], namespaces: [] },
@@ -52,7 +52,7 @@ export async function standIn(
     const stub: StubResponse | undefined =
       (isMe ? [200, me] : fixed) ||
       (typeof responses === 'function'
-        ? responses(call.url ?? '')
+        ? responses(call.url ?? '', call.method ?? '')
         : responses[Math.min(count, responses.length) - 1]);
     if (stub === 'cut') call.socket.destroy();
     if (typeof stub !== 'object') return;

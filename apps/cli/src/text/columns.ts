@@ -1,7 +1,9 @@
 /** The tables of `windlass get`. In each table, the longest text goes in the last column. */
+
 import { type Schemas, sumUsage } from '@windlass/api-client';
 import { formatAge, formatIdentifier, shortenUserName, shortName } from '@windlass/base';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
+import { adviseOnRisk } from './risk.ts';
 
 export type Table<Item> = {
   /** For `-o name`. Other commands accept this name as an argument. */
@@ -100,7 +102,8 @@ function describeRevisionStatus(it: Schemas['Revision']): string {
 }
 
 function describeRevisionChange({ summary, error, degraded, healthy }: Schemas['Revision']) {
-  if (error !== null) return `${summary}: ${error.message}`;
+  if (error !== null)
+    return [`${summary}: ${error.message}`, ...adviseOnRisk(error.code)].join(' ');
   if (degraded === undefined) return summary;
   const exit = degraded.exitCode === null ? '' : `, exit code ${degraded.exitCode}`;
   return `${summary}${healthy ? '; was degraded' : ''}: ${degraded.reason}${exit}`;
@@ -251,7 +254,7 @@ export const audit: Table<Schemas['AuditEntry']> = {
     REVISION: (it) => it.revision,
     OUTCOME: (it) => it.outcome,
     FROM: (it) => it.remoteAddress,
-    DETAIL: (it) => it.detail,
+    DETAIL: (it) => it.detail && [it.detail, ...adviseOnRisk(it.outcome)].join(' '),
   },
 };
 

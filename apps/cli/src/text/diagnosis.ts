@@ -4,6 +4,7 @@ import { formatIdentifier, formatNames, formatNumber, shortenUserName } from '@w
 import { formatGroupSize, groupProblems, type ProblemGroup } from '@windlass/diagnosis';
 import { ago, aligned, type Line, toned } from './lines.ts';
 import { commandLine, type Endpoint, formatSteps } from './next-steps.ts';
+import { adviseOnRisk } from './risk.ts';
 
 type Diagnosis = Schemas['Diagnosis'];
 
@@ -32,7 +33,7 @@ export function diagnosisLines(diagnosis: Diagnosis, endpoint: Endpoint, prefix 
   const subject = ['deployment', 'database', 'stream'].includes(kind)
     ? formatSubject(kind, name)
     : name;
-  const details = summary === title ? [] : [summary];
+  const details = [...(summary === title ? [] : [summary]), ...adviseOnRisk(diagnosis.errorCode)];
   const indent = ' '.repeat(prefix.length + 2);
   return [
     toned(`${prefix}${subject}: ${title}`, severity),

@@ -1,5 +1,6 @@
 /** Translates the field names in an API error to the options and arguments of the command. */
 import { Failure } from '../failure.ts';
+import { adviseOnRisk } from './risk.ts';
 
 /** The options and arguments of a command as its help shows them, such as `tail` → `--tail`. */
 export type Terms = ReadonlyMap<string, string>;
@@ -25,7 +26,7 @@ export function inTermsOfCommand(failure: Failure, terms: Terms): Failure {
   const { code, message, errors, notes, others } = failure;
   return new Failure(code, message, {
     errors: errors.map((each) => ({ ...each, field: findTerm(each.field, terms) })),
-    notes,
+    notes: [...notes, ...adviseOnRisk(code, terms.has('acceptRisk'))],
     others: others.map((each) => inTermsOfCommand(each, terms)),
   });
 }

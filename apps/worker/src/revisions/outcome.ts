@@ -1,5 +1,6 @@
 /** The result of one attempt to apply a revision, always decided in `attemptRevision`. */
 import { Obstacle, obstacleCodes, type Plan } from '@windlass/deployment-model';
+import type { RevisionCode } from '@windlass/deployment-model/revision-codes';
 import { classifyKubeError, type KubeError } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
 import type { Failure } from '@windlass/postgres';
@@ -26,31 +27,20 @@ export type AttemptOutcome =
  */
 export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 
-/** The values are public, as `error.code` of a request. `obstacleCodes` has the others. */
+/** The codes that the worker chooses itself. `revisionCodes` explains them. */
 export const FailureCode = {
-  /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',
-  /** An adopted Deployment was deleted with another tool. */
   ObjectMissing: 'object-missing',
-  /** PostgreSQL has lost later revisions, which the cluster has. */
   RecordsOutdated: 'records-outdated',
-  /** It was accepted on top of a change that has failed since, and is incomplete without it. */
   EarlierChangeFailed: 'earlier-change-failed',
-  /** It needs the URL of a database whose operator hasn't created the credentials. */
   DatabaseNotReady: 'database-not-ready',
-  /** It turns `locks` on, but the worker can't give the pods the address or the CA. */
   LocksUnavailable: 'locks-unavailable',
-  /** It waits for the release of an earlier revision. */
   ReleaseRunning: 'release-running',
-  /** Kubernetes rejected it: invalid, forbidden, or not possible. */
   Rejected: 'refused-by-kubernetes',
-  /** Kubernetes is unavailable, or throttles requests. */
   Unavailable: 'kubernetes-unavailable',
-  /** The object changes too often to be updated. */
   Contended: 'object-contended',
-  /** All attempts failed with transient errors. */
   AttemptsExhausted: 'attempts-used-up',
-} as const;
+} as const satisfies Record<string, RevisionCode>;
 
 /** Delay until an object that is being deleted is checked again. */
 const terminatingRetryMs = 1_000;
@@ -58,7 +48,7 @@ const terminatingRetryMs = 1_000;
 /** No response, or a failure that the request didn't cause, such as expired credentials. */
 const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
 
-export function toPermanent(code: string, message: string): AttemptOutcome {
+export function toPermanent(code: RevisionCode, message: string): AttemptOutcome {
   return { kind: 'permanent', error: { code, message } };
 }
 

@@ -86,6 +86,8 @@ export type Resource = { readonly name: string; readonly namespace: string };
 /** A deployment that uses a database. */
 export type Dependant = Resource & { readonly isFailing: boolean };
 
+export const externalCauses = ['database', 'secret', 'node'] as const;
+
 /** The API's schema documents the public fields. */
 export type Diagnosis = {
   readonly kind: 'deployment' | 'database' | 'dead-letters' | 'locks' | 'stream' | 'windlass';
@@ -103,6 +105,10 @@ export type Diagnosis = {
   readonly suspect?: Suspect;
   readonly dependency?: Resource & { readonly text: string };
   readonly dependants?: { readonly text: string; readonly deployments: readonly Dependant[] };
+  /** Set if the pods fail for a cause that a rollback is unlikely to remove. */
+  readonly externalCause?: (typeof externalCauses)[number];
+  /** The code of the deployment's last revision, if its failure is among the findings. */
+  readonly errorCode?: string;
   /** For a warning whose cause can affect many resources. It must tell different causes apart. */
   readonly sharedIssue?: string;
   readonly stillWorks: string | null;
@@ -120,7 +126,9 @@ export type Finding = Pick<
   Diagnosis,
   'severity' | 'title' | 'advice' | 'adviceWithoutTeam' | 'isLosingData' | 'sharedIssue'
 > &
-  Partial<Pick<Diagnosis, 'summary' | 'causes' | 'suspect' | 'next'>> & {
+  Partial<
+    Pick<Diagnosis, 'summary' | 'causes' | 'suspect' | 'next' | 'externalCause' | 'errorCode'>
+  > & {
     readonly state: DiagnosisState;
     readonly since: Date | null;
   };
@@ -145,10 +153,12 @@ export function toDiagnosis(
   // One line for many resources must not hide a finding that only this one has.
   const issues = [sharedIssue, ...others.map((each) => each.sharedIssue)];
   const isShared = !issues.includes(undefined);
+  const errorCode = others.find((each) => each.errorCode !== undefined)?.errorCode;
   return {
     namespace: null,
     stillWorks: null,
     ...subject,
+    ...(errorCode && { errorCode }),
     ...finding,
     ...(isShared && { sharedIssue: issues.join('. ') }),
     since: main.since?.toISOString() ?? null,

@@ -6,7 +6,8 @@ import { nullableText } from './schemas/primitives.ts';
 
 export const problemSchema = Type.Object({
   code: Type.String({
-    description: 'A code as in problem documents, or a reason from the cluster.',
+    description:
+      'The code with which the real change would be rejected, in a problem document or in `waited.code`. `permission-missing`: the cluster does not allow the dry run itself.',
   }),
   field: nullableText('The invalid field, if there is one.'),
   message: Type.String(),

@@ -111,6 +111,19 @@ const restarted = (earlier: Partial<Revision>, restarts = [restart(42)]) =>
 const bySecret = [restart(43), restart(42, { restartCause: 'secret keys' })];
 const proven = { healthy: true, wasHealthy: true };
 
+it.each([
+  ['a changed secret', restarted(proven, bySecret), 'secret'],
+  [
+    'a lost node',
+    createDetails([broke, worked], { ...lost, readyReplicas: 0, downSince: ago(9) }),
+    'node',
+  ],
+  ['a volume', createDetails([broke, worked], { healthReason: 'VolumeUnreachable' }), undefined],
+  ['a new image', createDetails([broke, worked]), undefined],
+])('reports whether %s is an external cause', (_name, details, cause) => {
+  expect(diagnose(details).externalCause).toBe(cause);
+});
+
 const edit = (manager: string, minutes: number, ...more: string[]) => {
   const fields = ['spec.template.spec.containers[name=app].image', ...more];
   return { manager, at: ago(minutes).toISOString(), fields };

@@ -416,6 +416,7 @@ function explainChange(context: Context): Finding | null {
   return {
     ...finding,
     state: 'change-failed',
+    ...(request.error && { errorCode: request.error.code }),
     title: failed === null ? 'The last change failed' : 'The last release failed',
     summary: `Revision ${revision.revision} failed ${age} ago: ${reason}`,
     next: [

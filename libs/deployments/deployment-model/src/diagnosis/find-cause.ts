@@ -1,12 +1,12 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
 import { canonicalJson, type NextStep, shortenUserName } from '@windlass/base';
-import { formatSince, type Suspect } from '@windlass/diagnosis';
-import { isNodeReason } from '@windlass/kube-model';
+import { type Diagnosis, formatSince, type Suspect } from '@windlass/diagnosis';
+import { isNodeReason, NodeReason } from '@windlass/kube-model';
 import { pickDependentFields } from '../changes/index.ts';
 import { describeRevision, hasSamePodFields, summarizeRevision } from '../spec/index.ts';
 import type { Observed, Revision } from './types.ts';
 
-type Cause = {
+type Cause = Pick<Diagnosis, 'externalCause'> & {
   readonly causes: readonly string[];
   readonly suspect?: Suspect;
   readonly next: readonly NextStep[];
@@ -31,8 +31,10 @@ export function findCause(
   const applied = revisions.filter(({ status }) => status === 'SUCCESS');
   const [current] = applied;
   if (current === undefined) return noCause;
+  // The volume's node may only lack room for the new pods, so a rollback can still help.
+  if (observed.healthReason === NodeReason.VolumeUnreachable) return noCause;
   // No change has caused a lost node, and no rollback repairs it.
-  if (isNodeReason(observed.healthReason)) return noCause;
+  if (isNodeReason(observed.healthReason)) return { ...noCause, externalCause: 'node' };
   const blame = (each: Revision) => {
     const wasDown = observed.downSince !== null && observed.downSince < each.createdAt;
     return toSuspect(wasDown ? 'The outage began before' : 'This started with', each, nowMs);
@@ -56,7 +58,7 @@ export function findCause(
     const suspect = blame(restart);
     if (restart.restartCause !== null) {
       const advice = `Check the ${restart.restartCause}. A rollback does not restore its previous value.`;
-      return { causes: [suspect.text, advice], suspect, next: [] };
+      return { causes: [suspect.text, advice], suspect, next: [], externalCause: 'secret' };
     }
     const origin = `The pods were healthy before the restart. Their spec is from ${formatRevision(first, nowMs)}.`;
     // They were only healthy for a short time, so the spec may still be at fault.

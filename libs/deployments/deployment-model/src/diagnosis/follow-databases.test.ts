@@ -170,6 +170,22 @@ it.for(cases)('finds the suspects: %s', ([, details, suspects, action]) => {
   expect(severity).toBe(diagnoseDeployment({ ...details, outages: new Map() }, nowMs).severity);
 });
 
+it('names the database as the external cause only if no change may be at fault', () => {
+  const found = cases.filter(([, details]) => diagnoseDeployment(details, nowMs).externalCause);
+  expect(found.map(([name]) => name)).toMatchInlineSnapshot(`
+    [
+      "the database went down first",
+      "the pods were lost just now",
+      "the outage was noticed late",
+      "a change had worked briefly",
+      "a change after the failure",
+      "deleted with its Secret",
+      "still in back-off",
+      "one of two has recovered",
+    ]
+  `);
+});
+
 it('has this wording', async () => {
   const texts = cases.map(([name, details]) => [
     name,

@@ -200,8 +200,11 @@ function blameDatabase(outage: Outage, context: Context): Diagnosis {
   const own = isChangeCleared ? removeSuspect(found) : found;
   // It would advise to set the database's Secret by hand.
   const { advice: _advice, adviceWithoutTeam: _adviceWithoutTeam, ...rest } = own;
+  // Even pods that have worked can use up the connections, for example after scaling.
+  const isOnlyCause = isChangeCleared && outage.state !== 'exhausted';
   return {
     ...rest,
+    ...(isOnlyCause && { externalCause: 'database' }),
     dependency: { name: outage.name, namespace: outage.namespace, text },
     causes: [text, ...rest.causes],
     next: [...suggestDatabase(outage), ...rest.next.map(({ primary: _primary, ...step }) => step)],

@@ -57,7 +57,7 @@ function refuseRisks(findings: readonly Finding[], { change }: Proposal): Refusa
   if (accepted.includes('all')) return [];
 
   const found = risks.filter((risk) => findings.some((each) => each.risk === risk));
-  const override = `To continue anyway, add --accept-risk (in the API, acceptRisk=${found.join(',')}).`;
+  const override = `You can accept the risk (in the API, acceptRisk=${found.join(',')}).`;
   return withoutRepeats(findings).flatMap(({ field, message, risk }) => {
     if (risk === undefined || accepted.includes(risk)) return [];
     const explained = `${message} ${explanations[risk]} ${override}`;

@@ -3071,7 +3071,7 @@ export interface components {
             spec: components["schemas"]["DeploymentSpec"];
             /** @description The address of the `ingress` in the spec; null if it has none. */
             url: string | null;
-            /** @description Why it failed; null: it did not fail. */
+            /** @description Why it failed; null: it did not fail. `waited.code` lists the codes. */
             error: {
                 code: string;
                 message: string;
@@ -3152,6 +3152,32 @@ export interface components {
                  * @enum {string}
                  */
                 outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "drifted" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
+                /**
+                 * @description Only with the outcome `failed`: why the awaited revision has failed. Later versions can add codes. These codes are rejections of valid input: unsafe-change, policy-violation, refused-by-kubernetes, foreign-object, object-missing, object-changed, object-terminating, autoscaled, volume-claim-conflict, locks-unavailable, records-outdated, earlier-change-failed, release-paused, release-stopped.
+                 *
+                 *     - `unsafe-change`: The preflight check has found a risk that was not accepted.
+                 *     - `policy-violation`: The policy forbids it.
+                 *     - `refused-by-kubernetes`: Kubernetes has rejected it, for example in admission or for a quota.
+                 *     - `foreign-object`: An object with this name exists, but Windlass didn't create it.
+                 *     - `object-missing`: An object that it needs is missing, and Windlass cannot create it.
+                 *     - `object-changed`: The Deployment has changed since it was checked for adoption.
+                 *     - `object-terminating`: An object with this name is still being deleted.
+                 *     - `autoscaled`: Another autoscaler controls the replicas.
+                 *     - `volume-claim-conflict`: An existing volume claim can't be used or changed as requested.
+                 *     - `locks-unavailable`: The pods can't get the lock manager's address or CA.
+                 *     - `records-outdated`: PostgreSQL has lost later revisions, which the cluster has.
+                 *     - `earlier-change-failed`: It is incomplete without an earlier change, which has failed.
+                 *     - `release-paused`: It needs a release, but the rollout is paused.
+                 *     - `release-stopped`: A later rollback, deletion or unadoption has stopped its release.
+                 *     - `release-failed`: Its release command has failed.
+                 *     - `release-running`: The release of an earlier revision was still running.
+                 *     - `database-not-ready`: A database's operator had not created the credentials.
+                 *     - `kubernetes-unavailable`: Kubernetes has failed to handle the requests.
+                 *     - `object-contended`: The object has changed too often to be updated.
+                 *     - `attempts-used-up`: The worker has crashed in each attempt.
+                 * @enum {string}
+                 */
+                code?: "unsafe-change" | "policy-violation" | "refused-by-kubernetes" | "foreign-object" | "object-missing" | "object-changed" | "object-terminating" | "autoscaled" | "volume-claim-conflict" | "locks-unavailable" | "records-outdated" | "earlier-change-failed" | "release-paused" | "release-stopped" | "release-failed" | "release-running" | "database-not-ready" | "kubernetes-unavailable" | "object-contended" | "attempts-used-up";
                 /** @description The deployment's health, if known. */
                 health?: string;
                 /** @description Why it has that health. */
@@ -3646,7 +3672,7 @@ export interface components {
             /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
-                /** @description A code as in problem documents, or a reason from the cluster. */
+                /** @description The code with which the real change would be rejected, in a problem document or in `waited.code`. `permission-missing`: the cluster does not allow the dry run itself. */
                 code: string;
                 /** @description The invalid field, if there is one. */
                 field: string | null;
@@ -5868,7 +5894,7 @@ export interface components {
             /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
-                /** @description A code as in problem documents, or a reason from the cluster. */
+                /** @description The code with which the real change would be rejected, in a problem document or in `waited.code`. `permission-missing`: the cluster does not allow the dry run itself. */
                 code: string;
                 /** @description The invalid field, if there is one. */
                 field: string | null;
@@ -6530,6 +6556,13 @@ export interface components {
                     isFailing: boolean;
                 }[];
             };
+            /**
+             * @description Why the pods fail, if a rollback is unlikely to help.
+             * @enum {string}
+             */
+            externalCause?: "database" | "secret" | "node";
+            /** @description The `error.code` of a deployment's failed change. */
+            errorCode?: string;
             /** @description Such as `No backups are scheduled`. Problems with the same text, kind and severity can be shown as one line. */
             sharedIssue?: string;
             /** @description What is not affected, such as `3 pods are serving traffic`. */

@@ -1,6 +1,6 @@
 /** The schemas of a diagnosis, which the overview and several systems return. */
 import { type NextStep, type StepAction, stepActions, teamRoles } from '@windlass/base';
-import type { Diagnosis } from '@windlass/diagnosis';
+import { type Diagnosis, externalCauses } from '@windlass/diagnosis';
 import { type Static, type TSchema, Type } from 'typebox';
 import { codeOf, nullableText, nullableTimestamp, oneOf, timestamp } from './primitives.ts';
 
@@ -181,6 +181,12 @@ const diagnosisSchema = schemaFor<Diagnosis>()(
       suspect: Type.Optional(suspectSchema),
       dependency: Type.Optional(dependencySchema),
       dependants: Type.Optional(dependantsSchema),
+      externalCause: Type.Optional(
+        oneOf('Why the pods fail, if a rollback is unlikely to help.', externalCauses),
+      ),
+      errorCode: Type.Optional(
+        Type.String({ description: "The `error.code` of a deployment's failed change." }),
+      ),
       sharedIssue: Type.Optional(
         Type.String({
           description:
