@@ -18,7 +18,10 @@ async function logIn(polls: readonly Poll[], lifetimeSeconds = 600) {
     const isPoll = request.url === '/token';
     if (isPoll) count += 1;
     const poll = isPoll ? polls[Math.min(count, polls.length) - 1] : undefined;
-    if (poll === 'cut') return void request.socket.destroy();
+    if (poll === 'cut') {
+      request.socket.destroy();
+      return;
+    }
     const [status, body] = poll ?? [200, describeProvider(url, lifetimeSeconds)];
     const isPage = typeof body === 'string';
     response.writeHead(status, { 'content-type': isPage ? 'text/html' : 'application/json' });
