@@ -289,7 +289,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $value }} periodic loop(s) of the workers hang or keep failing."
+            summary: "{{ $value }} periodic loop(s) of {{ $labels.job }} hang or keep failing."
             runbook_url: https://windlass.example.com/runbooks/loop-stalled
         - alert: WindlassServerErrors
           expr: sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*",status=~"5.."}[2m])) / sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*"}[2m])) > 0.05

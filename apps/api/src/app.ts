@@ -25,14 +25,14 @@ import {
   serveProbes,
 } from '@windlass/http';
 import type { KubeClient } from '@windlass/kube';
-import type { Health, Lifetime } from '@windlass/lifecycle';
+import { type Health, type Lifetime, startLoops } from '@windlass/lifecycle';
 import type { Bus } from '@windlass/nats';
 import type { Journal, PreviewStore, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createRelay } from './access/relay.ts';
 import { createRejectionAudit } from './audit/rejections.ts';
-import { startHousekeeping } from './background/housekeeping.ts';
+import { createHousekeepingLoops } from './background/housekeeping.ts';
 import { type Messaging, startMessaging } from './background/messaging.ts';
 import { pingCluster } from './common/cluster/connection.ts';
 import { createSlots } from './common/http/slots.ts';
@@ -45,7 +45,7 @@ import {
   readUsedDatabases,
 } from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
-import { startRestoreTests } from './databases/verify-schedule.ts';
+import { createRestoreTestLoop } from './databases/verify-schedule.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
 import { type OutageDeps, readDependants } from './deployments/outages.ts';
@@ -75,7 +75,7 @@ import {
   createAdoptionAdmission,
   createNamespaceAdmission,
 } from './tenancy/authorization/namespaces.ts';
-import { startTeamDirectory } from './tenancy/teams/directory.ts';
+import { createTeamDirectory } from './tenancy/teams/directory.ts';
 import { listReservedHosts } from './tenancy/teams/hosts.ts';
 
 export type ApiDeps = {
@@ -148,8 +148,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   health.optional('nats', messaging.check);
   health.liveness('api', () => undefined);
   if (!deps.hasWorkers) health.remote('workers', messaging.pingWorkers);
-  const housekeeping = startHousekeeping(deps);
-  lifetime.onStop('housekeeping', housekeeping.stop);
+  startLoops(createHousekeepingLoops(deps), deps);
   const events = createEventStreams({
     journal,
     feed,
@@ -180,14 +179,8 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
 
   const rules = toSafetyPolicy(settings);
   const adminsAndViewers = [...settings.adminUsers, ...settings.viewerUsers];
-  const teams = startTeamDirectory({
-    store: deps.teams,
-    rules,
-    adminsAndViewers,
-    monotonicMs,
-    log,
-  });
-  lifetime.onStop('teams', teams.stop);
+  const teams = createTeamDirectory({ store: deps.teams, rules, adminsAndViewers, monotonicMs });
+  startLoops([teams.loop], deps);
   health.requiredOnce('postgres', journal.ping);
   health.requiredOnce('teams', teams.ping);
   const locks = await startLocks(deps);
@@ -199,13 +192,6 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const logStreams = createLogStreams(supervision);
   const readGraphs = createGraphReader({ settings, nowMs, log });
   const routeDeps = buildRouteDeps(deps, { waits, logStreams, readGraphs, onCommitted });
-  const restoreTests = startRestoreTests({
-    ...routeDeps.databases,
-    getTeams: () => teams.getTeams({ userId: '', groups: [] }),
-    intervalMs: limits.restoreTestIntervalMs,
-    log,
-  });
-  lifetime.onStop('restore-tests', restoreTests.stop);
   await addApi(server, {
     ...routeDeps,
     previews: deps,
@@ -240,6 +226,14 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     rejections,
     rateLimit: { max: settings.rateLimitMax, windowMs: limits.rateLimitWindowMs },
   });
+  // After the routes have compiled, which blocks the process for long enough to fail a request.
+  await server.ready();
+  const restoreTests = createRestoreTestLoop({
+    ...routeDeps.databases,
+    getTeams: () => teams.getTeams({ userId: '', groups: [] }),
+    intervalMs: limits.restoreTestIntervalMs,
+  });
+  startLoops([restoreTests], deps);
   const listening = await listen(server, { host: settings.httpHost, port: settings.httpPort });
   lifetime.onStop('http-server', () =>
     closeHttpServer(server, settings.shutdownGraceMs * closeShare),

@@ -24,7 +24,7 @@ import {
   type StreamConsumer,
 } from '@windlass/kinesis-consumer';
 import type { KubeClient } from '@windlass/kube';
-import type { Health, Lifetime } from '@windlass/lifecycle';
+import { type Health, type Lifetime, runLoop } from '@windlass/lifecycle';
 import {
   type Bus,
   ensureStreams,
@@ -42,7 +42,7 @@ import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts
 import type { StatusTracker } from './fleet/status-tracker.ts';
 import { createConsumerMetrics } from './metrics.ts';
 import { createJetstreamLog } from './output/jetstream-log.ts';
-import { keepOutputSpace } from './output/output-space.ts';
+import { createOutputSpaceLoop } from './output/output-space.ts';
 import { messageBytesMax, recordStream } from './output/record-stream.ts';
 import { watchAws } from './readiness.ts';
 import { assumeStreamRole } from './stream-role.ts';
@@ -167,7 +167,7 @@ function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
   const onUsed = (ratio: number) => {
     tracker.outputRatio = ratio;
   };
-  keepOutputSpace({ ...space, onUsed, signal: lifetime.signal }).catch(lifetime.fail);
+  void runLoop(createOutputSpaceLoop({ ...space, onUsed }), lifetime.signal, { log, metrics });
   return output;
 }
 

@@ -11,6 +11,7 @@
 
 import { systemClock } from '@windlass/base';
 import { type ServedService, startGrpcServer, withGoaway } from '@windlass/grpc';
+import { runLoop } from '@windlass/lifecycle';
 import { LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { listTenants } from './auth/rights.ts';
@@ -47,7 +48,7 @@ import { createRequestChecks } from './services/request-checks.ts';
 import { SessionQuota } from './services/session-quota.ts';
 import { awaitStartup } from './services/startup.ts';
 import { createSteering, type Position } from './services/steering.ts';
-import { sampleTokens, TokenAges } from './services/token-ages.ts';
+import { createSamplingLoop, TokenAges } from './services/token-ages.ts';
 import { createUnaryLockCalls } from './services/unary-calls.ts';
 import { EventHistory } from './services/watches/event-history.ts';
 
@@ -192,9 +193,11 @@ function createGroupServices(
     locks.get(request, context),
   );
   const catchUp = createCatchUp(calls, get, scope);
-  void group.running.then((runner) =>
-    sampleTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
-  );
+  void group.running.then((runner) => {
+    const name = scope === LockScope.Global ? 'global token ages' : 'token ages';
+    const loop = createSamplingLoop(name, { ages, runner, catchUp, log: groupLog });
+    return runLoop(loop, lifetime.signal, { log, metrics });
+  });
   const tenants = [...listTenants(settings, scope, regionId)];
   const enforcesTenants = settings.clientAuthMode === 'enforce';
   const node = { region: regionId, buildVersion: metrics.build.version, enforcesTenants, tenants };

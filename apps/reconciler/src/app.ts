@@ -7,10 +7,9 @@
  * Read next: reconcile-all.ts (one comparison), election.ts, libs/databases/database-model.
  */
 
-import { pause } from '@windlass/base';
 import type { ReconcilerStore } from '@windlass/database-store';
 import type { KubeClient } from '@windlass/kube';
-import { type Lifetime, superviseLoop } from '@windlass/lifecycle';
+import { type Lifetime, type Loop, runLoop, superviseLoop } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ReconcilerSettings } from './config.ts';
 import { type ElectionSettings, winElection } from './election.ts';
@@ -49,7 +48,26 @@ export function startReconciler(deps: ReconcilerDeps): void {
   );
   const seconds = metrics.histogram('reconcile_seconds', 'Duration of a comparison.');
   const readCluster = createClusterReader(kube);
-  const loop = superviseLoop(
+  const intervalMs = settings.reconcileIntervalSeconds * 1_000;
+  const createComparisonLoop = (termId: string): Loop => ({
+    name: 'comparison',
+    intervalMs,
+    retryMs: Math.min(intervalMs, unreadableRetryMs),
+    backoffMaxMs: backoff.maxMs,
+    run: async (signal) => {
+      const stopTimer = seconds.startTimer();
+      const { 'held-back': notRepaired, ...found } = await reconcileAll(
+        { store, readCluster, log, settings, signal },
+        termId,
+      );
+      stopTimer();
+      heldBack.set(notRepaired);
+      for (const [action, count] of Object.entries(found)) differences.set({ action }, count);
+      await recordBackups({ store, kube, log, signal }, termId);
+      return found.unseen === 0;
+    },
+  });
+  const election = superviseLoop(
     'reconciler',
     async (signal) => {
       const term = await winElection(deps, signal);
@@ -57,22 +75,8 @@ export function startReconciler(deps: ReconcilerDeps): void {
       log.info('leadership_acquired', { instance_id: instanceId, term: term.id });
       isLeader.set(1);
       try {
-        while (!term.signal.aborted) {
-          const stopTimer = seconds.startTimer();
-          const { 'held-back': notRepaired, ...found } = await reconcileAll(
-            { store, readCluster, log, settings, signal: term.signal },
-            term.id,
-          );
-          stopTimer();
-          heldBack.set(notRepaired);
-          for (const [action, count] of Object.entries(found)) differences.set({ action }, count);
-          await recordBackups({ store, kube, log, signal: term.signal }, term.id);
-          const pauseMs = settings.reconcileIntervalSeconds * 1_000;
-          await pause(
-            found.unseen > 0 ? Math.min(pauseMs, unreadableRetryMs) : pauseMs,
-            term.signal,
-          );
-        }
+        // The loop only exists during a term, so a standby is never overdue.
+        await runLoop(createComparisonLoop(term.id), term.signal, deps);
       } finally {
         isLeader.set(0);
         // Otherwise, the last counts of a former leader would keep their alerts firing.
@@ -84,5 +88,5 @@ export function startReconciler(deps: ReconcilerDeps): void {
     },
     { signal: lifetime.signal, log, backoff },
   );
-  lifetime.onStop('reconciler', () => loop);
+  lifetime.onStop('reconciler', () => election);
 }

@@ -6,10 +6,10 @@
  */
 
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
-import { formatDuration, newUuid, pause, systemRandom } from '@windlass/base';
+import { formatDuration, newUuid, systemRandom } from '@windlass/base';
 import { deployments, listAndWatch, type ObjectChange } from '@windlass/kube';
 import { labelNames, managerName } from '@windlass/kube-model';
-import { superviseLoop } from '@windlass/lifecycle';
+import { type Loop, startLoops } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, respondToPings, subjects } from '@windlass/nats';
 import { DeploymentWakeSchema, RelistWakeSchema } from '@windlass/proto/deployment/v1';
 import { type Change, createAnnouncer } from './announcer.ts';
@@ -87,18 +87,17 @@ export function startWatcher(deps: WatcherDeps): void {
   const isWatching = () => watch.isSynced() && watch.signalAgeMs() <= eventAgeMsMax;
   const pingSubject = subjects.watcherPing(settings.natsSubjectPrefix);
   lifetime.onStop('pings', respondToPings(deps.bus, pingSubject, isWatching).stop);
-  const relists = superviseLoop(
-    'relist announcements',
-    async (signal) => {
+  const relists: Loop = {
+    name: 'relist announcements',
+    intervalMs: relistMs,
+    backoffMaxMs: publishBackoff.maxMs,
+    run: async (signal) => {
       await watch.synced;
-      while (!signal.aborted) {
-        await publishRelist(deps);
-        await pause(relistMs, signal);
-      }
+      if (!signal.aborted) await publishRelist(deps);
+      return true;
     },
-    { signal: lifetime.signal, log, backoff: publishBackoff },
-  );
-  lifetime.onStop('relist announcements', () => relists);
+  };
+  startLoops([relists], deps);
   watchDatabases(deps);
 }
 

@@ -4,7 +4,7 @@
  * after their installation.
  */
 
-import { pause, systemRandom } from '@windlass/base';
+import { systemRandom } from '@windlass/base';
 import {
   drivers,
   type ObjectKind,
@@ -13,7 +13,7 @@ import {
 } from '@windlass/database-model';
 import { isDenied, listAndWatch } from '@windlass/kube';
 import { labelNames, managerName } from '@windlass/kube-model';
-import { superviseLoop } from '@windlass/lifecycle';
+import { type Loop, startLoops } from '@windlass/lifecycle';
 import { createWorkQueues } from '@windlass/nats';
 import { createAnnouncer } from './announcer.ts';
 import { coalesceMs, relistMs } from './config.ts';
@@ -78,21 +78,18 @@ export function watchDatabases(deps: WatcherDeps): void {
       denied.add(kind);
     }
   };
-  const discovery = superviseLoop(
-    'database-kinds',
-    async (signal) => {
-      while (!signal.aborted) {
-        const missing = [...kinds].filter((kind) => !watched.has(kind));
-        const results = await Promise.allSettled(
-          missing.map((kind) => watchIfServed(kind, signal)),
-        );
-        // The API service of one kind can be down while the others work.
-        const failed = results.find((result) => result.status === 'rejected');
-        if (failed !== undefined) throw failed.reason;
-        await pause(discoveryIntervalMs, signal);
-      }
+  const discovery: Loop = {
+    name: 'database kinds',
+    intervalMs: discoveryIntervalMs,
+    backoffMaxMs: publishBackoff.maxMs,
+    run: async (signal) => {
+      const missing = [...kinds].filter((kind) => !watched.has(kind));
+      const results = await Promise.allSettled(missing.map((kind) => watchIfServed(kind, signal)));
+      // The API service of one kind can be down while the others work.
+      const failed = results.find((result) => result.status === 'rejected');
+      if (failed !== undefined) throw failed.reason;
+      return true;
     },
-    { signal: lifetime.signal, log, backoff: publishBackoff },
-  );
-  lifetime.onStop('database kinds', () => discovery);
+  };
+  startLoops([discovery], deps);
 }

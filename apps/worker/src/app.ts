@@ -10,11 +10,11 @@
  * databases/advance-database.ts, loops/all-loops.ts.
  */
 
+import { startLoops } from '@windlass/lifecycle';
 import { createActivityPublisher, respondToPings, subjects } from '@windlass/nats';
 import { createWorkerContext, type WorkerDeps } from './context.ts';
 import { startDatabaseConsumer } from './databases/consumer.ts';
 import { createLoops } from './loops/all-loops.ts';
-import { startLoops } from './loops/loop.ts';
 import { startRevisionConsumer } from './revisions/consumer.ts';
 import { startSyncConsumer } from './sync/consumer.ts';
 

@@ -40,23 +40,3 @@ export function createWorkerMetrics(metrics: Metrics) {
     ),
   };
 }
-
-/**
- * The periods of the loops range from 500 ms to more than a day, depending on a setting. The metric
- * leaves them out, so that the alert needs only one threshold.
- *
- * @param read is called before each scrape, so the value also grows while a round hangs
- */
-export function reportOverdueLoops(
-  metrics: Metrics,
-  read: () => readonly { readonly name: string; readonly overdueMs: number }[],
-): void {
-  metrics.gauge(
-    'loop_overdue_seconds',
-    "Time since a loop's last successful round, or since its start, minus two of its periods. At least 0.",
-    ['loop'],
-    (gauge) => {
-      for (const { name, overdueMs } of read()) gauge.set({ loop: name }, overdueMs / 1_000);
-    },
-  );
-}

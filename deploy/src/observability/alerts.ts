@@ -366,7 +366,7 @@ const windlass: readonly Alert[] = [
     // The metric already allows for the period of each loop. The threshold allows for long rounds.
     expr: `count by (${release}) (max by (${release}, loop) (windlass_loop_overdue_seconds) > 600)`,
     for: '5m',
-    summary: '{{ $value }} periodic loop(s) of the workers hang or keep failing.',
+    summary: '{{ $value }} periodic loop(s) of {{ $labels.job }} hang or keep failing.',
     runbook: 'loop-stalled',
   },
   {

@@ -108,7 +108,7 @@ it('an alert has a summary, the labels of its release, and a runbook', async () 
   const stalledLoops = expectedAlert(
     'WindlassLoopStalled',
     { severity: 'warning', cluster: 'east', namespace: 'windlass', job: 'worker' },
-    '2 periodic loop(s) of the workers hang or keep failing.',
+    '2 periodic loop(s) of worker hang or keep failing.',
     'loop-stalled',
   );
   const outage = buildSeries({

@@ -1,13 +1,15 @@
+import { runLoop } from '@windlass/lifecycle';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { startHousekeeping } from './housekeeping.ts';
+import { createHousekeepingLoops } from './housekeeping.ts';
 
 type ReadStalled = () => Promise<{ count: number; oldestMs: number }>;
 
 function start(countOpen: () => Promise<number>, stalled: ReadStalled) {
   vi.useFakeTimers();
   const metrics = createMetrics('api');
-  const { stop } = startHousekeeping({
+  const log = createLog({ app: 'test', level: 'error', format: 'text' });
+  const loops = createHousekeepingLoops({
     journal: { ping: async () => undefined, prune: async () => 0 },
     requests: { pruneRevisions: async () => 0 },
     deadLetters: { countOpen },
@@ -18,11 +20,14 @@ function start(countOpen: () => Promise<number>, stalled: ReadStalled) {
       readStalledOperations: stalled,
     },
     status: { readStalledRevisions: stalled },
-    log: { ...createLog({ app: 'test', level: 'error', format: 'text' }), error: () => undefined },
+    log,
     metrics,
   });
+  const stopping = new AbortController();
+  const stopped = loops.map((loop) => runLoop(loop, stopping.signal, { log, metrics }));
   onTestFinished(async () => {
-    await stop();
+    stopping.abort();
+    await Promise.all(stopped);
     vi.useRealTimers();
   });
   return metrics;

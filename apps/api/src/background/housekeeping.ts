@@ -1,8 +1,7 @@
 /** Periodic tasks: measures the backlog in PostgreSQL, and deletes expired rows. */
-import { pause } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { DeadLetterStore, RequestStore, StatusStore } from '@windlass/deployment-store';
-import { superviseLoop } from '@windlass/lifecycle';
+import type { Loop, Round } from '@windlass/lifecycle';
 import type { Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 
@@ -16,7 +15,6 @@ const backlogPauseMsMax = 30_000;
 const pruneMs = 60_000;
 /** Event streams can be resumed for a day. */
 const activityRetentionMs = 86_400_000;
-const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 
 type HousekeepingOptions = {
   readonly journal: Pick<Journal, 'ping' | 'prune'>;
@@ -31,48 +29,22 @@ type HousekeepingOptions = {
   readonly metrics: Metrics;
 };
 
-export function startHousekeeping(options: HousekeepingOptions): {
-  readonly stop: () => Promise<void>;
-} {
-  const { journal, requests, log } = options;
-  const controller = new AbortController();
-  const measure = createMeasurement(options);
-  const supervision = { signal: controller.signal, log, backoff: backoffPolicy };
+export function createHousekeepingLoops(options: HousekeepingOptions): readonly Loop[] {
+  return [
+    { name: 'measurements', intervalMs: measureMs, run: createMeasurement(options) },
+    { name: 'old rows', intervalMs: pruneMs, run: () => prune(options) },
+  ];
+}
 
-  const measuring = superviseLoop(
-    'measure',
-    async (signal) => {
-      while (!signal.aborted) {
-        await measure();
-        await pause(measureMs, signal);
-      }
-    },
-    supervision,
-  );
-  const pruning = superviseLoop(
-    'prune',
-    async (signal) => {
-      while (!signal.aborted) {
-        await pause(pruneMs, signal);
-        if (signal.aborted) return;
-        const events = await journal.prune(activityRetentionMs);
-        const revisions = await requests.pruneRevisions();
-        if (events + revisions > 0) log.debug('rows_pruned', { events, revisions });
-      }
-    },
-    supervision,
-  );
-
-  return {
-    stop: async () => {
-      controller.abort();
-      await Promise.all([measuring, pruning]);
-    },
-  };
+async function prune({ journal, requests, log }: HousekeepingOptions): Promise<boolean> {
+  const events = await journal.prune(activityRetentionMs);
+  const revisions = await requests.pruneRevisions();
+  if (events + revisions > 0) log.debug('rows_pruned', { events, revisions });
+  return true;
 }
 
 /** During an outage of PostgreSQL, the gauges keep their values, so that no alert is resolved. */
-function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
+function createMeasurement(options: HousekeepingOptions): Round {
   const { journal, deadLetters, databases, metrics } = options;
   const open = metrics.gauge(
     'dead_letters_open',
@@ -104,6 +76,7 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
       await measureBacklog();
       await journal.ping();
       readable.set(1);
+      return true;
     } catch (error) {
       readable.set(0);
       throw error;

@@ -1,9 +1,8 @@
 /** Starts the restore tests that are due. Every replica runs this, and PostgreSQL coordinates them. */
-import { ok, pause } from '@windlass/base';
+import { ok } from '@windlass/base';
 import { type DatabaseRecord, systemActor, takeTestTurn } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { superviseLoop } from '@windlass/lifecycle';
-import type { Log } from '@windlass/telemetry';
+import type { Loop } from '@windlass/lifecycle';
 import { type Caller, type CallerTeams, toScope } from '../common/http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { acceptTest, prepareCopy } from './verify.ts';
@@ -11,30 +10,16 @@ import { acceptTest, prepareCopy } from './verify.ts';
 type ScheduleDeps = DatabaseDeps & {
   readonly getTeams: () => CallerTeams | Promise<CallerTeams>;
   readonly intervalMs: number;
-  readonly log: Log;
 };
 
 /** Per interval. Each attempt reads from the cluster. */
 const attemptsMax = 20;
-const backoff = { initialMs: 1_000, maxMs: 30_000 };
 
-export function startRestoreTests(deps: ScheduleDeps): { readonly stop: () => Promise<void> } {
-  const controller = new AbortController();
-  const running = superviseLoop(
-    'restore-tests',
-    async (signal) => {
-      while (!signal.aborted) {
-        await pause(deps.intervalMs, signal);
-        await startNextTest(deps, signal);
-      }
-    },
-    { signal: controller.signal, log: deps.log, backoff },
-  );
+export function createRestoreTestLoop(deps: ScheduleDeps): Loop {
   return {
-    stop: async () => {
-      controller.abort();
-      await running;
-    },
+    name: 'restore tests',
+    intervalMs: deps.intervalMs,
+    run: (signal) => startNextTest(deps, signal).then(() => true),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import { pause, systemClock } from '@windlass/base';
 import type { PartReport } from '@windlass/diagnosis';
+import type { Loop } from '@windlass/lifecycle';
 import {
   type History,
   type LockCluster,
@@ -28,6 +29,8 @@ export type ClusterWatch = {
   readonly enforcesTenants: () => boolean;
   /** Clears the cache, so that the next read queries the nodes. */
   readonly clear: () => void;
+  /** Polls the nodes. The caller runs it. */
+  readonly loop: Loop;
 };
 
 export function watchCluster(
@@ -57,14 +60,6 @@ export function watchCluster(
 
   const readBoth = () => Promise.allSettled([read('REGIONAL'), read('GLOBAL')]);
 
-  async function watch(): Promise<void> {
-    while (!signal.aborted) {
-      await readBoth();
-      await pause(watchIntervalMs, signal);
-    }
-  }
-  void watch();
-
   async function readReport(): Promise<PartReport> {
     const responded = new AbortController();
     void readBoth().then(() => responded.abort());
@@ -91,5 +86,11 @@ export function watchCluster(
       return readReport();
     },
     clear: calls.clear,
+    loop: {
+      name: 'lock nodes',
+      intervalMs: watchIntervalMs,
+      // That the nodes are down is a result too, and the lock manager has its own alerts.
+      run: () => readBoth().then(() => true),
+    },
   };
 }

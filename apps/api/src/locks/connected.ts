@@ -8,6 +8,7 @@ import { pause, systemClock } from '@windlass/base';
 import type { Diagnosis, PartReport } from '@windlass/diagnosis';
 import { getErrorCode, WindlassError } from '@windlass/errors';
 import { GrpcError, watchClientCredentials } from '@windlass/grpc';
+import { runLoop } from '@windlass/lifecycle';
 import {
   describeLongestContended,
   diagnoseLock,
@@ -66,6 +67,7 @@ export function connectLocks(deps: LockConnectionDeps): LockDeps {
     nodes.close();
   });
   const cluster = watchCluster(nodes, lifetime.signal);
+  void runLoop(cluster.loop, lifetime.signal, deps);
   const connection = { ...deps, nodes, cluster };
   // Each team's namespace has its own limit, so that one team's requests can't block those of other
   // teams, or of the people on call.

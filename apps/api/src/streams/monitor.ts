@@ -4,8 +4,9 @@
  *
  * Read next: src/status in @windlass/stream-model.
  */
-import { type Clock, pause } from '@windlass/base';
+import type { Clock } from '@windlass/base';
 import type { Diagnosis, PartReport } from '@windlass/diagnosis';
+import { runLoop } from '@windlass/lifecycle';
 import { type Bus, type CoreMessage, patterns, subscribeCore } from '@windlass/nats';
 import {
   diagnoseStreams,
@@ -66,15 +67,14 @@ export function createStreamMonitor(options: {
     log.warn('stream_status_rejected', { subject: message.subject, reason });
   }
 
-  async function keepPinging(bus: Bus): Promise<void> {
-    while (!signal.aborted) {
-      const sentMs = clock.monotonicMs();
-      await bus.ping().then(
-        () => registry.listenedUntil(sentMs),
-        () => registry.interrupted(),
-      );
-      await pause(pingMs, signal);
-    }
+  /** That NATS is down is a result too, and has its own alert. */
+  async function ping(bus: Bus): Promise<boolean> {
+    const sentMs = clock.monotonicMs();
+    await bus.ping().then(
+      () => registry.listenedUntil(sentMs),
+      () => registry.interrupted(),
+    );
+    return true;
   }
 
   return {
@@ -91,7 +91,8 @@ export function createStreamMonitor(options: {
         onGap: () => registry.interrupted(),
       });
       signal.addEventListener('abort', stop, { once: true });
-      void keepPinging(bus);
+      const loop = { name: 'stream monitor', intervalMs: pingMs, run: () => ping(bus) };
+      void runLoop(loop, signal, options);
     },
     stop: () => controller.abort(),
   };

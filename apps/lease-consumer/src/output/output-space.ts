@@ -5,7 +5,7 @@
  *
  * All workers do this, without a leader, because doing it twice does no harm.
  */
-import { pause } from '@windlass/base';
+import type { Loop } from '@windlass/lifecycle';
 import {
   type Bus,
   listConsumersBehind,
@@ -37,12 +37,10 @@ export type OutputSpaceDeps = {
   readonly metrics: Metrics;
   /** Called after each check, with a number from 0 to 1. */
   readonly onUsed: (ratio: number) => void;
-  readonly signal: AbortSignal;
 };
 
-/** Runs until the signal aborts. */
-export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
-  const { log, metrics, signal, stream } = deps;
+export function createOutputSpaceLoop(deps: OutputSpaceDeps): Loop {
+  const { log, metrics, stream } = deps;
   const bytes = metrics.gauge('stream_output_bytes', 'Size of the JetStream stream, in bytes.');
   const bytesMax = metrics.gauge(
     'stream_output_bytes_max',
@@ -51,23 +49,23 @@ export async function keepOutputSpace(deps: OutputSpaceDeps): Promise<void> {
   const logForecast = createForecastLogger(deps);
   const logExpiry = createExpiryLogger(deps);
   let isFilling = false;
-  while (!signal.aborted) {
+  const run = async () => {
     const space = await purgeAndMeasure(deps);
-    if (space !== null) {
-      bytes.set(space.bytes);
-      bytesMax.set(space.bytesMax ?? 0);
-      logForecast(space);
-      const usedRatio = computeUsedRatio(space);
-      deps.onUsed(usedRatio);
-      const used = { stream, used_percent: Math.round(100 * usedRatio) };
-      if (!isFilling && usedRatio >= alarmRatio) {
-        log.error('output_filling', { ...used, hint: suggestFix(space) });
-      } else if (isFilling && usedRatio < alarmRatio) log.info('output_has_room', used);
-      isFilling = usedRatio >= alarmRatio;
-      await logExpiry();
-    }
-    await pause(pollMs, signal);
-  }
+    if (space === null) return false;
+    bytes.set(space.bytes);
+    bytesMax.set(space.bytesMax ?? 0);
+    logForecast(space);
+    const usedRatio = computeUsedRatio(space);
+    deps.onUsed(usedRatio);
+    const used = { stream, used_percent: Math.round(100 * usedRatio) };
+    if (!isFilling && usedRatio >= alarmRatio) {
+      log.error('output_filling', { ...used, hint: suggestFix(space) });
+    } else if (isFilling && usedRatio < alarmRatio) log.info('output_has_room', used);
+    isFilling = usedRatio >= alarmRatio;
+    await logExpiry();
+    return true;
+  };
+  return { name: 'output space', intervalMs: pollMs, run };
 }
 
 /** Frees space if needed, and returns the resulting state; null: no response from NATS. */

@@ -1,6 +1,7 @@
 /** Keeps the keys of the issuers in the data folder, so that a node can restart while they are down. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { runLoop } from '@windlass/lifecycle';
 import { Issuer, type IssuerSource, readDocument } from '@windlass/oidc';
 import type { LockmgrDeps } from '../base/deps.ts';
 import { replaceFile, unlessMissing } from '../base/files.ts';
@@ -13,7 +14,7 @@ type Issuers = { readonly kubernetes: Issuer | null; readonly oidc: Issuer | nul
 
 /** @param onKeys called when an issuer has keys for the first time, and whenever they change */
 export async function startIssuers(
-  { log, lifetime, settings }: LockmgrDeps,
+  { log, lifetime, metrics, settings }: LockmgrDeps,
   onKeys: () => void,
 ): Promise<Issuers> {
   const { dataFolder, kubernetesUrl, kubernetesCaFile, oidcIssuer, oidcAudience } = settings;
@@ -31,7 +32,7 @@ export async function startIssuers(
     } catch (error) {
       log.warn('issuer_keys_unreadable', { url, error });
     }
-    issuer.watch(lifetime.signal).catch(lifetime.fail);
+    void runLoop(issuer.toLoop(name), lifetime.signal, { log, metrics });
     return issuer;
   };
   const readFromCluster = async (path: string, signal: AbortSignal) => {

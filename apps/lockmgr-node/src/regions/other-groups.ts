@@ -9,7 +9,7 @@
  * replaced the other, only the replaced one stops.
  */
 
-import { pause } from '@windlass/base';
+import type { Loop } from '@windlass/lifecycle';
 import { LockCode } from '@windlass/lock-wire';
 import type { RegionDescription } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
@@ -45,13 +45,15 @@ type OtherGroupsDeps = {
   readonly region: Omit<RegionGroups, 'groups'>;
   readonly group: RaftGroup;
   readonly log: Log;
+  /** Called if the disk fails. The node must then stop, because it would forget a conflict. */
+  readonly fail: (error: unknown) => void;
 };
 
 type OtherGroups = {
   /** This node's groups, as in GroupHistory. */
   readonly groups: () => readonly number[];
-  /** Probes the other regions until the signal aborts. Rejects if the disk fails. */
-  readonly watch: (signal: AbortSignal) => Promise<void>;
+  /** Probes the other regions. The caller runs it. */
+  readonly loop: Loop;
 };
 
 export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
@@ -95,11 +97,13 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
 
   return {
     groups: () => history.groups,
-    watch: async (signal) => {
-      while (!signal.aborted) {
-        await round();
-        await pause(roundMs, signal);
-      }
+    loop: {
+      name: 'other groups',
+      intervalMs: roundMs,
+      run: async () => {
+        await round().catch(deps.fail);
+        return true;
+      },
     },
   };
 }

@@ -11,6 +11,7 @@ import { create } from '@bufbuild/protobuf';
 import { systemClock } from '@windlass/base';
 import { overrideSettings } from '@windlass/config';
 import { type ServerTlsFiles, startGrpcServer } from '@windlass/grpc';
+import { runLoop } from '@windlass/lifecycle';
 import { LockScope } from '@windlass/lock-wire';
 import {
   type RegionDescription,
@@ -69,8 +70,9 @@ export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
   );
   const { connections, guard, peerCalls } = group.network;
   const region = describeRegion(settings);
-  const otherGroups = createOtherGroups({ dataFolder, history, region, group, log });
-  void otherGroups.watch(lifetime.signal).catch(lifetime.fail);
+  const { fail } = lifetime;
+  const otherGroups = createOtherGroups({ dataFolder, history, region, group, log, fail });
+  void runLoop(otherGroups.loop, lifetime.signal, deps);
 
   async function listen(tls: ServerTlsFiles | null): Promise<void> {
     const { grpcHost, regionPort } = settings;

@@ -3,7 +3,8 @@
  * down grants. But tokens only increase, so each node samples the newest one every minute. A hold
  * began between the two samples around its token. Samples are kept only in memory.
  */
-import { pause, systemClock } from '@windlass/base';
+import { systemClock } from '@windlass/base';
+import type { Loop } from '@windlass/lifecycle';
 import type { Log } from '@windlass/telemetry';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { CatchUp } from './catch-up.ts';
@@ -69,31 +70,26 @@ type SamplingDeps = {
   readonly runner: ReplicaRunner;
   readonly catchUp: CatchUp;
   readonly log: Log;
-  readonly signal: AbortSignal;
 };
 
 /**
- * Takes samples until the signal aborts. Catches up before each one: a node that replays its log or
- * was partitioned would otherwise mistake old holds for new ones.
+ * Catches up before each sample: a node that replays its log or was partitioned would otherwise
+ * mistake old holds for new ones.
  */
-export async function sampleTokens({
-  ages,
-  runner,
-  catchUp,
-  log,
-  signal,
-}: SamplingDeps): Promise<void> {
-  while (!signal.aborted) {
+export function createSamplingLoop(name: string, deps: SamplingDeps): Loop {
+  const { ages, runner, catchUp, log } = deps;
+  const run = async () => {
     const requestedMs = systemClock.monotonicMs();
     const context = createInternalContext(catchUpDeadlineMs);
     try {
       await catchUp('any', context);
       context.signal.throwIfAborted();
       ages.record(runner.replica.machine.counts().lastToken, requestedMs);
-      await pause(sampleIntervalMs, signal);
+      return true;
     } catch (error) {
       log.debug('token_not_noted', { error });
-      await pause(retryMs, signal);
+      return false;
     }
-  }
+  };
+  return { name, intervalMs: sampleIntervalMs, retryMs, run };
 }

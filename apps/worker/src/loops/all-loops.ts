@@ -1,4 +1,6 @@
-/** All periodic loops of the worker. Its README lists them too, and loop.ts explains the fields. */
+/** All periodic loops of the worker. Its README lists them too. */
+
+import type { Loop, Round } from '@windlass/lifecycle';
 import { ping, subjects } from '@windlass/nats';
 import type { WorkerContext } from '../context.ts';
 import { requestInstanceChecks } from '../databases/instances.ts';
@@ -13,16 +15,24 @@ import { getCheckTimes, shareChecks } from '../sync/share-checks.ts';
 import { createTeamsRound } from '../teams/copy-teams.ts';
 import { readUsage } from '../usage/read-usage.ts';
 import { createUsageRound } from '../usage/usage-round.ts';
-import type { Loop, Round } from './loop.ts';
 import { createSweepRound } from './sweep.ts';
+
+type WorkerLoop = Loop & {
+  /**
+   * Every worker runs every loop. This field documents how the rounds of several workers relate:
+   *
+   * - `every worker`: each worker does all of the work, which is safe to repeat.
+   * - `one worker`: PostgreSQL gives each item that is due to a single worker.
+   */
+  readonly doneBy: 'every worker' | 'one worker';
+};
 
 /** Short, so that work resumes within seconds after an outage of NATS or PostgreSQL. */
 const sweepBackoffMaxMs = 2_000;
 /** For the loops without which the API serves stale data. */
 const shortBackoffMaxMs = 5_000;
-const longBackoffMaxMs = 30_000;
 
-export function createLoops(context: WorkerContext): readonly Loop[] {
+export function createLoops(context: WorkerContext): readonly WorkerLoop[] {
   const { settings, timing, kube, observed, syncDeps, databaseDeps } = context;
   const syncIntervalMs = settings.statusSyncIntervalSeconds * 1_000;
   const { pollMs, databasePodsMs, usageMs, driftMs } = getCheckTimes(syncIntervalMs);
@@ -45,7 +55,6 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       name: 'rechecks',
       doneBy: 'one worker',
       intervalMs: 500,
-      backoffMaxMs: longBackoffMaxMs,
       run: (signal) => recheckDue({ ...syncDeps, signal }, getSyncConcurrency(settings)),
     },
     {
@@ -59,14 +68,12 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       name: 'polling',
       doneBy: 'every worker',
       intervalMs: syncIntervalMs,
-      backoffMaxMs: longBackoffMaxMs,
       run: (signal) => pollWithoutWatcher(context, signal),
     },
     {
       name: 'status sync',
       doneBy: 'every worker',
       intervalMs: syncIntervalMs,
-      backoffMaxMs: longBackoffMaxMs,
       run: (signal) => requestMissedChecks(databaseDeps, signal),
     },
     {
@@ -74,7 +81,6 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: databasePodsMs,
-      backoffMaxMs: longBackoffMaxMs,
       run: createDatabasePodsRound(context, syncIntervalMs, databasePodsMs),
     },
     {
@@ -82,7 +88,6 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: usageMs,
-      backoffMaxMs: longBackoffMaxMs,
       run: createDatabaseUsageRound(context, syncIntervalMs),
     },
     {
@@ -90,14 +95,12 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: driftMs,
-      backoffMaxMs: longBackoffMaxMs,
       run: createDriftRound(context, syncIntervalMs, driftMs),
     },
     {
       name: 'crash logs',
       doneBy: 'every worker',
       intervalMs: 60_000,
-      backoffMaxMs: longBackoffMaxMs,
       run: () => pruneCrashLogs(context),
     },
     {

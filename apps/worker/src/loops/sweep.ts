@@ -1,7 +1,8 @@
 /** The sweeper: publishes a message for work that is due, unless the queue has one. See ADR 0003. */
+
+import type { Round } from '@windlass/lifecycle';
 import { type Work, type WorkQueue, type WorkQueues, wakeMissingMax } from '@windlass/nats';
 import type { Log } from '@windlass/telemetry';
-import type { Round } from './loop.ts';
 
 type Store = { readonly findDue: (withinMs?: number) => Promise<readonly Work[]> };
 

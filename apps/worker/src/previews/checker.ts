@@ -3,9 +3,9 @@
  * namespace that hangs or fails neither delays the others nor raises the alert for stalled loops.
  */
 import { getErrorMessage } from '@windlass/base';
+import type { Round } from '@windlass/lifecycle';
 import type { PreviewRecord } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import type { Round } from '../loops/loop.ts';
 import { type CheckDeps, checkPreview } from './check-preview.ts';
 import { revokeMarker } from './marker.ts';
 

@@ -8,10 +8,10 @@ import { type Driver, drivers, restoreTestLabel } from '@windlass/database-model
 import { annotationNames, readOwnership } from '@windlass/deployment-model';
 import { deployments, isDenied, type KubeClient, KubeError } from '@windlass/kube';
 import { labelNames, managerName } from '@windlass/kube-model';
+import type { Round } from '@windlass/lifecycle';
 import type { RecoveryStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import type { WorkerSettings } from '../config.ts';
-import type { Round } from '../loops/loop.ts';
 
 type CheckDeps = {
   readonly settings: Pick<WorkerSettings, 'otherInstallations' | 'statusSyncIntervalSeconds'>;

@@ -1,9 +1,9 @@
 /** Copies the namespaces of teams from the cluster to PostgreSQL, where the API reads them. */
 import { type KubeClient, KubeError, namespaces } from '@windlass/kube';
 import type { ObjectMeta } from '@windlass/kube-model';
+import type { Round } from '@windlass/lifecycle';
 import type { TeamNamespace, TeamStore } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import type { Round } from '../loops/loop.ts';
 import type { Shares } from './shares.ts';
 import {
   findPoolProblem,

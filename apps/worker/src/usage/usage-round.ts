@@ -5,8 +5,8 @@
  * doesn't wait for the readings that it starts, and a lease lasts for the whole period.
  */
 import type { ObservedStore } from '@windlass/deployment-store';
+import type { Round } from '@windlass/lifecycle';
 import type { Log } from '@windlass/telemetry';
-import type { Round } from '../loops/loop.ts';
 import { getCheckTimes } from '../sync/share-checks.ts';
 
 type UsageRoundDeps = {

@@ -1,4 +1,4 @@
-/** Startup, shutdown, health and deadlines. Read next: boot-app.ts, run-app.ts, batcher.ts. */
+/** Startup, shutdown, health, loops and deadlines. Read next: boot-app.ts, run-app.ts, loop.ts. */
 export { type Batcher, createBatcher } from './batcher.ts';
 export { type AppContext, type BootSettings, bootApp } from './boot-app.ts';
 export { startComponent } from './component.ts';
@@ -6,4 +6,5 @@ export { withDeadline } from './deadline.ts';
 export { createHealth, type Health, type HealthReport } from './health.ts';
 
 export type { Lifetime, StopHook } from './lifetime.ts';
+export { type Loop, type Round, runLoop, startLoops } from './loop.ts';
 export { superviseLoop } from './supervise.ts';

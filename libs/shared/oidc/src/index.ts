@@ -3,7 +3,8 @@
  * Discovery 1.0. The last keys stay in use while the issuer is down.
  */
 import type { RequestOptions } from 'node:https';
-import { pause, readBody } from '@windlass/base';
+import { readBody } from '@windlass/base';
+import type { Loop } from '@windlass/lifecycle';
 import { isSecureUrl, sendGet } from '@windlass/proxy';
 import type { Log } from '@windlass/telemetry';
 import { createLocalJWKSet, errors, type JWTVerifyResult, jwtVerify } from 'jose';
@@ -72,9 +73,10 @@ export class Issuer {
     return true;
   }
 
-  /** Keeps the keys up to date until the signal aborts. */
-  async watch(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) await pause((await this.#refresh()) ? refreshMs : cooldownMs, signal);
+  /** The loop that keeps the keys up to date. @param name tells the issuers of a process apart */
+  toLoop(name: string): Loop {
+    const run = () => this.#refresh();
+    return { name: `keys of ${name}`, intervalMs: refreshMs, retryMs: cooldownMs, run };
   }
 
   /**

@@ -35,6 +35,7 @@ function guarded(env: Headers, nowMs = () => 0) {
     const lifetime = { signal: AbortSignal.abort(), fail: () => undefined };
     const access = createAccess(settings, nowMs, {
       log,
+      metrics,
       lifetime,
       kube: null,
       canDeployTo: async () => true,

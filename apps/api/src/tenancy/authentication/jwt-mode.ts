@@ -2,7 +2,7 @@
 import { parseUserId, required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
-import type { Lifetime } from '@windlass/lifecycle';
+import { type Lifetime, runLoop } from '@windlass/lifecycle';
 import {
   describeClaim,
   formatAllowed,
@@ -12,7 +12,7 @@ import {
   readClaims,
   unknownIssuer,
 } from '@windlass/oidc';
-import type { Log } from '@windlass/telemetry';
+import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyRequest } from 'fastify';
 import type { JWTPayload } from 'jose';
 import { type Authenticate, getClientAddress } from '../../common/http/caller.ts';
@@ -31,6 +31,7 @@ import {
 
 export type JwtDeps = {
   readonly log: Log;
+  readonly metrics: Metrics;
   readonly lifetime: Pick<Lifetime, 'signal' | 'fail'>;
   readonly kube: Pick<KubeClient, 'getDocument'> | null;
   /** Compiling the routes blocks the process, on a busy machine for longer than a fetch may take. */
@@ -50,7 +51,7 @@ const adviceByClaim: Readonly<Record<string, string>> = {
 export function createJwtMode(
   issuers: readonly TrustedIssuer[],
   roleSettings: RoleSettings,
-  { log, lifetime, kube, listening, canDeployTo }: JwtDeps,
+  { log, metrics, lifetime, kube, listening, canDeployTo }: JwtDeps,
 ): Authenticate {
   const readFromCluster = (path: string, signal: AbortSignal) =>
     required(kube, 'access to a cluster').getDocument(path, { signal });
@@ -59,7 +60,9 @@ export function createJwtMode(
     const keys = new Issuer(each.url === clusterUrl ? { ...source, readFromCluster } : source, {
       log,
     });
-    listening.then(() => keys.watch(lifetime.signal)).catch(lifetime.fail);
+    listening
+      .then(() => runLoop(keys.toLoop(each.url), lifetime.signal, { log, metrics }))
+      .catch(lifetime.fail);
     return { ...each, keys, toName: createNamer(each, issuers) };
   });
 

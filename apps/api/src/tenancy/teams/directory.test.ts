@@ -1,7 +1,8 @@
-import { createLog } from '@windlass/telemetry';
+import { runLoop } from '@windlass/lifecycle';
+import { createLog, createMetrics } from '@windlass/telemetry';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { teamNamespace, testCaller } from '../../testing/teams.ts';
-import { startTeamDirectory, teamsAgeMsMax } from './directory.ts';
+import { createTeamDirectory, teamsAgeMsMax } from './directory.ts';
 
 const destination = { write: () => undefined };
 const log = createLog({ app: 'test', level: 'error', format: 'json', destination });
@@ -20,8 +21,10 @@ function start(first: readonly string[] | null) {
   };
   const rules = { namespacesAllowed: ['default'], ownNamespace: null };
   const monotonicMs = () => Date.now();
-  const directory = startTeamDirectory({ store: { listNamespaces }, rules, monotonicMs, log });
-  onTestFinished(directory.stop);
+  const directory = createTeamDirectory({ store: { listNamespaces }, rules, monotonicMs });
+  const stopping = new AbortController();
+  void runLoop(directory.loop, stopping.signal, { log, metrics: createMetrics('test') });
+  onTestFinished(() => stopping.abort());
   return { table, directory };
 }
 

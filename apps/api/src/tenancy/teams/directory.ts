@@ -1,9 +1,7 @@
 /** Keeps the teams in memory, so that a request needs no query for them. */
-import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { superviseLoop, withDeadline } from '@windlass/lifecycle';
+import { type Loop, withDeadline } from '@windlass/lifecycle';
 import type { TeamStore } from '@windlass/postgres';
-import type { Log } from '@windlass/telemetry';
 import type { CallerTeams, Identity } from '../../common/http/caller.ts';
 import {
   buildMembership,
@@ -23,7 +21,8 @@ export type TeamDirectory = {
   readonly ping: () => Promise<void>;
   /** Reads the teams now. */
   readonly read: () => Promise<void>;
-  readonly stop: () => Promise<void>;
+  /** Keeps the teams fresh. The caller runs it. */
+  readonly loop: Loop;
 };
 
 /** Workers list the namespaces every 5 s, and a change must take effect within 10 s. */
@@ -37,15 +36,14 @@ const outageAfterMs = 10_000;
 /** Enough for a server that has just come back. Callers shouldn't wait long for a certain 503. */
 const outageWaitMsMax = 1_000;
 
-export function startTeamDirectory(options: {
+export function createTeamDirectory(options: {
   readonly store: Pick<TeamStore, 'listNamespaces'>;
   readonly rules: NamespaceRules;
   /** Their user IDs. */
   readonly adminsAndViewers?: readonly string[];
   readonly monotonicMs: () => number;
-  readonly log: Log;
 }): TeamDirectory {
-  const { store, rules, adminsAndViewers, monotonicMs, log } = options;
+  const { store, rules, adminsAndViewers, monotonicMs } = options;
   let known: { readonly membership: Membership; readonly readStartedAtMs: number } | null = null;
   const none = buildMembership([], rules);
   const latest = () => known?.membership ?? none;
@@ -66,18 +64,6 @@ export function startTeamDirectory(options: {
     return reading;
   };
 
-  const controller = new AbortController();
-  const loop = superviseLoop(
-    'teams',
-    async (signal) => {
-      while (!signal.aborted) {
-        await readShared();
-        await pause(readIntervalMs, signal);
-      }
-    },
-    { signal: controller.signal, log, backoff: { initialMs: 500, maxMs: readIntervalMs } },
-  );
-
   return {
     getTeams: (identity) =>
       isFresh()
@@ -88,9 +74,11 @@ export function startTeamDirectory(options: {
       if (!isFresh()) await readShared();
     },
     read,
-    stop: async () => {
-      controller.abort();
-      await loop;
+    loop: {
+      name: 'team directory',
+      intervalMs: readIntervalMs,
+      backoffMaxMs: readIntervalMs,
+      run: () => readShared().then(() => true),
     },
   };
 }

@@ -1,7 +1,7 @@
-import type { StopHook } from '@windlass/lifecycle';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { type Loop, type Round, startLoops } from './loop.ts';
+import type { StopHook } from './lifetime.ts';
+import { type Loop, type Round, runLoop, startLoops } from './loop.ts';
 
 beforeEach(() => {
   // A scrape waits for the real `setImmediate`, to measure the lag of the event loop.
@@ -29,7 +29,6 @@ function start(...loops: readonly (Partial<Loop> & Pick<Loop, 'run'>)[]) {
   };
   const defaults = {
     name: 'demo',
-    doneBy: 'every worker',
     intervalMs: 10_000,
     backoffMaxMs: 1_000,
   } as const;
@@ -39,6 +38,7 @@ function start(...loops: readonly (Partial<Loop> & Pick<Loop, 'run'>)[]) {
   );
   return {
     entries,
+    telemetry: { log, metrics },
     readOverdueSeconds: async (name = 'demo') => {
       const line = new RegExp(`^windlass_loop_overdue_seconds\\{loop="${name}".*\\} (.+)$`, 'm');
       return Number(line.exec(await metrics.text())?.[1]);
@@ -113,6 +113,35 @@ it('measures a loop that polls by the period of its work', async () => {
   const { readOverdueSeconds } = start({ run: async () => false, periodMs: 45_000 });
   await passSeconds(100);
   expect(await readOverdueSeconds()).toBe(10);
+});
+
+it('retries a round that reports a failure after `retryMs`', async () => {
+  const run = vi.fn<Round>(async () => true).mockResolvedValueOnce(false);
+  start({ run, retryMs: 1_000 });
+  await passSeconds(10);
+  expect(run).toHaveBeenCalledTimes(2);
+  await passSeconds(1);
+  expect(run).toHaveBeenCalledTimes(3);
+});
+
+it('reports the loops of all apps in a process, each only while it runs', async () => {
+  const { readOverdueSeconds, telemetry } = start({ run: hang });
+  const term = new AbortController();
+  const loop = { name: 'leader', intervalMs: 10_000, run: async () => false };
+  const stopped = runLoop(loop, term.signal, telemetry);
+  await passSeconds(100);
+  expect([await readOverdueSeconds(), await readOverdueSeconds('leader')]).toEqual([80, 80]);
+
+  term.abort();
+  await stopped;
+  expect(await telemetry.metrics.text()).not.toContain('loop="leader"');
+
+  void runLoop(loop, new AbortController().signal, telemetry);
+  expect([await readOverdueSeconds(), await readOverdueSeconds('leader')]).toEqual([80, 0]);
+});
+
+it('rejects a second loop with the same name, which would hide the first', () => {
+  expect(() => start({ run: hang }, { run: hang })).toThrow('two loops are named demo');
 });
 
 it('stops during the pause without another round', async () => {
