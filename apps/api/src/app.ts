@@ -232,6 +232,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     ...routeDeps.databases,
     getTeams: () => teams.getTeams({ userId: '', groups: [] }),
     intervalMs: limits.restoreTestIntervalMs,
+    log,
   });
   startLoops([restoreTests], deps);
   const listening = await listen(server, { host: settings.httpHost, port: settings.httpPort });

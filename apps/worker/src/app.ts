@@ -29,7 +29,6 @@ export function startWorker(deps: WorkerDeps): void {
   lifetime.onStop('activity publisher', activity.stop);
   const context = createWorkerContext(deps, activity.wake);
   lifetime.onStop('reads of crash logs', context.syncDeps.evidence.drain);
-  lifetime.onStop('checks of previews', context.previewChecker.drain);
 
   const consumptions = [
     startRevisionConsumer(context),

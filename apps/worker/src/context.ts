@@ -4,7 +4,7 @@ import type { DatabaseStore } from '@windlass/database-store';
 import type { PreflightSources } from '@windlass/deployment-cluster';
 import type { DeploymentStores } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
-import type { Lifetime } from '@windlass/lifecycle';
+import type { DueWork, Lifetime } from '@windlass/lifecycle';
 import { type Bus, createWorkQueues, type WorkQueues } from '@windlass/nats';
 import type { PreviewStore, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -12,7 +12,7 @@ import type { WorkerSettings } from './config.ts';
 import type { ConsumerDeps } from './databases/consumer.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
 import { createWorkerMetrics } from './metrics.ts';
-import { createPreviewChecker, type PreviewChecker } from './previews/checker.ts';
+import { createPreviewChecker } from './previews/checker.ts';
 import type { SyncDeps } from './sync/handle-sync.ts';
 import { createEvidenceKeeper } from './sync/keep-evidence.ts';
 import { createRecordedVersions } from './sync/recorded-versions.ts';
@@ -63,7 +63,7 @@ export type WorkerContext = Required<WorkerDeps> & {
   /** Each message and each round adds its own signal. */
   readonly syncDeps: Omit<SyncDeps, 'signal'>;
   readonly databaseDeps: ConsumerDeps;
-  readonly previewChecker: PreviewChecker;
+  readonly previewChecker: DueWork;
   readonly preflightSources: PreflightSources;
 };
 

@@ -2,7 +2,8 @@
 import { ok } from '@windlass/base';
 import { type DatabaseRecord, systemActor, takeTestTurn } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import type { Loop } from '@windlass/lifecycle';
+import { createDueWork, type Loop, type Task } from '@windlass/lifecycle';
+import type { Log } from '@windlass/telemetry';
 import { type Caller, type CallerTeams, toScope } from '../common/http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { acceptTest, prepareCopy } from './verify.ts';
@@ -10,30 +11,43 @@ import { acceptTest, prepareCopy } from './verify.ts';
 type ScheduleDeps = DatabaseDeps & {
   readonly getTeams: () => CallerTeams | Promise<CallerTeams>;
   readonly intervalMs: number;
+  readonly log: Log;
 };
 
 /** Per interval. Each attempt reads from the cluster. */
 const attemptsMax = 20;
+/** Longer than a claim of five minutes, after which a failed attempt is repeated. */
+const patienceMs = 360_000;
 
 export function createRestoreTestLoop(deps: ScheduleDeps): Loop {
-  return {
-    name: 'restore tests',
-    intervalMs: deps.intervalMs,
-    run: (signal) => startNextTest(deps, signal).then(() => true),
-  };
+  const work = createDueWork({
+    concurrency: 1,
+    patienceMs,
+    lease: () => claimTests(deps),
+    onError: (database, error) => deps.log.warn('restore_test_not_started', { database, error }),
+  });
+  return { name: 'restore tests', intervalMs: deps.intervalMs, ...work };
 }
 
-/** Starts at most one, so that tests that are due together are spread out. */
-async function startNextTest(deps: ScheduleDeps, signal: AbortSignal): Promise<void> {
-  for (let attempts = 0; attempts < attemptsMax && !signal.aborted; attempts += 1) {
-    const original = await deps.databases.claimDueTest(deps.limits.deadlineMs);
-    if (original === null) return;
+/** Ends after the first test that starts, so that tests that are due together are spread out. */
+async function* claimTests(deps: ScheduleDeps): AsyncIterable<Task> {
+  let hasStarted = false;
+  const startOrSkip = async (original: DatabaseRecord) => {
     try {
-      return await startClaimedTest(deps, original);
+      await startClaimedTest(deps, original);
+      hasStarted = true;
     } catch (error) {
       if (!(error instanceof WindlassError)) throw error;
       await deps.databases.skipTest(original.id, describeRejection(error));
     }
+    return true;
+  };
+  for (let attempts = 0; attempts < attemptsMax; attempts += 1) {
+    const original = await deps.databases.claimDueTest(deps.limits.deadlineMs);
+    if (original === null) return;
+    yield { key: original.name, run: () => startOrSkip(original) };
+    // With a single slot, the task has finished by now.
+    if (hasStarted) return;
   }
 }
 

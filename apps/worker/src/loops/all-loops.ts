@@ -1,6 +1,6 @@
 /** All periodic loops of the worker. Its README lists them too. */
 
-import type { Loop, Round } from '@windlass/lifecycle';
+import type { DueWork, Loop } from '@windlass/lifecycle';
 import { ping, subjects } from '@windlass/nats';
 import type { WorkerContext } from '../context.ts';
 import { requestInstanceChecks } from '../databases/instances.ts';
@@ -14,7 +14,7 @@ import { recheckDue } from '../sync/handle-sync.ts';
 import { getCheckTimes, shareChecks } from '../sync/share-checks.ts';
 import { createTeamsRound } from '../teams/copy-teams.ts';
 import { readUsage } from '../usage/read-usage.ts';
-import { createUsageRound } from '../usage/usage-round.ts';
+import { createUsageWork } from '../usage/usage-round.ts';
 import { createSweepRound } from './sweep.ts';
 
 type WorkerLoop = Loop & {
@@ -81,21 +81,21 @@ export function createLoops(context: WorkerContext): readonly WorkerLoop[] {
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: databasePodsMs,
-      run: createDatabasePodsRound(context, syncIntervalMs, databasePodsMs),
+      ...createDatabasePodsWork(context, syncIntervalMs, databasePodsMs),
     },
     {
       name: 'database usage',
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: usageMs,
-      run: createDatabaseUsageRound(context, syncIntervalMs),
+      ...createDatabaseUsageWork(context, syncIntervalMs),
     },
     {
       name: 'drift',
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: driftMs,
-      run: createDriftRound(context, syncIntervalMs, driftMs),
+      ...createDriftWork(context, syncIntervalMs, driftMs),
     },
     {
       name: 'crash logs',
@@ -117,7 +117,7 @@ export function createLoops(context: WorkerContext): readonly WorkerLoop[] {
       // A pipeline waits for this. A round without due checks sends no request to Kubernetes.
       intervalMs: 500,
       backoffMaxMs: shortBackoffMaxMs,
-      run: (signal) => context.previewChecker.runRound(signal),
+      ...context.previewChecker,
     },
     {
       name: 'records',
@@ -149,34 +149,34 @@ async function pollWithoutWatcher(
 }
 
 /** A single shared check covers the pods of all databases. */
-function createDatabasePodsRound(
-  { observed, databaseDeps }: WorkerContext,
-  syncIntervalMs: number,
-  periodMs: number,
-): Round {
-  const runDueChecks = shareChecks(observed, syncIntervalMs, periodMs);
-  // The other checks are named after namespaces, whose names have no spaces.
-  const names = ['database pods'];
-  return (signal) => runDueChecks(names, () => requestInstanceChecks({ ...databaseDeps, signal }));
-}
-
-function createDatabaseUsageRound(
+function createDatabasePodsWork(
   { observed, databaseDeps, log }: WorkerContext,
   syncIntervalMs: number,
-): Round {
+  periodMs: number,
+): DueWork {
+  // The other checks are named after namespaces, whose names have no spaces.
+  const listNames = async () => ['database pods'];
+  const check = (_name: string, signal: AbortSignal) =>
+    requestInstanceChecks({ ...databaseDeps, signal });
+  return shareChecks({ store: observed, listNames, check, log }, syncIntervalMs, periodMs);
+}
+
+function createDatabaseUsageWork(
+  { observed, databaseDeps, log }: WorkerContext,
+  syncIntervalMs: number,
+): DueWork {
   const listNamespaces = () => databaseDeps.store.listMeasuredNamespaces();
   const read = (namespace: string, validMs: number, signal: AbortSignal) =>
     readUsage({ ...databaseDeps, signal }, namespace, validMs);
-  return createUsageRound({ checks: observed, listNamespaces, read, log }, syncIntervalMs);
+  return createUsageWork({ checks: observed, listNamespaces, read, log }, syncIntervalMs);
 }
 
 /** Each namespace is a shared check of its own. */
-function createDriftRound(
-  { settings, observed, syncDeps, preflightSources }: WorkerContext,
+function createDriftWork(
+  { settings, observed, syncDeps, preflightSources, log }: WorkerContext,
   syncIntervalMs: number,
   periodMs: number,
-): Round {
-  const runDueChecks = shareChecks(observed, syncIntervalMs, periodMs);
+): DueWork {
   const deps = {
     ...preflightSources,
     ...syncDeps,
@@ -184,10 +184,10 @@ function createDriftRound(
     lockSettings: settings,
     referenceCache: new Map(),
   };
-  return async (signal) => {
-    const namespaces = await observed.listDriftNamespaces();
-    return runDueChecks(namespaces, (namespace) => checkDrift({ ...deps, signal }, namespace));
-  };
+  const listNames = () => observed.listDriftNamespaces();
+  const check = (namespace: string, signal: AbortSignal) =>
+    checkDrift({ ...deps, signal }, namespace);
+  return shareChecks({ store: observed, listNames, check, log }, syncIntervalMs, periodMs);
 }
 
 async function compareAllRecords(

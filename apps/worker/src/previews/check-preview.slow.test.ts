@@ -50,7 +50,7 @@ const getRequest = ({ id }: { id: string }) => fixture.requests.getRequest({ use
 
 async function runRound(deps: CheckDeps) {
   const checker = createChecker(deps);
-  await checker.runRound(deps.signal);
+  await checker.run(deps.signal);
   await checker.drain();
 }
 
@@ -371,7 +371,7 @@ describe('the loop', () => {
     );
     const reach = (state: string) =>
       eventually(async () => {
-        await checker.runRound(pool.deps.signal);
+        await checker.run(pool.deps.signal);
         expect(await fixture.previews.findPreview({ namespace })).toMatchObject({ state });
       }, longWait);
     await reach('open');

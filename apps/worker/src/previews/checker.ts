@@ -1,19 +1,11 @@
-/**
- * Starts the checks of the pools' namespaces that are due. A round doesn't wait for them, so a
- * namespace that hangs or fails neither delays the others nor raises the alert for stalled loops.
- */
+/** Leases and runs the checks of the pools' namespaces that are due. */
 import { getErrorMessage } from '@windlass/base';
-import type { Round } from '@windlass/lifecycle';
+import { KubeError } from '@windlass/kube';
+import { createDueWork, type DueWork, type OwnTasks, type Task } from '@windlass/lifecycle';
 import type { PreviewRecord } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { type CheckDeps, checkPreview } from './check-preview.ts';
 import { revokeMarker } from './marker.ts';
-
-export type PreviewChecker = {
-  readonly runRound: Round;
-  /** Waits for the checks that have started. */
-  readonly drain: () => Promise<void>;
-};
 
 type CheckerDeps = Omit<CheckDeps, 'signal'> & {
   readonly log: Pick<Log, 'warn'>;
@@ -29,11 +21,11 @@ const idleIntervalMs = 5_000;
 const delayMsMin = 1_000;
 /** Also the period for open and occupied namespaces. */
 const delayMsMax = 30_000;
+/** Longer than a lease, after which a failed check is repeated. */
+const patienceMs = 60_000;
 
-export function createPreviewChecker(deps: CheckerDeps): PreviewChecker {
+export function createPreviewChecker(deps: CheckerDeps): DueWork {
   const { previews, log } = deps;
-  /** The running checks, with their namespaces. */
-  const running = new Map<Promise<void>, string>();
   /** By namespace: when this worker first saw its current ID and state. */
   const firstSeen = new Map<string, { readonly phase: string; readonly atMs: number }>();
   let lastRoundAtMs = -Infinity;
@@ -59,33 +51,43 @@ export function createPreviewChecker(deps: CheckerDeps): PreviewChecker {
     await previews.postponeCheck(row, getDelayMs(row, waitedMs));
   }
 
-  function track({ namespace }: PreviewRecord, work: Promise<void>, signal: AbortSignal): void {
-    const logged = work.catch((error: unknown) => {
-      if (signal.aborted) return;
-      log.warn('preview_not_checked', { namespace, reason: getErrorMessage(error) });
-    });
-    running.set(logged, namespace);
-    void logged.then(() => running.delete(logged));
+  function logError(namespace: string, error: unknown): void {
+    log.warn('preview_not_checked', { namespace, reason: getErrorMessage(error) });
   }
 
-  return {
-    runRound: async (signal) => {
-      const isIdle = !deps.hasPools() && performance.now() - lastRoundAtMs < idleIntervalMs;
-      if (isIdle) return true;
-      for (const row of await previews.syncPools()) {
-        firstSeen.delete(row.namespace);
-        if (row.id !== null) track(row, revokeMarker({ ...deps, signal }, row), signal);
+  function toTask(
+    { namespace }: PreviewRecord,
+    work: (signal: AbortSignal) => Promise<void>,
+  ): Task {
+    const run = async (signal: AbortSignal) => {
+      try {
+        await work(signal);
+      } catch (error) {
+        if (!(error instanceof KubeError) || signal.aborted) throw error;
+        // A broken preview must not report the loop as stalled. A stuck cleanup has its own alert.
+        logError(namespace, error);
       }
-      const limit = Math.max(runningChecksMax - running.size, 0);
-      const due = await previews.leaseChecks({ limit, leaseMs, except: [...running.values()] });
-      for (const row of due) track(row, check(row, signal), signal);
-      lastRoundAtMs = performance.now();
       return true;
-    },
-    drain: async () => {
-      await Promise.all(running.keys());
-    },
-  };
+    };
+    return { key: namespace, run };
+  }
+
+  async function* lease(own: OwnTasks): AsyncIterable<Task> {
+    const isIdle = !deps.hasPools() && performance.now() - lastRoundAtMs < idleIntervalMs;
+    if (isIdle) return;
+    for (const row of await previews.syncPools()) {
+      firstSeen.delete(row.namespace);
+      if (row.id !== null) yield toTask(row, (signal) => revokeMarker({ ...deps, signal }, row));
+    }
+    const except = own.listRunning();
+    const limit = runningChecksMax - except.length;
+    for (const row of await previews.leaseChecks({ limit, leaseMs, except })) {
+      yield toTask(row, (signal) => check(row, signal));
+    }
+    lastRoundAtMs = performance.now();
+  }
+
+  return createDueWork({ concurrency: runningChecksMax, patienceMs, lease, onError: logError });
 }
 
 function getDelayMs({ state, expiresAt }: PreviewRecord, waitedMs: number): number {

@@ -108,7 +108,7 @@ async function createPool(): Promise<Pool> {
 async function runChecks(pool: Pool, intercept: Intercept): Promise<void> {
   const { previewChecker, shares } = pool.createWorker(intercept);
   shares.update(await pool.teams.listNamespaces());
-  await previewChecker.runRound(signal);
+  await previewChecker.run(signal);
   await previewChecker.drain();
 }
 

@@ -18,16 +18,32 @@ afterAll(() => db.close());
 const pass = (timeMs: number) =>
   db.rows("UPDATE periodic_checks SET due_at = due_at - $1 * interval '1 ms'", [timeMs + 1]);
 
+type Check = (name: string) => Promise<boolean>;
+
+/** Each call of the result is one poll, and waits for the checks that it has started. */
+function startPolling(check: Check, ownIntervalMs = intervalMs, periodMs = driftMs) {
+  let listed: readonly string[] = [];
+  const store = bindAll(db.postgres, periodicChecks);
+  const checks = { store, listNames: async () => listed, check, log: { warn: () => undefined } };
+  const { run, drain } = shareChecks(checks, ownIntervalMs, periodMs);
+  return async (names: readonly string[]) => {
+    listed = names;
+    const isSuccessful = await run(new AbortController().signal);
+    await drain();
+    return isSuccessful;
+  };
+}
+
 /** Each call of the result is one poll, and returns the checks that it ran. */
 function startWorker(check = async () => true, ownIntervalMs = intervalMs) {
-  const runDue = shareChecks(bindAll(db.postgres, periodicChecks), ownIntervalMs, driftMs);
+  const ran: string[] = [];
+  const poll = startPolling((name) => {
+    ran.push(name);
+    return check();
+  }, ownIntervalMs);
   return async (names = ['shop']) => {
-    const ran: string[] = [];
-    await runDue(names, (name) => {
-      ran.push(name);
-      return check();
-    });
-    return ran;
+    await poll(names);
+    return ran.splice(0);
   };
 }
 
@@ -42,7 +58,7 @@ it('runs each check once per period, however many workers there are', async () =
 });
 
 it('takes over the check of a dead worker, by default within a minute of the last one', async () => {
-  await expect(startWorker(() => Promise.reject(new Error('killed')))()).rejects.toThrow('killed');
+  expect(await startWorker(() => Promise.reject(new Error('killed')))()).toEqual(['shop']);
   expect(await startWorker()()).toEqual([]);
   await pass(leaseMs);
   expect(await startWorker()()).toEqual(['shop']);
@@ -58,26 +74,26 @@ it('leaves a failed check to another worker', async () => {
   expect(await startWorker()()).toEqual(['shop']);
 });
 
-it('reports a failed check in each poll, although it runs the check only once', async () => {
-  const runDue = shareChecks(bindAll(db.postgres, periodicChecks), intervalMs, driftMs);
-  const check = async (name: string) => name !== 'closed';
-  expect(await runDue(['open'], check)).toBe(true);
-  expect(await runDue(['open', 'closed'], check)).toBe(false);
-  expect(await runDue(['open', 'closed'], async () => true)).toBe(false);
+it('reports a failed check in each later poll, although it runs the check only once', async () => {
+  const poll = startPolling(async (name) => name !== 'closed');
+  expect(await poll(['open'])).toBe(true);
+  await poll(['open', 'closed']);
+  expect(await poll(['open', 'closed'])).toBe(false);
+  expect(await poll(['open', 'closed'])).toBe(false);
 });
 
-it('reports a check that has thrown in the next poll too', async () => {
-  const runDue = shareChecks(bindAll(db.postgres, periodicChecks), intervalMs, driftMs);
-  await expect(runDue(['shop'], () => Promise.reject(new Error('bug')))).rejects.toThrow('bug');
-  expect(await runDue(['shop'], async () => true)).toBe(false);
+it('reports a check that has thrown in the next poll', async () => {
+  const poll = startPolling(() => Promise.reject(new Error('bug')));
+  await poll(['shop']);
+  expect(await poll(['shop'])).toBe(false);
 });
 
 it('forgets a failure after a period, also if another worker has taken over', async () => {
-  const runDue = shareChecks(bindAll(db.postgres, periodicChecks), intervalMs, 1);
-  expect(await runDue(['shop'], async () => false)).toBe(false);
+  const poll = startPolling(async () => false, intervalMs, 1);
+  await poll(['shop']);
   await pass(leaseMs);
   expect(await startWorker()()).toEqual(['shop']);
-  await eventually(async () => expect(await runDue(['shop'], async () => false)).toBe(true));
+  await eventually(async () => expect(await poll(['shop'])).toBe(true));
 });
 
 it('applies a shorter interval at once', async () => {

@@ -7,21 +7,16 @@
  * renewed, so a slow check may run twice at once. That does no harm. See ADR 0082.
  */
 import type { ObservedStore } from '@windlass/deployment-store';
+import { createDueWork, type DueWork, type OwnTasks, type Task } from '@windlass/lifecycle';
+import type { Log } from '@windlass/telemetry';
 
-type Store = Pick<ObservedStore, 'findPostponedChecks' | 'leaseCheck' | 'postponeCheck'>;
-
-/** Resolves with false if the check has failed. */
-type Check = (name: string) => Promise<boolean>;
-
-/**
- * One poll: runs `check` for each of the names that is due. Resolves with false if a check has
- * failed on this worker during the last period, so that the idle polls between two attempts don't
- * hide a check that always fails.
- */
-type RunDueChecks = (names: readonly string[], check: Check) => Promise<boolean>;
-
-/** A run of a check on this worker. The time is on the clock of `performance.now()`. */
-type Run = { readonly periodEndsAtMs: number; hasSucceeded: boolean };
+type SharedChecks = {
+  readonly store: Pick<ObservedStore, 'findPostponedChecks' | 'leaseCheck' | 'postponeCheck'>;
+  readonly listNames: () => Promise<readonly string[]>;
+  /** Resolves with false if the check has failed. */
+  readonly check: (name: string, signal: AbortSignal) => Promise<boolean>;
+  readonly log: Pick<Log, 'warn'>;
+};
 
 type CheckTimes = {
   /** How often a worker looks for checks that are due. */
@@ -65,52 +60,33 @@ export function getCheckTimes(intervalMs: number): CheckTimes {
  * @param intervalMs the setting STATUS_SYNC_INTERVAL
  * @param periodMs the time from the start of a check until it is due again; below 2 * intervalMs
  */
-export function shareChecks(store: Store, intervalMs: number, periodMs: number): RunDueChecks {
+export function shareChecks(checks: SharedChecks, intervalMs: number, periodMs: number): DueWork {
+  const { store, log } = checks;
   const { leaseMs, delayMsMax } = getCheckTimes(intervalMs);
-  /**
-   * The checks that this worker has started during the last period, by name. The worker doesn't
-   * repeat a failed check in that time, so that another worker, which may reach the cluster, gets
-   * the next lease.
-   */
-  const recentRuns = new Map<string, Run>();
 
-  function forgetOldRuns(): void {
-    for (const [name, run] of recentRuns) {
-      if (run.periodEndsAtMs <= performance.now()) recentRuns.delete(name);
+  async function* lease(own: OwnTasks): AsyncIterable<Task> {
+    const names = await checks.listNames();
+    const postponed = await store.findPostponedChecks(delayMsMax);
+    for (const name of names) {
+      // A failed check is left to the other workers for one period: they may reach the cluster.
+      const isSkipped =
+        postponed.has(name) || own.hasFailed(name) || own.listRunning().includes(name);
+      if (isSkipped || !(await store.leaseCheck(name, leaseMs))) continue;
+      yield { key: name, run: (signal) => checkAndPostpone(name, signal) };
     }
   }
 
-  async function findDue(names: readonly string[]): Promise<readonly string[]> {
-    const postponed = await store.findPostponedChecks(delayMsMax);
-    return names.filter((name) => !postponed.has(name) && !recentRuns.has(name));
+  async function checkAndPostpone(name: string, signal: AbortSignal): Promise<boolean> {
+    const periodEndsAtMs = performance.now() + periodMs;
+    const hasSucceeded = await checks.check(name, signal);
+    if (hasSucceeded) await store.postponeCheck(name, periodEndsAtMs - performance.now());
+    return hasSucceeded;
   }
 
-  async function leaseAndRun(name: string, check: Check): Promise<void> {
-    const isLeased = await store.leaseCheck(name, leaseMs);
-    if (!isLeased) return;
-    const run: Run = { periodEndsAtMs: performance.now() + periodMs, hasSucceeded: false };
-    recentRuns.set(name, run);
-    run.hasSucceeded = await check(name);
-    if (run.hasSucceeded) await store.postponeCheck(name, run.periodEndsAtMs - performance.now());
-  }
-
-  return async (names, check) => {
-    forgetOldRuns();
-    const due = await findDue(names);
-    await forEachConcurrently(due, (name) => leaseAndRun(name, check));
-    return [...recentRuns.values()].every((run) => run.hasSucceeded);
-  };
-}
-
-/** Handles up to `concurrency` items at a time. Rejects at the first error. */
-export async function forEachConcurrently<Item>(
-  items: readonly Item[],
-  handle: (item: Item) => Promise<void>,
-): Promise<void> {
-  // All lanes read from the same iterator, so each item goes to the first lane that is free.
-  const remaining = items.values();
-  const runLane = async () => {
-    for (const item of remaining) await handle(item);
-  };
-  await Promise.all(Array.from({ length: concurrency }, runLane));
+  return createDueWork({
+    concurrency,
+    patienceMs: periodMs,
+    lease,
+    onError: (check, error) => log.warn('check_failed', { check, error }),
+  });
 }

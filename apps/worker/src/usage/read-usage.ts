@@ -14,13 +14,15 @@ import type { DatabaseStore } from '@windlass/database-store';
 import { KubeError, persistentVolumeClaims, pods, type Resource } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
 import type { Cluster } from '../cluster.ts';
-import { forEachConcurrently } from '../sync/share-checks.ts';
 import { fetchMetrics } from './fetch-metrics.ts';
 
 type UsageDeps = Cluster & { readonly store: Pick<DatabaseStore, 'listMeasured' | 'recordUsage'> };
 
 /** The exporter opens a connection for each of its queries, which is slow on a busy database. */
 const responseMsMax = 10_000;
+
+/** So that a few slow pods don't delay the other databases of their namespace. */
+const databasesAtOnceMax = 4;
 
 /**
  * A pod that can't be read is no error: the usage says so.
@@ -54,6 +56,19 @@ export async function readUsage(
     const attempt = { checkedAt: new Date().toISOString(), validMs, storage: spec.storage };
     await store.recordUsage(database, updateUsage(database.usage, readings, attempt));
   });
+}
+
+/** Rejects at the first error. */
+async function forEachConcurrently<Item>(
+  items: readonly Item[],
+  handle: (item: Item) => Promise<void>,
+): Promise<void> {
+  // All lanes read from the same iterator, so each item goes to the first lane that is free.
+  const remaining = items.values();
+  const runLane = async () => {
+    for (const item of remaining) await handle(item);
+  };
+  await Promise.all(Array.from({ length: databasesAtOnceMax }, runLane));
 }
 
 async function listIfServed(

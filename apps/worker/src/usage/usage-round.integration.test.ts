@@ -1,7 +1,7 @@
 import { bindAll, periodicChecks } from '@windlass/postgres/sql';
 import { openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { createUsageRound } from './usage-round.ts';
+import { createUsageWork } from './usage-round.ts';
 
 const hourMs = 3_600_000;
 
@@ -30,8 +30,8 @@ function startWorker(namespaces: readonly string[]) {
     },
     log: { warn: () => undefined },
   };
-  const round = createUsageRound(deps, hourMs);
-  return () => round(new AbortController().signal);
+  const { run } = createUsageWork(deps, hourMs);
+  return () => run(new AbortController().signal);
 }
 
 it('reads each namespace once per period, however many workers there are', async () => {

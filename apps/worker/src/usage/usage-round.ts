@@ -1,15 +1,15 @@
 /**
  * Divides the readings of the databases' usage among the workers, by namespace. See ADR 0095.
  *
- * Teams decide how long their pods take to respond, so this differs from `shareChecks`: a round
- * doesn't wait for the readings that it starts, and a lease lasts for the whole period.
+ * Teams decide how long their pods take to respond, so this differs from `shareChecks`: more
+ * readings run at once, and a lease lasts for the whole period.
  */
 import type { ObservedStore } from '@windlass/deployment-store';
-import type { Round } from '@windlass/lifecycle';
+import { createDueWork, type DueWork, type OwnTasks, type Task } from '@windlass/lifecycle';
 import type { Log } from '@windlass/telemetry';
 import { getCheckTimes } from '../sync/share-checks.ts';
 
-type UsageRoundDeps = {
+type UsageWorkDeps = {
   readonly checks: Pick<ObservedStore, 'findPostponedChecks' | 'leaseCheck'>;
   readonly listNamespaces: () => Promise<readonly string[]>;
   /** Must return soon after the signal aborts. */
@@ -24,40 +24,31 @@ const validPeriods = 3;
 /** With a short period, slow pods would otherwise make the readings of their neighbours expire. */
 const validMsMin = 180_000;
 
-/**
- * A round fails if a reading has failed on this worker during the last few periods.
- *
- * @param intervalMs the setting STATUS_SYNC_INTERVAL
- */
-export function createUsageRound(deps: UsageRoundDeps, intervalMs: number): Round {
+/** @param intervalMs the setting STATUS_SYNC_INTERVAL */
+export function createUsageWork(deps: UsageWorkDeps, intervalMs: number): DueWork {
   const { checks, log } = deps;
   const { usageMs, delayMsMax } = getCheckTimes(intervalMs);
   const validMs = Math.max(validPeriods * usageMs, validMsMin);
-  const running = new Map<string, Promise<void>>();
-  let failedAtMs = Number.NEGATIVE_INFINITY;
 
-  function start(namespace: string, signal: AbortSignal): void {
-    const reading = deps
-      .read(namespace, validMs, signal)
-      .catch((error: unknown) => {
-        failedAtMs = performance.now();
-        if (!signal.aborted) log.warn('usage_not_read', { namespace, error });
-      })
-      .finally(() => running.delete(namespace));
-    running.set(namespace, reading);
-  }
-
-  return async (signal) => {
+  async function* lease(own: OwnTasks): AsyncIterable<Task> {
     const namespaces = await deps.listNamespaces();
-    if (namespaces.length === 0) return true;
+    if (namespaces.length === 0) return;
     const postponed = await checks.findPostponedChecks(delayMsMax);
     for (const namespace of namespaces) {
       const name = `usage of ${namespace}`;
-      if (postponed.has(name) || running.has(namespace)) continue;
-      if (running.size >= namespacesAtOnceMax) await Promise.race(running.values());
-      if (signal.aborted) break;
-      if (await checks.leaseCheck(name, usageMs)) start(namespace, signal);
+      if (postponed.has(name) || own.listRunning().includes(namespace)) continue;
+      if (!(await checks.leaseCheck(name, usageMs))) continue;
+      yield {
+        key: namespace,
+        run: (signal) => deps.read(namespace, validMs, signal).then(() => true),
+      };
     }
-    return performance.now() - failedAtMs > validMs;
-  };
+  }
+
+  return createDueWork({
+    concurrency: namespacesAtOnceMax,
+    patienceMs: validMs,
+    lease,
+    onError: (namespace, error) => log.warn('usage_not_read', { namespace, error }),
+  });
 }

@@ -3,6 +3,7 @@ export { type Batcher, createBatcher } from './batcher.ts';
 export { type AppContext, type BootSettings, bootApp } from './boot-app.ts';
 export { startComponent } from './component.ts';
 export { withDeadline } from './deadline.ts';
+export { createDueWork, type DueWork, type OwnTasks, type Task } from './due-work.ts';
 export { createHealth, type Health, type HealthReport } from './health.ts';
 
 export type { Lifetime, StopHook } from './lifetime.ts';

@@ -167,3 +167,14 @@ it('aborts the signal of a running round, and waits for the round', async () => 
   await stopping;
   expect(run).toHaveBeenCalledTimes(1);
 });
+
+it('waits for the work that its rounds have left running', async () => {
+  const work = Promise.withResolvers<void>();
+  const { stop } = start({ run: async () => true, drain: () => work.promise });
+  const onStopped = vi.fn<() => void>();
+  const stopping = stop().then(onStopped);
+  await passSeconds(100);
+  expect(onStopped).not.toHaveBeenCalled();
+  work.resolve();
+  await stopping;
+});

@@ -1,6 +1,6 @@
 /**
  * The shape of every periodic loop, and the runner that starts, retries, measures and stops it.
- * See ADR 0083.
+ * See ADR 0083. Read next: due-work.ts.
  */
 import { assert, pause } from '@windlass/base';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -32,6 +32,8 @@ export type Loop = {
   /** The longest delay before a round that has rejected is retried. Default: 30 s. */
   readonly backoffMaxMs?: number;
   readonly run: Round;
+  /** Called after the last round. Waits for work that the rounds have left running. Never rejects. */
+  readonly drain?: () => Promise<void>;
 };
 
 type Telemetry = { readonly log: Log; readonly metrics: Metrics };
@@ -77,7 +79,9 @@ export function runLoop(loop: Loop, signal: AbortSignal, telemetry: Telemetry): 
     signal,
     log: telemetry.log,
     backoff: { initialMs: backoffInitialMs, maxMs: backoffMaxMs },
-  }).finally(() => runningLoops.delete(name));
+  })
+    .then(loop.drain)
+    .finally(() => runningLoops.delete(name));
 }
 
 /** Returns when the signal aborts, and rejects if a round rejects. */
