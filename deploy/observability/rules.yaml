@@ -284,6 +284,14 @@ groups:
         annotations:
           summary: "{{ $value }} periodic loop(s) of {{ $labels.job }} hang or keep failing."
           runbook_url: https://windlass.example.com/runbooks/loop-stalled
+      - alert: WindlassCleanupStuck
+        expr: max by (cluster, region, namespace, job, kind) (windlass_cleanup_pending_seconds) > 7200
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The cleanup of a {{ $labels.kind }} has not finished after {{ $value | humanizeDuration }}.
+          runbook_url: https://windlass.example.com/runbooks/cleanup-stuck
       - alert: WindlassServerErrors
         expr: sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*",status=~"5.."}[2m])) / sum by (cluster, region, namespace, job, method) (rate(windlass_http_request_duration_seconds_count{route=~"/api/.*"}[2m])) > 0.05
         for: 3m

@@ -370,6 +370,15 @@ const windlass: readonly Alert[] = [
     runbook: 'loop-stalled',
   },
   {
+    name: 'WindlassCleanupStuck',
+    severity: 'warning',
+    // A preview waits up to an hour for its pods to terminate, and then deletes its databases.
+    expr: `max by (${release}, kind) (windlass_cleanup_pending_seconds) > 7200`,
+    for: '5m',
+    summary: `The cleanup of a {{ $labels.kind }} has not finished after ${duration}.`,
+    runbook: 'cleanup-stuck',
+  },
+  {
     name: 'WindlassServerErrors',
     severity: 'critical',
     // By method, so that many reads don't hide that all writes fail.

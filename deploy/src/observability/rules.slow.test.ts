@@ -115,7 +115,15 @@ it('an alert has a summary, the labels of its release, and a runbook', async () 
     'worker windlass_loop_overdue_seconds{loop="drift"}': 700,
     'worker windlass_loop_overdue_seconds{loop="teams"}': 700,
   });
+  const stuckCleanup = expectedAlert(
+    'WindlassCleanupStuck',
+    { severity: 'warning', cluster: 'east', namespace: 'windlass', job: 'api', kind: 'preview' },
+    'The cleanup of a preview has not finished after 2h 30m 0s.',
+    'cleanup-stuck',
+  );
+  const closing = buildSeries({ 'api windlass_cleanup_pending_seconds{kind="preview"}': 9_000 });
   const tests = [
+    { interval, input_series: closing, alert_rule_test: [stuckCleanup] },
     { interval, input_series: outage, alert_rule_test: [stalledLoops] },
     { interval, input_series: series, alert_rule_test: [lag] },
     { interval, input_series: crowded, alert_rule_test: [unread] },

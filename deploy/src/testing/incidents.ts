@@ -92,6 +92,7 @@ const lag = 'consumer-0 windlass_stream_lag_seconds{shard="1"}';
 const handedOver = 'consumer-0 windlass_stream_lease_moves_total{kind="handed-over"}';
 const stalled = (kind: string) => `api windlass_changes_stalled_seconds{kind="${kind}"}`;
 const overdue = (loop: string) => `windlass_loop_overdue_seconds{loop="${loop}"}`;
+const cleanup = (kind: string) => `api windlass_cleanup_pending_seconds{kind="${kind}"}`;
 const retention = 'consumer windlass_stream_retention_seconds';
 
 export const incidents: readonly Incident[] = [
@@ -258,8 +259,24 @@ export const incidents: readonly Incident[] = [
     fires: { WindlassLoopStalled: 930 },
   },
   {
+    what: 'a loop hangs in one of two APIs',
+    faults: { [`api-0 ${overdue('measurements')}`]: (seconds) => seconds },
+    fires: { WindlassLoopStalled: 930 },
+  },
+  {
     what: 'each round of a loop takes 14 minutes',
     faults: { [`worker ${overdue('drift')}`]: (seconds) => seconds % 840 },
+    fires: {},
+  },
+  ...above('WindlassCleanupStuck', 300, cleanup('preview'), 7_200),
+  {
+    what: "a restore test's copy can't be deleted",
+    faults: { [cleanup('restore-test')]: (seconds) => 7_201 + seconds },
+    fires: { WindlassCleanupStuck: 300 },
+  },
+  {
+    what: 'a preview deletes its databases after an hour of waiting for its pods',
+    faults: { [cleanup('preview')]: (seconds) => 3_600 + seconds },
     fires: {},
   },
   ...about(

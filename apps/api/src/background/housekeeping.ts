@@ -2,7 +2,7 @@
 import type { DatabaseStore } from '@windlass/database-store';
 import type { DeadLetterStore, RequestStore, StatusStore } from '@windlass/deployment-store';
 import type { Loop, Round } from '@windlass/lifecycle';
-import type { Journal } from '@windlass/postgres';
+import type { Journal, PreviewStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 
 /** Short, so that an alert on the lag fires within seconds. */
@@ -22,8 +22,13 @@ type HousekeepingOptions = {
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
   readonly databases: Pick<
     DatabaseStore,
-    'countOverdue' | 'countArchiveFailures' | 'countFillingDisks' | 'readStalledOperations'
+    | 'countOverdue'
+    | 'countArchiveFailures'
+    | 'countFillingDisks'
+    | 'readStalledOperations'
+    | 'measureCopyDeletionMs'
   >;
+  readonly previews: Pick<PreviewStore, 'measureClosingMs'>;
   readonly status: Pick<StatusStore, 'readStalledRevisions'>;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -45,7 +50,7 @@ async function prune({ journal, requests, log }: HousekeepingOptions): Promise<b
 
 /** During an outage of PostgreSQL, the gauges keep their values, so that no alert is resolved. */
 function createMeasurement(options: HousekeepingOptions): Round {
-  const { journal, deadLetters, databases, metrics } = options;
+  const { journal, deadLetters, databases, previews, metrics } = options;
   const open = metrics.gauge(
     'dead_letters_open',
     'Dead letters that are neither replayed nor dropped.',
@@ -62,6 +67,11 @@ function createMeasurement(options: HousekeepingOptions): Round {
     'database_disks_filling',
     'Databases whose disk is full, or was at least 90% full at its last reading.',
   );
+  const cleanups = metrics.gauge(
+    'cleanup_pending_seconds',
+    "Longest time that a preview has been closing, or a restore test's copy has awaited its deletion.",
+    ['kind'],
+  );
   const measureBacklog = createBacklogMeasurement(options);
   const readable = metrics.gauge(
     'postgres_readable',
@@ -73,6 +83,8 @@ function createMeasurement(options: HousekeepingOptions): Round {
       overdue.set(await databases.countOverdue());
       archiveFailures.set(await databases.countArchiveFailures());
       fillingDisks.set(await databases.countFillingDisks());
+      cleanups.set({ kind: 'preview' }, (await previews.measureClosingMs()) / 1_000);
+      cleanups.set({ kind: 'restore-test' }, (await databases.measureCopyDeletionMs()) / 1_000);
       await measureBacklog();
       await journal.ping();
       readable.set(1);

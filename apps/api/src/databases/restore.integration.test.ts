@@ -1,9 +1,11 @@
 /** Restoring the backups of an updated database, on a real API server with the definitions of KubeDB. */
+import { required } from '@windlass/base';
 import { kubeStashKinds } from '@windlass/database-model';
 import { connectPostgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
-import { eventually, type TestKubernetes, testKubernetes } from '@windlass/testkit';
+import { eventually, queryOnce, type TestKubernetes, testKubernetes } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { lendNamespace } from '../testing/previews.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
 import { finishOldestOperation } from '../testing/worker-stand-in.ts';
 
@@ -348,4 +350,34 @@ describe('a restore test', () => {
     for (const attempt of attempts) expect(attempt.body.detail).toContain('temporary copy');
     expect((await send('POST', `${name}/verify`, {})).body.code).toBe('deletion-in-progress');
   }, 60_000);
+});
+
+it("reports how long the cleanups of a preview and of a test's copy have been pending", async () => {
+  const moveBack = (table: string, column: string, days: number) =>
+    queryOnce(api.databaseUrl, `UPDATE ${table} SET ${column} = ${column} - interval '${days} d'`);
+  const readPendingDays = async (kind: string) => {
+    const line = new RegExp(`^windlass_cleanup_pending_seconds\\{kind="${kind}".* (.+)$`, 'm');
+    return Math.round(Number(line.exec(await api.metrics.text())?.[1]) / 86_400);
+  };
+  const body = { engine: 'postgres' };
+  const { database } = (await api.call('fred', 'PUT', `${path}/stuck`, { body })).body;
+  await addBackup(database.resourceName, 'of-stuck', '2020-01-01T00:00:00Z');
+  const test = await api.call('fred', 'POST', `${path}/stuck/verify`, { body: {} });
+  await finishOldestOperation(api, test.body.database.resourceName);
+  await moveBack('database_operations', 'created_at', 2);
+
+  await api.setTeams([{ namespace: 'pool-1', team: 'shop', pool: { name: 'pool', hours: 72 } }]);
+  const preview = await lendNamespace(api, 'pool-1', 'pr-1');
+  // The time for which it was open doesn't count.
+  await moveBack('previews', 'created_at', 3);
+  await api.previews.closePreview(required(preview.id, 'an ID'));
+  await moveBack('previews', 'released_at', 1);
+  await eventually(async () => {
+    expect([await readPendingDays('preview'), await readPendingDays('restore-test')]).toEqual([
+      1, 2,
+    ]);
+  });
+
+  await api.previews.releasePreview({ ...preview, state: 'closing' }, []);
+  expect(await api.previews.measureClosingMs()).toBe(0);
 });

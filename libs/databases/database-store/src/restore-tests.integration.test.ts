@@ -114,6 +114,23 @@ it('repeats a failed deletion later, and keeps the result', async () => {
   expect((await required('orders')).restoreTest?.status).toBe('proven');
 });
 
+it('measures a deletion from its first attempt, until the copy is gone', async () => {
+  const passDay = () =>
+    db.rows("UPDATE database_operations SET created_at = created_at - interval '24 h'");
+  const measureDays = async () => Math.round((await store.measureCopyDeletionMs()) / hourMs / 24);
+  const { copy } = await start();
+  await requestOperation(orders.id, 'delete');
+  await passDay();
+  expect(await store.measureCopyDeletionMs()).toBe(0);
+  await check(copy, settled);
+  await passDay();
+  await check(copy, failed);
+  await check(copy, null);
+  expect(await measureDays()).toBe(1);
+  await store.recordAndRelease(await lease(copy), { ...result(settled), status: 'gone' });
+  expect(await store.measureCopyDeletionMs()).toBe(0);
+});
+
 it('skips a test whose copy was deleted, but not the next one', async () => {
   const { copy } = await start();
   await requestOperation(copy.id, 'delete');

@@ -88,6 +88,15 @@ export async function findOpenTest(
     : { kind: 'deleting', database };
 }
 
+/** The longest time since the first attempt to delete a copy that still exists. 0 if there is none. */
+export async function measureCopyDeletionMs({ prisma }: Postgres): Promise<number> {
+  const [row] = await prisma.$queryRaw<[{ readonly oldestMs: number }]>`
+    SELECT coalesce(extract(epoch FROM now() - min(o.created_at)) * 1000, 0)::float8 AS "oldestMs"
+      FROM databases d JOIN database_operations o ON o.database_id = d.id
+     WHERE d.test_of IS NOT NULL AND d.status <> 'gone' AND o.type = ${OperationType.Delete}`;
+  return row.oldestMs;
+}
+
 /** Creates the marked copy. The caller has locked the original, and found no open test. */
 export async function startTest(
   tx: Queryable,

@@ -48,7 +48,7 @@ import {
 } from './read-statuses.ts';
 import { recordAndRelease } from './record-and-release.ts';
 import { recordEarlyStart } from './record-early-start.ts';
-import { claimDueTest, skipTest } from './restore-tests.ts';
+import { claimDueTest, measureCopyDeletionMs, skipTest } from './restore-tests.ts';
 import { countFillingDisks, listMeasured, listMeasuredNamespaces, recordUsage } from './usage.ts';
 
 export type DatabaseStore = ReturnType<typeof createDatabaseStore>;
@@ -89,6 +89,7 @@ export function createDatabaseStore(postgres: Postgres) {
       recordEarlyStart,
       catchUp,
       claimDueTest,
+      measureCopyDeletionMs,
       skipTest,
       postpone,
       requestChecks,

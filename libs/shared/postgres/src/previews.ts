@@ -61,6 +61,8 @@ const columns = sql`
 /** SQL: `t` is the namespace of the row `p`, and is still in its pool. */
 const isInPool = sql`t.namespace = p.namespace AND t.pool ->> 'name' = p.pool`;
 const newExpiry = sql`now() + (t.pool ->> 'hours')::float8 * interval '1 hour'`;
+/** SQL: until the namespace is released, `released_at` is the start of its cleanup. */
+const startClosing = sql`state = 'closing', released_at = now(), check_at = now()`;
 
 export function createPreviewStore(postgres: Postgres) {
   return bindAll(postgres, {
@@ -77,6 +79,7 @@ export function createPreviewStore(postgres: Postgres) {
     postponeCheck,
     confirmPreview,
     expirePreview,
+    measureClosingMs,
     whileClosing,
     saveLeftovers,
     releasePreview,
@@ -147,7 +150,7 @@ async function reserveNamespace(
 /** False if it is already closing or gone. */
 async function closePreview({ prisma }: Postgres, id: string): Promise<boolean> {
   const count = await prisma.$executeRaw`
-    UPDATE previews SET state = 'closing', check_at = now() WHERE id = ${id} AND state <> 'closing'`;
+    UPDATE previews SET ${startClosing} WHERE id = ${id} AND state <> 'closing'`;
   return count > 0;
 }
 
@@ -242,13 +245,23 @@ async function confirmPreview(
 async function expirePreview({ prisma }: Postgres, id: string, expiresAt: Date): Promise<void> {
   await prisma.$executeRaw`
     WITH expired AS (
-      UPDATE previews SET state = 'closing', check_at = now()
+      UPDATE previews SET ${startClosing}
        WHERE id = ${id} AND state = 'open' AND expires_at = ${expiresAt} AND expires_at <= now()
       RETURNING pool, name, namespace
     )
     INSERT INTO audit_log (user_id, role, action, target, namespace, outcome)
     SELECT 'windlass', 'admin', 'preview.expire', pool || '/' || name, namespace, 'accepted'
       FROM expired`;
+}
+
+/** The longest time that a preview has been closing. 0 if none is closing. */
+async function measureClosingMs({ prisma }: Postgres): Promise<number> {
+  // An older version doesn't record the start of a cleanup. Then the preview's age is the bound.
+  const [row] = await prisma.$queryRaw<[{ readonly oldestMs: number }]>`
+    SELECT coalesce(extract(epoch FROM now() - min(greatest(released_at, created_at))) * 1000, 0)::float8
+           AS "oldestMs"
+      FROM previews WHERE state = 'closing'`;
+  return row.oldestMs;
 }
 
 /**
