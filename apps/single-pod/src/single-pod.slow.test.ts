@@ -118,6 +118,19 @@ describe('two single pods', { timeout: 600_000 }, () => {
     expect(leaders()[0]?.output()).toContain('leadership_acquired instance_id=pod-');
   });
 
+  it("report the loops of all their apps, and the reconciler's only on the leader", async () => {
+    await eventually(async () => {
+      expect(leaders()).toHaveLength(1);
+      for (const pod of pods) {
+        const metrics = await (await fetch(`${await pod.url()}/metrics`)).text();
+        const lines = metrics.matchAll(/^windlass_loop_overdue_seconds\{loop="(.+?)"/gm);
+        const loops = [...lines].map(([, name]) => name);
+        expect(loops).toEqual(expect.arrayContaining(['restore tests', 'drift', 'database kinds']));
+        expect(loops.includes('comparison')).toBe(leaders().includes(pod));
+      }
+    }, longWait);
+  });
+
   it('become ready while the cluster is unreachable, because they accept requests', async () => {
     const movedPath = join(folder.path, 'unreachable');
     const kubeconfig = readFileSync(cluster.kubeconfigPath, 'utf8');
