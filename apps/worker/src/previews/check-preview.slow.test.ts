@@ -361,6 +361,28 @@ describe('the loop', () => {
     expect(await fixture.previews.listPreviews()).toHaveLength(100);
   });
 
+  it.each([
+    [new KubeError({ operation: 'list', status: 503, reason: '', message: 'down' }), true],
+    [new Error('a bug'), false],
+  ])('after a check has failed with %s, a round resolves with %s', async (error, isSuccessful) => {
+    const pool = await poolFixture(fixture);
+    let hasThrown = false;
+    const checker = createChecker(
+      intercept(pool.deps, (call, where) => {
+        if (call !== 'listMetadata Secret' || where !== pool.namespace) return;
+        hasThrown = true;
+        throw error;
+      }),
+    );
+    await eventually(async () => {
+      await checker.run(pool.deps.signal);
+      await checker.drain();
+      expect(hasThrown).toBe(true);
+    }, longWait);
+    expect(await checker.run(pool.deps.signal)).toBe(isSuccessful);
+    await checker.drain();
+  });
+
   it('opens, expires and frees a namespace while another one hangs', async () => {
     const pool = await poolFixture(fixture, 2);
     await pool.reserve('stuck');
