@@ -155,10 +155,11 @@ function createDatabasePodsWork(
   periodMs: number,
 ): DueWork {
   // The other checks are named after namespaces, whose names have no spaces.
-  const listNames = async () => ['database pods'];
+  const names = ['database pods'];
   const check = (_name: string, signal: AbortSignal) =>
     requestInstanceChecks({ ...databaseDeps, signal });
-  return shareChecks({ store: observed, listNames, check, log }, syncIntervalMs, periodMs);
+  const checks = { store: observed, listNames: async () => names, check, log };
+  return shareChecks(checks, syncIntervalMs, periodMs);
 }
 
 function createDatabaseUsageWork(
