@@ -8,7 +8,10 @@ import type { Loop, Round } from './loop.ts';
 export type Task = {
   /** What the task works on, such as a namespace. */
   readonly key: string;
-  /** Resolves with false after a failure that it has logged. Must return soon after an abort. */
+  /**
+   * Resolves with false after a failure that it has logged. It may reject, but must not throw
+   * synchronously. It must return soon after the signal aborts.
+   */
   readonly run: (signal: AbortSignal) => Promise<boolean>;
 };
 
@@ -53,21 +56,14 @@ export function createDueWork(options: DueWorkOptions): DueWork {
   const failed = new Map<string, StartedTask>();
   const listRunning = () => [...running.keys()].map(({ key }) => key);
 
-  function start(task: Task, signal: AbortSignal): void {
-    const { key } = task;
-    const started = { key, startedAtMs: performance.now() };
-    const finished = task
-      .run(signal)
-      .catch((error: unknown) => {
-        if (!signal.aborted) onError(key, error);
-        return false;
-      })
-      .then((hasSucceeded) => {
-        running.delete(started);
-        if (hasSucceeded) failed.delete(key);
-        else failed.set(key, started);
-      });
-    running.set(started, finished);
+  async function runTask(task: Task, started: StartedTask, signal: AbortSignal): Promise<void> {
+    const hasSucceeded = await task.run(signal).catch((error: unknown) => {
+      if (!signal.aborted) onError(task.key, error);
+      return false;
+    });
+    running.delete(started);
+    if (hasSucceeded) failed.delete(task.key);
+    else failed.set(task.key, started);
   }
 
   const run: Round = async (signal) => {
@@ -78,7 +74,8 @@ export function createDueWork(options: DueWorkOptions): DueWork {
       listRunning,
       hasFailed: (key) => isRecent(failed.get(key)),
     })) {
-      start(task, signal);
+      const started = { key: task.key, startedAtMs: performance.now() };
+      running.set(started, runTask(task, started, signal));
       if (running.size >= concurrency) await Promise.race(running.values());
       if (signal.aborted) break;
     }
