@@ -366,8 +366,17 @@ const windlass: readonly Alert[] = [
     // The metric already allows for the period of each loop. The threshold allows for long rounds.
     expr: `count by (${release}) (max by (${release}, loop) (windlass_loop_overdue_seconds) > 600)`,
     for: '5m',
-    summary: '{{ $value }} periodic loop(s) of the workers hang or keep failing.',
+    summary: '{{ $value }} periodic loop(s) of {{ $labels.job }} hang or keep failing.',
     runbook: 'loop-stalled',
+  },
+  {
+    name: 'WindlassCleanupStuck',
+    severity: 'warning',
+    // A preview waits up to an hour for its pods to terminate, and then deletes its databases.
+    expr: `max by (${release}, kind) (windlass_cleanup_pending_seconds) > 7200`,
+    for: '5m',
+    summary: `The cleanup of a {{ $labels.kind }} has not finished after ${duration}.`,
+    runbook: 'cleanup-stuck',
   },
   {
     name: 'WindlassServerErrors',

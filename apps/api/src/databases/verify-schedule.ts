@@ -1,8 +1,8 @@
 /** Starts the restore tests that are due. Every replica runs this, and PostgreSQL coordinates them. */
-import { ok, pause } from '@windlass/base';
+import { ok } from '@windlass/base';
 import { type DatabaseRecord, systemActor, takeTestTurn } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { superviseLoop } from '@windlass/lifecycle';
+import { createDueWork, type Loop, type Task } from '@windlass/lifecycle';
 import type { Log } from '@windlass/telemetry';
 import { type Caller, type CallerTeams, toScope } from '../common/http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
@@ -16,39 +16,38 @@ type ScheduleDeps = DatabaseDeps & {
 
 /** Per interval. Each attempt reads from the cluster. */
 const attemptsMax = 20;
-const backoff = { initialMs: 1_000, maxMs: 30_000 };
+/** Longer than a claim of five minutes, after which a failed attempt is repeated. */
+const patienceMs = 360_000;
 
-export function startRestoreTests(deps: ScheduleDeps): { readonly stop: () => Promise<void> } {
-  const controller = new AbortController();
-  const running = superviseLoop(
-    'restore-tests',
-    async (signal) => {
-      while (!signal.aborted) {
-        await pause(deps.intervalMs, signal);
-        await startNextTest(deps, signal);
-      }
-    },
-    { signal: controller.signal, log: deps.log, backoff },
-  );
-  return {
-    stop: async () => {
-      controller.abort();
-      await running;
-    },
-  };
+export function createRestoreTestLoop(deps: ScheduleDeps): Loop {
+  const work = createDueWork({
+    concurrency: 1,
+    patienceMs,
+    lease: () => claimTests(deps),
+    onError: (database, error) => deps.log.warn('restore_test_not_started', { database, error }),
+  });
+  return { name: 'restore tests', intervalMs: deps.intervalMs, ...work };
 }
 
-/** Starts at most one, so that tests that are due together are spread out. */
-async function startNextTest(deps: ScheduleDeps, signal: AbortSignal): Promise<void> {
-  for (let attempts = 0; attempts < attemptsMax && !signal.aborted; attempts += 1) {
-    const original = await deps.databases.claimDueTest(deps.limits.deadlineMs);
-    if (original === null) return;
+/** Ends after the first test that starts, so that tests that are due together are spread out. */
+async function* claimTests(deps: ScheduleDeps): AsyncIterable<Task> {
+  let hasStarted = false;
+  const startOrSkip = async (original: DatabaseRecord) => {
     try {
-      return await startClaimedTest(deps, original);
+      await startClaimedTest(deps, original);
+      hasStarted = true;
     } catch (error) {
       if (!(error instanceof WindlassError)) throw error;
       await deps.databases.skipTest(original.id, describeRejection(error));
     }
+    return true;
+  };
+  for (let attempts = 0; attempts < attemptsMax; attempts += 1) {
+    const original = await deps.databases.claimDueTest(deps.limits.deadlineMs);
+    if (original === null) return;
+    yield { key: original.name, run: () => startOrSkip(original) };
+    // With a single slot, the task has finished by now.
+    if (hasStarted) return;
   }
 }
 
