@@ -214,10 +214,12 @@ async function hang(driver: Driver, type: OperationType): Promise<{ db: Database
 type WayOut = 'none needed' | 'cancel' | 'delete' | 'finalizers';
 
 function findWayOut(response: Json, { name }: Database, stuck: Json): WayOut {
-  const text = JSON.stringify(getOperation(response));
-  if (text.includes(`\`windlass db cancel ${stuck.id}\``)) return 'cancel';
-  if (text.includes(`\`windlass db delete ${name} --delete-data\``)) return 'delete';
-  return text.includes('finalizers') ? 'finalizers' : 'none needed';
+  const subject = response.items?.[0] ?? getOperation(response);
+  const next: Json[] = subject.next ?? [];
+  if (next.some(({ action, id }) => action === 'cancel' && id === stuck.id)) return 'cancel';
+  if (next.some(({ action, target }) => action === 'delete' && target.name === name))
+    return 'delete';
+  return JSON.stringify(subject).includes('finalizers') ? 'finalizers' : 'none needed';
 }
 
 /** Only a backup delays a deletion, and only a creation or an update may cost the database. */
@@ -317,7 +319,9 @@ describe.concurrent.each([kubeDb, cloudNativePg])(
     it('leads past the deletion protection of a creation that hangs', async () => {
       const { db } = await hang(driver, 'create');
       await put(db, { deletionProtection: true });
-      expect((await remove(db)).detail).toContain(`windlass db unprotect ${db.name}`);
+      expect((await remove(db)).next).toMatchObject([
+        { action: 'unprotect', target: { name: db.name } },
+      ]);
       await call(db, 'PATCH', `databases/${db.name}`, { deletionProtection: false });
       await waitFor(db, await remove(db), /done/);
     });

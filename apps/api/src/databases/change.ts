@@ -7,7 +7,9 @@ import {
   type Offer,
   OperationType,
   resolveVersion,
+  toCancelStep,
 } from '@windlass/database-model';
+import { prepend, toAdvice } from '@windlass/database-model/diagnosis';
 import {
   type DatabaseOperation,
   type DatabaseRecord,
@@ -32,7 +34,7 @@ import {
 } from './check-operation.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { invalidChange, noDatabase, noOperation } from './errors.ts';
+import { invalidChange, noDatabase, noOperation, toConflict } from './errors.ts';
 import { requireDatabase, requireNoCopy, requireOperation } from './find.ts';
 import { findMissing, requireInstalled } from './prerequisites.ts';
 import { checkLoginUnused } from './read-only-login.ts';
@@ -150,15 +152,20 @@ export async function cancelOperation(
     requireNoCopy(await requireDatabase(deps, caller, found.databaseId));
   const outcome = await deps.databases.cancelOperation(toScope(caller), id, toActor(caller));
   if (outcome.kind === 'not-found') throw noOperation(id);
-  const { isSettled, status, type, database } = outcome.operation;
-  if (outcome.kind === 'too-late') {
-    const detail = isSettled
-      ? `The operation has already finished with the status ${status}.`
-      : `The operator has already started this operation (${type}), so it can't be cancelled now. ${describeWayOut(outcome.operation, database, Date.now())}`;
-    throw new WindlassError('conflict', detail);
-  }
+  if (outcome.kind === 'too-late') throw tooLateToCancel(outcome.operation);
   deps.onCommitted(outcome.database);
   return outcome.operation;
+}
+
+function tooLateToCancel(operation: DatabaseOperation): WindlassError {
+  const { isSettled, status, type, database: name, namespace } = operation;
+  if (isSettled)
+    return new WindlassError(
+      'conflict',
+      `The operation has already finished with the status ${status}.`,
+    );
+  const state = `The operator has already started this operation (${type}), so it can't be cancelled now.`;
+  return toConflict(prepend(state, describeWayOut(operation, { name, namespace }, Date.now())));
 }
 
 /** Settings don't affect the cluster, so they need no operation. */
@@ -179,9 +186,9 @@ export function changeSettings(
     const deletion = open.find(({ type }) => type === OperationType.Delete);
     if (settings.deletionProtection && deletion !== undefined) {
       const advice = canCancel(deletion, Date.now())
-        ? `To keep it, run \`windlass db cancel ${deletion.id}\` first.`
-        : "That can't be stopped any more.";
-      throw new WindlassError('conflict', `The database is being deleted. ${advice}`);
+        ? { text: 'To keep it, cancel the deletion first.', next: [toCancelStep(deletion)] }
+        : toAdvice("That can't be stopped any more.");
+      throw toConflict(prepend('The database is being deleted.', advice));
     }
     return writeSettings(tx, database, toActor(command.caller), settings);
   });

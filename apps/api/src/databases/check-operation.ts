@@ -15,7 +15,7 @@ import {
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { type DatabaseDeps } from './dependencies.ts';
-import { invalidChange } from './errors.ts';
+import { invalidChange, toConflict } from './errors.ts';
 import type { StartOperationBody } from './schemas/operation.ts';
 
 /** @throws WindlassError if the body lacks a field of its type, or has one of another type */
@@ -45,8 +45,10 @@ export function requireNoConflict(
   if (conflict === null) return;
   // No open operation is the reason why a deletion is rejected, except for an earlier removal.
   const isIndependent = operation.type === 'delete' && database.status === 'present';
-  const stuck = isIndependent ? null : describeStuck(open, database.name, Date.now());
-  throw new WindlassError('conflict', stuck === null ? conflict : `${conflict} ${stuck}`);
+  const stuck = isIndependent ? null : describeStuck(open, database, Date.now());
+  if (stuck === null) throw toConflict(conflict);
+  const next = [...conflict.next, ...stuck.next];
+  throw toConflict({ text: `${conflict.text} ${stuck.text}`, next });
 }
 
 /** A database and its copies keep the extensions that were allowed earlier. */

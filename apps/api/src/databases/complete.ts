@@ -1,5 +1,5 @@
 /** The last step of a use case: after a change or a read, waits if the client has set `wait`. */
-import { required } from '@windlass/base';
+import { type NextStep, required } from '@windlass/base';
 import { explainWait } from '@windlass/database-model';
 import type {
   CreateDatabaseOutcome,
@@ -16,11 +16,14 @@ import type { DatabaseDeps } from './dependencies.ts';
 import { toError } from './errors.ts';
 import { requireOperation } from './find.ts';
 
+/** `waitSteps` lead past what it waits for. */
+export type ExplainedOperation = DatabaseOperation & { readonly waitSteps?: readonly NextStep[] };
+
 export type ChangeResult = {
   /** False for a retry, and for a PUT that changes nothing. */
   readonly isAccepted: boolean;
   readonly database: DatabaseRecord;
-  readonly operations: readonly DatabaseOperation[];
+  readonly operations: readonly ExplainedOperation[];
 };
 
 /** Wakes a worker, and waits if requested. @throws WindlassError if the outcome is a rejection */
@@ -59,7 +62,7 @@ export async function readOperation(
   deps: DatabaseDeps,
   command: Command,
   id: string,
-): Promise<DatabaseOperation> {
+): Promise<ExplainedOperation> {
   const operation = await requireOperation(deps, command.caller, id);
   using slot = isOpen(operation) ? deps.waits.reserve(command) : null;
   const { databases } = deps;
@@ -78,7 +81,7 @@ async function explainWaits(
   databases: DatabaseStore,
   database: DatabaseRecord,
   operations: readonly DatabaseOperation[],
-): Promise<readonly DatabaseOperation[]> {
+): Promise<readonly ExplainedOperation[]> {
   if (operations.every(({ isSettled }) => isSettled)) return operations;
   const queue = await nullIfUnavailable(databases.readQueue(database));
   return operations.map((each) => addWaitReason(each, queue?.unsettled ?? [], database));
@@ -89,9 +92,10 @@ export function addWaitReason(
   operation: DatabaseOperation,
   queue: readonly DatabaseOperation[],
   database: DatabaseRecord,
-): DatabaseOperation {
+): ExplainedOperation {
   const wait = explainWait(operation.id, queue, database, Date.now());
-  return { ...operation, reason: `${operation.reason} ${wait}`.trim() };
+  if (wait === null) return operation;
+  return { ...operation, reason: `${operation.reason} ${wait.text}`.trim(), waitSteps: wait.next };
 }
 
 export function isOpen({ endedAt }: DatabaseOperation): boolean {

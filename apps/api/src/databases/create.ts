@@ -17,6 +17,7 @@ import {
   synchronousReplicasMin,
   toResourceName,
 } from '@windlass/database-model';
+import { advise } from '@windlass/database-model/diagnosis';
 import { type NewDatabase } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { type Caller } from '../common/http/caller.ts';
@@ -25,6 +26,7 @@ import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { requireAllowedExtensions, requireBackupsForTests } from './check-operation.ts';
 import type { DatabaseDeps } from './dependencies.ts';
+import { toConflict } from './errors.ts';
 import { findMissingForOperation, findMissingOperator } from './prerequisites.ts';
 import { chooseArchiveVersion, findRestore, type Restore } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
@@ -110,10 +112,9 @@ async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, 
     (each) => each.kind === 'database' && each.identifier === name && each.namespace === namespace,
   );
   if (found === undefined) return;
-  throw new WindlassError(
-    'conflict',
-    `A database ${shortName(name)} already runs as ${namespace}/${found.name}, but Windlass has no record of it. To manage it again, an admin can run \`windlass db adopt ${namespace}/${found.name} --as ${shortName(name)}\`.`,
-  );
+  const text = `A database ${shortName(name)} already runs as ${namespace}/${found.name}, but Windlass has no record of it. To manage it again, an admin can adopt it.`;
+  const adopt = { action: 'adopt', label: 'Adopt it', object: { name: found.name } } as const;
+  throw toConflict(advise({ name, namespace }, text, [adopt]));
 }
 
 /** Missing fields are taken from the backup's database, or else from the defaults. */

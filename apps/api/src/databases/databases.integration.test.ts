@@ -116,7 +116,7 @@ describe('a database', () => {
       api.call('frank', 'PATCH', `${path}/precious`, { body: { deletionProtection: true } });
     const late = await protect();
     expect(late).toMatchObject({ status: 409, body: { code: 'conflict' } });
-    expect(late.body.detail).toContain(deletion.operation.id);
+    expect(late.body.next).toMatchObject([{ action: 'cancel', id: deletion.operation.id }]);
     await api.call('frank', 'POST', `/api/v1/operations/${deletion.operation.id}/cancel`);
     expect((await protect()).status).toBe(200);
   });
@@ -193,9 +193,10 @@ describe('an operation', () => {
     });
     expect((await operate('gina', 'shop', { type: 'halt' })).status).toBe(202);
     const halted = await operate('gina', 'shop', { type: 'restart' });
-    expect(halted.body.detail).toMatch(
-      /^The database is halted. Resume it first: `windlass db resume /,
-    );
+    expect(halted.body).toMatchObject({
+      detail: expect.stringMatching(/^The database is halted/),
+      next: [{ action: 'resume', target: { kind: 'database', name: 'shop' } }],
+    });
     expect((await operate('gina', 'shop', { type: 'resume' })).status).toBe(202);
     const { body } = await api.call('gina', 'GET', `${path}/shop/operations`);
     const types = body.items.map(({ type }: { type: string }) => type);

@@ -1,7 +1,13 @@
 /** The errors that the use cases of databases throw. */
 
 import { fail, formatIdentifier, ok, type Result, shortName, unreachable } from '@windlass/base';
-import { adviseCreateAgain, adviseRecreate } from '@windlass/database-model/diagnosis';
+import {
+  type Advice,
+  adviseCreateAgain,
+  adviseRecreate,
+  prepend,
+  toAdvice,
+} from '@windlass/database-model/diagnosis';
 import {
   type AcceptedPut,
   type DatabaseRecord,
@@ -33,10 +39,11 @@ export function toError(outcome: Rejection, name: string): WindlassError {
       return outcome.quota === 'databasesMax'
         ? toQuotaError(outcome, 'name', 'databases')
         : toQuotaError(outcome, 'storage', 'bytes in total');
-    case 'name-taken':
-      return new WindlassError('identifier-taken', describeNameTaken(name, outcome.own), {
-        fields: [{ field: 'name', message: 'is taken' }],
-      });
+    case 'name-taken': {
+      const { text, next } = describeNameTaken(name, outcome.own);
+      const fields = [{ field: 'name', message: 'is taken' }];
+      return new WindlassError('identifier-taken', text, { fields, next });
+    }
     case 'resource-taken': {
       const holder = formatIdentifier(outcome.holder.name);
       const detail =
@@ -58,23 +65,33 @@ export function toError(outcome: Rejection, name: string): WindlassError {
   }
 }
 
-function describeNameTaken(name: string, own: DatabaseRecord | null): string {
-  if (own === null) return 'The name is taken.';
+function describeNameTaken(name: string, own: DatabaseRecord | null): Advice {
+  if (own === null) return toAdvice('The name is taken.');
   if (own.name !== name) {
-    return `In the namespace ${own.namespace}, this name belongs to the database ${own.name}. Use that form of the name, or choose another one.`;
+    return toAdvice(
+      `In the namespace ${own.namespace}, this name belongs to the database ${own.name}. Use that form of the name, or choose another one.`,
+    );
   }
   if (own.status === DatabaseStatus.Present) {
     const present = `The database ${shortName(own.name)} already exists.`;
     return own.health === 'missing'
-      ? `${present} Its resource is missing in the cluster. ${adviseRecreate(own)}`
-      : present;
+      ? prepend(`${present} Its resource is missing in the cluster.`, adviseRecreate(own))
+      : toAdvice(present);
   }
-  return `The database ${shortName(own.name)} is deleted, but its data is kept. ${adviseCreateAgain(own)}. For a new database, choose another name.`;
+  const state = `The database ${shortName(own.name)} is deleted, but its data is kept.`;
+  return prepend(`${state} For a new database, choose another name.`, adviseCreateAgain(own));
 }
 
-export function invalidChange(fields: readonly FieldProblem[]): WindlassError {
+export function toConflict({ text, next }: Advice): WindlassError {
+  return new WindlassError('conflict', text, { next });
+}
+
+export function invalidChange(
+  fields: readonly FieldProblem[],
+  next?: Advice['next'],
+): WindlassError {
   const detail = 'This change to the database is not possible.';
-  return new WindlassError('validation-failed', detail, { fields });
+  return new WindlassError('validation-failed', detail, { fields, next });
 }
 
 export function noDatabase(name: string): WindlassError {

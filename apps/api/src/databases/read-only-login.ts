@@ -1,21 +1,19 @@
 /** Checks for requests that use the read-only login, or turn it off. */
+
 import { formatNames, shortName } from '@windlass/base';
-import {
-  describeMissingLogin,
-  findReadOnlySecrets,
-  type LoginSecrets,
-  type SpecChange,
-} from '@windlass/database-model';
+import { findReadOnlySecrets, type LoginSecrets, type SpecChange } from '@windlass/database-model';
+import { adviseMissingLogin } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import type { DatabaseDeps } from './dependencies.ts';
+import { toConflict } from './errors.ts';
 import { requireNoCopy } from './find.ts';
 
 /** @throws `conflict` if the database has no read-only login */
 export function requireReadOnlyLogin(database: DatabaseRecord): LoginSecrets {
   requireNoCopy(database);
   const login = findReadOnlySecrets(database);
-  if (login === null) throw new WindlassError('conflict', describeMissingLogin(database.name));
+  if (login === null) throw toConflict(adviseMissingLogin(database));
   return login;
 }
 

@@ -284,7 +284,11 @@ describe('a restore test', () => {
     for (const fields of [{ verifyEveryDays: 91 }, { verifyEveryDays: 7, backupSchedule: null }])
       expect((await send('PUT', 'weekly', { engine, ...fields })).body).toMatchObject({ errors });
     const { database } = (await send('PUT', 'weekly', { engine, verifyEveryDays: 7 })).body;
-    expect((await waitForTest('weekly', 'skipped')).reason).toContain('no completed backup');
+    expect(await waitForTest('weekly', 'skipped')).toMatchObject({
+      code: 'conflict',
+      reason: expect.stringContaining('no completed backup'),
+      next: [{ action: 'backup' }],
+    });
     await addBackup(database.resourceName, 'first', '2020-01-01T00:00:00Z');
     for (const same of [{}, { verifyEveryDays: 7 }])
       expect((await send('PUT', 'weekly', { engine, ...same })).status).toBe(200);

@@ -12,6 +12,7 @@ import {
   type PutPlan,
   planPut,
 } from '@windlass/database-model';
+import { prepend } from '@windlass/database-model/diagnosis';
 import {
   type DatabaseOperation,
   type DatabaseRecord,
@@ -36,7 +37,7 @@ import {
 } from './check-operation.ts';
 import { getRequestedFields } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { invalidChange } from './errors.ts';
+import { invalidChange, toConflict } from './errors.ts';
 import { requireNoCopy } from './find.ts';
 import { readRestoreRequest } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
@@ -95,9 +96,10 @@ function checkState(
 ): PutDatabaseOutcome | null {
   const isBeingRemoved = open.some(({ type }) => operationRules[type].isRemoval);
   if (isBeingRemoved) {
-    const stuck = describeStuck(open, database.name, Date.now());
+    const stuck = describeStuck(open, database, Date.now());
     if (stuck === null) return { kind: 'deleting' };
-    throw new WindlassError('deletion-in-progress', `The database is being deleted. ${stuck}`);
+    const { text, next } = prepend('The database is being deleted.', stuck);
+    throw new WindlassError('deletion-in-progress', text, { next });
   }
   const isDeleted = database.status === DatabaseStatus.Deleted;
   if (isDeleted && !isOwn(database, context)) return { kind: 'name-taken', own: null };
@@ -127,7 +129,7 @@ function planUpdate(
     spec: getRequestedFields(body),
   };
   const plan = planPut({ ...database, open, isDeleted, isMissing, wasCreated }, requested, offers);
-  if (!plan.ok) throw invalidChange(plan.error.map((problem) => addWayOut(problem, open)));
+  if (!plan.ok) throw toInvalidPut(plan.error, open, database);
   return plan.value;
 }
 
@@ -145,26 +147,29 @@ function requireFeasiblePlan(
   requireBackupsForTests(planned, database.verifyEveryDays, body.verifyEveryDays);
 }
 
-/** If the running operation has set the field, the request may be an attempt to correct it. */
-function addWayOut(problem: FieldProblem, [first]: readonly DatabaseOperation[]): FieldProblem {
-  if (first === undefined || first.status === 'queued') return problem;
-  if (first.type !== OperationType.Create && !(problem.field in first.change)) return problem;
-  const wayOut = describeWayOut(first, first.database, Date.now());
-  return {
-    ...problem,
-    message: `${problem.message}. The ${first.type} is still running. ${wayOut}`,
-  };
+/** If the running operation has set a field, the request may be an attempt to correct it. */
+function toInvalidPut(
+  problems: readonly FieldProblem[],
+  [first]: readonly DatabaseOperation[],
+  database: DatabaseRecord,
+): WindlassError {
+  if (first === undefined || first.status === 'queued') return invalidChange(problems);
+  const isCorrection = ({ field }: FieldProblem) =>
+    first.type === OperationType.Create || field in first.change;
+  const wayOut = describeWayOut(first, database, Date.now());
+  const { text, next } = prepend(`The ${first.type} is still running.`, wayOut);
+  const fields = problems.map((problem) =>
+    isCorrection(problem) ? { ...problem, message: `${problem.message}. ${text}` } : problem,
+  );
+  return invalidChange(fields, problems.some(isCorrection) ? next : []);
 }
 
 /** No later operation can repair a creation, so a corrected file would wait in vain. */
 function requireNoStuckCreation(
   open: readonly DatabaseOperation[],
-  { name }: DatabaseRecord,
+  database: DatabaseRecord,
 ): void {
-  const stuck = describeStuck(open, name, Date.now());
+  const stuck = describeStuck(open, database, Date.now());
   if (open[0]?.type !== OperationType.Create || stuck === null) return;
-  throw new WindlassError(
-    'conflict',
-    `The database can't be changed until it is created. ${stuck}`,
-  );
+  throw toConflict(prepend("The database can't be changed until it is created.", stuck));
 }

@@ -47,7 +47,8 @@ async function startNextTest(deps: ScheduleDeps, signal: AbortSignal): Promise<v
       return await startClaimedTest(deps, original);
     } catch (error) {
       if (!(error instanceof WindlassError)) throw error;
-      await deps.databases.skipTest(original.id, describeRejection(error));
+      const { code, next } = error;
+      await deps.databases.skipTest(original.id, { code, reason: describeRejection(error), next });
     }
   }
 }

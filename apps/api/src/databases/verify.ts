@@ -1,6 +1,8 @@
 /** Starts a restore test. Workers finish it, and delete its copy. Read next: verify-schedule.ts. */
-import { formatIdentifier, type Result, toNameArguments } from '@windlass/base';
+
+import { formatIdentifier, type Result } from '@windlass/base';
 import { type Backup, Operator, toCopyName } from '@windlass/database-model';
+import { type Advice, advise, prepend, steps, toAdvice } from '@windlass/database-model/diagnosis';
 import {
   type AcceptContext,
   type AcceptedOperation,
@@ -13,7 +15,7 @@ import {
   type OpenTest,
   startTest,
 } from '@windlass/database-store';
-import { WindlassError } from '@windlass/errors';
+import type { WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
 import { requireKube } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
@@ -22,7 +24,7 @@ import { readBackups } from './backups.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import { prepareCreation, randomSuffix } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { noDatabase, toError, toResult } from './errors.ts';
+import { noDatabase, toConflict, toError, toResult } from './errors.ts';
 import { requireDatabase, requireNoCopy } from './find.ts';
 
 /** Returns the copy and its creation. If a test is already running, it returns that one. */
@@ -70,9 +72,15 @@ export async function prepareCopy(
   const { backups, window } = await readBackups(requireKube(deps.kube), original);
   const newest = backups.find(({ status }) => status === 'done');
   if (newest === undefined)
-    throw cannotVerify(original, `It has no completed backup. ${adviseBackup(original, backups)}`);
+    throw cannotVerify(
+      original,
+      prepend('It has no completed backup.', adviseBackup(original, backups)),
+    );
   if (window !== null && !window.isArchiving)
-    throw cannotVerify(original, 'Its changes are not being uploaded, so its backups lack writes.');
+    throw cannotVerify(
+      original,
+      toAdvice('Its changes are not being uploaded, so its backups lack writes.'),
+    );
   const copy = await prepareCreation(deps, caller, {
     name: toCopyName(original, randomSuffix()),
     engine: original.engine,
@@ -85,27 +93,24 @@ export async function prepareCopy(
   const mark = copy.spec.restoredFrom?.mark;
   if (mark === undefined || mark.isOutdated) {
     const problem = 'No log shows its last upload, so the check needs a new backup.';
-    throw cannotVerify(original, `${problem} ${adviseBackup(original, backups)}`);
+    throw cannotVerify(original, prepend(problem, adviseBackup(original, backups)));
   }
   // A restored subscription would consume the changes that are meant for the original.
   const config = { ...copy.spec.config, max_logical_replication_workers: '0' };
   return { ...copy, spec: { ...copy.spec, config } };
 }
 
-function cannotVerify({ name }: DatabaseRecord, reason: string): WindlassError {
-  const detail = `Database ${formatIdentifier(name)} can't be verified. ${reason}`;
-  return new WindlassError('conflict', detail);
+function cannotVerify({ name }: DatabaseRecord, reason: Advice): WindlassError {
+  return toConflict(prepend(`Database ${formatIdentifier(name)} can't be verified.`, reason));
 }
 
-function adviseBackup(
-  { name, operator, spec }: DatabaseRecord,
-  backups: readonly Backup[],
-): string {
+function adviseBackup(database: DatabaseRecord, backups: readonly Backup[]): Advice {
+  const { operator, spec } = database;
   if (backups.some(({ status }) => status === 'running'))
-    return 'Wait for the one that is running.';
+    return toAdvice('Wait for the one that is running.');
   if (spec.halted)
-    return `It is halted. Before you back it up, run \`windlass db resume ${toNameArguments(name)}\`.`;
+    return advise(database, 'It is halted. Resume it before you back it up.', [steps.resume]);
   return operator === Operator.CloudNativePg && spec.backupSchedule === null
-    ? `Its backups are off. To turn them on, run \`windlass db schedule-backups ${toNameArguments(name)} --backup-schedule '0 3 * * *'\`.`
-    : `To create one, run \`windlass db backup ${toNameArguments(name)}\`.`;
+    ? advise(database, 'Its backups are off. Turn them on first.', [steps.scheduleBackups])
+    : advise(database, 'Back it up first.', [steps.backUp]);
 }

@@ -268,9 +268,12 @@ async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Prom
   const owners = await deps.readDatabaseOwners(key.namespace, [key.name]);
   const database = owners.get(key.name)?.at(-1);
   if (database !== undefined) {
-    const option = key.name.endsWith('-reader') ? ' --read-only' : '';
-    const detail = `The name ${key.name} belongs to a database. To change its password, run \`windlass db rotate-credentials ${shortName(database.name)} -n ${key.namespace}${option}\`.`;
-    throw new WindlassError('conflict', detail);
+    const isReadOnly = key.name.endsWith('-reader');
+    const action = isReadOnly ? 'rotate-read-only-credentials' : 'rotate-credentials';
+    const target = { kind: 'database', name: database.name, namespace: key.namespace } as const;
+    const detail = `The name ${key.name} belongs to a database. To change its password, rotate the database's credentials.`;
+    const next = [{ action, label: 'Rotate the credentials', target }] as const;
+    throw new WindlassError('conflict', detail, { next });
   }
   const live = await orNull(kube.get(secrets, { ...key, deadlineMs }));
   if (live === null || live.metadata.labels?.[secretLabel] === 'true') return live;

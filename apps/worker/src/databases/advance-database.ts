@@ -12,6 +12,7 @@
 import { randomBytes } from 'node:crypto';
 import { type Clock, systemRandom } from '@windlass/base';
 import type { SecretReference } from '@windlass/database-model';
+import type { Problem } from '@windlass/database-model/operation-codes';
 import {
   type CheckInput,
   type DatabaseUpdate,
@@ -90,15 +91,15 @@ async function checkDatabase(
     if (result.kind === 'written' && plan.update !== null)
       return reportRestarts(plan.update, result.restarted);
     const lastStep =
-      result.kind === 'rejected' ? toFailedStep(result.reason) : plan.evidence?.lastStep;
+      result.kind === 'rejected' ? toFailedStep(result.problem) : plan.evidence?.lastStep;
     if (lastStep !== undefined && lease.operation !== null)
       current = { ...lease, operation: { ...lease.operation, lastStep } };
   }
   return retryLater(deps, lease, contended);
 }
 
-function toFailedStep(reason: string) {
-  return { kind: 'end', status: 'failed', reason } as const;
+function toFailedStep(problem: Problem) {
+  return { kind: 'end', status: 'failed', ...problem } as const;
 }
 
 async function retryLater(

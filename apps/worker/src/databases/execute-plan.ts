@@ -7,6 +7,7 @@
 
 import { type Clock, required, shortName, unreachable } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
+import type { Problem } from '@windlass/database-model/operation-codes';
 import type { ClusterWrite, EarlyStart, Failure, Plan } from '@windlass/database-model/planner';
 import type { DatabaseLease, DatabaseStore } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
@@ -32,8 +33,8 @@ export const leaseMs = 15_000;
 type Interruption =
   /** An object has changed since it was read, so the plan must be made again. */
   | { readonly kind: 'outdated' }
-  /** The operation fails with this reason. */
-  | { readonly kind: 'rejected'; readonly reason: string }
+  /** The operation fails. */
+  | { readonly kind: 'rejected'; readonly problem: Problem }
   /** A later check tries again. */
   | { readonly kind: 'failed'; readonly failure: Failure }
   | { readonly kind: 'lease-lost' };
@@ -166,7 +167,7 @@ function toInterruption(write: ClusterWrite, failure: Failure): Interruption | n
   if (skipOnFailure === 'unless-outdated') return null;
   const isPermanent = failure.kind === 'rejected' || failure.kind === 'denied';
   if (!isPermanent || explainRejection === undefined) return { kind: 'failed', failure };
-  return { kind: 'rejected', reason: explainRejection(failure.message) };
+  return { kind: 'rejected', problem: explainRejection(failure.message) };
 }
 
 /** Classifies the errors of both reads and writes. */

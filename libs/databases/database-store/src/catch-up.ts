@@ -44,6 +44,7 @@ export async function catchUp(
       UPDATE database_operations o
          SET settled = true, step = 'ended', ended_at = coalesce(o.ended_at, now()),
              status = CASE WHEN o.ended_at IS NULL THEN 'superseded' ELSE o.status END,
+             code = CASE WHEN o.ended_at IS NULL THEN 'superseded' ELSE o.code END,
              reason = 'Windlass was restored from a backup, and the cluster has a later operation.'
        WHERE o.database_id = ${database.id} AND NOT o.settled
          AND (o.id < ${id} OR (o.origin = 'drift' AND o.id > ${id}))
@@ -51,9 +52,9 @@ export async function catchUp(
       RETURNING o.*
     ), found AS (
       INSERT INTO database_operations
-             (id, database_id, type, change, status, step, reason, settled, created_by, deadline,
-              ended_at, recheck_at)
-      SELECT ${id}, d.id, ${type}, ${change}::jsonb, 'done', 'ended',
+             (id, database_id, type, change, status, code, step, reason, settled, created_by,
+              deadline, ended_at, recheck_at)
+      SELECT ${id}, d.id, ${type}, ${change}::jsonb, 'done', 'done', 'ended',
              'Windlass was restored from a backup. These changes were found in the cluster, and kept.',
              true, 'windlass', now(), now(), now()
         FROM d

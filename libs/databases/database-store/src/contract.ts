@@ -64,6 +64,7 @@ export type OperationStep = (typeof OperationStep)[keyof typeof OperationStep];
 export type DatabaseOperation = LeasedOperation & {
   readonly databaseId: string;
   readonly database: string;
+  readonly namespace: string;
   readonly resourceName: string;
   readonly engine: Engine;
   readonly operator: Operator | null;

@@ -3,7 +3,7 @@
  * leave a result without the copy's deletion.
  */
 import { judgeRestoreTest, OperationType, type RestoreTestResult } from '@windlass/database-model';
-import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
+import type { DatabaseUpdate } from '@windlass/database-model/planner';
 import { type Queryable, toInterval, truncateMessage } from '@windlass/postgres/sql';
 import type { DatabaseLease, DatabaseRecord } from './contract.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
@@ -38,11 +38,11 @@ function findResult(
 export function withTestResult(lease: DatabaseLease, update: DatabaseUpdate): DatabaseUpdate {
   const isCreating = lease.operation?.type === OperationType.Create;
   const result = isCreating ? findResult(lease, update) : null;
-  const isCancelled =
-    update.operation?.kind === 'settled' && update.operation.status === 'cancelled';
-  if (result === null || result.status === 'proven' || isCancelled) return update;
-  const operation: OperationProgress = { kind: 'settled', status: 'failed', reason: result.reason };
-  return { ...update, operation };
+  const status = update.operation?.kind === 'settled' ? update.operation.status : null;
+  const keepsOwnResult = status === 'cancelled' || status === 'failed';
+  if (result === null || result.status === 'proven' || keepsOwnResult) return update;
+  const { reason } = result;
+  return { ...update, operation: { kind: 'settled', status: 'failed', code: 'failed', reason } };
 }
 
 /**

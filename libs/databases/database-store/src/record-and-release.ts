@@ -7,6 +7,7 @@ import {
   type SpecChange,
   stopDependents,
   storageBytes,
+  toResultCode,
 } from '@windlass/database-model';
 import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
 import type { Postgres } from '@windlass/postgres';
@@ -198,16 +199,17 @@ export async function settleOperations(
   client: Queryable,
   settlements: readonly Settlement[],
 ): Promise<void> {
-  for (const { id, status, reason } of settlements)
-    await recordProgress(client, id, { kind: 'settled', status, reason });
+  for (const { id, ...result } of settlements)
+    await recordProgress(client, id, { kind: 'settled', ...result });
 }
 
 /**
  * Writes the progress of an operation. The caller must hold the database's lock, which is why
  * `before` can read the operation without locking it.
  *
- * `written` keeps the status, step and reason of an operation that has `ended_at`, because users
+ * `written` keeps the status, step, code and reason of an operation that has `ended_at`, because users
  * already see it as finished. An overdue operation has ended in this sense, but isn't settled yet.
+ * An open operation has no code. So a worker of an earlier version can't leave an outdated one.
  * `audited` writes an audit entry if this call ends the operation as `failed` or `deadline`.
  * The INSERT writes activity if the status or the step differs from `before`.
  */
@@ -217,7 +219,7 @@ export async function recordProgress(
   progress: OperationProgress,
   change?: SpecChange,
 ): Promise<void> {
-  const { status, step, recheckMs, hasFailed } = toProgressColumns(progress);
+  const { status, code, parameters = {}, step, recheckMs, hasFailed } = toProgressColumns(progress);
   const isSettled = progress.kind === 'settled';
   const reason = truncateMessage(progress.reason);
   await client.$executeRaw`
@@ -226,6 +228,9 @@ export async function recordProgress(
     ), written AS (
       UPDATE database_operations o
          SET status = CASE WHEN b.ended_at IS NULL THEN coalesce(${status}, b.status) ELSE b.status END,
+             code = CASE WHEN b.ended_at IS NULL THEN ${code} ELSE b.code END,
+             parameters = CASE WHEN b.ended_at IS NULL THEN ${toSanitizedJson(parameters)}::jsonb
+                               ELSE b.parameters END,
              reason = CASE WHEN b.ended_at IS NULL THEN ${reason} ELSE b.reason END,
              ended_at = CASE WHEN ${status}::text IS NULL THEN b.ended_at
                              ELSE coalesce(b.ended_at, now()) END,
@@ -263,6 +268,8 @@ const newFailures = sql`
 type ProgressColumns = {
   /** The status with which the operation ends. Null if it continues. */
   readonly status: DatabaseOperation['status'] | null;
+  readonly code: DatabaseOperation['code'];
+  readonly parameters?: DatabaseOperation['parameters'] | undefined;
   readonly step: OperationStep;
   readonly recheckMs: number;
   readonly hasFailed: boolean;
@@ -272,12 +279,17 @@ function toProgressColumns(progress: OperationProgress): ProgressColumns {
   switch (progress.kind) {
     case 'open': {
       const { step, recheckMs, hasFailed } = progress;
-      return { status: null, step, recheckMs, hasFailed };
+      return { status: null, code: null, step, recheckMs, hasFailed };
     }
-    case 'overdue':
-      return { status: 'deadline', step: 'ended', recheckMs: progress.recheckMs, hasFailed: false };
-    case 'settled':
-      return { status: progress.status, step: 'ended', recheckMs: 0, hasFailed: false };
+    case 'overdue': {
+      const { recheckMs } = progress;
+      return { status: 'deadline', code: 'deadline', step: 'ended', recheckMs, hasFailed: false };
+    }
+    case 'settled': {
+      const { status, parameters } = progress;
+      const code = toResultCode(status, progress.code);
+      return { status, code, parameters, step: 'ended', recheckMs: 0, hasFailed: false };
+    }
     default:
       return unreachable(progress);
   }

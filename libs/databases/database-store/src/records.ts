@@ -7,6 +7,7 @@ import {
   OperationType,
   Operator,
 } from '@windlass/database-model';
+import { isOperationCode, type OperationCode } from '@windlass/database-model/operation-codes';
 import { fromJson, type Model, oneOf, sql, toInterval } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
@@ -122,16 +123,23 @@ export const operationColumns = sql`
   o.id, o.database_id AS "databaseId", o.type, o.change, o.removes_data AS "removesData", o.origin,
   o.status, o.step, o.reason, o.settled, o.cancelled, o.failures, o.created_by AS "createdBy",
   o.created_at AS "createdAt", o.started_at AS "startedAt", o.ended_at AS "endedAt", o.deadline,
-  o.last_step AS "lastStep",
+  o.last_step AS "lastStep", o.code, o.parameters,
   jsonb_build_object('name', d.name, 'resourceName', d.resource_name, 'engine', d.engine,
                      'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace) AS database`;
 
+/** An earlier version writes no code, and a later one may write a code that this one doesn't have. */
+function getCode({ code, endedAt }: OperationRow): OperationCode | null {
+  if (endedAt === null) return null;
+  return code !== null && isOperationCode(code) ? code : 'unknown';
+}
+
 export function toOperationRecord(stored: OperationRow): DatabaseOperation {
   const { database, settled, cancelled, ...row } = stored;
-  const { name, resourceName, engine, operator, userId } = database;
+  const { name, namespace, resourceName, engine, operator, userId } = database;
   return {
     ...row,
     database: name,
+    namespace,
     resourceName,
     engine: oneOf(Engine, engine),
     operator: operator === null ? null : oneOf(Operator, operator),
@@ -139,6 +147,8 @@ export function toOperationRecord(stored: OperationRow): DatabaseOperation {
     type: oneOf(OperationType, row.type),
     change: fromJson(row.change),
     lastStep: fromJson(row.lastStep),
+    code: getCode(stored),
+    parameters: fromJson(row.parameters),
     origin: oneOf(OperationOrigin, row.origin),
     status: oneOf(OperationStatus, row.status),
     step: oneOf(OperationStep, row.step),

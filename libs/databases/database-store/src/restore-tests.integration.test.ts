@@ -121,8 +121,26 @@ it('skips a test whose copy was deleted, but not the next one', async () => {
   expect((await required('orders')).restoreTest?.status).toBe('skipped');
   await start();
   await store.recordAndRelease(await lease(copy), { ...result(null), status: 'gone' });
-  await store.skipTest(orders.id, 'A slow replica has found no backup.');
+  await store.skipTest(orders.id, {
+    code: 'conflict',
+    reason: 'A slow replica has found no backup.',
+    next: [],
+  });
   expect((await required('orders')).restoreTest?.status).toBe('running');
+});
+
+it('audits each cause of a skipped test once, however it is worded', async () => {
+  const { id } = await addDue('skipping');
+  const backUp = { action: 'backup', label: 'Back up now' } as const;
+  await store.skipTest(id, { code: 'conflict', reason: 'first', next: [] });
+  await store.skipTest(id, { code: 'conflict', reason: 'reworded', next: [] });
+  expect((await required('skipping')).restoreTest?.reason).toBe('reworded');
+  await store.skipTest(id, { code: 'conflict', reason: 'no backup', next: [backUp] });
+  await store.skipTest(id, { code: 'quota-exceeded', reason: 'no quota', next: [backUp] });
+  const entries = await db.rows(
+    "SELECT detail FROM audit_log WHERE target = 'skipping' AND outcome = 'skipped' ORDER BY id",
+  );
+  expect(entries).toEqual([{ detail: 'first' }, { detail: 'no backup' }, { detail: 'no quota' }]);
 });
 
 it('deletes a copy whose original is gone, and reports no problem if that hangs', async () => {

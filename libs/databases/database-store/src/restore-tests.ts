@@ -101,13 +101,24 @@ export async function startTest(
   return outcome;
 }
 
-/** Records why a scheduled test couldn't start. A repeated reason is only recorded once. */
-export function skipTest({ prisma }: Postgres, id: string, reason: string): Promise<void> {
+type Skip = Required<Omit<RestoreTestResult, 'status'>>;
+
+/** Records why a scheduled test couldn't start. A repeated cause only updates the reason. */
+export function skipTest({ prisma }: Postgres, id: string, skip: Skip): Promise<void> {
   return prisma.$transaction(async (tx) => {
-    const last = (await lockDatabase(tx, { userId: null }, id))?.restoreTest;
-    if (last?.status === 'running' || last?.reason === truncateMessage(reason)) return;
-    await recordTest(tx, id, { status: 'skipped', reason }, systemActor);
+    const last = (await lockDatabase(tx, { userId: null }, id))?.restoreTest ?? null;
+    if (last?.status === 'running') return;
+    if (last === null || !hasSameCause(last, skip))
+      return recordTest(tx, id, { status: 'skipped', ...skip }, systemActor);
+    const test = toSanitizedJson({ ...last, ...skip, reason: truncateMessage(skip.reason) });
+    await tx.$executeRaw`UPDATE databases SET restore_test = ${test}::jsonb WHERE id = ${id}`;
   });
+}
+
+/** Many causes have the code `conflict`, so their remedies count too. */
+function hasSameCause(last: RestoreTestResult, skip: Skip): boolean {
+  const listActions = ({ next = [] }: Partial<Skip>) => next.map(({ action }) => action).join();
+  return last.code === skip.code && listActions(last) === listActions(skip);
 }
 
 /** Writes the state of the original's newest test, with an audit entry and activity. */
@@ -118,7 +129,7 @@ export async function recordTest(
   { userId, role, remoteAddress, pipeline }: Actor,
 ): Promise<void> {
   const reason = truncateMessage(result.reason);
-  const test = toSanitizedJson({ status: result.status, reason, at: new Date().toISOString() });
+  const test = toSanitizedJson({ ...result, reason, at: new Date().toISOString() });
   const outcome = result.status === 'running' ? 'accepted' : result.status;
   await tx.$executeRaw`
     WITH d AS (

@@ -1,6 +1,5 @@
 /** What the cluster knows about a database: address, credentials, pods, logs, backups and drift. */
 
-import { toNameArguments } from '@windlass/base';
 import {
   type ConnectionInfo,
   type Driver,
@@ -12,7 +11,13 @@ import {
   planSchedule,
   toResourceKey,
 } from '@windlass/database-model';
-import { adviseRecreate } from '@windlass/database-model/diagnosis';
+import {
+  type Advice,
+  advise,
+  adviseRecreate,
+  prepend,
+  toAdvice,
+} from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { type KubeClient, secrets, services } from '@windlass/kube';
@@ -37,6 +42,7 @@ import { graphsQuery } from '../../graphs/schemas.ts';
 import { logDescription, logQuery, logResponses, sendLogs } from '../../logs/log-endpoint.ts';
 import { readBackups } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
+import { toConflict } from '../errors.ts';
 import { requireNoCopy, requireRunning, requireSource, toPodSelector } from '../find.ts';
 import { readGraphSubject } from '../graphs.ts';
 import { requireReadOnlyLogin } from '../read-only-login.ts';
@@ -44,6 +50,12 @@ import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
 
 const tailLinesDefault = 500;
+
+const rotateReadOnlyCredentials = {
+  action: 'rotate-read-only-credentials',
+  label: 'Replace the password',
+  condition: 'if the database is running',
+} as const;
 
 /** The parts of the schema that these routes share. */
 function describeRead(description: string, schemaName: string) {
@@ -85,7 +97,7 @@ async function readCredentials(
   kube: KubeClient,
   { namespace }: DatabaseRecord,
   { secret }: LoginSecrets,
-  advice: string,
+  advice: Advice,
 ) {
   const key = { namespace, name: secret.name, deadlineMs: clusterDeadlineMs };
   const object = await orNull(kube.get(secrets, key));
@@ -94,7 +106,7 @@ async function readCredentials(
   );
   if (username === undefined || password === undefined) {
     const state = object === null ? "doesn't exist" : 'has no credentials';
-    throw new WindlassError('conflict', `The Secret ${secret.name} ${state}. ${advice}`);
+    throw toConflict(prepend(`The Secret ${secret.name} ${state}.`, advice));
   }
   return { username: fromBase64(username), password: fromBase64(password) };
 }
@@ -142,7 +154,7 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       const { database, driver } = await requireRunning(deps, request.caller, request.target.name);
       requireNoCopy(database);
       const kube = requireKube(deps.kube);
-      const advice = 'The operator creates it with the database.';
+      const advice = toAdvice('The operator creates it with the database.');
       const login = driver.connection(database);
       const credentials = await readCredentials(kube, database, login, advice);
       await auditRead(deps, request, 'database.credentials', database.name, database.namespace);
@@ -170,7 +182,9 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       const { name, namespace } = database;
       const login = requireReadOnlyLogin(database);
       const kube = requireKube(deps.kube);
-      const advice = `If the database is running, run \`windlass db rotate-credentials ${toNameArguments(name)} --read-only\`.`;
+      const advice = advise(database, 'A new password creates it again.', [
+        rotateReadOnlyCredentials,
+      ]);
       const credentials = await readCredentials(kube, database, login, advice);
       await auditRead(deps, request, 'database.read-only-credentials', name, namespace);
       return reply.send(credentials);
@@ -351,8 +365,8 @@ export function observeDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): vo
       const key = { namespace, name, deadlineMs: clusterDeadlineMs };
       const resource = await orNull(kube.get(driver.resource, key));
       if (resource === null) {
-        const detail = `The cluster has no resource for this database. ${adviseRecreate(database)}`;
-        throw new WindlassError('conflict', detail);
+        const state = 'The cluster has no resource for this database.';
+        throw toConflict(prepend(state, adviseRecreate(database)));
       }
       const finished = await listFinishedRequests(kube, driver, namespace, name);
       const { kind, read } = driver.backups.schedules;

@@ -7,6 +7,7 @@ import {
   DriftAction,
   type DriftPolicy,
   driftFields,
+  healthReasons,
   OperationType,
 } from '@windlass/database-model';
 import { type DatabaseRecord, DatabaseStatus } from '@windlass/database-store';
@@ -20,6 +21,7 @@ import {
   nullableText,
   nullableTimestamp,
   oneOf,
+  openCodeOf,
   reference,
   subdomain,
   teamSchema,
@@ -181,7 +183,10 @@ export const databaseSchema = Type.Object(
       'The state in the cluster. unknown: for example, the cluster is unreachable.',
       Object.values(DatabaseHealth),
     ),
-    healthReason: Type.String({ description: 'The reason for the health, for programs.' }),
+    healthReason: openCodeOf(
+      "The reason for the health, for programs: the operator's phase, or one of these.",
+      healthReasons,
+    ),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
     healthSince: timestamp('When the health last changed. A new reason or message does not count.'),
     usage: usageSchema,

@@ -1,6 +1,7 @@
 /** Operations: the body that starts one, and the response for a row. */
 
 import { canCancel, getDriver, OperationType, toRequestName } from '@windlass/database-model';
+import { suggestAfter } from '@windlass/database-model/diagnosis';
 import { isRejection, operationCodes } from '@windlass/database-model/operation-codes';
 import {
   type DatabaseOperation,
@@ -10,6 +11,7 @@ import {
 } from '@windlass/database-store';
 import { type Static, Type } from 'typebox';
 import { pageSchema } from '../../common/http/page.ts';
+import { nextSteps } from '../../common/http/schemas/diagnosis.ts';
 import {
   codeOf,
   nullableText,
@@ -19,6 +21,7 @@ import {
   timestamp,
 } from '../../common/http/schemas/primitives.ts';
 import { restartSchema } from '../../common/http/schemas/restart.ts';
+import type { ExplainedOperation } from '../complete.ts';
 import type { Database } from './database.ts';
 import { changeable, scheduleSchema } from './fields.ts';
 
@@ -66,9 +69,23 @@ export const operationSchema = Type.Object(
     status: oneOf('Its state: `queued`, `running`, or its result.', Object.values(OperationStatus)),
     step: oneOf('The current step.', Object.values(OperationStep)),
     code: Type.Optional(codeOf(codeDescription, operationCodes)),
+    parameters: Type.Optional(
+      Type.Object(
+        {
+          dependency: Type.Optional(
+            oneOf(
+              'For `dependency-failed`: the type of the earlier operation.',
+              Object.values(OperationType),
+            ),
+          ),
+        },
+        { description: 'The details of `code`.' },
+      ),
+    ),
     reason: Type.String({
       description: 'The reason for its result, or what it is waiting for. The wording can change.',
     }),
+    next: Type.Optional(nextSteps),
     cancellable: Type.Boolean({ description: 'Whether it can be cancelled now.' }),
     canRetry: Type.Optional(Type.Boolean({ description: 'Only in lists.' })),
     restarts: Type.Optional(
@@ -97,8 +114,9 @@ export const operationListSchema = pageSchema<Operation>(
   'DatabaseOperation',
 );
 
-export function presentOperation(record: DatabaseOperation): Operation {
-  const { step } = record;
+export function presentOperation(record: ExplainedOperation): Operation {
+  const { step, code, parameters, database: name, namespace, waitSteps = [] } = record;
+  const next = [...suggestAfter(code, { name, namespace }), ...waitSteps];
   return {
     id: record.id,
     database: record.database,
@@ -110,8 +128,9 @@ export function presentOperation(record: DatabaseOperation): Operation {
     origin: record.origin,
     status: record.status,
     step,
-    ...(record.endedAt !== null && { code: 'unknown' }),
+    ...(code !== null && { code, parameters }),
     reason: record.reason,
+    ...(next.length > 0 && { next }),
     requestName: requestNameIn(record),
     cancellable: !record.isSettled && !record.isCancelled && canCancel(record, Date.now()),
     createdBy: record.createdBy,

@@ -1,8 +1,10 @@
 /** The fields of a database that are about restore tests. */
+
 import { RestoreTestStatus, verifyEveryDaysMax } from '@windlass/database-model';
 import { findRestoreWarning, hasScheduledTests } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type Static, Type } from 'typebox';
+import { nextSteps } from '../../common/http/schemas/diagnosis.ts';
 import {
   nullableText,
   nullableTimestamp,
@@ -28,7 +30,11 @@ export const restoreTestsSchema = Type.Object({
         'skipped: it could not start, was stopped, or its completeness could not be checked.',
         Object.values(RestoreTestStatus),
       ),
+      code: Type.String({
+        description: "Only if a scheduled test couldn't start: a code as in problem documents.",
+      }),
       reason: Type.String(),
+      next: nextSteps,
       at: timestamp('When it got this status.'),
     },
     description: 'Its newest restore test; null if it has had none.',

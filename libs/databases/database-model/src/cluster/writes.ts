@@ -3,6 +3,7 @@
  * object is unchanged. So a worker that was paused can't undo what another worker has done since.
  * The plan's own earlier writes don't count as changes: the executor passes their versions on.
  */
+import type { Problem } from '../operations/operation-codes.ts';
 import type { ClusterObject, ObjectKind } from '../spec/types.ts';
 
 /** RFC 6902 */
@@ -32,8 +33,8 @@ type Request =
 /** By default, the check ends if the write fails, and a later check tries again. */
 export type ClusterWrite = Request & {
   readonly kind: ObjectKind;
-  /** If Kubernetes rejects the write, the operation fails, and this returns its reason. */
-  readonly explainRejection?: (message: string) => string;
+  /** If Kubernetes rejects the write, the operation fails, and this says why. */
+  readonly explainRejection?: (message: string) => Problem;
   /**
    * If the write fails, the check logs that, and continues. With `unless-outdated`, a conflict still
    * makes the check plan again.
@@ -65,7 +66,7 @@ export function toJsonPatch(
 /** Makes a rejection of these writes fail the operation. A write with its own explanation keeps it. */
 export function failOnRejection(
   writes: readonly ClusterWrite[],
-  explainRejection: (message: string) => string,
+  explainRejection: (message: string) => Problem,
 ): readonly ClusterWrite[] {
   return writes.map((write) => ({ explainRejection, ...write }));
 }

@@ -1,16 +1,14 @@
 /** Findings about a database that has no backups, or can't write them. */
-import { toNameArguments } from '@windlass/base';
+
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
 import { operationRules } from '../operations/types/index.ts';
 import { Operator } from '../spec/index.ts';
+import { type Advice, steps } from './advice.ts';
 import { canSuggest } from './can-suggest.ts';
 import type { Database, DatabaseFacts } from './types.ts';
 
 /** PostgreSQL retries a failed upload, so a short outage of the bucket does no harm. */
 export const archivingGraceMs = 300_000;
-
-export const showBackups = { action: 'backups', label: 'View backups' } as const;
-export const backUp = { action: 'backup', label: 'Back up now' } as const;
 
 export function checkBackupStore(database: Database): Finding | null {
   const { status, namespace, backupStore, backupStoreMissing } = database;
@@ -50,10 +48,14 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
   };
 }
 
-const scheduleBackups = { action: 'schedule-backups', label: 'Turn on backups' } as const;
+const declineBackups = {
+  action: 'decline-backups',
+  label: 'Decline backups',
+  condition: 'if it needs none',
+} as const;
 
 export function checkSchedule(facts: DatabaseFacts): Finding | null {
-  const { database, operations, backupObstacle } = facts;
+  const { database, operations } = facts;
   const { spec, operator, backupStore } = database;
   const needsStore = operator === Operator.CloudNativePg;
   const isScheduled = spec.backupSchedule !== null;
@@ -62,7 +64,7 @@ export function checkSchedule(facts: DatabaseFacts): Finding | null {
     ({ type, isSettled }) => !isSettled && operationRules[type].choosesSchedule,
   );
   if (isBeingSet) return null;
-  const canTurnOn = backupObstacle === null && canSuggest('schedule-backups', facts);
+  const advice = facts.accepts('schedule-backups') ? adviseOnSchedule(facts) : null;
   const title = isScheduled
     ? 'Backups were turned off outside Windlass'
     : 'No backups are scheduled';
@@ -78,20 +80,32 @@ export function checkSchedule(facts: DatabaseFacts): Finding | null {
           'Its Cluster lacks the plugin. Or it has cnpg.io/skipWalArchiving or an archive_timeout above 5min, which you must remove first.',
         ]
       : [],
-    ...(facts.accepts('schedule-backups') && { advice: adviseOnSchedule(facts, canTurnOn) }),
-    next: [...(canTurnOn && !isScheduled ? [scheduleBackups] : []), runbook('backups-missing')],
+    ...(advice !== null && { advice: advice.text }),
+    next: [...(advice?.next ?? []), runbook('backups-missing')],
   };
 }
 
-function adviseOnSchedule({ database, backupObstacle }: DatabaseFacts, canTurnOn: boolean): string {
-  const name = toNameArguments(database.name);
+function adviseOnSchedule(facts: DatabaseFacts): Advice {
+  const { database, backupObstacle } = facts;
   // The overview doesn't read the cluster, so it can't know whether a schedule would be accepted.
-  if (backupObstacle === undefined)
-    return `To see how to turn backups on, or decline them, run \`windlass why database/${name}\``;
-  const decline = `If it needs no backups, run \`windlass db schedule-backups ${name} --backup-schedule none\`.`;
-  if (!canTurnOn)
-    return `${backupObstacle ?? 'The last attempt to set a schedule has failed.'} ${decline}`;
+  if (backupObstacle === undefined) {
+    const text = "The database's own diagnosis shows how to turn backups on, or decline them";
+    return { text, next: [{ action: 'why', label: 'View the database' }] };
+  }
+  const canTurnOn = backupObstacle === null && canSuggest('schedule-backups', facts);
+  const decline = 'If it needs no backups, decline them.';
+  if (!canTurnOn) {
+    const obstacle = backupObstacle ?? 'The last attempt to set a schedule has failed.';
+    return { text: `${obstacle} ${decline}`, next: [declineBackups] };
+  }
   const restart =
     database.operator === Operator.CloudNativePg ? ', which restarts the database' : '';
-  return `To turn backups on${restart}, run \`windlass db schedule-backups ${name} --backup-schedule '0 3 * * *'\`. ${decline}`;
+  const turnOn =
+    database.spec.backupSchedule === null
+      ? steps.scheduleBackups
+      : {
+          ...steps.scheduleBackups,
+          condition: 'after you have removed any setting that turns them off',
+        };
+  return { text: `Turn backups on${restart}. ${decline}`, next: [turnOn, declineBackups] };
 }

@@ -1,6 +1,8 @@
 /** A diagnosis only suggests an operation that the API accepts, and that isn't bound to fail. */
+
 import { canonicalJson } from '@windlass/base';
-import { getDriver } from '../drivers/registry.ts';
+import { backupDependencies } from '../operations/types/dependencies.ts';
+import { operationRules } from '../operations/types/index.ts';
 import { type OperationType, Operator } from '../spec/index.ts';
 import type { DatabaseFacts, Operation } from './types.ts';
 
@@ -32,13 +34,13 @@ export function needsRepairFirst(failed: Operation, facts: DatabaseFacts): boole
   const hasFailedBefore =
     previous?.status === failed.status &&
     canonicalJson(previous.change) === canonicalJson(failed.change);
-  if (hasFailedBefore) return true;
-  const { engine, operator, spec } = facts.database;
-  if (operator === null) return false;
-  const { listRequirements } = getDriver(engine, operator).backups;
-  return listRequirements({ ...failed, spec }, null).some(
-    ({ problem }) => problem === failed.reason,
-  );
+  return hasFailedBefore || failed.code === 'backups-unavailable';
+}
+
+/** Without a code, a failed backup may have stopped the operation, and a retry could then lose data. */
+export function mayHaveLackedBackup({ code, type }: Operation): boolean {
+  const { dependsOn } = operationRules[type].queue;
+  return code === 'unknown' && dependsOn.some((each) => backupDependencies.includes(each));
 }
 
 function listAttempts(type: OperationType, operations: readonly Operation[]): readonly Operation[] {

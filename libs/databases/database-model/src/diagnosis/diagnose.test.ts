@@ -2,9 +2,11 @@ import type { Diagnosis } from '@windlass/diagnosis';
 import { formatActions, formatCases, formatState, listWording } from '@windlass/diagnosis/testing';
 import { expect, it } from 'vitest';
 import { findConflict } from '../operations/find-conflict.ts';
+import { isOperationCode, operationCodes } from '../operations/operation-codes.ts';
 import { stopDependents } from '../operations/queue.ts';
 import { defaultSpec } from '../spec/index.ts';
 import { read, toUsage, unread } from '../usage/readings.test-support.ts';
+import { suggestAfter } from './advice.ts';
 import { describeLastRestore, diagnoseDatabase } from './diagnose.ts';
 import { ago, nowMs, operation, toDatabase } from './facts.test-support.ts';
 import type { Database, DatabaseFacts, Operation } from './types.ts';
@@ -58,6 +60,7 @@ const archiving = (minutes: number) => ({
   backupStore: 'store',
   backupScheduleSince: ago(minutes),
 });
+const lost = { operator: 'cloudnative-pg', health: 'missing', healthReason: 'NotFound' } as const;
 const healthy = 'none healthy';
 const running = operation({ status: 'running', isSettled: false, startedAt: ago(1) });
 const repair = operation({ origin: 'drift', status: 'done' });
@@ -207,6 +210,8 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     'critical unhealthy',
   ],
   ['an outage', diagnose([running], { health: 'unhealthy' }), 'critical unhealthy'],
+  ['lost volumes', diagnose([], { ...lost, ...scheduled(ago(9)) }), 'critical missing'],
+  ['lost volumes without a backup', diagnose([], lost), 'critical missing'],
   ['four repairs', diagnose(Array(4).fill(repair)), healthy],
   ['five repairs', diagnose(Array(5).fill(repair)), 'warning repairs-held-back'],
 ];
@@ -220,9 +225,8 @@ const scheduling = operation({ type: 'schedule-backups', change: { backupSchedul
 const overdue = scheduled(ago(50 * 60));
 const unrestorable = { ...scheduled(ago(9)), restoreFailedAt: ago(1) };
 const halted = { spec: { ...overdue.spec, halted: true }, health: 'halted' } as const;
-const lost = { operator: 'cloudnative-pg', health: 'missing', healthReason: 'NotFound' } as const;
-const backUp = /\bbackup,|windlass db verify/;
-const schedule = /schedule-backups,|0 3|retry,/;
+const backUp = /\b(backup|verify),/;
+const schedule = /schedule-backups|retry,/;
 const deletion = operation({ type: 'delete', removesData: true, startedAt: null });
 const [stop] = stopDependents(operation({ type: 'backup' }), 'failed', [deletion], defaultSpec);
 
@@ -235,12 +239,21 @@ const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
   ['a schedule before the cluster was read', diagnose([], unscheduled, {}), schedule],
   [
     'a schedule that lacked KubeStash',
-    diagnose([{ ...scheduling, reason: noKubeStash }], unscheduled),
+    diagnose([{ ...scheduling, code: 'backups-unavailable', reason: noKubeStash }], unscheduled),
     schedule,
   ],
   ['a schedule that has failed twice', diagnose([scheduling, scheduling], unscheduled), schedule],
   ['a backup that has just failed', diagnose([operation({ type: 'backup' })], overdue), backUp],
-  ['a deletion that a failure has stopped', diagnose([{ ...deletion, ...stop }]), /retry/i],
+  [
+    'a deletion that a failure has stopped',
+    diagnose([{ ...deletion, ...stop, reason: 'reworded' }]),
+    /retry/i,
+  ],
+  [
+    'a deletion that an earlier version has ended',
+    diagnose([{ ...deletion, code: 'unknown' }]),
+    /retry/i,
+  ],
   ['a second backup at once', diagnose([{ ...running, type: 'backup' }], overdue), backUp],
   [
     'a backup while uploads fail',
@@ -254,13 +267,7 @@ const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
   ],
   ['a backup without its plugin', diagnose([], { ...overdue, operator: 'cloudnative-pg' }), backUp],
   ['a backup of a halted database', diagnose([], { ...unrestorable, ...halted }), backUp],
-  ['a restore without a backup', diagnose([], { ...lost, ...scheduled(null) }), /db restore/],
-  [
-    'a restore to an invalid name',
-    diagnose([], { ...lost, ...scheduled(ago(9)) }),
-    /db restore \S+ [A-Z]/,
-  ],
-  ['a recreation without volumes', diagnose([], lost), /recreate,/],
+  ['a restore without a backup', diagnose([], { ...lost, ...scheduled(null) }), /\brestore,/],
   [
     'logs from a lost node',
     diagnose([], { health: 'unhealthy', healthReason: 'NodeNotResponding' }),
@@ -272,22 +279,50 @@ it.each(deadEnds)('does not suggest %s', (_name, diagnosis, suggestion) => {
   expect(`${formatActions(diagnosis)}, ${diagnosis.advice}`).not.toMatch(suggestion);
 });
 
+it('only suggests a recreation without volumes under a condition, and a valid name for a restore', () => {
+  const recreate = { action: 'recreate', label: expect.any(String), condition: expect.any(String) };
+  expect(diagnose([], lost).next[0]).toEqual(recreate);
+  expect(diagnose([], { ...lost, ...scheduled(ago(9)) }).next.slice(0, 2)).toEqual([
+    expect.objectContaining({ action: 'restore', copy: 'orders-restored' }),
+    recreate,
+  ]);
+});
+
+it.each([
+  ['stop-rejected', 'warning operation-failed'],
+  ['unknown', healthy],
+  ['operator-failed', healthy],
+] as const)('diagnoses a cancelled operation that has failed with %s', (code, state) => {
+  expect(formatState(diagnose([operation({ code, isCancelled: true })]))).toBe(state);
+});
+
+it('shows the steps of a failed operation, and never starts with a deletion', () => {
+  const diagnosis = diagnose([operation({ type: 'resume', code: 'volumes-lost' })]);
+  expect(formatActions(diagnosis)).toContain('backups, delete');
+  for (const code of Object.keys(operationCodes).filter(isOperationCode)) {
+    const next = suggestAfter(code, toDatabase({}));
+    expect(next[0]?.action).not.toBe('delete');
+    expect(next.filter(({ action, condition }) => action === 'delete' && !condition)).toEqual([]);
+  }
+});
+
 it('suggests more space for a full disk, whatever hangs, but not for a WAL volume', () => {
   const full = { health: 'degraded', healthReason: 'DiskFull' } as const;
   const hanging = operation({ status: 'running', step: 'progressing', isSettled: false });
   expect(diagnose([hanging], full)).toMatchObject({
     state: 'disk-full',
     severity: 'critical',
-    advice: expect.stringContaining('`windlass db grow orders --storage 15Gi`'),
+    next: [{ action: 'grow', storage: '15Gi' }, { action: 'events' }, { action: 'runbook' }],
   });
-  expect(diagnose([{ ...hanging, type: 'grow' }], full).advice).not.toContain('windlass');
+  expect(formatActions(diagnose([{ ...hanging, type: 'grow' }], full))).not.toMatch(/grow|cancel/);
   const wal = { ...full, healthReason: 'WalVolumeFull' };
-  expect(diagnose([], wal).advice).toBe(findConflict({ type: 'grow' }, toDatabase(wal)));
+  expect(diagnose([], wal).advice).toBe(findConflict({ type: 'grow' }, toDatabase(wal))?.text);
 });
 
 it('does not suggest halting a halted database instead of deleting it', () => {
   const database = toDatabase({ ...halted, operator: 'cloudnative-pg' });
-  expect(findConflict({ type: 'delete' }, database)).not.toContain('db halt');
+  const next = findConflict({ type: 'delete' }, database)?.next;
+  expect(next?.map(({ action }) => action)).toEqual(['backups', 'delete']);
 });
 
 it('words each case as in the snapshot', async () => {

@@ -24,16 +24,10 @@ import {
 import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { adviseWhileRunning } from '../operations/explain-wait.ts';
-import { stopRejected, wasStopped } from '../operations/queue.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
-import {
-  backUp,
-  checkArchiving,
-  checkBackupStore,
-  checkSchedule,
-  showBackups,
-} from './backup-findings.ts';
-import { canSuggestBackup, needsRepairFirst } from './can-suggest.ts';
+import { type Advice, steps, suggestAfter } from './advice.ts';
+import { checkArchiving, checkBackupStore, checkSchedule } from './backup-findings.ts';
+import { canSuggestBackup, mayHaveLackedBackup, needsRepairFirst } from './can-suggest.ts';
 import { describeOperation, summarizeOperation } from './describe-operation.ts';
 import { checkHealth, suggestEvents, suggestResume } from './health-finding.ts';
 import { checkRestore, checkRestoreOverdue, toCopyFinding } from './restore-findings.ts';
@@ -52,13 +46,12 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
     return toDiagnosis({ ...identity, stillWorks: null }, toCopyFinding(database), []);
   const context = { ...facts, nowMs };
   const health = checkHealth(context);
-  const stuck = checkStuckOperation(context);
   const [main = health, ...others] = [
     health.severity === 'critical' ? health : null,
     checkConnections(context),
     checkDiskFilling(context),
     health.severity === 'warning' ? health : null,
-    stuck,
+    checkStuckOperation(context),
     // Without its namespace, nothing else can be repaired.
     ...(database.healthReason === namespaceDeletedReason
       ? []
@@ -78,9 +71,10 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
   const subject = { ...identity, stillWorks };
   const needsSpace = main.state === 'disk-full' || main.state === 'disk-filling';
   // Whatever else would help has to wait behind a stuck operation, except for more space.
-  const wayOut = !needsSpace && stuck?.advice !== undefined && { advice: stuck.advice };
-  const next = [...suggestResume(context), ...(main.next ?? [])];
-  const diagnosis = toDiagnosis(subject, { ...main, ...wayOut, next }, others);
+  const wayOut = needsSpace ? null : adviseOnStuckOperation(context);
+  const next = [...suggestResume(context), ...(main.next ?? []), ...(wayOut?.next ?? [])];
+  const advice = wayOut !== null && { advice: wayOut.text };
+  const diagnosis = toDiagnosis(subject, { ...main, ...advice, next }, others);
   if (lastRestoredAt === null || database.restoreFailedAt !== null) return diagnosis;
   return addCause(diagnosis, `Last proven restore: ${formatSince(lastRestoredAt, nowMs)} ago`);
 }
@@ -154,7 +148,7 @@ function describeAvailability(database: Database, main: Finding): string | null 
 }
 
 /** An operation that doesn't start, or that has run for minutes. */
-function checkStuckOperation({ database, operations, nowMs }: Context): Finding | null {
+function findStuckOperation({ operations, nowMs }: Context) {
   const open = operations.filter(({ isSettled }) => !isSettled);
   const oldest = open.findLast(({ status }) => status !== 'queued') ?? open.at(-1);
   if (oldest === undefined) return null;
@@ -162,21 +156,34 @@ function checkStuckOperation({ database, operations, nowMs }: Context): Finding 
   const isOverdue = hasStarted && oldest.deadline.getTime() <= nowMs;
   const since = isOverdue ? oldest.deadline : (oldest.startedAt ?? oldest.createdAt);
   if (!isOverdue && nowMs - since.getTime() < problemThresholds.pendingMs) return null;
+  return { oldest, hasStarted, isOverdue, since, queuedCount: open.length - 1 };
+}
+
+function adviseOnStuckOperation(context: Context): Advice | null {
+  const stuck = findStuckOperation(context);
+  if (stuck === null || !stuck.hasStarted) return null;
+  return adviseWhileRunning(stuck.oldest, context.database, context.nowMs);
+}
+
+function checkStuckOperation(context: Context): Finding | null {
+  const { database, nowMs } = context;
+  const stuck = findStuckOperation(context);
+  if (stuck === null) return null;
+  const { oldest, hasStarted, isOverdue, since, queuedCount } = stuck;
   const age = formatSince(since, nowMs);
   const activity = hasStarted ? 'running' : 'waiting to start';
   const delay = isOverdue ? `is ${age} past its deadline` : `has been ${activity} for ${age}`;
   const reason = oldest.reason === '' ? '' : `: ${oldest.reason}`;
   const suspect = toSuspect(oldest, nowMs);
-  const queued = formatCount(open.length - 1, 'operation is', 'operations are');
+  const queued = formatCount(queuedCount, 'operation is', 'operations are');
   return {
     severity: 'warning',
     state: 'operation-stuck',
     since,
     title: `The ${oldest.type} operation ${hasStarted && !isOverdue ? 'may be' : 'is'} stuck`,
     summary: `It ${delay}${reason}`,
-    causes: [suspect.text, ...(open.length > 1 ? [`${queued} queued behind it`] : [])],
+    causes: [suspect.text, ...(queuedCount > 0 ? [`${queued} queued behind it`] : [])],
     suspect,
-    ...(hasStarted && { advice: adviseWhileRunning(oldest, database, nowMs) }),
     next: [...suggestEvents(database), runbook('operation-stuck')],
   };
 }
@@ -218,6 +225,7 @@ function listFailedOperations(context: Context): readonly Finding[] {
         ...(advice !== null && { advice }),
         next: [
           ...suggestEvents(database),
+          ...suggestAfter(operation.code, database),
           ...(isRetryable && advice === null ? [retry] : []),
           runbook('operation-failed'),
         ],
@@ -227,18 +235,20 @@ function listFailedOperations(context: Context): readonly Finding[] {
 
 /** Null if a retry is the next step. */
 function adviseBeforeRetry(operation: Operation, context: Context): string | null {
-  const { id, type } = operation;
+  const { id, type, code } = operation;
   // A retry would do what the stop has prevented, such as deleting data that has no backup.
-  if (wasStopped(operation))
+  if (code === 'dependency-failed')
     return `Request the ${type} again only after the operation that it depends on has succeeded.`;
+  if (mayHaveLackedBackup(operation))
+    return `Before you request the ${type} again, check that any backup before it has succeeded.`;
   if (!needsRepairFirst(operation, context)) return null;
   return `Fix the cause first. Then retry the operation ${id}.`;
 }
 
 function hasFailed(operation: Operation, database: Database): boolean {
-  const { status, type, isSettled, change, createdAt } = operation;
+  const { status, code, type, isSettled, change, createdAt } = operation;
   // Nobody wants it any more: it was cancelled, or a newer file has withdrawn it.
-  if (operation.isCancelled && !operation.reason.startsWith(stopRejected)) return false;
+  if (operation.isCancelled && code !== 'stop-rejected') return false;
   // A scheduled backup has succeeded since.
   if (type === 'backup' && database.lastBackupAt !== null && database.lastBackupAt > createdAt)
     return false;
@@ -290,7 +300,11 @@ function checkBackups(context: Context): Finding | null {
     causes: [
       `${missed < missedBackupsMin ? 'The first backup' : `${count} backups in a row`} failed or did not start`,
     ],
-    next: [showBackups, ...(canSuggestBackup(context) ? [backUp] : []), runbook('backups-missing')],
+    next: [
+      steps.showBackups,
+      ...(canSuggestBackup(context) ? [steps.backUp] : []),
+      runbook('backups-missing'),
+    ],
   };
 }
 

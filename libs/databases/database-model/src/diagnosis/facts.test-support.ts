@@ -11,6 +11,8 @@ export const operation = (fields: Partial<Operation> = {}): Operation => ({
   change: { replicas: 3 },
   origin: 'user',
   status: 'failed',
+  code: 'failed',
+  parameters: {},
   reason: 'no space',
   step: 'ended',
   removesData: false,

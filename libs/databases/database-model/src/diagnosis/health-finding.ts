@@ -1,5 +1,5 @@
 /** The finding about a database's health: whether it is a problem, and what the user can do. */
-import { type NextStep, shortenUserName, shortName, toNameArguments } from '@windlass/base';
+import { type NextStep, shortenUserName } from '@windlass/base';
 import {
   capitalize,
   describeDeletedNamespace,
@@ -15,8 +15,7 @@ import {
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { noQuorumReason, noStandbyReason } from '../drivers/instances.ts';
 import { isCreation } from '../spec/index.ts';
-import { adviseCreateAgain, adviseRecreate } from './advice.ts';
-import { showBackups } from './backup-findings.ts';
+import { adviseCreateAgain, adviseRecreate, steps } from './advice.ts';
 import { canSuggest } from './can-suggest.ts';
 import { describeOperation } from './describe-operation.ts';
 import { checkDiskFull } from './disk-full-finding.ts';
@@ -48,13 +47,15 @@ export function checkHealth(context: Context): Finding {
 }
 
 function describeDeleted(database: Database): Finding {
+  const { text, next } = adviseCreateAgain(database);
   return {
     severity: 'none',
     state: 'deleted',
     since: null,
     title: 'Deleted',
     summary: 'Its data is retained, and is reused if you create the database again',
-    advice: adviseCreateAgain(database),
+    advice: text,
+    next,
   };
 }
 
@@ -69,8 +70,8 @@ function describeWithoutNamespace(context: Context): Finding {
       'If you have restored the namespace with its volumes, recreate the database instead of deleting it',
     ],
     ...(database.deletionProtection && {
-      advice: `Before you can delete it, run \`windlass db unprotect ${toNameArguments(database.name)}\``,
-      next: [],
+      advice: 'Before you can delete it, turn off its deletion protection',
+      next: [steps.unprotect],
     }),
   };
 }
@@ -123,10 +124,7 @@ function chooseRemedy(
   const { health, healthReason } = database;
   if (health === 'missing') return chooseRemedyForMissing(context);
   if (healthReason === noStandbyReason || healthReason === noQuorumReason)
-    return {
-      advice: adviseWithoutStandbys(database),
-      next: [showEvents, runbook('database-unhealthy')],
-    };
+    return chooseRemedyWithoutStandbys(database);
   // Logs are read from the node.
   const hasLog = health === 'degraded' || !isNodeReason(healthReason);
   const next = [
@@ -138,25 +136,38 @@ function chooseRemedy(
   return { advice: "If its pod can't start with the new size, send another resize.", next };
 }
 
-function adviseWithoutStandbys({ name, healthReason }: Database): string {
-  const turnOff = `\`windlass db scale ${toNameArguments(name)} --synchronous=false\``;
-  return healthReason === noStandbyReason
-    ? `Writes continue as soon as one standby is back. To accept them without a second copy, run ${turnOff}.`
-    : `It recovers when the primary or all standbys are back. As a last resort, ${turnOff} allows a failover that can lose writes.`;
+function chooseRemedyWithoutStandbys({ healthReason }: Database): Pick<Finding, 'advice' | 'next'> {
+  const hasPrimary = healthReason === noStandbyReason;
+  const advice = hasPrimary
+    ? 'Writes continue as soon as one standby is back. To accept them without a second copy, turn off synchronous replication.'
+    : 'It recovers when the primary or all standbys are back. As a last resort, turn off synchronous replication. That allows a failover that can lose writes.';
+  const turnOff: NextStep = {
+    action: 'turn-off-synchronous',
+    label: 'Turn off synchronous replication',
+    condition: hasPrimary ? 'only if writes need no second copy' : 'only as a last resort',
+  };
+  return { advice, next: [showEvents, turnOff, runbook('database-unhealthy')] };
 }
 
 function chooseRemedyForMissing(context: Context): Pick<Finding, 'advice' | 'next'> {
   const { database, operations } = context;
-  const { name, namespace, healthReason, operator, spec, adopted, lastBackupAt } = database;
+  const { name, healthReason, operator, spec, adopted, lastBackupAt } = database;
   const page = runbook('database-unhealthy');
   // CloudNativePG deletes the volumes together with the resource.
   const hasLostVolumes = operator === 'cloudnative-pg' && healthReason === 'NotFound';
-  const ifKept = adopted?.isForeign ? '' : ' If its volumes were kept, `db recreate` uses them.';
+  const ifKept = adopted?.isForeign ? '' : ' If its volumes were kept, recreate it with them.';
+  const recreateIfKept = canSuggest('recreate', context)
+    ? [{ ...steps.recreate, condition: 'if its volumes were kept' }]
+    : [];
   if (hasLostVolumes && lastBackupAt !== null) {
-    const advice = `To get its data from the backups, run \`windlass db restore ${shortName(name)} ${toRestoredName(name)} -n ${namespace}\`.${ifKept}`;
-    return { advice, next: [page] };
+    const advice = `To get its data from the backups, restore it under another name.${ifKept}`;
+    const restore = { action: 'restore', label: 'Restore', copy: toRestoredName(name) } as const;
+    return { advice, next: [restore, ...recreateIfKept, page] };
   }
-  if (adopted?.isForeign) return { advice: adviseRecreate(database) };
+  if (adopted?.isForeign) {
+    const { text, next } = adviseRecreate(database);
+    return { advice: text, next };
+  }
 
   // After a failed creation, the finding about that operation has the next steps.
   const [newest] = operations;
@@ -167,10 +178,10 @@ function chooseRemedyForMissing(context: Context): Pick<Finding, 'advice' | 'nex
   if (hasLostVolumes) {
     const advice = `CloudNativePG deletes the volumes with the resource, and no backup is known.${ifKept} Otherwise, delete the database with its data.`;
     // The reconciler may not have seen the first backup yet.
-    return { advice, next: spec.backupSchedule === null ? [page] : [showBackups, page] };
+    const backups = spec.backupSchedule === null ? [] : [steps.showBackups];
+    return { advice, next: [...backups, ...recreateIfKept, page] };
   }
-  const recreate = { action: 'recreate', label: 'Recreate with existing data' } as const;
-  return { next: [...suggestEvents(database), recreate, page] };
+  return { next: [...suggestEvents(database), steps.recreate, page] };
 }
 
 /** A database without an operator has no objects in the cluster, and so no events. */
@@ -181,5 +192,5 @@ export function suggestEvents({ operator }: Database): readonly NextStep[] {
 /** A halt is intended, so it only needs a remedy if a deployment still uses the database. */
 export function suggestResume(context: Context): readonly NextStep[] {
   const isMissed = context.database.health === 'halted' && context.isNeeded === true;
-  return isMissed && canSuggest('resume', context) ? [{ action: 'resume', label: 'Resume' }] : [];
+  return isMissed && canSuggest('resume', context) ? [steps.resume] : [];
 }

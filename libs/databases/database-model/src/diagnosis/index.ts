@@ -1,6 +1,16 @@
 /** What is wrong with a database. Read next: diagnose.ts. */
 
-export { adviseCreateAgain, adviseRecreate } from './advice.ts';
+export {
+  type Advice,
+  advise,
+  adviseCreateAgain,
+  adviseMissingLogin,
+  adviseRecreate,
+  prepend,
+  steps,
+  suggestAfter,
+  toAdvice,
+} from './advice.ts';
 export { archivingGraceMs } from './backup-findings.ts';
 export { describeOperation, summarizeOperation } from './describe-operation.ts';
 export { describeLastRestore, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';

@@ -1,8 +1,8 @@
 /** Findings about restores that have failed, or haven't been proven for too long. */
-import { formatCount, toNameArguments } from '@windlass/base';
+import { formatCount } from '@windlass/base';
 import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
 import { describeCopy, hasDeclinedBackups } from '../spec/index.ts';
-import { backUp, showBackups } from './backup-findings.ts';
+import { steps } from './advice.ts';
 import { canSuggestBackup } from './can-suggest.ts';
 import type { Context, Database } from './types.ts';
 
@@ -28,10 +28,16 @@ function getOverdueAtMs({ verifyEveryDays, verifySince, lastRestoredAt }: Databa
   return sinceMs + missedIntervalsMin * (verifyEveryDays ?? Infinity) * dayMs;
 }
 
+const verify = {
+  action: 'verify',
+  label: 'Start a restore test',
+  condition: 'after the backup has succeeded',
+} as const;
+
 export function checkRestore(context: Context): Finding | null {
   const { database, nowMs } = context;
   if (findRestoreWarning(database, nowMs) !== 'failed') return null;
-  const { name, restoreFailedAt: since, restoreFailure } = database;
+  const { restoreFailedAt: since, restoreFailure } = database;
   const canBackUp = canSuggestBackup(context);
   return {
     severity: 'warning',
@@ -41,9 +47,9 @@ export function checkRestore(context: Context): Finding | null {
     summary: restoreFailure,
     causes: since === null ? [] : [`That was ${formatSince(since, nowMs)} ago`],
     advice: canBackUp
-      ? `Take a new backup. The warning ends when \`windlass db verify ${toNameArguments(name)}\` succeeds.`
+      ? 'Take a new backup. The warning ends when a restore test succeeds.'
       : 'Once the database runs and its backups work, take a new backup and verify it',
-    next: [...(canBackUp ? [backUp] : []), runbook('backups-missing')],
+    next: [...(canBackUp ? [steps.backUp, verify] : []), runbook('backups-missing')],
   };
 }
 
@@ -60,7 +66,7 @@ export function checkRestoreOverdue({ database, nowMs }: Context): Finding | nul
     causes:
       restoreTest?.status === 'skipped' ? [`The last test was skipped. ${restoreTest.reason}`] : [],
     advice: 'Windlass keeps trying. The warning ends when a test succeeds.',
-    next: [showBackups, runbook('backups-missing')],
+    next: [steps.showBackups, ...(restoreTest?.next ?? []), runbook('backups-missing')],
   };
 }
 

@@ -1,5 +1,6 @@
 /** The fields of databases and operations that a diagnosis needs. The store's records add more. */
 import type { FinalStatus } from '../operations/next-step.ts';
+import type { OperationCode, OperationParameters } from '../operations/operation-codes.ts';
 import type {
   Adopted,
   DatabaseHealth,
@@ -79,7 +80,10 @@ export type Operation = {
   readonly removesData: boolean;
   /** A user has cancelled it, or a PUT has withdrawn it after its failure. */
   readonly isCancelled: boolean;
-  /** For users: why it finished, or what it is waiting for. */
+  /** Why it finished. Null until `endedAt` is set, and then it never changes. */
+  readonly code: OperationCode | null;
+  readonly parameters: OperationParameters;
+  /** For users: why it finished, or what it is waiting for. No decision reads it. */
   readonly reason: string;
   /**
    * Workers have stopped checking it, so the next operation can start. An overdue one isn't settled

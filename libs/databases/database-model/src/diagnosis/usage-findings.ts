@@ -24,6 +24,7 @@ export function checkDiskFilling(context: Context): Finding | null {
   const { database, nowMs } = context;
   const disk = findLastDisk(database);
   if (disk === null || !isDiskFilling(database) || isDiskFull(database)) return null;
+  const { text, next } = adviseGrow(context);
   return {
     severity: 'warning',
     state: 'disk-filling',
@@ -31,8 +32,8 @@ export function checkDiskFilling(context: Context): Finding | null {
     title: `The disk is ${disk.usedPercent}% full`,
     summary: 'PostgreSQL stops when no space is left',
     causes: explainDiskUsage(database, nowMs),
-    advice: adviseGrow(context),
-    next: [runbook('disk-full')],
+    advice: text,
+    next: [...next, runbook('disk-full')],
   };
 }
 
@@ -93,8 +94,14 @@ export function addUsage(diagnosis: Diagnosis, database: Database, nowMs: number
   const disk = isDiskFilling(database)
     ? explainDiskUsage(database, nowMs)
     : [describeLastDisk(database, nowMs)];
-  const lines = [...disk, describeLastActivity(database, nowMs), ...(note === null ? [] : [note])];
-  const added = lines.filter((line) => !diagnosis.causes.includes(line));
+  const isAboutDisk = diagnosis.state === 'disk-full' || diagnosis.state === 'disk-filling';
+  const showsDisk = isAboutDisk && findLastDisk(database) !== null;
+  const showsActivity = diagnosis.state === 'connections-exhausted';
+  const added = [
+    ...(showsDisk ? [] : disk),
+    ...(showsActivity ? [] : [describeLastActivity(database, nowMs)]),
+    ...(note === null ? [] : [note]),
+  ];
   return { ...diagnosis, causes: [...diagnosis.causes, ...added] };
 }
 

@@ -131,7 +131,7 @@ function read(source: RestoreSource, copy: RestoreInput, logs: readonly string[]
     .find((line) => line.includes('insufficient parameter settings'));
   if (pause !== undefined) {
     const detail = asString(field(parseJson(pause), 'record', 'detail'));
-    const reason = `The restore failed: ${detail} Delete this database, and restore it again with at least that value in --config.`;
+    const reason = `The restore failed: ${detail} Delete this database, and restore it again with at least that value in its config.`;
     return { kind: 'failed', reason };
   }
   const isQuiet = (log: string) =>

@@ -21,6 +21,7 @@ export type {
 } from './driver.ts';
 export { parseJson } from './fields.ts';
 export { fullDiskReasons } from './full-disk.ts';
+export { healthReasons } from './health-reasons.ts';
 export {
   checkInstances,
   checkStandbys,

@@ -36,7 +36,7 @@ export function shouldBeRunning(health: DatabaseHealth): boolean {
   return health !== DatabaseHealth.Missing && health !== DatabaseHealth.Halted;
 }
 
-const noPrimary = 'NoPrimary';
+export const noPrimaryReason = 'NoPrimary';
 
 /**
  * Whether a database is down if none of its pods is found. KubeDB may label its pods in ways that we
@@ -44,7 +44,7 @@ const noPrimary = 'NoPrimary';
  * of the last health shows.
  */
 export function expectsPods(operator: string, lastReason = ''): boolean {
-  const hasFoundPodsBefore = lastReason === noPrimary || isNodeReason(lastReason);
+  const hasFoundPodsBefore = lastReason === noPrimaryReason || isNodeReason(lastReason);
   return operator === 'cloudnative-pg' || hasFoundPodsBefore;
 }
 
@@ -71,7 +71,8 @@ export function checkInstances(reported: State, instances: readonly Pod[], nowMs
     return { ...nodeProblem, health: isUnhealthy ? reported.health : DatabaseHealth.Degraded };
   }
   if (nodeProblem !== null) return toOutage(nodeProblem.reason, nodeProblem.message);
-  if (hasOperatorMissedOutage(reported, pods, nowMs)) return toOutage(noPrimary, reported.message);
+  if (hasOperatorMissedOutage(reported, pods, nowMs))
+    return toOutage(noPrimaryReason, reported.message);
   return reported;
 }
 

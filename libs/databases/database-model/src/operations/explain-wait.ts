@@ -1,5 +1,14 @@
 /** Tells users what an operation waits for, and how to get past it. */
-import { formatAge, toNameArguments } from '@windlass/base';
+import { formatAge, type NextStep } from '@windlass/base';
+import { showEvents } from '@windlass/diagnosis';
+import {
+  type Advice,
+  advise,
+  type NamedDatabase,
+  prepend,
+  steps,
+  toAdvice,
+} from '../diagnosis/advice.ts';
 import type { Database } from '../diagnosis/types.ts';
 import { isDiskFull } from '../drivers/full-disk.ts';
 import { OperationType } from '../spec/operations.ts';
@@ -15,83 +24,110 @@ import {
 import { operationRules } from './types/index.ts';
 
 /** What the user can do if this unsettled operation doesn't finish. */
-export function describeWayOut(operation: QueueEntry, name: string, nowMs: number): string {
-  const { id, type } = operation;
+export function describeWayOut(
+  operation: QueueEntry,
+  database: NamedDatabase,
+  nowMs: number,
+): Advice {
+  const { type } = operation;
   const { stoppable, isCorrectable } = operationRules[type].queue;
   const correct = isCorrectable ? 'If a value is wrong, apply the corrected file. ' : '';
   if (canCancel(operation, nowMs))
-    return `${correct}To stop the ${type}, run \`windlass db cancel ${id}\`.`;
-  if (operation.status === 'queued') return `${correct}The volumes are already being expanded.`;
-  if (stoppable !== 'never') return `${correct}Once it has run for two minutes, you can cancel it.`;
+    return { text: `${correct}To stop the ${type}, cancel it.`, next: [toCancelStep(operation)] };
+  if (operation.status === 'queued')
+    return toAdvice(`${correct}The volumes are already being expanded.`);
+  if (stoppable !== 'never')
+    return toAdvice(`${correct}Once it has run for two minutes, you can cancel it.`);
   if (type === OperationType.Delete)
-    return "If it doesn't finish, ask an admin to check the finalizers of its resource and volumes.";
-  const remove = `\`windlass db delete ${toNameArguments(name)} --delete-data\``;
-  return type === OperationType.Create
-    ? `If it can't start with its values, remove it and any data with ${remove}, then apply the corrected file.`
-    : `Stopping it could damage the data. If it hangs, fix the cause that the database's events show. As a last resort, restore a backup under another name, then run ${remove}.`;
+    return toAdvice(
+      "If it doesn't finish, ask an admin to check the finalizers of its resource and volumes.",
+    );
+  const text =
+    type === OperationType.Create
+      ? "If it can't start with its values, delete it with any data, then apply the corrected file."
+      : "Stopping it could damage the data. If it hangs, fix the cause that the database's events show. As a last resort, restore a backup under another name, then delete this database with its data.";
+  const condition =
+    type === OperationType.Create
+      ? "only if it can't start with its values"
+      : 'only as a last resort, after you have restored a backup';
+  return advise(database, text, [showEvents, { ...steps.deleteData, condition }]);
+}
+
+export function toCancelStep({ id, type }: Pick<QueueEntry, 'id' | 'type'>): NextStep {
+  return { action: 'cancel', label: `Cancel the ${type}`, id };
 }
 
 /** For a user who only watches. Updates and restores can take long, so it suggests no deletion before their deadline. */
 export function adviseWhileRunning(
   operation: QueueEntry,
-  { name, spec }: Pick<Database, 'name' | 'spec'>,
+  database: Database,
   nowMs: number,
-): string {
+): Advice {
   const { type, endedAt } = operation;
-  const restores = type === OperationType.Create && spec.restoredFrom !== null;
+  const restores = type === OperationType.Create && database.spec.restoredFrom !== null;
   const mayTakeLong = (restores || type === OperationType.Update) && endedAt === null;
   return mayTakeLong && !canCancel(operation, nowMs)
-    ? "With a lot of data, this takes long. If it hangs, fix the cause that the database's events show."
-    : describeWayOut(operation, name, nowMs);
+    ? toAdvice(
+        "With a lot of data, this takes long. If it hangs, fix the cause that the database's events show.",
+      )
+    : describeWayOut(operation, database, nowMs);
 }
 
 /** The first operation of the queue with its way out, if it is stuck. Otherwise null. */
 export function describeStuck(
   [first]: readonly QueueEntry[],
-  name: string,
+  database: NamedDatabase,
   nowMs: number,
-): string | null {
+): Advice | null {
   if (first === undefined || !isStuck(first, nowMs)) return null;
-  const sinceMs = (first.startedAt ?? first.deadline).getTime();
-  return `The ${first.type} operation has been running for ${formatAge(nowMs - sinceMs)}. ${describeWayOut(first, name, nowMs)}`;
+  const age = formatAge(nowMs - (first.startedAt ?? first.deadline).getTime());
+  const state = `The ${first.type} operation has been running for ${age}.`;
+  return prepend(state, describeWayOut(first, database, nowMs));
 }
 
-/** What to add to the reason of an operation. Empty if it neither waits, nor delays others, nor is stuck. */
+/** What to add to the reason of an operation. Null if it neither waits, nor delays others, nor is stuck. */
 export function explainWait(
   id: string,
   queue: readonly QueueEntry[],
   database: Database,
   nowMs: number,
-): string {
-  const { name, spec } = database;
+): Advice | null {
+  const { spec } = database;
   const [first, ...later] = queue;
   const operation = queue.find((each) => each.id === id);
-  if (first === undefined || operation === undefined) return '';
+  if (first === undefined || operation === undefined) return null;
   const waitFor = (blocker: QueueEntry) =>
-    `It waits for the ${blocker.type} operation. ${describeWayOut(blocker, name, nowMs)}`;
+    prepend(
+      `It waits for the ${blocker.type} operation.`,
+      describeWayOut(blocker, database, nowMs),
+    );
   if (operation !== first && isDeletion(operation)) {
     const holder = queue.find(
       (each) => operationRules[each.type].queue.holdsDeletion && !each.isCancelled,
     );
-    return holder === undefined ? '' : waitFor(holder);
+    return holder === undefined ? null : waitFor(holder);
   }
   if (findEarlyStart(first, later, database, nowMs) === operation)
     return explainEarlyStart(first, database, nowMs);
   const isEnding = findInterruption(first, later, spec, nowMs) !== null;
-  if (first.status === 'queued' || isEnding) return '';
+  if (first.status === 'queued' || isEnding) return null;
   if (findCorrection(first, later, spec) !== null)
-    return `Unless the running ${first.type} finishes within two minutes of its start, the later one replaces it.`;
-  const advice = adviseWhileRunning(first, { name, spec }, nowMs);
+    return toAdvice(
+      `Unless the running ${first.type} finishes within two minutes of its start, the later one replaces it.`,
+    );
+  const advice = adviseWhileRunning(first, database, nowMs);
   if (operation !== first)
     return isStuck(first, nowMs)
       ? waitFor(first)
-      : `It waits for the ${first.type} operation. ${advice}`;
+      : prepend(`It waits for the ${first.type} operation.`, advice);
   const needsAdvice = later.length > 0 || isStuck(first, nowMs);
-  return needsAdvice ? `The ${first.type} is still running. ${advice}` : '';
+  return needsAdvice ? prepend(`The ${first.type} is still running.`, advice) : null;
 }
 
-function explainEarlyStart(running: QueueEntry, database: Database, nowMs: number): string {
+function explainEarlyStart(running: QueueEntry, database: Database, nowMs: number): Advice {
   const text = `It expands the volumes ahead of the queue, and finishes after the ${running.type} operation.`;
   const mayHaveOtherCause = isStuck(running, nowMs) && !isDiskFull(database);
-  return mayHaveOtherCause ? `${text} ${adviseWhileRunning(running, database, nowMs)}` : text;
+  return mayHaveOtherCause
+    ? prepend(text, adviseWhileRunning(running, database, nowMs))
+    : toAdvice(text);
 }

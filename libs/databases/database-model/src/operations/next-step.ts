@@ -16,6 +16,7 @@
 
 import { unreachable } from '@windlass/base';
 import { RequestPhase, type RequestReading } from '../spec/index.ts';
+import type { OperationCode } from './operation-codes.ts';
 
 /** The result of an operation, as its user sees it. */
 export const FinalStatus = {
@@ -32,6 +33,11 @@ export type FinalStatus = (typeof FinalStatus)[keyof typeof FinalStatus];
 
 /** The statuses of an operation that went wrong, and that nobody has cancelled or replaced. */
 export const failureStatuses: readonly string[] = [FinalStatus.Failed, FinalStatus.Deadline];
+
+/** A failure only lacks a code if an earlier version has saved it as the operation's last step. */
+export function toResultCode(status: FinalStatus, code?: OperationCode): OperationCode {
+  return code ?? (status === FinalStatus.Failed ? 'unknown' : status);
+}
 
 /** The database's resource in the cluster. terminating: it is being deleted. */
 type ResourceState = 'absent' | 'terminating' | 'present';
@@ -105,6 +111,8 @@ export type Step =
   | {
       readonly kind: 'end';
       readonly status: FinalStatus;
+      /** Only a failure needs one: see `toResultCode`. */
+      readonly code?: OperationCode;
       readonly reason: string;
       /** Its correction runs next, and inherits the fields that it doesn't set itself. */
       readonly isCorrected?: boolean;
@@ -127,7 +135,7 @@ export function nextStep(observation: Observation): Step {
 }
 
 function nextRequestStep(observation: Observation, request: RequestReading | null): Step {
-  if (observation.resource !== 'present') return missing;
+  if (observation.resource !== 'present') return failAsMissing(observation);
   if (request === null) return nextStepWithoutRequest(observation);
   const { phase, message } = request;
   switch (phase) {
@@ -138,9 +146,9 @@ function nextRequestStep(observation: Observation, request: RequestReading | nul
     case RequestPhase.Successful:
       return done;
     case RequestPhase.Failed:
-      return finish(FinalStatus.Failed, `The operator failed: ${message || 'no reason given'}`);
+      return failWith('operator-failed', `The operator failed: ${message || 'no reason given'}`);
     case RequestPhase.Denied:
-      return finish(FinalStatus.Failed, `The request was denied: ${message || 'no reason given'}`);
+      return failWith('write-rejected', `The request was denied: ${message || 'no reason given'}`);
     case RequestPhase.Skipped:
       return observation.isReached
         ? done
@@ -186,9 +194,9 @@ function nextChangeStep(
   if (creates && isWritten && observation.isHaltedByOthers)
     return reportDeadline(observation) ?? resume;
   if (observation.isReached) return done;
-  if (failure !== null) return finish(FinalStatus.Failed, `The operator failed: ${failure}`);
+  if (failure !== null) return failWith('operator-failed', `The operator failed: ${failure}`);
   // A creation has no earlier values to go back to.
-  if (rejection !== null && creates) return finish(FinalStatus.Failed, rejection);
+  if (rejection !== null && creates) return failWith('failed', rejection);
   if (rejection !== null) {
     return {
       kind: 'restore-config',
@@ -200,11 +208,12 @@ function nextChangeStep(
     return stop(observation) ?? reportDeadline(observation) ?? usual;
   }
   if (observation.wasSubmitted) {
-    return stop(observation) ?? (creates ? missing : changeReverted);
+    return stop(observation) ?? (creates ? failAsMissing(observation) : changeReverted);
   }
   const earlyFinish = finishBeforeStart(observation) ?? stop(observation);
   if (earlyFinish !== null) return earlyFinish;
-  return creates || observation.resource === 'present' ? { kind: 'change-resource' } : missing;
+  const canWrite = creates || observation.resource === 'present';
+  return canWrite ? { kind: 'change-resource' } : failAsMissing(observation);
 }
 
 /** Once a deletion has started, it can't be cancelled, and always continues to the end. */
@@ -232,18 +241,21 @@ const resume: Step = { kind: 'resume-resource' };
 const done: Step = { kind: 'end', status: FinalStatus.Done, reason: '' };
 export const cancelledBeforeStart = 'The operation was cancelled before it started.';
 const cancelled: Step = finish(FinalStatus.Cancelled, cancelledBeforeStart);
-const requestDeleted: Step = finish(
-  FinalStatus.Failed,
+const requestDeleted: Step = failWith(
+  'changed-outside',
   'The request to the operator was deleted outside of Windlass.',
 );
-const changeReverted: Step = finish(
-  FinalStatus.Failed,
+const changeReverted: Step = failWith(
+  'changed-outside',
   'The change was reverted outside of Windlass.',
 );
-const missing: Step = finish(
-  FinalStatus.Failed,
-  'The database no longer exists in the cluster. To restore it with its existing data, use the operation `recreate`.',
-);
+
+function failAsMissing({ wasSubmitted }: Observation): Step {
+  return failWith(
+    wasSubmitted ? 'changed-outside' : 'resource-missing',
+    'The database no longer exists in the cluster. To restore it with its existing data, use the operation `recreate`.',
+  );
+}
 
 /** Finishes an operation that hasn't started, if it was cancelled or its deadline has passed. Null: it can start. */
 function finishBeforeStart({ isCancelled, isPastDeadline }: Observation): Step | null {
@@ -264,4 +276,8 @@ function reportDeadline({ isPastDeadline, isOverdue }: Observation): Step | null
 
 function finish(status: FinalStatus, reason: string): Step {
   return { kind: 'end', status, reason };
+}
+
+function failWith(code: OperationCode, reason: string): Step {
+  return { kind: 'end', status: FinalStatus.Failed, code, reason };
 }

@@ -2,6 +2,7 @@
  * Why an operation has finished, for programs. Decisions use these codes, and never the sentence in
  * `reason`. The CLI loads this file at startup, so it only imports types.
  */
+import type { OperationType } from '../spec/operations.ts';
 
 /** Valid input was declined, and nothing was tried. */
 const rejections = {
@@ -37,6 +38,18 @@ export const operationCodes = {
 } as const;
 
 export type OperationCode = keyof typeof operationCodes;
+
+export type OperationParameters = {
+  /** For `dependency-failed`: the type of the earlier operation. */
+  readonly dependency?: OperationType;
+};
+
+/** Why an operation fails: for programs, and for its user. */
+export type Problem = { readonly code: OperationCode; readonly reason: string };
+
+export function isOperationCode(code: string): code is OperationCode {
+  return Object.hasOwn(operationCodes, code);
+}
 
 /** Whether valid input was declined before anything was tried. False for a code of a newer API. */
 export function isRejection(code: string): boolean {

@@ -8,17 +8,21 @@ import type { Operation } from '../diagnosis/types.ts';
 import { isCreation, OperationType } from '../spec/operations.ts';
 import type { DatabaseSpec } from '../spec/types.ts';
 import { cancelledBeforeStart, FinalStatus, type Interruption } from './next-step.ts';
+import type { OperationCode, OperationParameters } from './operation-codes.ts';
 import { operationRules } from './types/index.ts';
 
 export type QueueEntry = Omit<
   Operation,
-  'canRetry' | 'origin' | 'createdBy' | 'createdAt' | 'isSettled'
+  'canRetry' | 'origin' | 'createdBy' | 'createdAt' | 'isSettled' | 'code' | 'parameters'
 >;
 
 /** An operation that finishes without a further step. */
 export type Settlement = {
   readonly id: string;
   readonly status: FinalStatus;
+  /** Only a failure needs one: see `toResultCode`. */
+  readonly code?: OperationCode;
+  readonly parameters?: OperationParameters;
   readonly reason: string;
 };
 
@@ -120,23 +124,13 @@ export function stopDependents(
     settlements.push({
       id: each.id,
       status: status === FinalStatus.Superseded ? status : FinalStatus.Failed,
-      reason: describeStop(cause.type),
+      code: 'dependency-failed',
+      parameters: { dependency: cause.type },
+      reason: `It was not started, because it depends on the ${cause.type} operation before it, which did not succeed.`,
     });
   }
   return settlements;
 }
-
-function describeStop(cause: OperationType): string {
-  return `It was not started, because it depends on the ${cause} operation before it, which did not succeed.`;
-}
-
-/** Whether `stopDependents` has ended it. One that fails a precondition has never started either. */
-export function wasStopped({ reason }: Pick<Operation, 'reason'>): boolean {
-  return Object.values(OperationType).some((cause) => reason === describeStop(cause));
-}
-
-/** Begins the reason of an operation whose cancellation or correction has failed. */
-export const stopRejected = 'Kubernetes rejected the attempt to stop it';
 
 /** What follows a new attempt depends on that one instead. */
 function isNewAttempt(later: QueueEntry, earlier: QueueEntry): boolean {

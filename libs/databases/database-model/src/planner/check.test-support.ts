@@ -52,6 +52,8 @@ export function buildOperation(
     startedAt: null,
     deadline: new Date(now.getTime() + 3_600_000),
     timeLeftMs: null,
+    code: null,
+    parameters: {},
     lastStep: null,
     endedAt: null,
     ...change,

@@ -24,7 +24,7 @@ function planExpansion(context: OperationContext): EarlyStart {
   const { id } = operation;
   const problem = findProblem(context, hasStarted(operation) ? [checkRaising] : grow.checks);
   if (problem !== null)
-    return { id, progress: { kind: 'settled', status: 'failed', reason: problem }, writes: [] };
+    return { id, progress: { kind: 'settled', status: 'failed', ...problem }, writes: [] };
   const reason = explainWait(context);
   return {
     id,

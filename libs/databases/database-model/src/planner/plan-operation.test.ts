@@ -68,6 +68,41 @@ describe('the last step', () => {
   });
 });
 
+describe('the code of a failure', () => {
+  const toRequest = (phase: string) => ({
+    postgreses: [ready],
+    postgresopsrequests: [{ metadata, status: { phase } }],
+  });
+
+  it.each([
+    ['operator-failed', buildOperation('restart', stuck), toRequest('Failed')],
+    ['write-rejected', buildOperation('restart', stuck), toRequest('Denied')],
+    ['resource-missing', buildOperation('restart'), {}],
+    ['changed-outside', buildOperation('restart', stuck), {}],
+    ['backups-unavailable', buildOperation('backup'), { postgreses: [ready] }],
+    ['volumes-lost', buildOperation('recreate'), {}],
+  ])('is %s', (code, operation, objects) => {
+    expect(check(onKubeDb, operation, objects).operation).toMatchObject({ status: 'failed', code });
+  });
+
+  it.each([
+    ['write-rejected', buildOperation('restart'), { postgreses: [ready] }],
+    [
+      'failed',
+      buildOperation('restart', { step: 'pending', isCancelled: true }),
+      toRequest('Pending'),
+    ],
+    [
+      'stop-rejected',
+      buildOperation('restart', { ...stuck, isCancelled: true }),
+      toRequest('Progressing'),
+    ],
+  ])('is %s if Kubernetes rejects a write', (code, operation, objects) => {
+    const write = check(onKubeDb, operation, objects).plan.writes.find((each) => 'kind' in each);
+    expect(write?.explainRejection?.('no')).toMatchObject({ code });
+  });
+});
+
 it.each([
   ['superseded', ['add /spec/instances', 'add /spec/enablePDB']],
   ['done', []],

@@ -9,6 +9,7 @@
  *
  * What differs between the types is in their records: see operations/types/rules.ts.
  */
+
 import { unreachable } from '@windlass/base';
 import { attempt } from '../cluster/snapshot.ts';
 import { type ClusterWrite, failOnRejection, toDeletion, toMergePatch } from '../cluster/writes.ts';
@@ -20,8 +21,9 @@ import {
   type Observation,
   type Step,
 } from '../operations/next-step.ts';
+import type { Problem } from '../operations/operation-codes.ts';
 import { readMark, toMarkAnnotations } from '../operations/operation-mark.ts';
-import { findInterruption, stopRejected } from '../operations/queue.ts';
+import { findInterruption } from '../operations/queue.ts';
 import { type Action, type Outcome, toFailure, toProgressing } from '../operations/steps/action.ts';
 import { planSchedule, readArchiveMark } from '../operations/steps/backups.ts';
 import {
@@ -29,6 +31,7 @@ import {
   checkBackupRequirements,
   checkVolumes,
   findProblem,
+  toWriteProblem,
 } from '../operations/steps/checks.ts';
 import {
   isPastDeadline,
@@ -137,10 +140,11 @@ function planStep(context: OperationContext, step: Step): Action {
       return { writes: [], outcome: { kind: 'starting', reason: step.reason } };
     // The next three make no checks. Otherwise, the change of a failed operation could stay.
     case 'withdraw-request':
-      return toProgressing(failOnRejection(planWithdrawal(context), describeRejectedWrite));
+      return toProgressing(requireWrites(context, planWithdrawal(context)));
     case 'restore-config': {
       const writes = context.resource === null ? [] : steps.undo(context);
-      return { ...toFailure(step.failure), writes: failOnRejection(writes, describeRejectedWrite) };
+      const failure = toFailure({ code: 'change-undone', reason: step.failure });
+      return { ...failure, writes: requireWrites(context, writes) };
     }
     case 'stop':
       return planStop(context, step.cause);
@@ -163,7 +167,14 @@ function afterChecks(
   const problem = findProblem(context, [...checks, ...more, checkBackupRequirements]);
   if (problem !== null) return toFailure(problem);
   const { writes, outcome } = act(context);
-  return { writes: failOnRejection(writes, describeRejectedWrite), outcome };
+  return { writes: requireWrites(context, writes), outcome };
+}
+
+/** The operation fails if Kubernetes rejects one of these writes. */
+function requireWrites(context: OperationContext, writes: readonly ClusterWrite[]) {
+  return failOnRejection(writes, (message) =>
+    toWriteProblem(context, describeRejectedWrite(message)),
+  );
 }
 
 /** The operator can't continue, because the database was halted outside of Windlass. */
@@ -196,7 +207,7 @@ function planStop(context: OperationContext, cause: Interruption): Action {
   const writes = [...planWithdrawal(context), ...(undoes ? steps.undo(context) : [])];
   const effect = undoes ? 'Its change was undone.' : 'What the operator has begun is not undone.';
   return {
-    writes: failOnRejection(writes, (message) => `${stopRejected}: ${message}`),
+    writes: failOnRejection(writes, explainRejectedStop),
     outcome: {
       kind: 'end',
       status: cause === 'cancellation' ? 'cancelled' : 'superseded',
@@ -205,6 +216,11 @@ function planStop(context: OperationContext, cause: Interruption): Action {
       isKept: queue.onStop === 'keep',
     },
   };
+}
+
+function explainRejectedStop(message: string): Problem {
+  const reason = `Kubernetes rejected the attempt to stop it: ${message}`;
+  return { code: 'stop-rejected', reason };
 }
 
 function needsUndo(context: OperationContext, isCorrected: boolean): boolean {
@@ -220,21 +236,19 @@ function needsUndo(context: OperationContext, isCorrected: boolean): boolean {
 function planFinish(context: OperationContext, done: Extract<Step, { kind: 'end' }>): Action {
   const { steps, writesSchedule } = operationRules[context.operation.type];
   const own = steps.finish(context);
+  const explainRejection = (message: string) =>
+    toWriteProblem(context, `Kubernetes rejected the backup schedule: ${message}`);
   // Other operations have already taken effect, so they are retried instead of failing.
   const planned = attempt(() => planSchedule(context), writesSchedule ? ['denied'] : []);
-  if (!planned.ok) return toFailure(describeRejectedSchedule(planned.error.message));
+  if (!planned.ok) return toFailure(explainRejection(planned.error.message));
   const schedule = planned.value;
   const scheduleWrites = writesSchedule
-    ? failOnRejection(schedule.writes, describeRejectedSchedule)
+    ? failOnRejection(schedule.writes, explainRejection)
     : schedule.writes;
   return {
     writes: [...own.writes, ...scheduleWrites],
     outcome: { ...done, reason: done.reason || schedule.reason || own.reason },
   };
-}
-
-function describeRejectedSchedule(message: string): string {
-  return `Kubernetes rejected the backup schedule: ${message}`;
 }
 
 /** Annotates the resource once the operation has reached the cluster. */

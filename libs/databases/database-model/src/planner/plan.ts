@@ -1,8 +1,9 @@
 /** The result of planning one check of a database. The worker's execute-plan.ts carries it out. */
 import type { ClusterWrite } from '../cluster/writes.ts';
 import type { Database } from '../diagnosis/types.ts';
-import type { FinalStatus, Step } from '../operations/next-step.ts';
+import type { Step } from '../operations/next-step.ts';
 import type { OperationMark } from '../operations/operation-mark.ts';
+import type { Settlement } from '../operations/queue.ts';
 import type { ArchiveMark, DatabaseSpec, Operator, Reading, SpecChange } from '../spec/index.ts';
 
 /** Invariant: a worker may crash after any write. The next check plans the rest from what it reads. */
@@ -86,4 +87,4 @@ export type OperationProgress =
   /** The deadline has passed, and the user sees that. It is still checked, because it may still succeed. */
   | { readonly kind: 'overdue'; readonly reason: string; readonly recheckMs: number }
   /** The next operation can start. If this one was overdue, the user still sees `deadline`. */
-  | { readonly kind: 'settled'; readonly status: FinalStatus; readonly reason: string };
+  | ({ readonly kind: 'settled' } & Omit<Settlement, 'id'>);

@@ -9,6 +9,7 @@
  */
 
 import { type BackoffPolicy, backoffDelayMs, formatNames, shortName } from '@windlass/base';
+import type { HealthReason } from '../drivers/health-reasons.ts';
 import { cancelledBeforeStart } from '../operations/next-step.ts';
 import type { Outcome } from '../operations/steps/action.ts';
 import {
@@ -124,8 +125,10 @@ function toEmptyUpdate({ database: { operator, status } }: CheckInput): Database
 }
 
 function toProgress({ now, operation }: OperationContext, outcome: Outcome): OperationProgress {
-  if (outcome.kind === 'end')
-    return { kind: 'settled', status: outcome.status, reason: outcome.reason };
+  if (outcome.kind === 'end') {
+    const { status, code, reason } = outcome;
+    return { kind: 'settled', status, reason, ...(code !== undefined && { code }) };
+  }
   const recheckMs = computeRecheckDelayMs(operation, now);
   if (outcome.kind === 'report-deadline') {
     const reason =
@@ -182,6 +185,6 @@ function toReading(
   return toMissingReading('NotFound', 'The resource does not exist in the cluster.');
 }
 
-function toMissingReading(reason: string, message: string): DatabaseUpdate['reading'] {
+function toMissingReading(reason: HealthReason, message: string): DatabaseUpdate['reading'] {
   return { health: 'missing', reason, message, resourceVersion: '0' };
 }

@@ -40,7 +40,6 @@ export {
   type SpecChange,
   storageBytes,
 } from './operations.ts';
-export { describeMissingLogin } from './read-only-login.ts';
 export { checkResourceQuotas } from './resource-quota.ts';
 export { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
 export {

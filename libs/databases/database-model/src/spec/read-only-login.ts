@@ -1,5 +1,4 @@
 /** The rules of `readOnlyLogin` that don't depend on the operator. */
-import { shortName, toNameArguments } from '@windlass/base';
 import { isOlder, parseVersion } from './choose-version.ts';
 
 /**
@@ -13,8 +12,4 @@ export function checkLoginVersion(name: string | null): string | null {
   const version = parseVersion(name ?? '');
   if (version === null || !isOlder(version, majorVersionMin)) return null;
   return `needs PostgreSQL ${majorVersionMin} or newer, not ${version}: older versions let every login create tables`;
-}
-
-export function describeMissingLogin(name: string): string {
-  return `The database ${shortName(name)} has no read-only login. With CloudNativePG, you can turn it on: \`windlass db set-access ${toNameArguments(name)} --read-only-login true\`.`;
 }

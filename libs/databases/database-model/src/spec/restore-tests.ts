@@ -2,7 +2,7 @@
  * A restore test restores a database's latest data into a temporary copy, and deletes the copy.
  * See docs/design-decisions/0098-restore-tests.md.
  */
-import { qualifyName, shortName } from '@windlass/base';
+import { type NextStep, qualifyName, shortName } from '@windlass/base';
 import { nameLengthMax } from './names.ts';
 import type { DatabaseIdentity, DatabaseSpec, RestoreSource } from './types.ts';
 
@@ -20,7 +20,13 @@ export const RestoreTestStatus = {
 } as const;
 export type RestoreTestStatus = (typeof RestoreTestStatus)[keyof typeof RestoreTestStatus];
 
-export type RestoreTestResult = { readonly status: RestoreTestStatus; readonly reason: string };
+export type RestoreTestResult = {
+  readonly status: RestoreTestStatus;
+  readonly reason: string;
+  /** Only if a scheduled test couldn't start: the code and the next steps of that rejection. */
+  readonly code?: string;
+  readonly next?: readonly NextStep[];
+};
 
 /** `at` is when it got this status, in RFC 3339. */
 export type RestoreTest = RestoreTestResult & { readonly at: string };

@@ -5251,7 +5251,28 @@ export interface components {
              * @enum {string}
              */
             healthStatus: "healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing";
-            /** @description The reason for the health, for programs. */
+            /**
+             * @description The reason for the health, for programs: the operator's phase, or one of these.
+             *
+             *     - `Creating`: Its resource doesn't exist yet.
+             *     - `Provisioning`: The operator has not reported on the current resource yet.
+             *     - `Hibernated`: CloudNativePG has halted it.
+             *     - `NoOperator`: Windlass has found no operator for its engine.
+             *     - `NotCreated`: Its creation did not succeed.
+             *     - `NotFound`: Its resource was deleted outside of Windlass.
+             *     - `Deleted`: Windlass has deleted its resource.
+             *     - `NamespaceDeleted`: Its namespace was deleted.
+             *     - `NotRead`: Windlass has not read the cluster for too long.
+             *     - `DiskFull`: PostgreSQL has stopped, because its disk is full.
+             *     - `WalVolumeFull`: PostgreSQL has stopped, because its separate WAL volume is full.
+             *     - `Recovering`: Its pods are ready again after a full disk.
+             *     - `NoPrimary`: No primary is ready.
+             *     - `NoStandby`: Writes are waiting for a synchronous standby.
+             *     - `NoFailoverQuorum`: Too few standbys are ready for a safe failover.
+             *     - `NodeNotResponding`: A pod is on a lost node.
+             *     - `StuckTerminating`: A pod doesn't finish terminating.
+             *     - `VolumeUnreachable`: No node can run a pod with its volume.
+             */
             healthReason: string;
             /** @description The reason for the health, as text. */
             healthMessage: string;
@@ -5320,7 +5341,11 @@ export interface components {
                  * @enum {string}
                  */
                 status: "running" | "proven" | "failed" | "skipped";
+                /** @description Only if a scheduled test couldn't start: a code as in problem documents. */
+                code?: string;
                 reason: string;
+                /** @description What you can do next, in the recommended order. */
+                next?: components["schemas"]["NextStep"][];
                 /**
                  * Format: date-time
                  * @description When it got this status.
@@ -5478,7 +5503,28 @@ export interface components {
              * @enum {string}
              */
             healthStatus: "healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing";
-            /** @description The reason for the health, for programs. */
+            /**
+             * @description The reason for the health, for programs: the operator's phase, or one of these.
+             *
+             *     - `Creating`: Its resource doesn't exist yet.
+             *     - `Provisioning`: The operator has not reported on the current resource yet.
+             *     - `Hibernated`: CloudNativePG has halted it.
+             *     - `NoOperator`: Windlass has found no operator for its engine.
+             *     - `NotCreated`: Its creation did not succeed.
+             *     - `NotFound`: Its resource was deleted outside of Windlass.
+             *     - `Deleted`: Windlass has deleted its resource.
+             *     - `NamespaceDeleted`: Its namespace was deleted.
+             *     - `NotRead`: Windlass has not read the cluster for too long.
+             *     - `DiskFull`: PostgreSQL has stopped, because its disk is full.
+             *     - `WalVolumeFull`: PostgreSQL has stopped, because its separate WAL volume is full.
+             *     - `Recovering`: Its pods are ready again after a full disk.
+             *     - `NoPrimary`: No primary is ready.
+             *     - `NoStandby`: Writes are waiting for a synchronous standby.
+             *     - `NoFailoverQuorum`: Too few standbys are ready for a safe failover.
+             *     - `NodeNotResponding`: A pod is on a lost node.
+             *     - `StuckTerminating`: A pod doesn't finish terminating.
+             *     - `VolumeUnreachable`: No node can run a pod with its volume.
+             */
             healthReason: string;
             /** @description The reason for the health, as text. */
             healthMessage: string;
@@ -5547,7 +5593,11 @@ export interface components {
                  * @enum {string}
                  */
                 status: "running" | "proven" | "failed" | "skipped";
+                /** @description Only if a scheduled test couldn't start: a code as in problem documents. */
+                code?: string;
                 reason: string;
+                /** @description What you can do next, in the recommended order. */
+                next?: components["schemas"]["NextStep"][];
                 /**
                  * Format: date-time
                  * @description When it got this status.
@@ -5743,8 +5793,18 @@ export interface components {
              * @enum {string}
              */
             code?: "done" | "cancelled" | "superseded" | "deadline" | "dependency-failed" | "write-rejected" | "quota-exceeded" | "backups-unavailable" | "resource-missing" | "resource-replaced" | "manifest-needed" | "record-lost" | "volumes-lost" | "data-exists" | "data-not-kept" | "login-missing" | "precondition-failed" | "operator-failed" | "change-undone" | "changed-outside" | "restore-incomplete" | "stop-rejected" | "failed" | "unknown";
+            /** @description The details of `code`. */
+            parameters?: {
+                /**
+                 * @description For `dependency-failed`: the type of the earlier operation.
+                 * @enum {string}
+                 */
+                dependency?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "set-access" | "rotate-credentials" | "rotate-read-only-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
+            };
             /** @description The reason for its result, or what it is waiting for. The wording can change. */
             reason: string;
+            /** @description What you can do next, in the recommended order. */
+            next?: components["schemas"]["NextStep"][];
             /** @description Whether it can be cancelled now. */
             cancellable: boolean;
             /** @description Only in lists. */

@@ -1,6 +1,7 @@
 /** What a step of an operation returns: its writes, and the state of the operation after them. */
 import type { ClusterWrite } from '../../cluster/writes.ts';
 import type { Step } from '../next-step.ts';
+import type { Problem } from '../operation-codes.ts';
 
 export type Outcome =
   | Extract<Step, { readonly kind: 'report-deadline' | 'end' }>
@@ -19,8 +20,8 @@ export type Action = {
 export type Completion = { readonly writes: readonly ClusterWrite[]; readonly reason: string };
 
 /** Ends the operation without a write. */
-export function toFailure(reason: string): Action {
-  return { writes: [], outcome: { kind: 'end', status: 'failed', reason } };
+export function toFailure(problem: Problem): Action {
+  return { writes: [], outcome: { kind: 'end', status: 'failed', ...problem } };
 }
 
 /** After these writes, the operator has begun. */

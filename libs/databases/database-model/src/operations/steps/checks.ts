@@ -1,22 +1,34 @@
 /**
  * Checks that several types of operations make before a write. If one fails, the operation fails
- * with its reason. The API makes most of them too, but it accepts operations during a cluster
+ * with its problem. The API makes most of them too, but it accepts operations during a cluster
  * outage, and the cluster may have changed since.
  */
-import { toNameArguments } from '@windlass/base';
 import { isManaged } from '@windlass/kube-model';
 import { resourceQuotas, volumeClaims } from '../../cluster/kinds.ts';
 import { attempt } from '../../cluster/snapshot.ts';
 import type { BackupRequirement } from '../../drivers/driver.ts';
-import { checkResourceQuotas, checkSynchronous } from '../../spec/index.ts';
+import { checkResourceQuotas, checkSynchronous, isCreation } from '../../spec/index.ts';
+import type { OperationCode, Problem } from '../operation-codes.ts';
 import { getSelectors, type OperationContext } from './context.ts';
-import { hasVolumes } from './observe.ts';
+import { hasVolumes, wasSubmitted } from './observe.ts';
 
-/** Returns the reason for the user; null if the write may happen. */
-export type Check = (context: OperationContext) => string | null;
+/** Returns null if the write may happen. `suggestAfter` has the next steps for each code. */
+export type Check = (context: OperationContext) => Problem | null;
 
-/** The reason of the first check that fails. Later checks aren't made, and read nothing. */
-export function findProblem(context: OperationContext, checks: readonly Check[]): string | null {
+/** Null if there is no reason to fail. */
+export function toProblem(code: OperationCode, reason: string | null): Problem | null {
+  return reason === null ? null : { code, reason };
+}
+
+/** A rejected write only means that nothing was tried if no earlier one has reached the cluster. */
+export function toWriteProblem(context: OperationContext, reason: string): Problem {
+  const hasCreatedResource = isCreation(context.operation.type) && context.resource !== null;
+  const hasBegun = hasCreatedResource || wasSubmitted(context);
+  return { code: hasBegun ? 'failed' : 'write-rejected', reason };
+}
+
+/** The problem of the first check that fails. Later checks aren't made, and read nothing. */
+export function findProblem(context: OperationContext, checks: readonly Check[]): Problem | null {
   for (const check of checks) {
     const problem = check(context);
     if (problem !== null) return problem;
@@ -31,28 +43,30 @@ export function failIfDenied(check: () => string | null): string | null {
 }
 
 /** An adopted resource has no random suffix, so another resource can get its name. */
-export function checkSameResource({ database, resource }: OperationContext): string | null {
-  const { adopted, name } = database;
+export function checkSameResource({ database, resource }: OperationContext): Problem | null {
+  const { adopted } = database;
   if (adopted === null || resource === null) return null;
   if (resource.metadata.uid === adopted.uid || isManaged(resource.metadata)) return null;
-  const run = adopted.isForeign ? 'run' : 'an admin can run';
-  return `The resource was replaced by another one. To manage that one, ${run} \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`;
+  const unadopt = adopted.isForeign ? 'unadopt' : 'an admin can unadopt';
+  const reason = `The resource was replaced by another one. To manage that one, ${unadopt} the database, and adopt it again.`;
+  return { code: 'resource-replaced', reason };
 }
 
 /** The API has checked the change against the spec that the earlier operations should have left. */
-export function checkCombination({ operation, spec }: OperationContext): string | null {
+export function checkCombination({ operation, spec }: OperationContext): Problem | null {
   const [problem] = operation.origin === 'user' ? checkSynchronous(spec, operation.change) : [];
   if (problem === undefined) return null;
-  return `It needs an earlier operation that has not taken effect: ${problem.field} ${problem.message}.`;
+  const reason = `It needs an earlier operation that has not taken effect: ${problem.field} ${problem.message}.`;
+  return { code: 'precondition-failed', reason };
 }
 
 /** Compares with the live objects, so a second attempt doesn't count what the first one has added. */
-export function checkQuotas(context: OperationContext): string | null {
+export function checkQuotas(context: OperationContext): Problem | null {
   // A repair goes ahead, because some of its pods are better than none.
   if (context.operation.origin !== 'user') return null;
   const checked = attempt(() => findExceededQuota(context), ['denied']);
   // Without the permission to read a quota, Kubernetes still enforces it.
-  return checked.ok ? checked.value : null;
+  return checked.ok ? toProblem('quota-exceeded', checked.value) : null;
 }
 
 function findExceededQuota(context: OperationContext): string | null {
@@ -68,17 +82,19 @@ function findExceededQuota(context: OperationContext): string | null {
 }
 
 /** Without the volumes, the operator would create new ones, and the database would be empty. */
-export function checkVolumes(context: OperationContext): string | null {
+export function checkVolumes(context: OperationContext): Problem | null {
   if (hasVolumes(context)) return null;
-  const remove = `\`windlass db delete ${toNameArguments(context.database.name)} --delete-data\``;
-  return `The volumes of this database are gone. Restore a backup under another name, or run ${remove} and create it again.`;
+  const reason =
+    'The volumes of this database are gone. Restore a backup under another name, or delete the database with its data and create it again.';
+  return { code: 'volumes-lost', reason };
 }
 
 /** The driver says what an operation needs for backups. Most need nothing. */
-export function checkBackupRequirements(context: OperationContext): string | null {
+export function checkBackupRequirements(context: OperationContext): Problem | null {
   const { driver, operation, resource, spec } = context;
   const requirements = driver.backups.listRequirements({ ...operation, spec }, resource);
-  return failIfDenied(() => requirements.find((each) => !isMet(context, each))?.problem ?? null);
+  const findUnmet = () => requirements.find((each) => !isMet(context, each))?.problem ?? null;
+  return toProblem('backups-unavailable', failIfDenied(findUnmet));
 }
 
 function isMet({ backupSecret, cluster }: OperationContext, requirement: BackupRequirement) {

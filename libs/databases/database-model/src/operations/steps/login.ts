@@ -1,10 +1,12 @@
 /** The Secret and the role of the read-only login. The driver's `LoginDriver` decides what they contain. */
+
 import { required } from '@windlass/base';
 import { secrets } from '../../cluster/kinds.ts';
 import { type ClusterWrite, toMergePatch } from '../../cluster/writes.ts';
 import type { ChangeInput } from '../../drivers/driver.ts';
 import type { ClusterObject } from '../../spec/index.ts';
-import { failIfDenied } from './checks.ts';
+import type { Problem } from '../operation-codes.ts';
+import { failIfDenied, toProblem } from './checks.ts';
 import { getSelectors, type OperationContext, toChangeInput } from './context.ts';
 
 function isOn({ operation, spec }: OperationContext): boolean {
@@ -16,16 +18,17 @@ function getLogin({ database, driver }: OperationContext) {
   return { login, secretName: login.getSecrets(database.resourceName).secret.name };
 }
 
-export function checkLogin(context: OperationContext): string | null {
+export function checkLogin(context: OperationContext): Problem | null {
   if (!isOn(context)) return null;
   const { login, secretName } = getLogin(context);
-  return failIfDenied(() => {
+  const reason = failIfDenied(() => {
     const found = context.cluster.get(secrets, secretName);
     // An adopted resource has no random suffix, so the name may be in use.
     if (found !== null && login.readPasswordSource(found.metadata) === null)
       return `The read-only login needs the name ${secretName} for its Secret, but another Secret has it. Rename or delete that one with kubectl.`;
     return login.findProblem(context.spec, context.resource);
   });
+  return toProblem('precondition-failed', reason);
 }
 
 /** The Secret comes first, so that the operator finds it when it sees the role. */

@@ -1,9 +1,10 @@
 /** What a restore needs in addition to the steps of a creation. */
-import { toNameArguments } from '@windlass/base';
+
 import { type ClusterWrite, toMergePatch } from '../../cluster/writes.ts';
 import type { RestoreReading } from '../../drivers/driver.ts';
 import { DatabaseHealth, type RestoreSource } from '../../spec/index.ts';
 import type { Step } from '../next-step.ts';
+import type { Problem } from '../operation-codes.ts';
 import { readWithPods } from './backups.ts';
 import type { OperationContext } from './context.ts';
 import { findData, hasVolumes, readBackupObjects } from './observe.ts';
@@ -17,8 +18,8 @@ export type Revision = {
 };
 
 /** An earlier attempt may already have created the database that a backup is restored into. */
-export function checkRestoreTarget(context: OperationContext): string | null {
-  const { database, driver, resource } = context;
+export function checkRestoreTarget(context: OperationContext): Problem | null {
+  const { driver, resource } = context;
   const { restoreKind } = driver.backups.objects;
   const restore = readBackupObjects(context).find(({ kind }) => kind === restoreKind);
   if (restore === undefined) return null;
@@ -27,7 +28,9 @@ export function checkRestoreTarget(context: OperationContext): string | null {
       ? hasVolumes(context)
       : restore.reading === null && driver.read(resource).health !== DatabaseHealth.Provisioning;
   if (!hasData) return null;
-  return `The database already has data, so the backup isn't restored again. If its resource is missing, run \`windlass db recreate ${toNameArguments(database.name)}\`.`;
+  const reason =
+    "The database already has data, so the backup isn't restored again. If its resource is missing, recreate it.";
+  return { code: 'data-exists', reason };
 }
 
 /** The operator would take the volume of an abandoned restore for that of the next attempt. */
@@ -72,7 +75,7 @@ function abandon(context: OperationContext, reason: string): Revision {
   return {
     context: withSource({ ...context, resource: null }, source),
     writes: planDeletion(context),
-    step: { kind: 'end', status: 'failed', reason },
+    step: { kind: 'end', status: 'failed', code: 'failed', reason },
   };
 }
 
@@ -114,7 +117,8 @@ function conclude(
   const source = withoutResult(context);
   if (kind === 'short' && !context.spec.restoredFrom?.isIncomplete) {
     const incomplete = withSource(context, { ...source, isIncomplete: true });
-    return { context: incomplete, step: { ...step, status: 'failed', reason } };
+    const code = 'restore-incomplete';
+    return { context: incomplete, step: { ...step, status: 'failed', code, reason } };
   }
   if (step.status !== 'done') return { context, step };
   if (kind !== 'proven' || source.mark === undefined) return { context, step: { ...step, reason } };

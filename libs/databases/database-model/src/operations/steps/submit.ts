@@ -78,7 +78,11 @@ function prepareRequest(context: OperationContext): Action | null {
   const notReady = readBackupObjects(context).find(({ reading }) => reading?.state !== 'ready');
   if (notReady === undefined) return null;
   const { reading } = notReady;
-  if (reading?.state === 'failed') return toFailure(`The operator failed: ${reading.message}`);
+  if (reading?.state === 'failed')
+    return toFailure({
+      code: 'operator-failed',
+      reason: `The operator failed: ${reading.message}`,
+    });
   if (reading !== null)
     return { writes: [], outcome: { kind: 'starting', reason: reading.message } };
   return {

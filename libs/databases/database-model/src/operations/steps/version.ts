@@ -1,5 +1,7 @@
 /** The version that a user has requested for a new database or an update. */
+
 import { checkDatabaseVersion, resolveVersion } from '../../spec/index.ts';
+import type { Problem } from '../operation-codes.ts';
 import type { OperationContext } from './context.ts';
 
 /**
@@ -25,11 +27,12 @@ export function withVersion(context: OperationContext, version: string): Operati
  *
  * @param current the version that the database runs; null for a new database
  */
-export function checkOffered(context: OperationContext, current: string | null): string | null {
+export function checkOffered(context: OperationContext, current: string | null): Problem | null {
   const { cluster, driver, operation, spec } = context;
   const { version } = { ...spec, ...operation.change };
   if (version === null) return null;
   const offers = driver.offers(cluster.list(driver.catalogue));
   const problem = checkDatabaseVersion(offers, version, current);
-  return problem === null ? null : `The version ${version} ${problem}.`;
+  if (problem === null) return null;
+  return { code: 'precondition-failed', reason: `The version ${version} ${problem}.` };
 }

@@ -1,9 +1,12 @@
 /** Takes over a resource that already runs, or gives it back. Both only change its metadata, with one patch. */
+
 import { required } from '@windlass/base';
 import { isManaged } from '@windlass/kube-model';
 import { toMergePatch } from '../../cluster/writes.ts';
+import { toAdvice } from '../../diagnosis/advice.ts';
 import type { ClusterObject } from '../../spec/index.ts';
 import { toAdoptedMetadata, toUnadoptedMetadata } from '../adoption.ts';
+import type { Problem } from '../operation-codes.ts';
 import { readMark, toMarkAnnotations } from '../operation-mark.ts';
 import { type Action, toProgressing } from '../steps/action.ts';
 import { checkCombination } from '../steps/checks.ts';
@@ -23,7 +26,7 @@ const adopt: OperationRules = {
   marksResource: false,
   // A repair could change the resource, and `checkUnchanged` would then fail.
   allowsRepairs: false,
-  conflicts: [whenDeleted, () => 'The database is already adopted.'],
+  conflicts: [whenDeleted, () => toAdvice('The database is already adopted.')],
   checks: [checkUnchanged, checkCombination],
   queue: {
     stoppable: 'never',
@@ -72,11 +75,12 @@ const unadopt: OperationRules = {
 export const adoptionRules = { adopt, unadopt };
 
 /** Otherwise, the spec would be outdated, and a drift repair would undo the change. */
-function checkUnchanged({ database: { adopted }, resource }: OperationContext): string | null {
+function checkUnchanged({ database: { adopted }, resource }: OperationContext): Problem | null {
   if (adopted === null) return null;
   const { uid, generation } = resource?.metadata ?? {};
   const isUnchanged = uid === adopted.uid && generation === adopted.generation;
-  return isUnchanged ? null : 'The resource was changed after it was checked. Adopt it again.';
+  const reason = 'The resource was changed after it was checked. Adopt it again.';
+  return isUnchanged ? null : { code: 'precondition-failed', reason };
 }
 
 function patchMetadata(

@@ -1,5 +1,5 @@
 /** The operations that take a backup, and that change the schedule of backups. */
-import { toNameArguments } from '@windlass/base';
+import { type Advice, advise, steps, toAdvice } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { getDriver } from '../../drivers/registry.ts';
 import { backupBeforeArchiveEnds, creation, firstSchedule, resumption } from './dependencies.ts';
@@ -39,10 +39,12 @@ const scheduleBackups: OperationRules = {
 
 export const backupRules = { backup, 'schedule-backups': scheduleBackups };
 
-function whenBackupsAreOff({ name, engine, operator, spec }: Database): string | null {
-  if (operator === null) return 'The database has no operator yet.';
+function whenBackupsAreOff(database: Database): Advice | null {
+  const { engine, operator, spec } = database;
+  if (operator === null) return toAdvice('The database has no operator yet.');
   // A backup in an archive is useless without the WAL, which is only archived with a schedule.
   const usesArchive = getDriver(engine, operator).backups.store !== null;
   if (!usesArchive || spec.backupSchedule !== null) return null;
-  return `Backups of this database are off. To turn them on, which restarts it, run \`windlass db schedule-backups ${toNameArguments(name)} --backup-schedule '0 3 * * *'\`.`;
+  const text = 'Backups of this database are off. Turn them on first, which restarts it.';
+  return advise(database, text, [steps.scheduleBackups]);
 }

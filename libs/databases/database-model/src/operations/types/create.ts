@@ -1,12 +1,20 @@
 /** The operations that create a database's resource. An empty database must never replace a lost one. */
-import { fail, ok, type Result, shortName, toNameArguments } from '@windlass/base';
+
+import { fail, ok, type Result, shortName } from '@windlass/base';
 import { labelNames, managerName } from '@windlass/kube-model';
 import { attempt } from '../../cluster/snapshot.ts';
-import { adviseRecreate } from '../../diagnosis/advice.ts';
+import { type Advice, adviseRecreate, toAdvice } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
+import type { Problem } from '../operation-codes.ts';
 import { type Action, type Completion, toProgressing } from '../steps/action.ts';
-import { checkCombination, checkQuotas, checkSameResource, checkVolumes } from '../steps/checks.ts';
+import {
+  checkCombination,
+  checkQuotas,
+  checkSameResource,
+  checkVolumes,
+  toProblem,
+} from '../steps/checks.ts';
 import { type OperationContext, toIdentity } from '../steps/context.ts';
 import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
 import { observeProgress, type Progress } from '../steps/observe.ts';
@@ -23,7 +31,7 @@ const create: OperationRules = {
   choosesSchedule: true,
   conflicts: [whenDeleted],
   checks: [
-    ({ database }) => whenForeign(database),
+    checkNotForeign,
     checkSameResource,
     checkLostRecord,
     checkCombination,
@@ -60,7 +68,7 @@ const recreate: OperationRules = {
   writesSchedule: true,
   conflicts: [whenDeleted, whenNotMissing, whenForeign],
   checks: [
-    ({ database }) => whenForeign(database),
+    checkNotForeign,
     ...usual.checks,
     (context) => (context.wasCreated ? null : checkOffered(context, null)),
     checkLogin,
@@ -90,19 +98,23 @@ const recreate: OperationRules = {
 
 export const creationRules = { create, recreate };
 
-function whenNotMissing({ health }: Database): string | null {
-  return health === 'missing' ? null : "The database's resource is not missing.";
+function whenNotMissing({ health }: Database): Advice | null {
+  return health === 'missing' ? null : toAdvice("The database's resource is not missing.");
 }
 
-function whenForeign(database: Database): string | null {
+function whenForeign(database: Database): Advice | null {
   return database.adopted?.isForeign ? adviseRecreate(database) : null;
+}
+
+function checkNotForeign({ database }: OperationContext): Problem | null {
+  return toProblem('manifest-needed', whenForeign(database)?.text ?? null);
 }
 
 /**
  * Prevents an empty database beside one whose record was lost. The API checks this too, but a new
  * installation can accept requests before it has listed the cluster.
  */
-function checkLostRecord(context: OperationContext): string | null {
+function checkLostRecord(context: OperationContext): Problem | null {
   const { cluster, database, driver, hasOtherInstallations, resource } = context;
   if (resource !== null || hasOtherInstallations) return null;
   const { name, namespace } = database;
@@ -112,16 +124,17 @@ function checkLostRecord(context: OperationContext): string | null {
   const recorded = cluster.listRecorded(resourceNames);
   const lost = resourceNames.find((each) => !recorded.includes(each));
   if (lost === undefined) return null;
-  return `It already runs as ${namespace}/${lost}, but Windlass has no record of that. Run \`windlass db delete ${toNameArguments(name)} --delete-data\`, which doesn't touch it, and then adopt it.`;
+  const reason = `It already runs as ${namespace}/${lost}, but Windlass has no record of that. Delete the new database with its data, which doesn't touch the running one. Then adopt the running one.`;
+  return { code: 'record-lost', reason };
 }
 
 /** The API has checked the version of an archive. It may be the original's image. */
-function checkFirstVersion(context: OperationContext): string | null {
+function checkFirstVersion(context: OperationContext): Problem | null {
   const restoresArchive = context.spec.restoredFrom?.archive !== undefined;
   return context.wasCreated || restoresArchive ? null : checkOffered(context, null);
 }
 
-function checkKeptData(context: OperationContext): string | null {
+function checkKeptData(context: OperationContext): Problem | null {
   const { resource, spec, wasCreated } = context;
   const hadData = wasCreated || spec.restoredFrom !== null;
   return resource === null && hadData ? checkVolumes(context) : null;

@@ -1,8 +1,12 @@
 /** The operations on a database's logins: that of its owner, and the read-only one. */
+
 import { secrets } from '../../cluster/kinds.ts';
 import { toDeletion } from '../../cluster/writes.ts';
-import { type DatabaseSpec, describeMissingLogin } from '../../spec/index.ts';
+import { type Advice, adviseMissingLogin } from '../../diagnosis/advice.ts';
+import type { Database } from '../../diagnosis/types.ts';
+import type { Problem } from '../operation-codes.ts';
 import { type Completion, toProgressing } from '../steps/action.ts';
+import { toProblem } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';
 import {
   checkLogin,
@@ -65,8 +69,8 @@ const rotateReadOnlyCredentials: OperationRules = {
   ...usual,
   pastTense: 'read-only credentials rotated',
   disruption: null,
-  conflicts: [...usual.conflicts, ({ name, spec }) => requireLogin(name, spec)],
-  checks: [...usual.checks, ({ database, spec }) => requireLogin(database.name, spec), checkLogin],
+  conflicts: [...usual.conflicts, whenLoginIsOff],
+  checks: [...usual.checks, checkLoginIsOn, checkLogin],
   queue: {
     stoppable: 'when-stuck',
     onStop: 'keep',
@@ -84,8 +88,12 @@ export const credentialRules = {
   'rotate-read-only-credentials': rotateReadOnlyCredentials,
 };
 
-function requireLogin(name: string, spec: DatabaseSpec): string | null {
-  return spec.readOnlyLogin ? null : describeMissingLogin(name);
+function whenLoginIsOff(database: Database): Advice | null {
+  return database.spec.readOnlyLogin ? null : adviseMissingLogin(database);
+}
+
+function checkLoginIsOn({ database }: OperationContext): Problem | null {
+  return toProblem('login-missing', whenLoginIsOff(database)?.text ?? null);
 }
 
 function removeUnusedSecret(context: OperationContext): Completion {

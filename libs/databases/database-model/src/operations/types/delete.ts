@@ -1,9 +1,11 @@
 /** Deletes a database's resource. Its volumes and credentials are only deleted on request. */
-import { toNameArguments } from '@windlass/base';
+
 import { listIfServed } from '../../cluster/snapshot.ts';
 import { toDeletion } from '../../cluster/writes.ts';
+import { type Advice, advise, steps, toAdvice } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { canKeepData } from '../../drivers/registry.ts';
+import type { Problem } from '../operation-codes.ts';
 import { type Action, type Completion, toProgressing } from '../steps/action.ts';
 import { describeKeptBackups } from '../steps/backups.ts';
 import type { OperationContext } from '../steps/context.ts';
@@ -33,34 +35,33 @@ export const deletion: OperationRules = {
   steps: { ...usual.steps, submit, finish, record },
 };
 
-function whenProtected({ deletionProtection, name }: Database): string | null {
-  if (!deletionProtection) return null;
-  return `The database is protected from deletion. To allow it, run \`windlass db unprotect ${toNameArguments(name)}\`.`;
+function whenProtected(database: Database): Advice | null {
+  if (!database.deletionProtection) return null;
+  const text = 'The database is protected from deletion. Turn off the protection first.';
+  return advise(database, text, [steps.unprotect]);
 }
 
-function whenDataCantBeKept(database: Database, removesData: boolean): string | null {
-  const { name, status, spec, engine, operator, adopted } = database;
+function whenDataCantBeKept(database: Database, removesData: boolean): Advice | null {
+  const { status, spec, engine, operator, adopted } = database;
   if (removesData) return null;
-  if (status === 'deleted') return 'The database is deleted, and its data is kept.';
+  if (status === 'deleted') return toAdvice('The database is deleted, and its data is kept.');
   if (canKeepData(engine, operator) && !adopted?.isForeign) return null;
   const reason = canKeepData(engine, operator)
     ? "Windlass can't create an adopted resource again"
     : `${operator} removes the volumes of a deleted database`;
-  const keep = spec.halted
-    ? 'leave it halted'
-    : `run \`windlass db halt ${toNameArguments(name)}\` instead`;
-  return `${reason}. To keep the data, ${keep}. ${adviseRemoval(name)}`;
+  const keep = spec.halted ? 'leave it halted' : 'halt it instead';
+  const text = `${reason}. To keep the data, ${keep}. ${howToRemove}`;
+  return advise(database, text, [spec.halted ? steps.showBackups : steps.halt, steps.deleteData]);
 }
 
 /** When the API accepted the operation, the operator may not have been known yet. */
-function checkDataIsKept({ database, driver, operation }: OperationContext): string | null {
+function checkDataIsKept({ driver, operation }: OperationContext): Problem | null {
   if (operation.removesData || driver.keepData !== null) return null;
-  return `${driver.operator} can't keep the data. ${adviseRemoval(database.name)}`;
+  const reason = `${driver.operator} can't keep the data. ${howToRemove}`;
+  return { code: 'data-not-kept', reason };
 }
 
-function adviseRemoval(name: string): string {
-  return `To remove it permanently, run \`windlass db delete ${toNameArguments(name)} --delete-data\`.`;
-}
+const howToRemove = 'To remove the database permanently, delete it with its data.';
 
 /** The data comes last, because the operator would replace it while the resource exists. */
 function submit(context: OperationContext): Action {

@@ -26,3 +26,6 @@ export const versionForLogin: Dependency = (pair) =>
 export const backupBeforeDataLoss: Dependency = (pair) => backup(pair) && pair.later.removesData;
 export const backupBeforeArchiveEnds: Dependency = (pair) =>
   backup(pair) && pair.later.change.backupSchedule === null;
+
+/** An operation that starts despite one of these can lose data. */
+export const backupDependencies = [backup, backupBeforeDataLoss, backupBeforeArchiveEnds];

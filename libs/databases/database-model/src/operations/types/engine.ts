@@ -1,6 +1,8 @@
 /** The operations on the engine itself: its version, its process, its parameters and its extensions. */
+
 import { ok, type Result } from '@windlass/base';
 import { isManaged } from '@windlass/kube-model';
+import type { Problem } from '../operation-codes.ts';
 import type { OperationContext } from '../steps/context.ts';
 import { observeProgress, type Progress, readBackupObjects } from '../steps/observe.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';
@@ -80,7 +82,7 @@ const setExtensions: OperationRules = {
 export const engineRules = { update, restart, reconfigure, 'set-extensions': setExtensions };
 
 /** A repair returns to the version of the spec, even if the catalogue no longer offers it. */
-function checkNewVersion(context: OperationContext): string | null {
+function checkNewVersion(context: OperationContext): Problem | null {
   const { driver, operation, resource } = context;
   if (operation.origin !== 'user') return null;
   return checkOffered(context, resource === null ? null : driver.read(resource).spec.version);

@@ -15,15 +15,18 @@
  * a claim, so the worker does. Kubernetes accepts a lower size while it is above the volume's capacity
  * (RecoverVolumeExpansionFailure).
  */
+
 import type { PersistentVolumeClaim } from '@windlass/kube-model';
 import { volumeClaims } from '../../cluster/kinds.ts';
 import { type ClusterWrite, failOnRejection, toMergePatch } from '../../cluster/writes.ts';
+import type { Advice } from '../../diagnosis/advice.ts';
 import { adviseWalVolume } from '../../diagnosis/disk-full-finding.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { describeExpansion, diskFullReason, walVolumeFullReason } from '../../drivers/full-disk.ts';
 import { isLarger } from '../../spec/index.ts';
+import type { Problem } from '../operation-codes.ts';
 import { type Action, type Completion, toFailure } from '../steps/action.ts';
-import { checkQuotas } from '../steps/checks.ts';
+import { checkQuotas, toWriteProblem } from '../steps/checks.ts';
 import { getSelectors, type OperationContext } from '../steps/context.ts';
 import { findRequest, observeProgress, type Progress } from '../steps/observe.ts';
 import { submitChange } from '../steps/submit.ts';
@@ -97,7 +100,7 @@ function planRaising(context: OperationContext): readonly ClusterWrite[] {
     isLarger(getSize(context), getRequestedSize(claim)),
   );
   const writes = small.map((claim) => toResize(context, claim));
-  return failOnRejection(writes, describeRejectedRaise);
+  return failOnRejection(writes, (message) => explainRejectedRaise(context, message));
 }
 
 /** Skips the claims that Kubernetes can't lower any more. */
@@ -141,15 +144,16 @@ function getRequestedSize({ spec }: PersistentVolumeClaim): string {
  * The volumes may have been expanded outside of Windlass in the meantime. If the operator expands
  * them, its resource shows their real size. Otherwise, only the claims can tell: see `checkLowering`.
  */
-function checkNotShrinking(context: OperationContext): string | null {
+function checkNotShrinking(context: OperationContext): Problem | null {
   const { driver, resource } = context;
   if (resource === null || driver.storage.expandedBy === 'worker') return null;
   const { storage } = driver.read(resource).spec;
   if (!isLarger(storage, getSize(context))) return null;
-  return `The resource already has ${storage}, and volumes can't shrink.`;
+  const reason = `The resource already has ${storage}, and volumes can't shrink.`;
+  return { code: 'precondition-failed', reason };
 }
 
-function checkLowering(context: OperationContext): string | null {
+function checkLowering(context: OperationContext): Problem | null {
   const claim = listOversized(context).find(
     (each) => context.cluster.findRejection(toResize(context, each)) !== null,
   );
@@ -158,26 +162,27 @@ function checkLowering(context: OperationContext): string | null {
   const requested = getRequestedSize(claim);
   const capacity = claim.status?.capacity?.['storage'] ?? '0';
   const choice = isLarger(size, capacity) ? '' : `, or to more than ${capacity}`;
-  return `The volume claim ${claim.metadata.name} requests ${requested}, and Kubernetes can't lower that to ${size}. Set storage to ${requested}${choice}.`;
+  const reason = `The volume claim ${claim.metadata.name} requests ${requested}, and Kubernetes can't lower that to ${size}. Set storage to ${requested}${choice}.`;
+  return toWriteProblem(context, reason);
 }
 
-export function checkRaising(context: OperationContext): string | null {
+export function checkRaising(context: OperationContext): Problem | null {
   for (const write of planRaising(context)) {
     const rejection = context.cluster.findRejection(write);
-    if (rejection !== null) return describeRejectedRaise(rejection);
+    if (rejection !== null) return explainRejectedRaise(context, rejection);
   }
   return null;
 }
 
-function describeRejectedRaise(message: string): string {
-  return `The volumes can't be expanded: ${message}`;
+function explainRejectedRaise(context: OperationContext, message: string): Problem {
+  return toWriteProblem(context, `The volumes can't be expanded: ${message}`);
 }
 
-function whenWalVolumeIsFull(database: Database): string | null {
+function whenWalVolumeIsFull(database: Database): Advice | null {
   return database.healthReason === walVolumeFullReason ? adviseWalVolume(database) : null;
 }
 
 /** A `halt` before the operation can't finish on a full disk. */
-function whenHaltedWithSpace(database: Database): string | null {
+function whenHaltedWithSpace(database: Database): Advice | null {
   return database.healthReason === diskFullReason ? null : whenHalted(database);
 }

@@ -1,4 +1,5 @@
 /** The operations that stop a database's pods while its data is kept, and that start them again. */
+import { toAdvice } from '../../diagnosis/advice.ts';
 import type { Completion } from '../steps/action.ts';
 import { checkQuotas, checkVolumes } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';
@@ -11,7 +12,10 @@ const halt: OperationRules = {
   pastTense: 'halted',
   disruption: 'halt',
   stopsPods: true,
-  conflicts: [whenDeleted, ({ spec }) => (spec.halted ? 'The database is already halted.' : null)],
+  conflicts: [
+    whenDeleted,
+    ({ spec }) => (spec.halted ? toAdvice('The database is already halted.') : null),
+  ],
   queue: {
     stoppable: 'when-stuck',
     onStop: 'undo',
@@ -28,7 +32,10 @@ const resume: OperationRules = {
   sets: { halted: false },
   pastTense: 'resumed',
   disruption: null,
-  conflicts: [whenDeleted, ({ spec }) => (spec.halted ? null : 'The database is not halted.')],
+  conflicts: [
+    whenDeleted,
+    ({ spec }) => (spec.halted ? null : toAdvice('The database is not halted.')),
+  ],
   checks: [...usual.checks, checkQuotas, checkVolumes],
   // If it were halted again, it would reject the `resize` or `grow` that its pods need to start.
   queue: {

@@ -2,9 +2,9 @@
  * The record that describes a type of operation, and its defaults.
  * To add a type, see docs/internals/add-a-database-operation.md.
  */
-import { ok, type Result, toNameArguments } from '@windlass/base';
+import { ok, type Result } from '@windlass/base';
 import type { ClusterWrite } from '../../cluster/writes.ts';
-import { adviseCreateAgain } from '../../diagnosis/advice.ts';
+import { type Advice, advise, adviseCreateAgain, prepend, steps } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import type { ArchiveMark, DatabaseSpec, SpecChange } from '../../spec/index.ts';
 import type { Step } from '../next-step.ts';
@@ -45,11 +45,11 @@ export type OperationRules = {
 };
 
 /**
- * Returns the reason for the user; null if this state doesn't apply.
+ * Returns the reason for the user, with the next steps; null if this state doesn't apply.
  *
  * @param database as it will be when the operation starts
  */
-type Conflict = (database: Database, removesData: boolean) => string | null;
+type Conflict = (database: Database, removesData: boolean) => Advice | null;
 
 /** queue.ts applies these rules. There are no defaults, so that each new type needs a decision. */
 type QueueRules = {
@@ -106,14 +106,14 @@ export type RowChange = {
   readonly isUnadopted?: boolean;
 };
 
-export function whenDeleted(database: Database): string | null {
+export function whenDeleted(database: Database): Advice | null {
   if (database.status !== 'deleted') return null;
-  return `The database is deleted. ${adviseCreateAgain(database)}.`;
+  return prepend('The database is deleted.', adviseCreateAgain(database));
 }
 
-export function whenHalted({ name, spec }: Database): string | null {
-  if (!spec.halted) return null;
-  return `The database is halted. Resume it first: \`windlass db resume ${toNameArguments(name)}\``;
+export function whenHalted(database: Database): Advice | null {
+  if (!database.spec.halted) return null;
+  return advise(database, 'The database is halted. Resume it first.', [steps.resume]);
 }
 
 /** A change of a running database, which the driver writes and observes. */

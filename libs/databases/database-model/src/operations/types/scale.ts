@@ -1,8 +1,10 @@
 /** The operations that change the number and the size of a database's pods. */
+
 import { attempt } from '../../cluster/snapshot.ts';
 import { type ClusterWrite, toJsonPatch } from '../../cluster/writes.ts';
 import { describeRejectedWrite } from '../../drivers/cloudnative-pg-scaling.ts';
-import { checkQuotas, failIfDenied } from '../steps/checks.ts';
+import type { Problem } from '../operation-codes.ts';
+import { checkQuotas, failIfDenied, toWriteProblem } from '../steps/checks.ts';
 import { type OperationContext, toChangeInput } from '../steps/context.ts';
 import { undoChange } from '../steps/submit.ts';
 import { creation, parametersForLessMemory, resumption } from './dependencies.ts';
@@ -57,14 +59,14 @@ const resize: OperationRules = {
 export const scalingRules = { scale, resize };
 
 /** If the driver defers a part of the change, that part must not fail after the first one was written. */
-function checkDeferred(context: OperationContext): string | null {
+function checkDeferred(context: OperationContext): Problem | null {
   const { cluster, driver, operation, resource } = context;
   if (resource === null || driver.getMethod(operation.type) !== 'change') return null;
   const { operations, deferred } = driver.changes.make(toChangeInput(context), resource);
   if (deferred === undefined) return null;
   const [whole] = toJsonPatch(driver.resource, resource, [...operations, ...deferred]);
   const rejection = whole === undefined ? null : failIfDenied(() => cluster.findRejection(whole));
-  return rejection === null ? null : describeRejectedWrite(rejection);
+  return rejection === null ? null : toWriteProblem(context, describeRejectedWrite(rejection));
 }
 
 /** @param replicas undefined if the operation doesn't change their number */
