@@ -48,7 +48,7 @@ it('rescues a primary past a restart, with the command that why names', concurre
 
   const diagnosis = await why(database);
   expect(diagnosis).toContain('forgotten');
-  const command = required(/`windlass (db grow [^`]+)`/.exec(diagnosis)?.[1], diagnosis);
+  const command = required(/windlass (db grow .+?)(?: {2}#.*)?$/m.exec(diagnosis)?.[1], diagnosis);
   await expectRescue(database, responder.run(...command.split(/\s+/)));
   expect(await readNumbers(database)).toEqual(expect.arrayContaining(acknowledged));
   expect(await fillSegments(database, 100, 3)).toHaveLength(3);

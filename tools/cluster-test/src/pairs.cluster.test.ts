@@ -207,7 +207,9 @@ async function follow(
   verb: string,
   ...args: readonly string[]
 ) {
-  const command = new RegExp(`\`windlass (db ${verb} [^\`]+)\``).exec(stdout + stderr)?.[1];
+  const command = new RegExp(`windlass (db ${verb} .+?)(?: {2}#.*)?$`, 'm').exec(
+    stdout + stderr,
+  )?.[1];
   await windlass.succeed(
     ...required(command, `db ${verb} in: ${stdout}${stderr}`).split(/\s+/),
     ...args,

@@ -114,7 +114,7 @@ describe.runIf(canRun)('with three nodes and NODE_POWER, a synchronous database'
     const primary = (await readCluster(safe)).status.targetPrimary;
     const names = (await listInstances(safe)).map(({ metadata }) => metadata.name);
     await stopInstances(names.filter((name) => name !== primary));
-    const command = `db scale safe -n ${namespace} --synchronous=false`;
+    const command = `db scale safe --synchronous=false -n ${namespace}`;
     await explain('Writes are waiting', command);
 
     const release = async () => {

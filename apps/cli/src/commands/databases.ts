@@ -6,7 +6,7 @@ import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { formatValue } from '../text/lines.ts';
-import { commandLine } from '../text/next-steps.ts';
+import { commandLine, formatSteps } from '../text/next-steps.ts';
 import { assertValid, type DeleteOptions } from './deployments.ts';
 import {
   defined,
@@ -29,7 +29,7 @@ export async function finishOperation(
 ): Promise<Operation> {
   const { api, out } = session;
   const { id, type, database: name } = operation;
-  if (!options.wait && operation.reason !== '') out.note(operation.reason);
+  if (!options.wait && operation.reason !== '') out.note(explain(session, operation).join('\n'));
   if (!options.wait) return operation;
   const owner = { kind: 'database', name } as const;
   const last = await waitWithProgress(
@@ -41,7 +41,7 @@ export async function finishOperation(
     },
     async (signal) => {
       const now = await bodyOf(api.GET('/api/v1/operations/{id}', { ...withId(id), signal }));
-      return now.reason || now.status;
+      return now.reason === '' ? now.status : explain(session, now).join('\n  ');
     },
   );
   if (last.status === 'done' && last.reason !== '') out.note(last.reason);
@@ -49,7 +49,12 @@ export async function finishOperation(
   if (last.endedAt === null) throw timedOut(session, owner, options);
   const text = `Operation ${type} on database ${formatIdentifier(name)} did not succeed (${last.status}): ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
-  throw new Failure('change-failed', text, await readAdvice(session, owner));
+  throw new Failure('change-failed', text, await readAdvice(session, owner, last.next));
+}
+
+/** Its reason, and a line for each next step. */
+function explain({ endpoint }: Session, { reason, next }: Operation): string[] {
+  return [reason, ...formatSteps(next, endpoint)];
 }
 
 function toView(operation: Operation): View {

@@ -10,7 +10,7 @@ import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { ago, aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
-import { commandLine, type Endpoint } from '../text/next-steps.ts';
+import { commandLine, type Endpoint, formatSteps } from '../text/next-steps.ts';
 import { restoreTestLines } from '../text/restore-tests.ts';
 import { findLock } from './locks.ts';
 import {
@@ -91,7 +91,7 @@ export async function toListView<Item>(
   { name, columns, tone }: tables.Table<Item>,
   source: AsyncIterable<Item> | Iterable<Item>,
   limit = LIST_LIMIT,
-): Promise<View> {
+): Promise<View & { readonly data: { readonly items: readonly Item[] } }> {
   const items: Item[] = [];
   let note: string | null = null;
   for await (const item of source) {
@@ -203,23 +203,28 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const names = all.filter((each) => each.name !== null).map(tables.previews.name);
     return { ...(await toListView(tables.previews, all)), names };
   },
-  databases: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
+  databases: async ({ api, endpoint }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {
       const database = await bodyOf(api.GET('/api/v1/databases/{id}', withId(name)));
-      const details = [...usageLines(database), '', ...restoreTestLines(database, Date.now())];
+      const details = [
+        ...usageLines(database),
+        '',
+        ...restoreTestLines(database, endpoint, Date.now()),
+      ];
       return one(tables.databases, database, details);
     }
     const health = parseHealths(databaseHealths, rest.health);
     const query = defined({ ...PAGE, namespace, team, user, search, health });
     return toListView(tables.databases, api.list('/api/v1/databases', { query }), limit);
   },
-  operations: ({ api }, { name, limit = HISTORY_LIMIT }) => {
+  operations: async ({ api, endpoint }, { name, limit = HISTORY_LIMIT }) => {
     const options = { ...withId(name).params, query: PAGE };
-    return toListView(
-      tables.operations,
-      api.list('/api/v1/databases/{id}/operations', options),
-      limit,
+    const operations = api.list('/api/v1/databases/{id}/operations', options);
+    const view = await toListView(tables.operations, operations, limit);
+    const steps = view.data.items.flatMap(({ id, next }) =>
+      next === undefined ? [] : ['', `Operation ${id}:`, ...formatSteps(next, endpoint)],
     );
+    return { ...view, lines: [...view.lines, ...steps] };
   },
   backups: async ({ api }, { name, limit }) => {
     const data = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(name)));

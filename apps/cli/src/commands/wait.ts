@@ -1,10 +1,10 @@
 /** What all waits share: progress on stderr, the text for Ctrl+C, and the error after --timeout. */
-import { ApiUnreachable, bodyOf } from '@windlass/api-client';
+import { ApiUnreachable, bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge, formatIdentifier, pause } from '@windlass/base';
 import { Failure, isProblem } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { explanation } from '../text/diagnosis.ts';
-import { commandLine } from '../text/next-steps.ts';
+import { commandLine, formatSteps } from '../text/next-steps.ts';
 import { type Owner, preferWait } from './names.ts';
 
 /** `timeout` is in milliseconds, for each change. */
@@ -23,17 +23,27 @@ type FailureAdvice = {
   readonly notes: readonly string[];
 };
 
-/** The causes after a failed change. `notes` adds the next steps. Empty if they can't be fetched. */
+/**
+ * The causes after a failed change. `notes` adds the next steps. Empty if they can't be fetched.
+ *
+ * @param ownSteps those of the failed change, which are shown in any case
+ */
 export async function readAdvice(
   { api, endpoint }: Session,
   { kind, name }: Owner,
+  ownSteps: readonly Schemas['NextStep'][] = [],
 ): Promise<FailureAdvice> {
   const params = { ...preferWait, path: { name } };
   const why = await bodyOf(api.GET('/api/v1/why/{name}', { params })).catch(() => null);
   const found = why?.items.filter((each) => each.kind === kind) ?? [];
+  const isOwn = ({ action }: Schemas['NextStep']) => ownSteps.some((own) => own.action === action);
+  const notes = found.flatMap((each) => {
+    const next = [...ownSteps, ...each.next.filter((step) => !isOwn(step))];
+    return explanation({ ...each, next }, endpoint);
+  });
   return {
     causes: found.flatMap((each) => explanation({ ...each, stillWorks: null, next: [] }, endpoint)),
-    notes: found.flatMap((each) => explanation(each, endpoint)),
+    notes: found.length === 0 ? formatSteps(ownSteps, endpoint) : notes,
   };
 }
 

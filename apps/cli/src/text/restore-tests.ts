@@ -2,6 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import { formatAge, formatCount, shortName } from '@windlass/base';
 import { ago, aligned } from './lines.ts';
+import { type Endpoint, formatSteps } from './next-steps.ts';
 
 const warnings = {
   none: '',
@@ -9,7 +10,11 @@ const warnings = {
   overdue: ' (warning: overdue)',
 };
 
-export function restoreTestLines(database: Schemas['Database'], nowMs: number): string[] {
+export function restoreTestLines(
+  database: Schemas['Database'],
+  endpoint: Endpoint,
+  nowMs: number,
+): string[] {
   const { lastRestoredAt, restoreWarning, restoreTest: test, testOf, spec } = database;
   if (testOf !== null) {
     const original = shortName(spec.restoredFrom?.database ?? testOf);
@@ -22,7 +27,7 @@ export function restoreTestLines(database: Schemas['Database'], nowMs: number): 
   ];
   if (test !== null && test.status !== 'proven')
     rows.push(['Last test', `${test.status} (${ago(test.at, nowMs)}). ${test.reason}`]);
-  return aligned(rows);
+  return [...aligned(rows), ...formatSteps(test?.next, endpoint)];
 }
 
 function describeInterval(database: Schemas['Database'], nowMs: number): string {

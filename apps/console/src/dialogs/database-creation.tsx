@@ -4,6 +4,7 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount, required } from '@windlass/base';
 import { Failure, Loaded, Note } from '../components/page.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { hasStatus } from '../data/errors.ts';
 import { useSession } from '../session/session.ts';
 import { TYPING_PAUSE_MS, toAccepted } from './database.tsx';
@@ -12,7 +13,7 @@ import { PreviewBox } from './spec-change.tsx';
 
 export type Draft = { readonly id: string; readonly body: Schemas['PutDatabase'] };
 type Check = Pick<Schemas['DatabaseDryRun'], 'operations'> & {
-  readonly problems: readonly { readonly field: string | null; readonly message: string }[];
+  readonly problems: readonly Omit<Schemas['DatabaseDryRun']['problems'][number], 'code'>[];
 };
 
 /** A PUT would otherwise change a database that has this name. */
@@ -103,6 +104,7 @@ export function CreationPreview(props: {
       {others.map(({ field, message }) => (
         <Failure key={`${field} ${message}`}>{field ? `${field} ${message}.` : message}</Failure>
       ))}
+      <StepCommands steps={others.flatMap(({ next = [] }) => next)} />
       {confirm.change && (
         <>
           <Text data-tone={revives ? 'warning' : undefined}>

@@ -6,6 +6,7 @@ import { isSameValue, type SizeField } from '@windlass/database-model';
 import { describeSchedule, nextRun } from '@windlass/kube-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { Ago, UserName } from '../components/text.tsx';
 import { capitalize, formatOperation, formatValue } from '../data/format.ts';
 import { getNowMs } from '../data/now.ts';
@@ -282,6 +283,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
               {capitalize(formatOperation(it))} by <UserName name={it.createdBy} />, {it.status}
               {it.reason && `: ${it.reason}`}
             </div>
+            {action === 'retry' && <StepCommands steps={it.next} />}
             {action === 'cancel' && it.type === 'backup' && (
               <div>A deletion that waits for this backup then starts without it.</div>
             )}

@@ -1,5 +1,5 @@
 /** Follows accepted changes to their end, and reports each step. */
-import type { ApiClient, WaitedRequest, WaitOptions } from '@windlass/api-client';
+import type { ApiClient, Schemas, WaitedRequest, WaitOptions } from '@windlass/api-client';
 import { formatCount, shortName } from '@windlass/base';
 import { failureStatuses } from '@windlass/database-model';
 import { describeError } from '../data/errors.ts';
@@ -9,6 +9,7 @@ import type { Follow } from './dialog.ts';
 export type Progress = {
   readonly tone: Exclude<Tone, 'quiet'>;
   readonly message: string;
+  readonly next?: readonly Schemas['NextStep'][] | undefined;
   /** The page with the details. */
   readonly path?: string;
 };
@@ -88,11 +89,11 @@ function describeOutcome(subject: string, { waited, error }: WaitedRequest): Pro
 }
 
 async function followOperation(api: ApiClient, { id }: Follow, options: WaitOptions) {
-  const { status, reason, database, endedAt } = await api.waitForOperation(id, options);
+  const { status, reason, next, database, endedAt } = await api.waitForOperation(id, options);
   const path = `/databases/${database}`;
   if (endedAt === null) return { tone: 'warning', message: unfinished, path } as const;
   if (status === 'done') return { tone: 'healthy', message: 'Completed.' } as const;
   const tone = failureStatuses.includes(status) ? 'critical' : 'warning';
   const result = status === 'deadline' ? 'Timed out' : capitalize(status);
-  return { tone, message: reason ? `${result}: ${reason}` : `${result}.`, path } as const;
+  return { tone, message: reason ? `${result}: ${reason}` : `${result}.`, next, path } as const;
 }

@@ -1,4 +1,5 @@
 /** Shows a notification for each accepted change, which follows the change to its end. */
+import { StepCommands } from '../components/step-commands.tsx';
 import '@mantine/notifications/styles.css';
 import './notifier.css';
 import { Text } from '@mantine/core';
@@ -39,7 +40,7 @@ async function notify(api: ApiClient, { text, follow = [] }: Accepted, refresh: 
   if (shown.length >= NOTIFICATIONS_MAX && leaving?.id) notifications.hide(leaving.id);
 
   const id = newUuid();
-  const toData = ({ tone, message, path }: Progress) => {
+  const toData = ({ tone, message, next, path }: Progress) => {
     const Icon = icons[tone];
     return {
       id,
@@ -49,6 +50,7 @@ async function notify(api: ApiClient, { text, follow = [] }: Accepted, refresh: 
           <Text lineClamp={5} inherit>
             {message}
           </Text>
+          <StepCommands steps={next} />
           {path && tone !== 'healthy' && <PageLink to={path}>View details</PageLink>}
         </>
       ),

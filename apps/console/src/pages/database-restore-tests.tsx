@@ -2,6 +2,7 @@ import { Group } from '@mantine/core';
 import { formatCount } from '@windlass/base';
 import { Facts, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { Ago, Time } from '../components/text.tsx';
 import { capitalize } from '../data/format.ts';
 import type { CardProps } from '../details/database.tsx';
@@ -35,6 +36,7 @@ export function RestoreTests({ of: it, showsActions }: CardProps) {
             <>
               {capitalize(test.status)} (<Ago at={test.at} />
               ). {test.reason}
+              <StepCommands steps={test.next} />
             </>
           ),
         }}

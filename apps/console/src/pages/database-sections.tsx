@@ -1,10 +1,11 @@
 import { Group, Text } from '@mantine/core';
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { ApiProblem, bodyOf, type Schemas } from '@windlass/api-client';
 import { databaseOperationRoles, formatAge, formatCount, shortName } from '@windlass/base';
 import { describeSchedule } from '@windlass/kube-model';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Facts, Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { Age, Ago, Author, RunbookLink, Time, UserName } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
 import { capitalize, formatEngine, formatOperation, formatValue } from '../data/format.ts';
@@ -113,6 +114,7 @@ export function Operations({ of: { name }, showsActions }: CardProps) {
         <>
           {capitalize(formatOperation(it))}
           <Progress of={it} />
+          <StepCommands steps={it.next} />
         </>
       ),
     },
@@ -149,6 +151,7 @@ export function Drift({ name }: { readonly name: string }) {
       actions={data && <StateBadge of="warning">Changed outside Windlass</StateBadge>}
     >
       {data === undefined && error && <Note>Unknown. {describeError(error)}</Note>}
+      {data === undefined && error instanceof ApiProblem && <StepCommands steps={error.next} />}
       {data?.items.map(({ field, wanted, found, reason }) => (
         <div key={field} className="line">
           {capitalize(field)}{' '}

@@ -2,6 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import { eventually } from '@windlass/testkit';
 import { expect, it } from 'vitest';
+import { formatSteps } from '../../text/next-steps.ts';
 import {
   createDatabase,
   deploy,
@@ -13,6 +14,7 @@ import {
   sql,
   start,
   succeed,
+  url,
   waitOptions,
   why,
 } from './stack.ts';
@@ -46,7 +48,7 @@ export function testDatabaseAdvice(): void {
     await kubectl(`delete postgres ${resource}`);
     await why('ada', 'lost', /Missing/);
     expect(await run('ada', 'get drift lost')).toContain(
-      `\`windlass db recreate lost -n ${shop}\``,
+      `next: windlass db recreate lost -n ${shop}`,
     );
     await followWhy('lost', /windlass db recreate/);
     await followWhy('lost', /No backups/, { only: /0 3/ });
@@ -89,7 +91,7 @@ export function testDatabaseAdvice(): void {
     // Without a lease, so that a worker can carry out the advice.
     const setUp = toUpdate('stuffed', `health = 'unhealthy', health_reason = 'DiskFull'`, 0);
     expect(await followWhy('stuffed', /The disk is full/, { setUp })).toEqual([
-      `db grow stuffed -n ${shop} --storage 15Gi`,
+      `db grow stuffed --storage 15Gi -n ${shop}`,
     ]);
   });
 
@@ -104,7 +106,7 @@ export function testDatabaseAdvice(): void {
       return sql(`UPDATE databases SET usage = '${usage}' WHERE name = 'crowded.${shop}'`);
     };
     await setUsage(readAt);
-    await followWhy('crowded', /All connections are in use/, { only: /grow/ });
+    await followWhy('crowded', /All connections are in use/, { only: /^get / });
     expect(await run('ada', 'get database crowded')).toMatch(
       /Disk .*85%.*\nConnections +all in use/,
     );
@@ -121,7 +123,9 @@ export function testDatabaseAdvice(): void {
     const status = await eventually(async () => {
       // The text has one line for all databases without backups.
       const overview: Schemas['Overview'] = JSON.parse(await run('ada', 'status -o json'));
-      const text = overview.problems.flatMap(({ causes }) => causes).join('\n');
+      const text = overview.problems
+        .flatMap((each) => formatSteps(each.next, { url, context: null }, each))
+        .join('\n');
       expect(text).toContain('why database/bare');
       return text;
     }, waitOptions);
@@ -193,6 +197,8 @@ export function testDatabaseAdvice(): void {
     await follow('ada', await run('ada', 'db restart leaving --timeout 1s'));
     const setUp = `UPDATE database_operations SET started_at = now() - interval '5 min'
                     WHERE status = 'running' AND database_id IN (SELECT id FROM databases WHERE name = 'leaving.${shop}')`;
+    await sql(setUp);
+    expect(await run('ada', 'get operations leaving')).toMatch(/\nnext: windlass db cancel /);
     await followWhy('leaving', /stuck.*db cancel/s, { setUp, only: /^(db cancel|get) / });
     // No worker can begin the deletion while it seems to be leased.
     await sql(
