@@ -319,9 +319,8 @@ describe.concurrent.each([kubeDb, cloudNativePg])(
     it('leads past the deletion protection of a creation that hangs', async () => {
       const { db } = await hang(driver, 'create');
       await put(db, { deletionProtection: true });
-      expect((await remove(db)).next).toMatchObject([
-        { action: 'unprotect', target: { name: db.name } },
-      ]);
+      const { next } = await remove(db);
+      expect(next).toMatchObject([{ action: 'unprotect', target: { name: db.name } }]);
       await call(db, 'PATCH', `databases/${db.name}`, { deletionProtection: false });
       await waitFor(db, await remove(db), /done/);
     });

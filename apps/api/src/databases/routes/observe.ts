@@ -19,7 +19,6 @@ import {
   toAdvice,
 } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
-import { WindlassError } from '@windlass/errors';
 import { type KubeClient, secrets, services } from '@windlass/kube';
 import { auditRead } from '../../audit/audit-read.ts';
 import {
