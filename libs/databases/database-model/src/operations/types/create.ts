@@ -124,7 +124,7 @@ function checkLostRecord(context: OperationContext): Problem | null {
   const recorded = cluster.listRecorded(resourceNames);
   const lost = resourceNames.find((each) => !recorded.includes(each));
   if (lost === undefined) return null;
-  const reason = `It already runs as ${namespace}/${lost}, but Windlass has no record of that. Delete the new database with its data, which doesn't touch the running one. Then adopt the running one.`;
+  const reason = `It already runs as ${namespace}/${lost}, but Windlass has no record of that. Delete the new database with its data, which doesn't touch that resource. Then adopt it.`;
   return { code: 'record-lost', reason };
 }
 
