@@ -1,9 +1,8 @@
 /** Periodic tasks: measures the backlog in PostgreSQL, and deletes expired rows. */
-import { pause } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { DeadLetterStore, RequestStore, StatusStore } from '@windlass/deployment-store';
-import { superviseLoop } from '@windlass/lifecycle';
-import type { Journal } from '@windlass/postgres';
+import type { Loop, Round } from '@windlass/lifecycle';
+import type { Journal, PreviewStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 
 /** Short, so that an alert on the lag fires within seconds. */
@@ -16,7 +15,6 @@ const backlogPauseMsMax = 30_000;
 const pruneMs = 60_000;
 /** Event streams can be resumed for a day. */
 const activityRetentionMs = 86_400_000;
-const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 
 type HousekeepingOptions = {
   readonly journal: Pick<Journal, 'ping' | 'prune'>;
@@ -24,56 +22,35 @@ type HousekeepingOptions = {
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
   readonly databases: Pick<
     DatabaseStore,
-    'countOverdue' | 'countArchiveFailures' | 'countFillingDisks' | 'readStalledOperations'
+    | 'countOverdue'
+    | 'countArchiveFailures'
+    | 'countFillingDisks'
+    | 'readStalledOperations'
+    | 'measureCopyDeletionMs'
   >;
+  readonly previews: Pick<PreviewStore, 'measureClosingMs'>;
   readonly status: Pick<StatusStore, 'readStalledRevisions'>;
   readonly log: Log;
   readonly metrics: Metrics;
 };
 
-export function startHousekeeping(options: HousekeepingOptions): {
-  readonly stop: () => Promise<void>;
-} {
-  const { journal, requests, log } = options;
-  const controller = new AbortController();
-  const measure = createMeasurement(options);
-  const supervision = { signal: controller.signal, log, backoff: backoffPolicy };
+export function createHousekeepingLoops(options: HousekeepingOptions): readonly Loop[] {
+  return [
+    { name: 'measurements', intervalMs: measureMs, run: createMeasurement(options) },
+    { name: 'old rows', intervalMs: pruneMs, run: () => prune(options) },
+  ];
+}
 
-  const measuring = superviseLoop(
-    'measure',
-    async (signal) => {
-      while (!signal.aborted) {
-        await measure();
-        await pause(measureMs, signal);
-      }
-    },
-    supervision,
-  );
-  const pruning = superviseLoop(
-    'prune',
-    async (signal) => {
-      while (!signal.aborted) {
-        await pause(pruneMs, signal);
-        if (signal.aborted) return;
-        const events = await journal.prune(activityRetentionMs);
-        const revisions = await requests.pruneRevisions();
-        if (events + revisions > 0) log.debug('rows_pruned', { events, revisions });
-      }
-    },
-    supervision,
-  );
-
-  return {
-    stop: async () => {
-      controller.abort();
-      await Promise.all([measuring, pruning]);
-    },
-  };
+async function prune({ journal, requests, log }: HousekeepingOptions): Promise<boolean> {
+  const events = await journal.prune(activityRetentionMs);
+  const revisions = await requests.pruneRevisions();
+  if (events + revisions > 0) log.debug('rows_pruned', { events, revisions });
+  return true;
 }
 
 /** During an outage of PostgreSQL, the gauges keep their values, so that no alert is resolved. */
-function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
-  const { journal, deadLetters, databases, metrics } = options;
+function createMeasurement(options: HousekeepingOptions): Round {
+  const { journal, deadLetters, databases, previews, metrics } = options;
   const open = metrics.gauge(
     'dead_letters_open',
     'Dead letters that are neither replayed nor dropped.',
@@ -90,6 +67,11 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
     'database_disks_filling',
     'Databases whose disk is full, or was at least 90% full at its last reading.',
   );
+  const cleanups = metrics.gauge(
+    'cleanup_pending_seconds',
+    "Longest time that a preview has been closing, or a restore test's copy has awaited its deletion.",
+    ['kind'],
+  );
   const measureBacklog = createBacklogMeasurement(options);
   const readable = metrics.gauge(
     'postgres_readable',
@@ -101,9 +83,12 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
       overdue.set(await databases.countOverdue());
       archiveFailures.set(await databases.countArchiveFailures());
       fillingDisks.set(await databases.countFillingDisks());
+      cleanups.set({ kind: 'preview' }, (await previews.measureClosingMs()) / 1_000);
+      cleanups.set({ kind: 'restore-test' }, (await databases.measureCopyDeletionMs()) / 1_000);
       await measureBacklog();
       await journal.ping();
       readable.set(1);
+      return true;
     } catch (error) {
       readable.set(0);
       throw error;
