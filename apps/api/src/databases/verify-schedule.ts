@@ -38,7 +38,8 @@ async function* claimTests(deps: ScheduleDeps): AsyncIterable<Task> {
       hasStarted = true;
     } catch (error) {
       if (!(error instanceof WindlassError)) throw error;
-      await deps.databases.skipTest(original.id, describeRejection(error));
+      const { code, next } = error;
+      await deps.databases.skipTest(original.id, { code, reason: describeRejection(error), next });
     }
     return true;
   };
