@@ -10,9 +10,6 @@ const resultReadMs = 10_000;
 const retryMs = 2_000;
 const retriesMax = 7;
 
-/** Kubernetes has no `reason` code for quota errors, so this matches the message. */
-const jobQuotaExceeded = /exceeded quota.* count\/jobs\.batch/;
-
 /**
  * Makes sure that the namespace's quota of Jobs has room for this Job, by creating it as a dry run.
  * While the quota is full, this deletes a finished Job: the oldest of the same deployment, or else
@@ -55,9 +52,14 @@ async function dryRunJob(
   try {
     return await kube.create(jobs, job, { ...options, fieldManager, dryRun: true });
   } catch (error) {
-    if (error instanceof KubeError && jobQuotaExceeded.test(error.message)) return error;
+    if (error instanceof KubeError && exceedsJobQuota(error)) return error;
     throw error;
   }
+}
+
+/** Kubernetes only names the exhausted resource in its message. */
+function exceedsJobQuota({ quota, originalMessage }: KubeError): boolean {
+  return quota === 'exceeded' && originalMessage.includes(' count/jobs.batch');
 }
 
 /** The finished Jobs of all deployments in the namespace, starting with the one that ended first. */

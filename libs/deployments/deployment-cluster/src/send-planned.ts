@@ -90,11 +90,11 @@ async function createAfterRemoval(
   return create();
 }
 
-/** Rethrows the error, unless the replaced object may have caused it. Quota errors have no code. */
+/** Rethrows the error, unless the replaced object may have caused it. */
 function ignorePredecessor(error: unknown): null {
   if (!(error instanceof KubeError)) throw error;
   const isNameTaken = classifyKubeError(error) === 'already-exists';
-  if (isNameTaken || error.message.includes('exceeded quota')) return null;
+  if (isNameTaken || error.quota === 'exceeded') return null;
   throw error;
 }
 

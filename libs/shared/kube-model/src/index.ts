@@ -19,4 +19,5 @@ export {
   listMountedVolumeClaims,
 } from './pods.ts';
 export { parseQuantityNanos } from './quantity.ts';
+export { parseQuotaProblem, type QuotaProblem } from './quota.ts';
 export { secretBytesMax, secretKeyForm, secretKeyPattern, secretLabel } from './secrets.ts';

@@ -218,7 +218,7 @@ function matches(row: ErrorRow, error: KubeError): boolean {
     if (error.status < row.status.from || error.status > row.status.to) return false;
   }
   if (row.reason !== undefined && error.reason !== row.reason) return false;
-  if (row.message !== undefined && !row.message.test(error.message)) return false;
+  if (row.message !== undefined && !row.message.test(error.originalMessage)) return false;
   if (row.about !== undefined && error.about !== row.about) return false;
   return true;
 }

@@ -2,7 +2,7 @@
  * The only error of this adapter: the response of Kubernetes, or why there was none. error-table.ts
  * decides what to do about it.
  */
-import type { KubeStatus } from '@windlass/kube-model';
+import { type KubeStatus, parseQuotaProblem, type QuotaProblem } from '@windlass/kube-model';
 import { errorCausesMax, errorMessageCharactersMax } from './limits.ts';
 
 /** Our own reasons, for calls without a usable response. The values are metric labels. */
@@ -40,6 +40,8 @@ export type KubeErrorInput = {
   /** The reason from Kubernetes, one of NoResponse, or empty if the response has none. */
   readonly reason: string;
   readonly message: string;
+  /** What to do about it, in whole sentences. The error's message ends with it. */
+  readonly advice?: string | null;
   readonly causes?: readonly KubeErrorCause[];
   /** What the response is about. Null if it names no object. */
   readonly about?: 'object' | 'other' | null;
@@ -53,6 +55,10 @@ export class KubeError extends Error {
   readonly operation: string;
   readonly status: number;
   readonly reason: string;
+  /** The message without our advice. Match only this one, for what Kubernetes has no reason for. */
+  readonly originalMessage: string;
+  /** Null unless a ResourceQuota has rejected the object. */
+  readonly quota: QuotaProblem | null;
   readonly causes: readonly KubeErrorCause[];
   /**
    * Whether the response is about the requested kind of object, or about another one: a missing
@@ -63,7 +69,10 @@ export class KubeError extends Error {
   readonly code: string | null;
 
   constructor(input: KubeErrorInput, options?: ErrorOptions) {
-    super(truncate(input.message), options);
+    const { message, advice = null } = input;
+    super(truncate(advice === null ? message : `${message}. ${advice}`), options);
+    this.originalMessage = truncate(message);
+    this.quota = parseQuotaProblem(message);
     this.operation = input.operation;
     this.status = input.status;
     this.reason = input.reason;
@@ -116,12 +125,14 @@ export function errorFromStatus(
   const details = status?.details;
   const retryAfterSeconds = details?.retryAfterSeconds;
   const text = fallback.text.trim();
-  const message = status?.message ?? (text === '' ? `HTTP status ${httpStatus}` : text);
+  const reported = status?.message ?? (text === '' ? `HTTP status ${httpStatus}` : text);
+  const message = reported.replace(quotedObject, '');
   return new KubeError({
     operation: describeCall(subject),
     status: status?.code ?? httpStatus,
     reason: status?.reason ?? '',
-    message: withAdvice(message.replace(quotedObject, '')),
+    message,
+    advice: findAdvice(message),
     causes: (details?.causes ?? []).map((cause) => ({
       field: cause.field ?? '',
       reason: cause.reason ?? '',
@@ -139,19 +150,19 @@ const denial = / is forbidden: User "[^"]*" cannot /;
 
 /** A missing permission, unlike the 403 of a quota or an admission policy. */
 export function isDenied(error: unknown): error is KubeError & { readonly status: 403 } {
-  return error instanceof KubeError && error.status === 403 && denial.test(error.message);
+  return error instanceof KubeError && error.status === 403 && denial.test(error.originalMessage);
 }
 
-function withAdvice(message: string): string {
-  if (message.includes(' is forbidden: exceeded quota: '))
-    return `${message}. Free up room in the namespace, or ask an admin to raise its ResourceQuota.`;
-  if (!denial.test(message)) return message;
+function findAdvice(message: string): string | null {
+  if (parseQuotaProblem(message) === 'exceeded')
+    return 'Free up room in the namespace, or ask an admin to raise its ResourceQuota.';
+  if (!denial.test(message)) return null;
   const [, subresource] = /resource "pods\/(exec|portforward)"/.exec(message) ?? [];
   const value = subresource?.replace('forward', 'Forward') ?? 'databases';
   const advice = message.includes('resource "secrets"')
     ? 'set rbac.secrets=true in the charts of the API and the worker (or of the single pod), and list the namespace in rbac.namespaces'
     : `check rbac.${value} and rbac.namespaces in its charts`;
-  return `${message}. An admin must grant Windlass this permission: ${advice}.`;
+  return `An admin must grant Windlass this permission: ${advice}.`;
 }
 
 /** The error if there was no usable response. */
