@@ -240,7 +240,8 @@ describe.concurrent('after a restore', { timeout: 300_000 }, () => {
   it("doesn't delete or overwrite a later deployment with the same name", async () => {
     await requestBecomes('replaced', { type: 'DELETE', status: 'SUCCESS' });
     const rejected = await call('PUT', 'deployments/replaced?wait=applied', old);
-    expect(rejected.error.message).toContain(`windlass takeover ${installation}`);
+    const next = [{ action: 'takeover', id: installation }];
+    expect(rejected).toMatchObject({ error: { code: 'foreign-object', next }, waited: { next } });
     expect(await fetchImage('replaced')).toBe('nginx:2');
     expect(await takeOver('replaced', 'admin')).toMatchObject({ status: 'SUCCESS' });
     await deploy('replaced', old);

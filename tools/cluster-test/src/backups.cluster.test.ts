@@ -111,7 +111,9 @@ describe('a database with three instances', { concurrent: true }, () => {
       expect(await shop.apply({ ...web, ...fields })).toMatchObject({ exitCode: 0 });
     }
     rollbackWarning = (await shop.run('rollback', 'web.shop-prod')).stderr;
-    expect(rollbackWarning).toMatch(/windlass db restore .* It will be accepted from/);
+    expect(rollbackWarning).toMatch(
+      /The restore will be accepted from.*next: windlass db restore /s,
+    );
   });
 
   it('rejects a time outside the recovery window, and names the window', inOrder, async () => {
@@ -176,7 +178,7 @@ describe('a database with three instances', { concurrent: true }, () => {
 
   it("restores the moment before the release, with the rollback's command", inOrder, async () => {
     const [, command = '', acceptedAt = ''] =
-      /`windlass (db restore .*)`.* from (\S+),/.exec(rollbackWarning) ?? [];
+      /windlass (db restore .*?) {2}# from (\S+) on,/.exec(rollbackWarning) ?? [];
     await sleep(Math.max(0, Date.parse(acceptedAt) - Date.now()));
     await shop.succeed(...command.split(' '), '--replicas=1');
     const tables = "SELECT to_regclass('numbers'), to_regclass('migrated')";

@@ -50,7 +50,7 @@ it('names the request that holds a Deployment name, and explains how to free it'
   const rejected = await adoptAs('bill-prod', 'bill');
   expect(rejected.status).toBe(409);
   expect(rejected.body).toMatchObject({ code: 'conflict', request: id });
-  expect(rejected.body.detail).toContain('windlass unadopt bill');
+  expect(rejected.body.next).toMatchObject([{ action: 'unadopt', target: { name: 'bill' } }]);
   await unadopt('root', 'bill');
   await finishOldestRevision(api, 'bill');
   expect((await adoptAs('bill-prod', 'bill')).status).toBe(202);

@@ -161,7 +161,7 @@ async function planChange(
     }
     case Operation.Restart: {
       const secret = await findChangedSecret(tx, current);
-      const cause = secret === null ? {} : { cause: `secret ${secret}` };
+      const cause = secret === null ? {} : { cause: { kind: 'secret', name: secret } as const };
       return admitIfAbsent(operationChange('RESTART', spec, { nowMs: deps.nowMs(), ...cause }));
     }
     case Operation.Pause:
@@ -196,7 +196,8 @@ async function planRollback(
   if (target === 'oversized') return fail(oversizedRevision(revision));
   const facts = revision === null ? await readRollbackFacts(tx, current) : null;
   const objection = facts === null ? null : checkRollback(facts, target);
-  if (objection !== null) return fail(new WindlassError('conflict', objection));
+  if (objection !== null)
+    return fail(new WindlassError('conflict', objection.message, { next: objection.next }));
   if (target === null) throw noRollbackTarget(current, revision);
   return ok(operationChange('ROLLBACK', current.spec, target));
 }

@@ -1,6 +1,6 @@
 /** The errors that the use cases of deployments throw. */
 
-import { formatIdentifier, toNameArguments } from '@windlass/base';
+import { formatIdentifier } from '@windlass/base';
 import { type DeploymentSpec, mayBePruned, revisionsKept } from '@windlass/deployment-model';
 import type {
   AcceptOutcome,
@@ -110,6 +110,7 @@ export function quotaExceeded(
 /** The message doesn't say that Windlass manages it: the holder's request may have failed. */
 export function objectTaken({
   identifier,
+  namespace,
   request,
   isOtherForm,
   isInScope,
@@ -122,8 +123,14 @@ export function objectTaken({
   }
   const detail =
     `The deployment ${formatIdentifier(identifier)} (request ${request}) holds the name of this Deployment in this namespace. ` +
-    `Change that deployment, or free the name with \`windlass unadopt ${toNameArguments(identifier)}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
-  return new WindlassError(code, detail, { extra: { request } });
+    `Change that deployment, or unadopt it to free the name, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
+  const step = {
+    action: 'unadopt',
+    label: 'Free the name',
+    target: { kind: 'deployment', name: identifier, namespace },
+    condition: 'if Windlass should stop managing that deployment',
+  } as const;
+  return new WindlassError(code, detail, { extra: { request }, next: [step] });
 }
 
 export function addressTaken({ address, field, identifier }: AddressTaken): WindlassError {

@@ -9,6 +9,7 @@ import {
   listOmissions,
   RequestStatus,
   restoreDatabases,
+  type Warning,
 } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -24,7 +25,7 @@ import type { CreateBody, PutBody } from './schemas/request.ts';
 
 type Export<Spec = DeploymentSpec> = {
   readonly spec: Spec;
-  readonly warnings: readonly FieldProblem[];
+  readonly warnings: readonly Warning[];
 };
 
 /** The body of a PUT that keeps it as it is. @throws `not-found`, also after its deletion */
@@ -38,12 +39,12 @@ export async function exportDeployment(
   if (isDeleted(request) && request.status === RequestStatus.Success)
     throw notFound({ identifier });
   // Still respond if the cluster is unreachable: that is when users need an export most.
-  const found = await readExport(deps, request).catch((error: unknown) => {
+  const found = await readExport(deps, request).catch((error: unknown): Export => {
     if (!(error instanceof WindlassError)) throw error;
     const message = `is the stored one, and may differ from what runs. ${error.message}`;
     return {
       spec: request.spec,
-      warnings: [{ field: 'spec', message: message.replace(/\.$/, '') }],
+      warnings: [{ code: 'cluster-not-read', field: 'spec', message: message.replace(/\.$/, '') }],
     };
   });
   const { paused: _paused, restartedAt: _restartedAt, replicas, ...fields } = found.spec;
@@ -51,7 +52,8 @@ export async function exportDeployment(
   const problems = validateSpec({ ...fields, replicas })
     ? await listRejections(deps, caller, { ...spec, identifier, namespace: request.namespace })
     : listSchemaProblems(validateSpec);
-  const rejections = problems.map(({ field, message }) => ({
+  const rejections = problems.map<Warning>(({ field, message }) => ({
+    code: 'field-rejected',
     field,
     message: `would be rejected in a new deployment: it ${message}`,
   }));

@@ -1,5 +1,5 @@
 /** Finds the request or deployment in a path. */
-import { formatIdentifier, toNameArguments } from '@windlass/base';
+import { formatIdentifier } from '@windlass/base';
 import type {
   DeploymentRecord,
   RequestRecord,
@@ -33,8 +33,11 @@ export async function requireDeployment(
 ): Promise<DeploymentRecord> {
   const record = await requests.getDeployment(scope, identifier);
   if (record !== null) return record;
-  const { type } = await requireRequest(requests, scope, { identifier });
+  const { type, namespace } = await requireRequest(requests, scope, { identifier });
   if (type === 'DELETE') throw notFound({ identifier });
-  const detail = `Deployment ${formatIdentifier(identifier)} is not in the cluster yet. For details, run \`windlass why ${toNameArguments(identifier)}\`.`;
-  throw new WindlassError('not-found', detail);
+  const detail = `Deployment ${formatIdentifier(identifier)} is not in the cluster yet.`;
+  const target = { kind: 'deployment', name: identifier, namespace } as const;
+  throw new WindlassError('not-found', detail, {
+    next: [{ action: 'why', label: 'View the details', target }],
+  });
 }

@@ -1,6 +1,7 @@
 /** Reads a running Deployment, and checks whether the caller can adopt it. */
 import { fail, ok, type Result, required, shortName } from '@windlass/base';
 import { computePodHash, readRunningSpec } from '@windlass/deployment-cluster';
+import type { Warning } from '@windlass/deployment-model';
 import {
   type Adopted,
   type AdoptionRejection,
@@ -55,7 +56,7 @@ export type Adoption = {
   /** Set if another tool may still manage the Deployment. */
   readonly warning: string | null;
   /** Fields that stay on the Deployment, but aren't in the spec. */
-  readonly omissions: readonly FieldProblem[];
+  readonly omissions: readonly Warning[];
 };
 
 /** @throws WindlassError if the Deployment doesn't exist, or the cluster isn't available */
@@ -87,6 +88,7 @@ export async function readAdoption(
   if (excess !== null) return fail(excess);
   const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(pod), ownName]);
   const checked = checkAdoption(live, {
+    identifier,
     container,
     from,
     installation,
@@ -169,7 +171,9 @@ export async function readServiceRequest(
 function toError(rejection: AdoptionRejection, title: string): WindlassError {
   switch (rejection.kind) {
     case 'conflict':
-      return new WindlassError('conflict', `The ${title} ${rejection.message}`);
+      return new WindlassError('conflict', `The ${title} ${rejection.message}`, {
+        next: rejection.next ?? [],
+      });
     case 'invalid':
       return invalid(`Specify a container of the ${title}.`, [rejection.problem]);
     case 'policy':

@@ -4,6 +4,7 @@
  * health is only reported while the revision is in effect: see superseded.ts in deployment-model.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { NextStep } from '@windlass/base';
 import {
   type AwaitedRevision,
   findReplacedFields,
@@ -44,6 +45,8 @@ type Verdict = {
   readonly outcome: WaitOutcome | null;
   /** Why the revision has failed, or what has superseded it. */
   readonly message?: string;
+  /** What to do about its error. */
+  readonly next?: readonly NextStep[] | undefined;
 };
 
 type Progress = Verdict & {
@@ -80,9 +83,12 @@ export async function waitForRollout(
   return { record: progress.record, waited: { outcome, ...presentDetails(progress), ...found } };
 }
 
-function presentDetails(progress: Progress): Pick<Waited, 'health' | 'reason' | 'message'> {
-  if (progress.message !== undefined) return { message: progress.message };
-  if (progress.deployment === null) return {};
+function presentDetails(
+  progress: Progress,
+): Pick<Waited, 'health' | 'reason' | 'message' | 'next'> {
+  const steps = progress.next === undefined ? {} : { next: [...progress.next] };
+  if (progress.message !== undefined) return { message: progress.message, ...steps };
+  if (progress.deployment === null) return steps;
   const { health, healthReason, healthMessage } = presentHealth(progress.deployment);
   return { health, reason: healthReason, message: healthMessage };
 }
@@ -104,7 +110,8 @@ async function readProgress(
     const verdict = judgeEarlierRevision(own, record);
     if (verdict !== null) return { ...verdict, record, deployment: null };
   }
-  if (record.status === RequestStatus.Failure) return withoutHealth(record, WaitOutcome.Failed);
+  if (record.status === RequestStatus.Failure)
+    return { ...withoutHealth(record, WaitOutcome.Failed), next: record.error?.next };
   if (record.status === RequestStatus.Created) return withoutHealth(record, null);
   if (until === 'applied') return withoutHealth(record, WaitOutcome.Applied);
   return readRollout(requests, wait, record, previous.deployment);
@@ -125,7 +132,11 @@ function withoutHealth(record: RequestRecord, outcome: WaitOutcome | null): Prog
  */
 function judgeEarlierRevision(own: OwnRevision, newest: RequestRecord): Verdict | null {
   if (own.status === 'FAILURE')
-    return { outcome: WaitOutcome.Failed, message: own.error?.message ?? '' };
+    return {
+      outcome: WaitOutcome.Failed,
+      message: own.error?.message ?? '',
+      next: own.error?.next,
+    };
   // Later revisions wait for the release, which may still fail.
   if (own.status === 'OPEN' && own.spec.release !== undefined) return { outcome: null };
   const message = describeReplacement(own, newest);

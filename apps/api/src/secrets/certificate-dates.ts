@@ -28,7 +28,14 @@ export function rejectWorseCertificate(
 export function warnAboutCertificate(secret: Secret, nowMs: number): Warning[] {
   const { state, problem } = judgeSecret(secret, nowMs);
   if (state === 'missing' || problem === null) return [];
-  return [{ field: 'values.tls.crt', message: `${problem}.` }];
+  return [
+    {
+      code: 'certificate-invalid',
+      field: 'values.tls.crt',
+      parameters: { state },
+      message: `${problem}.`,
+    },
+  ];
 }
 
 function judgeSecret(secret: Secret, nowMs: number) {

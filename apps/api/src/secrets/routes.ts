@@ -8,7 +8,7 @@ import { namespaceSchema } from '../common/http/schemas/parameters.ts';
 import { nullableText, oneOf, subdomain, timestamp } from '../common/http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
 import { restartSchema } from '../common/http/schemas/restart.ts';
-import { warningsSchema } from '../deployments/schemas/dry-run.ts';
+import { warningsSchema } from '../deployments/schemas/findings.ts';
 import { checkKeys, type Values } from './plan-secret.ts';
 import {
   deleteSecret,

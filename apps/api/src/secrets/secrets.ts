@@ -3,6 +3,7 @@
  * or returned. Read next: plan-secret.ts.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { formatNames, required, shortName } from '@windlass/base';
 import { parseCertificate, readReservations, toReferenced } from '@windlass/deployment-cluster';
 import { coversHost, isReservedSecret, type Warning } from '@windlass/deployment-model';
@@ -113,7 +114,7 @@ export async function patchSecret(
   const deployments = await secretUsers.restart({
     namespace: key.namespace,
     secrets: [key.name],
-    cause: `secret ${key.name}`,
+    cause: { kind: 'secret', name: key.name },
     unless: { since },
     actor: toActor(caller),
     openRevisionsMax,
@@ -139,7 +140,7 @@ async function writeSecret(
   const kube = connect(deps, caller, key.namespace);
   await rejectIfReserved(kube, caller, key);
   /** A further attempt is only audited if it changes other keys. */
-  let auditedDetail: string | null = null;
+  let auditedKeys: readonly string[] | null = null;
   for (let attempt = 1; ; attempt += 1) {
     const live = await readOwnSecret(deps, kube, key);
     const write = await prepareWrite(deps, caller, key, live, patch);
@@ -147,10 +148,10 @@ async function writeSecret(
     // Also audited if nothing changes, because the response confirms a guessed value.
     const detail = `Changed keys: ${formatNames(changedKeys, auditedKeysMax)}`;
     try {
-      if (detail !== auditedDetail) {
+      if (!isDeepStrictEqual(changedKeys, auditedKeys)) {
         await sendWrite(kube, write, { dryRun: true });
         await audit(deps, caller, key, { action: 'secret.update', detail });
-        auditedDetail = detail;
+        auditedKeys = changedKeys;
       }
       return { secret: await sendWrite(kube, write, { dryRun: false }), changedKeys };
     } catch (error) {
@@ -268,9 +269,14 @@ async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Prom
   const owners = await deps.readDatabaseOwners(key.namespace, [key.name]);
   const database = owners.get(key.name)?.at(-1);
   if (database !== undefined) {
-    const option = key.name.endsWith('-reader') ? ' --read-only' : '';
-    const detail = `The name ${key.name} belongs to a database. To change its password, run \`windlass db rotate-credentials ${shortName(database.name)} -n ${key.namespace}${option}\`.`;
-    throw new WindlassError('conflict', detail);
+    const isReadOnly = key.name.endsWith('-reader');
+    const step = {
+      action: isReadOnly ? 'rotate-read-only-credentials' : 'rotate-credentials',
+      label: 'Change the password',
+      target: { kind: 'database', name: database.name, namespace: key.namespace },
+    } as const;
+    const detail = `The name ${key.name} belongs to a database. To change its password, rotate its credentials.`;
+    throw new WindlassError('conflict', detail, { next: [step] });
   }
   const live = await orNull(kube.get(secrets, { ...key, deadlineMs }));
   if (live === null || live.metadata.labels?.[secretLabel] === 'true') return live;

@@ -5,6 +5,7 @@ import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createEndToEnd, type EndToEndPod } from '../testing/end-to-end.ts';
 import { runWindlass } from '../testing/run.ts';
+import { findSuggestions } from '../testing/suggestions.ts';
 
 const { folder, env, regions, start, stop, windlass, failing, kubectl } = createEndToEnd();
 let pod: EndToEndPod;
@@ -212,7 +213,7 @@ describe.concurrent('the dependants of a change', () => {
   const connect = (name: string) => [{ name: 'PASSWORD', database: { name, key: 'password' } }];
   /** Runs the first command that the output suggests. */
   const follow = (output: string, verb: string, stdin?: string) =>
-    failing(new RegExp(`\`windlass (${verb} [^\`]+)\``).exec(output)?.[1] ?? '', stdin);
+    failing(findSuggestions(output).find(({ line }) => line.startsWith(verb))?.line ?? '', stdin);
 
   beforeAll(async () => {
     namespace = `${pod.namespace}-dependants`;

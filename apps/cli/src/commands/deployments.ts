@@ -203,7 +203,9 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
   const response = await bodyOf(call).catch((error: unknown) => {
     if (!isProblem(error, 'identifier-taken')) throw error;
-    throw new Failure(error.code, error.detail, { notes: ['Use --as to choose another name.'] });
+    throw new Failure(error.code, error.detail, {
+      notes: ['Use --as to choose another name.', ...formatSteps(error.next, session.endpoint)],
+    });
   });
   const [, warning] =
     /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];

@@ -10,7 +10,7 @@ import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { ago, aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
-import { commandLine, type Endpoint } from '../text/next-steps.ts';
+import { commandLine, type Endpoint, formatSteps } from '../text/next-steps.ts';
 import { restoreTestLines } from '../text/restore-tests.ts';
 import { findLock } from './locks.ts';
 import {
@@ -165,7 +165,11 @@ const readers: Readonly<Record<KindName, Reader>> = {
     for await (const each of history) {
       if (each.revision !== revision) continue;
       const warnings = each.warnings.map(({ message }) => `warning: ${message}`);
-      const details = [...changeLines(each.changes), ...warnings];
+      const details = [
+        ...changeLines(each.changes),
+        ...warnings,
+        ...formatSteps(each.error?.next, endpoint),
+      ];
       return one(tables.revisions, each, [...details, ...degradedLines(name, each, endpoint)]);
     }
     throw new Failure('not-found', `${formatIdentifier(name)} has no revision ${revision}.`);

@@ -3,7 +3,7 @@ import type { Schemas, WaitedRequest } from '@windlass/api-client';
 import { pause } from '@windlass/base';
 import { toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { quote } from '../text/next-steps.ts';
+import { formatSteps, quote } from '../text/next-steps.ts';
 import { followRun } from './follow-run.ts';
 
 type Change = { readonly request: Schemas['DeploymentRequest']; readonly changed: boolean };
@@ -115,11 +115,13 @@ async function printRelease(
 }
 
 export function printDataWarning(
-  { out }: Session,
+  { out, endpoint }: Session,
   from: Pick<Schemas['DryRun'], 'dataWarning'>,
 ): void {
   if (from.dataWarning === undefined) return;
   out.note(`warning: ${from.dataWarning.message}`);
   const { releases, restores = [] } = from.dataWarning;
   for (const { message } of [...releases, ...restores]) out.note(`  ${message}.`);
+  const steps = restores.flatMap(({ next = [] }) => next);
+  for (const line of formatSteps(steps, endpoint)) out.note(`  ${line}`);
 }

@@ -6,7 +6,7 @@ import { listOperations } from '@windlass/deployment-model/operations';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { commandLine } from '../text/next-steps.ts';
+import { commandLine, formatSteps } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
 import { inNamespace, type Owner, withId } from './names.ts';
 import { withReleaseCommandLog } from './release.ts';
@@ -199,6 +199,8 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
   // newest. Otherwise, the error is that of the request's newest revision.
   const isAboutOwnRevision = waited.outcome === 'failed' && waited.message !== undefined;
   const { revision } = isAboutOwnRevision ? own : last;
+  // The diagnosis only has the steps of the newest revision's error.
+  const ownSteps = isAboutOwnRevision ? formatSteps(waited.next, session.endpoint) : [];
   const reason = [waited.reason, waited.message].filter(Boolean).join(', ') || error?.message;
   // Report the failure even if the logs or the next steps can't be fetched.
   const [logLines, { causes, notes }] = await Promise.all([
@@ -208,7 +210,7 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
   if (reason?.includes('--accept-risk')) await warnIfRiskNeedsRole(session, name);
   const text = `Revision ${revision} of ${formatIdentifier(name)} failed: ${reason}`;
   return new Failure('change-failed', text, {
-    notes: [...logLines, ...notes],
+    notes: [...ownSteps, ...logLines, ...notes],
     podCauses: waited.outcome === 'degraded' ? [...logLines, ...causes] : null,
   });
 }

@@ -1,10 +1,10 @@
-import { Button, Group, Stack, Text, TextInput } from '@mantine/core';
+import { Button, Group, Text, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
-import { assert, formatIdentifier, shortName, toNameArguments } from '@windlass/base';
+import { assert, formatIdentifier, toNameArguments } from '@windlass/base';
 import { useState } from 'react';
-import { Command } from '../components/copy.tsx';
 import { Failure, Loaded, Note } from '../components/page.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { Ago, UserName } from '../components/text.tsx';
 import { formatValue } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
@@ -169,6 +169,7 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
             This change would be rejected: {code !== 'unsafe-change' && field} {message}
           </Failure>
         ))}
+        <StepCommands steps={problems.flatMap(({ next = [] }) => next)} />
       </PreviewBox>
       {rollbackTarget?.warning && (
         <Warning title={rollbackTarget.warning}>Its pods may fail again.</Warning>
@@ -179,22 +180,12 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
           {dataWarning.releases.map(({ message }) => (
             <Text key={message}>{message}.</Text>
           ))}
-          {dataWarning.restores?.map(({ database, time, acceptedAt, args, message }) =>
-            args.length === 0 ? (
-              <Text key={database}>{message}.</Text>
-            ) : (
-              <Stack key={database} gap="xs">
-                <Text>
-                  To get {shortName(database)} as it was before,{' '}
-                  {acceptedAt
-                    ? `run this from ${acceptedAt} on`
-                    : `use a backup from before ${time}`}
-                  :
-                </Text>
-                <Command args={args} />
-              </Stack>
-            ),
-          )}
+          {dataWarning.restores?.map(({ database, message, next }) => (
+            <div key={database}>
+              <Text>{message}.</Text>
+              <StepCommands steps={next} />
+            </div>
+          ))}
         </Warning>
       )}
     </>

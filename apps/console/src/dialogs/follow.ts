@@ -1,5 +1,5 @@
 /** Follows accepted changes to their end, and reports each step. */
-import type { ApiClient, WaitedRequest, WaitOptions } from '@windlass/api-client';
+import type { ApiClient, Schemas, WaitedRequest, WaitOptions } from '@windlass/api-client';
 import { formatCount, shortName } from '@windlass/base';
 import { failureStatuses } from '@windlass/database-model';
 import { describeError } from '../data/errors.ts';
@@ -9,6 +9,7 @@ import type { Follow } from './dialog.ts';
 export type Progress = {
   readonly tone: Exclude<Tone, 'quiet'>;
   readonly message: string;
+  readonly next?: readonly Schemas['NextStep'][] | undefined;
   /** The page with the details. */
   readonly path?: string;
 };
@@ -81,7 +82,7 @@ function describeOutcome(subject: string, { waited, error }: WaitedRequest): Pro
       return { tone: 'warning', message: `${subject} was superseded. ${reason}` };
     case 'failed':
     case 'degraded':
-      return { tone: 'critical', message: `${subject} failed: ${reason}` };
+      return { tone: 'critical', message: `${subject} failed: ${reason}`, next: waited.next };
     default:
       return { tone: 'warning', message: unfinished };
   }

@@ -8,6 +8,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import type { ApiClient } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { useEffect } from 'react';
+import { StepCommands } from '../components/step-commands.tsx';
 import { PageLink } from '../components/text.tsx';
 import type { Accepted } from './dialog.ts';
 import { followChanges, type Progress } from './follow.ts';
@@ -39,7 +40,7 @@ async function notify(api: ApiClient, { text, follow = [] }: Accepted, refresh: 
   if (shown.length >= NOTIFICATIONS_MAX && leaving?.id) notifications.hide(leaving.id);
 
   const id = newUuid();
-  const toData = ({ tone, message, path }: Progress) => {
+  const toData = ({ tone, message, next, path }: Progress) => {
     const Icon = icons[tone];
     return {
       id,
@@ -49,6 +50,7 @@ async function notify(api: ApiClient, { text, follow = [] }: Accepted, refresh: 
           <Text lineClamp={5} inherit>
             {message}
           </Text>
+          <StepCommands steps={next} />
           {path && tone !== 'healthy' && <PageLink to={path}>View details</PageLink>}
         </>
       ),

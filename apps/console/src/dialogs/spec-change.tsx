@@ -1,10 +1,12 @@
 /** What the forms that change a deployment share: a dry run while typing, and its preview. */
 import { Text } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { type ApiClient, ApiProblem, bodyOf, type Schemas } from '@windlass/api-client';
+import type { Schemas } from '@windlass/api-client';
+import { type ApiClient, ApiProblem, bodyOf } from '@windlass/api-client';
 import { assert } from '@windlass/base';
 import type { ReactNode } from 'react';
 import { Failure, Loaded, Note } from '../components/page.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
@@ -26,7 +28,7 @@ type SpecChange = {
   readonly body?: object;
 };
 
-type Problem = { readonly field: string | null; readonly message: string };
+type Problem = Pick<Schemas['DryRun']['problems'][number], 'field' | 'message' | 'next'>;
 
 const renameId = (it: Problem) => (it.field === 'path.id' ? { ...it, field: 'name' } : it);
 
@@ -134,6 +136,7 @@ export function Preview(props: {
           {field && <code>{field}</code>} {message}
         </Failure>
       ))}
+      <StepCommands steps={problems.flatMap(({ next = [] }) => next)} />
       {!isIncomplete && problems.length === 0 && (
         <Loaded once result={result}>
           {({ changes, diff, runsRelease }) => (

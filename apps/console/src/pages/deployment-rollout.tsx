@@ -6,6 +6,7 @@ import { ChangeSummary } from '../components/change-summary.tsx';
 import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
 import { Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge, Tiles } from '../components/state.tsx';
+import { StepCommands } from '../components/step-commands.tsx';
 import { Ago, Author, Image, PageLink } from '../components/text.tsx';
 import { toRolloutLines } from '../data/pods.ts';
 import type { PagedList } from '../data/poll.ts';
@@ -141,6 +142,7 @@ function Change({ name, of }: { readonly name: string; readonly of: Revision }) 
           {error.message}
         </Text>
       )}
+      <StepCommands steps={error?.next} />
     </>
   );
 }

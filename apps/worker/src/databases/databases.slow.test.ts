@@ -158,6 +158,7 @@ describe.concurrent('a variable with the URL of a database', { timeout: 300_000 
     await kube.delete(secrets, key);
     const early = await fixture.finished(await createUser('early', database, 'linked'));
     expect(JSON.stringify(early)).toContain('linked has no credentials yet');
+    expect(early.error?.next).toMatchObject([{ action: 'why', target: { kind: 'database' } }]);
     expect(await fixture.find('early')).toBeNull();
     const stringData = { username: 'postgres', password: 'new' };
     await kube.create(secrets, { metadata: credentials, stringData }, { fieldManager: 'test' });

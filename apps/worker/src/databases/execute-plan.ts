@@ -99,7 +99,7 @@ async function restartUsers(
   const restarts = await secretUsers.restart({
     namespace: lease.database.namespace,
     secrets,
-    cause: `password of database ${shortName(lease.database.name)}`,
+    cause: { kind: 'database', name: shortName(lease.database.name) },
     unless: { id: required(lease.operation, 'an operation').id },
     // The old password no longer works, so a full queue must not drop the restart.
     openRevisionsMax: Number.POSITIVE_INFINITY,

@@ -90,6 +90,7 @@ async function checkLostRequest(
   if (operationProperties[operation].isRemoval) return nothingToDo;
   return toPermanent(
     FailureCode.ForeignObject,
-    `The Deployment ${namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run \`windlass takeover ${installation}\`.`,
+    `The Deployment ${namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can take it over.`,
+    [{ action: 'takeover', label: 'Take over the newer Deployments', id: installation }],
   );
 }

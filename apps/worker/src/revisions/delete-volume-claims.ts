@@ -1,7 +1,7 @@
 /** The last step of a deletion with `data=delete`: deletes the volume claims that nothing else uses. */
 
 import { readVolumeClaims } from '@windlass/deployment-cluster';
-import { Obstacle } from '@windlass/deployment-model';
+import { Obstacle, type Warning } from '@windlass/deployment-model';
 import type { LeasedRevision, RevisionQueue } from '@windlass/deployment-store';
 import { isDenied, type KubeClient, persistentVolumeClaims } from '@windlass/kube';
 import { type AttemptOutcome, nothingToDo, toObstacleOutcome } from './outcome.ts';
@@ -42,7 +42,7 @@ export async function deleteVolumeClaims(
     }
   } catch (error) {
     if (!isDenied(error)) throw error;
-    await warn(deps, lease, `The deployment's volume claims stay. ${error.message}`);
+    await warn(deps, lease, { message: `The deployment's volume claims stay. ${error.message}` });
   }
   if (terminating.length === 0) return nothingToDo;
   const message = `The PersistentVolumeClaim ${terminating[0]} is being deleted.`;
@@ -57,7 +57,8 @@ async function deleteIfUnused(
 ): Promise<boolean> {
   const [user] = usedBy;
   if (user !== undefined) {
-    await warn(deps, lease, `The volume claim ${name} was not deleted: ${user} uses it.`);
+    const message = `The volume claim ${name} was not deleted: ${user} uses it.`;
+    await warn(deps, lease, { message, parameters: { claim: name } });
     return false;
   }
   if (!(await deps.holdsLease())) return false;
@@ -73,7 +74,7 @@ async function deleteIfUnused(
 function warn(
   { revisions }: VolumeClaimDeps,
   lease: LeasedRevision,
-  message: string,
+  warning: Pick<Warning, 'message' | 'parameters'>,
 ): Promise<void> {
-  return revisions.addWarnings(lease, [{ field: 'volumeClaims', message }]);
+  return revisions.addWarnings(lease, [{ code: 'claim-kept', field: 'volumeClaims', ...warning }]);
 }

@@ -11,6 +11,7 @@
  * When that time has come, or a lease has expired, the sweeper wakes a worker again.
  */
 import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@windlass/base';
+import type { RevisionError } from '@windlass/deployment-model';
 import type {
   FinishInput,
   LeasedRevision,
@@ -19,7 +20,6 @@ import type {
 } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube-model';
 import type { Work } from '@windlass/nats';
-import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { WorkerMetrics } from '../metrics.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
@@ -152,12 +152,14 @@ function giveUp(
   deps: HandleWakeDeps,
   { revision: lease, attempts, lastError }: Extract<LeaseOutcome, { readonly kind: 'exhausted' }>,
 ): Promise<boolean> {
-  const error: Failure = {
+  const error: RevisionError = {
+    ...lastError,
     code: lastError?.code ?? FailureCode.AttemptsExhausted,
     message: `The change failed after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
   const { identifier, revision } = lease;
-  deps.log.error('revision_dead_lettered', { identifier, revision, attempts, ...error });
+  const { code, message } = error;
+  deps.log.error('revision_dead_lettered', { identifier, revision, attempts, code, message });
   return finishRevision(deps, lease, { kind: 'failure', error, isDeadLetter: true });
 }
 

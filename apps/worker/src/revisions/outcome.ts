@@ -1,20 +1,22 @@
 /** The result of one attempt to apply a revision, always decided in `attemptRevision`. */
-import { Obstacle, obstacleCodes, type Plan } from '@windlass/deployment-model';
+
+import type { NextStep } from '@windlass/base';
+import { Obstacle, obstacleCodes, type Plan, type RevisionError } from '@windlass/deployment-model';
+import type { RevisionCode } from '@windlass/deployment-model/revision-codes';
 import { classifyKubeError, type KubeError } from '@windlass/kube';
 import type { Deployment } from '@windlass/kube-model';
-import type { Failure } from '@windlass/postgres';
 
 export type AttemptOutcome =
   /** The cluster matches the revision. `written` is the object, if this attempt wrote it. */
   | { readonly kind: 'done'; readonly written: Deployment | null }
   /** Retries can't help. The error has Kubernetes' message, or names the conflicting object. */
-  | { readonly kind: 'permanent'; readonly error: Failure }
+  | { readonly kind: 'permanent'; readonly error: RevisionError }
   /** The release hasn't finished. */
   | { readonly kind: 'waiting' }
   /** A retry may help. */
   | {
       readonly kind: 'transient';
-      readonly error: Failure;
+      readonly error: RevisionError;
       readonly retryAfterMs: number | null;
       /** False for outages, which don't use up attempts. */
       readonly counts: boolean;
@@ -26,31 +28,20 @@ export type AttemptOutcome =
  */
 export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 
-/** The values are public, as `error.code` of a request. `obstacleCodes` has the others. */
+/** The codes that the worker chooses itself. `revisionCodes` explains them. */
 export const FailureCode = {
-  /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',
-  /** An adopted Deployment was deleted with another tool. */
   ObjectMissing: 'object-missing',
-  /** PostgreSQL has lost later revisions, which the cluster has. */
   RecordsOutdated: 'records-outdated',
-  /** It was accepted on top of a change that has failed since, and is incomplete without it. */
   EarlierChangeFailed: 'earlier-change-failed',
-  /** It needs the URL of a database whose operator hasn't created the credentials. */
   DatabaseNotReady: 'database-not-ready',
-  /** It turns `locks` on, but the worker can't give the pods the address or the CA. */
   LocksUnavailable: 'locks-unavailable',
-  /** It waits for the release of an earlier revision. */
   ReleaseRunning: 'release-running',
-  /** Kubernetes rejected it: invalid, forbidden, or not possible. */
   Rejected: 'refused-by-kubernetes',
-  /** Kubernetes is unavailable, or throttles requests. */
   Unavailable: 'kubernetes-unavailable',
-  /** The object changes too often to be updated. */
   Contended: 'object-contended',
-  /** All attempts failed with transient errors. */
   AttemptsExhausted: 'attempts-used-up',
-} as const;
+} as const satisfies Record<string, RevisionCode>;
 
 /** Delay until an object that is being deleted is checked again. */
 const terminatingRetryMs = 1_000;
@@ -58,8 +49,12 @@ const terminatingRetryMs = 1_000;
 /** No response, or a failure that the request didn't cause, such as expired credentials. */
 const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
 
-export function toPermanent(code: string, message: string): AttemptOutcome {
-  return { kind: 'permanent', error: { code, message } };
+export function toPermanent(
+  code: RevisionCode,
+  message: string,
+  next: readonly NextStep[] = [],
+): AttemptOutcome {
+  return { kind: 'permanent', error: { code, message, ...(next.length > 0 && { next }) } };
 }
 
 export function toObstacleOutcome(plan: Extract<Plan, { kind: 'obstacle' }>): AttemptOutcome {
@@ -70,9 +65,11 @@ export function toObstacleOutcome(plan: Extract<Plan, { kind: 'obstacle' }>): At
 
 export function toErrorOutcome(error: KubeError): AttemptOutcome {
   const kind = classifyKubeError(error);
-  const { message, retryAfterMs, status } = error;
-  if (kind === 'permanent' || kind === 'not-found')
-    return toPermanent(FailureCode.Rejected, message);
+  const { message, retryAfterMs, status, quota } = error;
+  if (kind === 'permanent' || kind === 'not-found') {
+    const parameters = quota === null ? {} : { parameters: { quota } };
+    return { kind: 'permanent', error: { code: FailureCode.Rejected, message, ...parameters } };
+  }
   const failure = { code: FailureCode.Unavailable, message };
   return { kind: 'transient', error: failure, retryAfterMs, counts: !outageStatuses.has(status) };
 }

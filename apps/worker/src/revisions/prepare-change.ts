@@ -99,7 +99,8 @@ async function checkPlan(
   const { refusals, warnings, lasting } = await check(proposal);
   const [firstRefusal] = refusals;
   if (firstRefusal !== undefined) {
-    return toPermanent(firstRefusal.code, refusals.map(describeRefusal).join(' '));
+    const steps = refusals.flatMap(({ next = [] }) => next);
+    return toPermanent(firstRefusal.code, refusals.map(describeRefusal).join(' '), steps);
   }
   if (warnings.length > 0) await deps.revisions.addWarnings(lease, warnings);
   return { kind: 'planned', ...proposal, lasting };

@@ -5,7 +5,7 @@
  * They are written before each revision that uses them. So a restart gets the current password, and
  * other specs need no access to Secrets.
  */
-import { shortName, toNameArguments } from '@windlass/base';
+import { shortName } from '@windlass/base';
 import { type Driver, getDriver, toUrl } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { listUrlSecrets } from '@windlass/deployment-model';
@@ -37,8 +37,14 @@ export async function writeUrlSecrets(
       const message = `The Secret ${secretName} exists, but doesn't belong to the database ${shortName(name)}. Rename it, or don't use the key url.`;
       return { kind: 'permanent', error: { code: FailureCode.ForeignObject, message } };
     }
-    const message = `The database ${shortName(name)} has no credentials yet. Run \`windlass why ${toNameArguments(database.name)}\`.`;
-    const error = { code: FailureCode.DatabaseNotReady, message };
+    const message = `The database ${shortName(name)} has no credentials yet.`;
+    const target = {
+      kind: 'database',
+      name: database.name,
+      namespace: database.namespace,
+    } as const;
+    const next = [{ action: 'why', label: `View database ${shortName(name)}`, target }] as const;
+    const error = { code: FailureCode.DatabaseNotReady, message, next };
     return { kind: 'transient', error, retryAfterMs: null, counts: true };
   }
   return null;

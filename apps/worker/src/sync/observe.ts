@@ -45,6 +45,7 @@ export function toObservedDeployment(
     health: health.health,
     healthReason: health.reason,
     healthMessage: health.message,
+    healthFacts: health.facts,
     exitCode: health.exitCode,
     healthVersion: podsVersion ?? required(metadata.resourceVersion, 'metadata.resourceVersion'),
     conditions: (status?.conditions ?? []).map((condition) => ({

@@ -81,7 +81,7 @@ export type NextStep = {
   readonly object?: {
     readonly name: string;
     readonly container?: string;
-    readonly isFromHelm?: boolean;
+    readonly from?: string;
   };
   readonly primary?: boolean;
   /** A finding only sets it for `retry` and `replay`. See `restrictToAccess` for responses. */

@@ -67,7 +67,7 @@ function listGlobalWords({ action, id }: NextStep, subject: StepSubject | null):
 /** The identifier is written in full, so that the resource gets exactly that name again. */
 function listAdoptionWords({ object }: NextStep, { kind, name, namespace }: Resource): Word[] {
   const container = object?.container === undefined ? [] : ['--container', object.container];
-  const origin = object?.isFromHelm ? ['--from', 'helm'] : [];
+  const origin = object?.from === undefined ? [] : ['--from', object.from];
   const group = kind === 'database' ? 'db' : undefined;
   return [group, 'adopt', `${namespace}/${object?.name}`, '--as', name, ...container, ...origin];
 }

@@ -5,7 +5,9 @@ import {
   type DeploymentSpec,
   describeRevision,
   diffSpecs,
+  driftReasons,
   getShownHealth,
+  healthReasons,
   Operation,
   RevisionStatus,
   ShownHealth,
@@ -20,15 +22,18 @@ import { entityTag } from '../../common/http/entity-tag.ts';
 import { pageSchema } from '../../common/http/page.ts';
 import { changeSummary } from '../../common/http/schemas/diagnosis.ts';
 import {
+  codeOf,
   nullableInteger,
   nullableText,
   nullableTimestamp,
   oneOf,
+  openCodeOf,
   reference,
   teamSchema,
   timestamp,
 } from '../../common/http/schemas/primitives.ts';
-import { specChangesSchema, warningsSchema } from './dry-run.ts';
+import { specChangesSchema } from './dry-run.ts';
+import { revisionErrorSchema, warningSchema, warningsSchema } from './findings.ts';
 import { releaseCommandSchema } from './release.ts';
 import { putBodyReference } from './request.ts';
 
@@ -64,16 +69,10 @@ const cronJobSchema = Type.Object({
 });
 
 const driftSchema = Type.Object({
-  reason: oneOf('What is wrong.', [
-    'ObjectMissing',
-    'ObjectDeleting',
-    'ObjectReplaced',
-    'ObjectChanged',
-    'PartlyApplied',
-    'AutoscalerInactive',
-  ]),
+  reason: codeOf('What is wrong.', driftReasons),
   kind: Type.String(),
   name: Type.String(),
+  fields: Type.Optional(Type.Unsafe<readonly string[]>(Type.Array(Type.String()))),
   message: Type.String(),
   isCritical: Type.Boolean({ description: 'Whether requests or new pods may fail.' }),
 });
@@ -120,9 +119,10 @@ const deploymentSchema = Type.Object(
     availableReplicas: Type.Integer(),
     paused: Type.Boolean(),
     health: oneOf('The state of the rollout.', Object.values(ShownHealth)),
-    healthReason: Type.String({
-      description: 'The reason for the health, for programs, such as CrashLoopBackOff.',
-    }),
+    healthReason: openCodeOf(
+      'The reason for the health, for programs: one from Kubernetes, such as `CrashLoopBackOff`, the reason of the first `drift`, or one of these.',
+      healthReasons,
+    ),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
     healthSince: timestamp('When the health last changed. A new reason or message does not count.'),
     drift: Type.Array(driftSchema, {
@@ -183,7 +183,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
     paused: record.paused,
     ...presentHealth(record),
     drift: [...record.drift],
-    warnings: record.warnings.map(({ field, message }) => ({ field, message })),
+    warnings: record.warnings.map(({ certificate: _certificate, ...warning }) => warning),
     jobs: [...record.jobs],
     conditions: record.conditions.map((condition) => ({ ...condition })),
     labels: { ...record.labels },
@@ -246,11 +246,7 @@ const revisionSchema = Type.Object(
       description: 'Whether its image ran with ready pods, and without a crash loop soon after.',
     }),
     crashed: Type.Boolean({ description: 'Whether its pods were ready, but crashed soon after.' }),
-    error: Type.Unsafe<{ code: string; message: string } | null>({
-      type: ['object', 'null'],
-      required: ['code', 'message'],
-      properties: { code: { type: 'string' }, message: { type: 'string' } },
-    }),
+    error: revisionErrorSchema('Why it failed, or why its last attempt did.'),
     degraded: Type.Optional(degradedSchema),
     release: Type.Optional(releaseCommandSchema),
     warnings: warningsSchema('What the preflight check found before it was applied.'),
@@ -320,6 +316,7 @@ const exportSchema = Type.Object(
 );
 
 export const deploymentSchemas = [
+  warningSchema,
   exportSchema,
   deploymentSchema,
   deploymentListSchema,

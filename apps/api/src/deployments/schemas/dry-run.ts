@@ -3,6 +3,7 @@ import { risks } from '@windlass/deployment-model';
 import { type Static, Type } from 'typebox';
 import { dryRunProperties, problemSchema } from '../../common/http/dry-run.ts';
 import { nullableText, oneOf } from '../../common/http/schemas/primitives.ts';
+import { warningsSchema } from './findings.ts';
 import { dataWarningSchema } from './release.ts';
 
 /** Differences between two specs, in readable form. */
@@ -13,10 +14,6 @@ export function specChangesSchema(description: string) {
     after: nullableText('Null if the field is not set.'),
   });
   return Type.Array(change, { description });
-}
-
-export function warningsSchema(description: string) {
-  return Type.Array(Type.Object({ field: Type.String(), message: Type.String() }), { description });
 }
 
 function manifestSchema(description: string) {

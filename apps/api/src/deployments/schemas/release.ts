@@ -1,5 +1,6 @@
 /** The release of a revision, and the warning of a rollback that goes back past releases. */
 import { type Static, Type } from 'typebox';
+import { nextSteps } from '../../common/http/schemas/diagnosis.ts';
 import {
   nullableInteger,
   nullableText,
@@ -41,10 +42,8 @@ export const dataWarningSchema = Type.Object(
           acceptedAt: nullableTimestamp(
             'From when a restore accepts `time`. Null: it needs a backup.',
           ),
-          args: Type.Array(Type.String(), {
-            description: 'Of the suggested `windlass` command. Empty if no backup is old enough.',
-          }),
           message: Type.String(),
+          next: nextSteps,
         }),
         { description: 'How to get the earlier data of each database.' },
       ),

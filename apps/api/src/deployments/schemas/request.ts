@@ -10,6 +10,7 @@ import type { RequestRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
 import type { CallerTeams } from '../../common/http/caller.ts';
 import { pageSchema } from '../../common/http/page.ts';
+import { nextSteps } from '../../common/http/schemas/diagnosis.ts';
 import { namespaceSchema } from '../../common/http/schemas/parameters.ts';
 import {
   nullableText,
@@ -20,7 +21,7 @@ import {
   teamSchema,
   timestamp,
 } from '../../common/http/schemas/primitives.ts';
-import { warningsSchema } from './dry-run.ts';
+import { revisionErrorSchema, warningsSchema } from './findings.ts';
 import { dataWarningSchema } from './release.ts';
 import { specPatchProperties, specProperties } from './spec.ts';
 
@@ -132,12 +133,7 @@ const requestSchema = Type.Object(
     revision: Type.Integer({ description: 'Increases by one with every change.' }),
     spec: reference<DeploymentSpec>('DeploymentSpec'),
     url: nullableText('The address of the `ingress` in the spec; null if it has none.'),
-    error: Type.Unsafe<{ code: string; message: string } | null>({
-      type: ['object', 'null'],
-      description: 'Why it failed; null: it did not fail.',
-      required: ['code', 'message'],
-      properties: { code: { type: 'string' }, message: { type: 'string' } },
-    }),
+    error: revisionErrorSchema('Why it failed; null: it did not fail.'),
     deadLettered: Type.Boolean({ description: 'True if it failed and is in the dead letters.' }),
     attempts: Type.Integer({ description: 'Attempts to apply the newest revision.' }),
     createdAt: timestamp('When it was created.'),
@@ -151,6 +147,7 @@ const requestSchema = Type.Object(
           health: Type.Optional(Type.String({ description: "The deployment's health, if known." })),
           reason: Type.Optional(Type.String({ description: 'Why it has that health.' })),
           message: Type.Optional(Type.String({ description: 'The reason as text.' })),
+          next: Type.Optional(nextSteps),
           warnings: Type.Optional(warningsSchema('The warnings of the revision, if it has any.')),
         },
         { description: 'Only with ?wait.' },

@@ -147,10 +147,12 @@ export function testDeploymentAdvice(): void {
 
   it('sets a missing secret', async () => {
     await deploy('keyless');
+    const stored = { message: 'Missing', facts: { missingSecret: { name: 'keys' } } };
     const output = await eventually(async () => {
       // The simulated pods need no Secrets, and a worker may overwrite this.
       await sql(`UPDATE deployments SET health = 'Degraded', health_reason = 'CreateContainerConfigError',
-                 health_message = 'secret "keys" not found' WHERE identifier = 'keyless.${shop}'`);
+                 health_message = 'Missing', health_facts = '${JSON.stringify(stored)}'
+                 WHERE identifier = 'keyless.${shop}'`);
       const text = await run('ada', 'why keyless');
       return text.includes('secret set') && text;
     }, waitOptions);
@@ -217,6 +219,14 @@ export function testDeploymentAdvice(): void {
     await followWhy('basket', /windlass adopt/);
   });
 
+  it('adopts a Deployment of Helm once that is confirmed', async () => {
+    await kubectl('create deployment charted --image a:1');
+    await kubectl('annotate deployment charted meta.helm.sh/release-name=charted');
+    expect(await follow('ada', await run('ada', `adopt ${shop}/charted`))).toEqual([
+      expect.stringMatching(/^adopt \S+ --as charted\S* --from helm$/),
+    ]);
+  });
+
   it('replays and drops dead letters, and forgets obsolete ones', async () => {
     const names = ['replayed', 'dropped', 'obsolete'];
     await kubectl(...names.map((name) => `create deployment ${name} --image a:1`));
@@ -239,7 +249,7 @@ export function testDeploymentAdvice(): void {
   it('lets an admin take over the deployments of a lost installation', async () => {
     const output = await why('admin', 'unknown-deployments', new RegExp(lostInstallation));
     expect(await run('ada', `adopt ${shop}/orphan`)).toContain(
-      `an admin can run \`windlass takeover ${lostInstallation}\``,
+      `next: windlass takeover ${lostInstallation}  # only if`,
     );
     await follow('admin', output, new RegExp(lostInstallation));
   });

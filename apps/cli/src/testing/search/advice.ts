@@ -10,10 +10,13 @@ import { change } from './change.ts';
 import { type Advice, type Result, soon, type World, windlass } from './checks.ts';
 import { isRefusal, type Known } from './harm.ts';
 
-/** `why` quotes the error of a failed revision until there is another one. That is only history. */
+/** `why` has the step of a failed revision's error until there is another one. That is only history. */
 function listCommands({ stdout, stderr }: Result): string[] {
-  const current = (stdout + stderr).replaceAll(/Revision \d+ failed .* ago: .*/g, '');
-  return findSuggestions(current).map(({ command }) => command);
+  const output = stdout + stderr;
+  const quotesMissingCertificate = /Revision \d+ failed .* ago: .*tlsSecret must/.test(output);
+  return findSuggestions(output)
+    .map(({ command }) => command)
+    .filter((command) => !(quotesMissingCertificate && command.includes('tls.crt')));
 }
 
 /** Follows the last advice of the step before, or else that of `why`. Returns its command. */

@@ -75,7 +75,7 @@ async function readDamage({ deletedClaims }: State, world: World) {
 
 /** Whether the command was rejected for a certificate that is indeed missing or wrong. */
 async function lacksCertificate(world: World, { stderr }: Result): Promise<boolean> {
-  const [, name] = /windlass secret set (\S+) [^`]*tls\.crt/.exec(stderr) ?? [];
+  const [, name] = /windlass secret set (\S+) --from-file tls\.crt/.exec(stderr) ?? [];
   if (name === undefined) return false;
   return !(await hasCertificate(world, name));
 }

@@ -14,6 +14,7 @@ const policy: PodPolicy = {
   podFieldsAllowed: [],
 };
 const input: AdoptionInput = {
+  identifier: 'web.shop',
   container: null,
   from: null,
   installation: 'i-1',
@@ -106,7 +107,16 @@ describe('conflicts', () => {
     ['another installation', { annotations: { 'windlass.dev/installation': 'i-2' } }],
     ['another installation', { labels: { [managedBy]: 'windlass' } }],
   ])('%s', (text, metadata) => {
-    expect(check({ metadata })).toEqual(conflict(text));
+    expect(check({ metadata })).toMatchObject(conflict(text));
+  });
+
+  it.each([
+    [{ annotations: { 'windlass.dev/installation': 'i-2' } }, { action: 'takeover', id: 'i-2' }],
+    [{ labels: helm }, { action: 'adopt', target: { name: 'web.shop' }, object: { from: 'helm' } }],
+  ])('has a step with a condition for %j', (metadata, step) => {
+    expect(check({ metadata })).toMatchObject({
+      next: [{ ...step, condition: expect.any(String) }],
+    });
   });
 
   it('remembers the old label, unless it is a copy of ours', () => {

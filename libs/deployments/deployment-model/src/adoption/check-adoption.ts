@@ -4,6 +4,7 @@ import {
   canonicalJson,
   citeGuide,
   fail,
+  type NextStep,
   ok,
   type Result,
   type SpecProblem,
@@ -23,6 +24,8 @@ import { readSelectorLabels } from './selector-labels.ts';
 import { findManagingTool, type Tool, toolTitles } from './tools.ts';
 
 export type AdoptionInput = {
+  /** The name that the deployment would get. */
+  readonly identifier: string;
   /** Null: the only container, or the one that is marked as default. */
   readonly container: string | null;
   /** The tool that currently manages the Deployment, as confirmed by the user. */
@@ -36,9 +39,11 @@ export type AdoptionInput = {
   readonly isAdmin: boolean;
 };
 
+/** The message follows "The Deployment NAME", for example "is being deleted." */
+type Conflict = { readonly message: string; readonly next?: readonly NextStep[] };
+
 export type AdoptionRejection =
-  /** The message follows "The Deployment NAME", for example "is being deleted." */
-  | { readonly kind: 'conflict'; readonly message: string }
+  | (Conflict & { readonly kind: 'conflict' })
   | { readonly kind: 'invalid'; readonly problem: SpecProblem }
   | { readonly kind: 'policy'; readonly violations: readonly Violation[] };
 
@@ -55,8 +60,8 @@ export function checkAdoption(
   live: Deployment,
   input: AdoptionInput,
 ): Result<Adoption, AdoptionRejection> {
-  const message = findConflict(live, input);
-  if (message !== null) return fail({ kind: 'conflict', message });
+  const conflict = findConflict(live, input);
+  if (conflict !== null) return fail({ kind: 'conflict', ...conflict });
   const template = live.spec?.template ?? {};
   const names = template.spec?.containers.flatMap(({ name }) => name ?? []) ?? [];
   const marked = template.metadata?.annotations?.[defaultContainer];
@@ -111,29 +116,49 @@ function checkTemplate(
  * Windlass labels and annotations don't prove ownership, because manifests get copied. The store
  * decides whether we already manage the object.
  */
-function findConflict(
-  live: Deployment,
-  { from, installation, takeover }: AdoptionInput,
-): string | null {
+function findConflict(live: Deployment, input: AdoptionInput): Conflict | null {
+  const { installation, takeover } = input;
   const { metadata } = live;
-  if (metadata.deletionTimestamp !== undefined) return 'is being deleted.';
+  if (metadata.deletionTimestamp !== undefined) return { message: 'is being deleted.' };
   const [owner] = metadata.ownerReferences ?? [];
   if (owner !== undefined)
-    return `belongs to the ${owner.kind} ${owner.name}, which would undo changes.`;
+    return { message: `belongs to the ${owner.kind} ${owner.name}, which would undo changes.` };
   const creator = readOwnership(metadata).installation;
   if (takeover !== undefined) {
     // Skip the tool check: an adopted Deployment still has the labels of its previous tool.
     if (creator === takeover.installation && isManaged(metadata)) return null;
-    return `isn't managed by the installation ${takeover.installation}.`;
+    return { message: `isn't managed by the installation ${takeover.installation}.` };
   }
-  if (creator === null ? isManaged(metadata) : creator !== installation) {
-    const ifLost = ` If that installation is lost, an admin can run \`windlass takeover ${creator}\`.`;
-    return `is managed by another installation of Windlass. Unadopt it there first.${creator === null ? '' : ifLost}`;
-  }
+  const isOfOtherInstallation = creator === null ? isManaged(metadata) : creator !== installation;
+  return isOfOtherInstallation ? toInstallationConflict(creator) : findToolConflict(live, input);
+}
+
+function toInstallationConflict(id: string | null): Conflict {
+  const message = 'is managed by another installation of Windlass. Unadopt it there first.';
+  if (id === null) return { message };
+  const condition = 'only if that installation is permanently lost';
+  return {
+    message: `${message} If that installation is lost, an admin can take over its Deployments.`,
+    next: [{ action: 'takeover', label: 'Take over its Deployments', id, condition }],
+  };
+}
+
+function findToolConflict(
+  live: Deployment,
+  { identifier, container, from }: AdoptionInput,
+): Conflict | null {
   const tool = findManagingTool(live);
   if (tool === null || tool === from) return null;
-  return (
+  const { name = '', namespace = '' } = live.metadata;
+  const step = {
+    action: 'adopt',
+    label: 'Adopt it',
+    target: { kind: 'deployment', name: identifier, namespace },
+    object: { name, from: tool, ...(container !== null && { container }) },
+    condition: `after you have released it from ${toolTitles[tool]}`,
+  } as const;
+  const message =
     `is managed by ${toolTitles[tool]}, which would undo changes. ` +
-    `Release it from there without deleting it (see ${citeGuide('adoptDeployment')}), then add --from ${tool} (in the API, "from": "${tool}").`
-  );
+    `Release it from there without deleting it (see ${citeGuide('adoptDeployment')}), then adopt it again, and confirm that it comes from ${toolTitles[tool]} (in the API, "from": "${tool}").`;
+  return { message, next: [step] };
 }

@@ -18,17 +18,23 @@ import type { ClusterState, DesiredChange } from './objects.ts';
 import { canWriteDependent, isShared } from './ownership.ts';
 import { type Dependent, listDependents } from './plan-dependents.ts';
 
+/** Stored and public, so never rename one. The meanings are part of the OpenAPI document. */
+export const driftReasons = {
+  ObjectMissing: 'The object was deleted outside of Windlass.',
+  ObjectDeleting: 'The object is being deleted.',
+  ObjectReplaced: 'The object was replaced by one that Windlass did not create.',
+  ObjectChanged: 'Its `fields` were changed outside of Windlass.',
+  PartlyApplied: 'A revision failed after a part of it was applied.',
+  AutoscalerInactive: 'The autoscaler cannot scale.',
+} as const;
+
 /** An object that is missing, was changed by others, or doesn't work. */
 export type Drift = {
-  readonly reason:
-    | 'ObjectMissing'
-    | 'ObjectDeleting'
-    | 'ObjectReplaced'
-    | 'ObjectChanged'
-    | 'PartlyApplied'
-    | 'AutoscalerInactive';
+  readonly reason: keyof typeof driftReasons;
   readonly kind: string;
   readonly name: string;
+  /** For `ObjectChanged`, unless an older worker has stored it. */
+  readonly fields?: readonly string[];
   /** Names fields, but no values. */
   readonly message: string;
   /** Whether requests or new pods may fail because of it. */
@@ -99,11 +105,8 @@ function assess(
   fields.push(...(row.role === 'pods' ? lost.filter(isDeclared) : lost));
   if (fields.length === 0) return null;
   const isCritical = !row.isAuxiliary && fields.some((field) => field.startsWith('spec.'));
-  return toDrift(
-    'ObjectChanged',
-    `was changed outside of Windlass: ${formatNames(fields)}`,
-    isCritical,
-  );
+  const text = `was changed outside of Windlass: ${formatNames(fields)}`;
+  return { ...toDrift('ObjectChanged', text, isCritical), fields };
 }
 
 /** A revision can fail between two writes, such as when a quota has room for one of its two jobs. */

@@ -5,6 +5,7 @@ export { readCronJobEntries } from './cron-job-row.ts';
 export { dependentRows, isInput, pickDependentFields } from './dependents.ts';
 export {
   type Drift,
+  driftReasons,
   findAutoscalerProblem,
   findDrift,
   findPartialChange,

@@ -9,6 +9,7 @@
 
 import { isObject } from '@windlass/base';
 import { type Deployment, isManaged, type KubeObject } from '@windlass/kube-model';
+import type { RevisionCode } from '../requests/revision-codes.ts';
 import {
   belongsTo,
   clampReplicas,
@@ -57,7 +58,7 @@ export const Obstacle = {
 export type Obstacle = (typeof Obstacle)[keyof typeof Obstacle];
 
 /** The values are public: as `error.code` of a request, and in the problems of a dry run. */
-export const obstacleCodes: Readonly<Record<Obstacle, string>> = {
+export const obstacleCodes: Readonly<Record<Obstacle, RevisionCode>> = {
   [Obstacle.Foreign]: 'foreign-object',
   [Obstacle.Autoscaled]: 'autoscaled',
   [Obstacle.NodeAccess]: 'policy-violation',

@@ -1,3 +1,4 @@
+import { toCommand } from '@windlass/diagnosis';
 import { expect, it } from 'vitest';
 import { checkRollback, type RollbackFacts } from './check-rollback.ts';
 import { ago, revision } from './revisions.test-support.ts';
@@ -10,7 +11,7 @@ const v1 = { image: 'shop:1', replicas: 1, env, service: { ports: [{ port: 80 }]
 const v2 = { ...v1, image: 'shop:2' };
 const deploy: Step = {};
 const scale: Step = { operation: 'SCALE', spec: { ...v2, replicas: 3 } };
-const secret: Step = { operation: 'RESTART', restartCause: 'secret keys' };
+const secret: Step = { operation: 'RESTART', restartCause: { kind: 'secret', name: 'keys' } };
 const service: Step = { spec: { ...v2, service: { ports: [{ port: 80, targetPort: 81 }] } } };
 const crashed: Step = { healthy: false, wasHealthy: true };
 
@@ -29,12 +30,16 @@ it('names what helps after a change that a rollback would not undo', async () =>
     'a secret that crashes new pods': [crashed, { ...secret, healthy: false }],
     'a secret whose restart was refused': [deploy, { ...secret, status: 'FAILURE' }],
     'a secret that was corrected': [deploy, { ...secret, healthy: false }, secret],
-    'a rotation': [deploy, { ...secret, restartCause: 'password of database orders' }],
+    'a rotation': [deploy, { ...secret, restartCause: { kind: 'database', name: 'orders' } }],
     'a scale, then the Service': [deploy, scale, service],
     'the Ingress': [deploy, { spec: { ...v2, ingress: { host: 'shop.example.com' } } }],
     'a secret and the Service': [deploy, secret, service],
   };
-  const texts = Object.entries(cases).map(([name, steps]) => `${name}\n----\n${check(steps)}\n`);
+  const texts = Object.entries(cases).map(([name, steps]) => {
+    const { message, next = [] } = check(steps) ?? {};
+    const commands = next.map((step) => toCommand(step, null)?.args.join(' '));
+    return [name, '----', message, ...commands, ''].join('\n');
+  });
   await expect(texts.join('\n')).toMatchFileSnapshot('testdata/check-rollback.txt');
 });
 

@@ -2,10 +2,11 @@
  * A rollback without a revision restores earlier pods. After a change of only a secret, the Service
  * or the Ingress, it would replace a version that has worked, and not undo that change.
  */
-import { shortName } from '@windlass/base';
+import type { NextStep } from '@windlass/base';
 import { listRequiredKeys } from '../policy/index.ts';
 import {
   type DeploymentSpec,
+  describeRestartCause,
   hasSamePodFields,
   isEquivalent,
   type NewestRevision,
@@ -24,18 +25,20 @@ export type RollbackFacts = Pick<NewestRevision, 'isEdited' | 'isDegraded' | 'is
 /** What the rollback would restore. `revision` is 0 if that version was made with kubectl. */
 type Target = { readonly spec: DeploymentSpec; readonly revision?: number };
 
+type Advice = { readonly message: string; readonly next: readonly NextStep[] };
+
 /** A change that the rollback wouldn't undo. `subject` is, for example, `the Service`. */
-type OtherChange = { readonly subject: string; readonly advice: string };
+type OtherChange = Advice & { readonly subject: string };
 
 const routingKinds = { service: 'Service', ingress: 'Ingress' } as const;
 
 /**
- * Why a rollback without a revision is rejected, with the commands that help. Null if it proceeds.
+ * Why a rollback without a revision is rejected, with the steps that help. Null if it proceeds.
  * Scaling, pausing and restarting don't count: users try those before they give up on a version.
  *
  * @param target null if there is no earlier version
  */
-export function checkRollback(facts: RollbackFacts, target: Target | null): string | null {
+export function checkRollback(facts: RollbackFacts, target: Target | null): Advice | null {
   // The rollback undoes the edit, or stops the release.
   if (facts.isEdited || facts.isReleaseBlocked) return null;
   const samePods = listSamePods(facts.revisions);
@@ -48,11 +51,12 @@ export function checkRollback(facts: RollbackFacts, target: Target | null): stri
   ];
   if (changes.length === 0) return null;
   const subjects = changes.map(({ subject }) => subject).join(' and ');
-  return [
-    `Nothing was rolled back: the pods with ${current.spec.image} were healthy in revision ${firstHealthy.revision}, and the changes since then were to ${subjects}.`,
-    ...changes.map(({ advice }) => advice),
-    ...adviseOnTarget(facts, current, target),
-  ].join(' ');
+  const reason = `Nothing was rolled back: the pods with ${current.spec.image} were healthy in revision ${firstHealthy.revision}, and the changes since then were to ${subjects}.`;
+  const advice = [...changes, ...adviseOnTarget(facts, current, target)];
+  return {
+    message: [reason, ...advice.map(({ message }) => message)].join(' '),
+    next: advice.flatMap(({ next }) => next),
+  };
 }
 
 /** The newest revisions with the current pods, back to the last rollback. */
@@ -74,19 +78,25 @@ function findSecretChange(facts: RollbackFacts, firstHealthy: Revision): OtherCh
     const wasAlreadyDown = downSince !== null && downSince < createdAt;
     return restartCause !== null && revision > firstHealthy.revision && !wasAlreadyDown;
   });
-  if (restart === undefined) return [];
-  const subject = `the ${restart.restartCause}`;
-  const [, secret] = /^the secret (.+)$/.exec(subject) ?? [];
-  if (secret === undefined) return [{ subject, advice: "The old password can't be restored." }];
-  const isRepaired =
-    restart.healthy && previous?.restartCause === restart.restartCause && !previous.wasHealthy;
-  if (isRepaired)
-    return [{ subject, advice: 'Since the secret was set again, the pods are healthy.' }];
+  if (!restart?.restartCause) return [];
+  const { kind, name: secret } = restart.restartCause;
+  const subject = describeRestartCause(restart.restartCause);
+  if (kind === 'database')
+    return [{ subject, message: "The old password can't be restored.", next: [] }];
+  const wasSetBefore =
+    previous?.restartCause?.kind === kind && previous.restartCause.name === secret;
+  if (restart.healthy && wasSetBefore && !previous.wasHealthy)
+    return [
+      { subject, message: 'Since the secret was set again, the pods are healthy.', next: [] },
+    ];
   // The history doesn't say which key has changed. An empty key stands for the whole secret.
   const [firstKey = '', ...otherKeys] = new Set(listRequiredKeys(restart.spec, secret));
   const key = firstKey !== '' && otherKeys.length === 0 ? firstKey : 'KEY';
-  const advice = `To set the earlier value again, run \`windlass secret set ${secret} ${key} -n ${namespace}\`.`;
-  return [{ subject, advice }];
+  const target = { kind: 'secret', name: secret, namespace } as const;
+  const step = { action: 'set-secret', label: 'Set the earlier value', target, key } as const;
+  return [
+    { subject, message: 'To undo that, set the earlier value of the secret again.', next: [step] },
+  ];
 }
 
 function findRoutingChange(
@@ -102,8 +112,8 @@ function findRoutingChange(
       (each) => each.status === 'SUCCESS' && listChangedKinds(each, current).length > 0,
     ) ?? firstHealthy;
   const subject = `the ${listChangedKinds(before, current).join(' and the ')}`;
-  const advice = `To undo the last change of ${subject}, run ${formatRollback(facts, before.revision)}.`;
-  return [{ subject, advice }];
+  const message = `To undo the last change of ${subject}, roll back to revision ${before.revision}.`;
+  return [{ subject, message, next: [toRollbackStep(facts, before.revision)] }];
 }
 
 function listChangedKinds(left: Target, right: Target): string[] {
@@ -113,15 +123,21 @@ function listChangedKinds(left: Target, right: Target): string[] {
 }
 
 /** The version may be at fault after all. */
-function adviseOnTarget(facts: RollbackFacts, current: Revision, target: Target | null): string[] {
+function adviseOnTarget(facts: RollbackFacts, current: Revision, target: Target | null): Advice[] {
   if (target === null || hasSamePodFields(target.spec, current.spec)) return [];
-  if (!target.revision) return ['To return to an earlier version, name its revision.'];
-  const advice = `To return to the earlier pods with ${target.spec.image}, run ${formatRollback(facts, target.revision)}.`;
+  if (!target.revision)
+    return [{ message: 'To return to an earlier version, name its revision.', next: [] }];
   const kinds = listChangedKinds(target, current);
-  if (kinds.length === 0) return [advice];
-  return [advice, `That also reverts the ${kinds.join(' and the ')} to that revision.`];
+  const advice = `To return to the earlier pods with ${target.spec.image}, roll back to revision ${target.revision}.`;
+  const effect = ` That also reverts the ${kinds.join(' and the ')} to that revision.`;
+  const step = {
+    ...toRollbackStep(facts, target.revision),
+    condition: 'if the version is at fault',
+  };
+  return [{ message: kinds.length === 0 ? advice : advice + effect, next: [step] }];
 }
 
-function formatRollback({ identifier, namespace }: RollbackFacts, revision: number): string {
-  return `\`windlass rollback ${shortName(identifier)} ${revision} -n ${namespace}\``;
+function toRollbackStep({ identifier, namespace }: RollbackFacts, revision: number): NextStep {
+  const target = { kind: 'deployment', name: identifier, namespace } as const;
+  return { action: 'rollback', label: `Roll back to revision ${revision}`, target, revision };
 }

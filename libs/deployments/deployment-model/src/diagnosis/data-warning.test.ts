@@ -1,4 +1,5 @@
 import { required } from '@windlass/base';
+import { toCommand } from '@windlass/diagnosis';
 import { formatCases } from '@windlass/diagnosis/testing';
 import { expect, it } from 'vitest';
 import { findDataWarning, listRestores } from './data-warning.ts';
@@ -84,14 +85,14 @@ const archive = { since: before, delayMs: 360_000 };
 const orders = { name: 'orders.shop', namespace: 'shop', backupsSince: before, archive };
 
 it.each([
-  ['no backups', { backupsSince: null, archive: null }, ''],
-  ['only later backups', { backupsSince: after, archive: { ...archive, since: after } }, ''],
-  ['backups in an earlier archive', { archive: { ...archive, since: after } }, 'get backups'],
-  ['an archive of that time', {}, 'db restore'],
-])('only suggests a restore that can work, with %s', (_name, fields, command) => {
+  ['no backups', { backupsSince: null, archive: null }, []],
+  ['only later backups', { backupsSince: after, archive: { ...archive, since: after } }, []],
+  ['backups in an earlier archive', { archive: { ...archive, since: after } }, ['backups']],
+  ['an archive of that time', {}, ['restore']],
+])('only suggests a restore that can work, with %s', (_name, fields, actions) => {
   const releases = [{ databases: ['orders'], startedAt: '2026-12-27T09:32:00.000Z' }];
   const [restore] = listRestores(releases, new Map([['orders', { ...orders, ...fields }]]), 0);
-  expect(restore?.args.slice(0, 2).join(' ')).toBe(command);
+  expect(restore?.next.map(({ action }) => action)).toEqual(actions);
 });
 
 it('words warnings and restore commands as in the snapshot', async () => {
@@ -102,7 +103,10 @@ it('words warnings and restore commands as in the snapshot', async () => {
   const stock = { ...orders, name: 'stock', archive: null };
   const options = new Map(Object.entries({ orders, 'orders.shop': orders, stock }));
   const list = (now: string) =>
-    listRestores(releases, options, Date.parse(now)).map(({ message }) => message);
+    listRestores(releases, options, Date.parse(now)).flatMap(({ message, next }) => [
+      message,
+      ...next.map((step) => toCommand(step, null)?.args.join(' ') ?? ''),
+    ]);
   const listMessages = (warning: ReturnType<typeof warn>) =>
     (warning ? [warning, ...warning.releases] : []).map(({ message }) => message);
   const texts = [

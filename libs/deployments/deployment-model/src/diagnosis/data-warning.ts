@@ -1,5 +1,5 @@
 /** A rollback restores pods, but not data. This finds the releases that are newer than the pods. */
-import { formatCount, formatNames, shortName } from '@windlass/base';
+import { formatCount, formatNames, type NextStep, shortName } from '@windlass/base';
 import { addCause, type Diagnosis, formatSince, toRestoredName } from '@windlass/diagnosis';
 import type { ReleaseCommandRecord } from '../release/index.ts';
 import type { DeploymentDetails, RestoreOptions, Revision } from './types.ts';
@@ -80,8 +80,13 @@ export function addDataWarning(
     causes.push(`Earlier revisions that may have changed data: ${formatNames(older)}`);
   if (rollback) causes.push(`A rollback restores the pods, but not the data: ${advise(target)}`);
   else if (pods) causes.push(`Windlass has not undone this: ${advise(target)}`);
-  causes.push(...listRestores(releases, restoreOptions, nowMs).map(({ message }) => message));
-  return causes.reduce(addCause, found);
+  const restores = listRestores(releases, restoreOptions, nowMs);
+  causes.push(...restores.map(({ message }) => message));
+  // The runbook stays last.
+  const steps = [...found.next, ...restores.flatMap(({ next }) => next)].toSorted(
+    (left, right) => Number(left.action === 'runbook') - Number(right.action === 'runbook'),
+  );
+  return causes.reduce<Diagnosis>(addCause, { ...found, next: steps });
 }
 
 type RestoreAdvice = {
@@ -90,9 +95,9 @@ type RestoreAdvice = {
   readonly time: string;
   /** From when a restore to `time` is accepted. Null if only a backup can be restored. */
   readonly acceptedAt: string | null;
-  /** The arguments of the `windlass` command that `message` suggests. Empty without a backup. */
-  readonly args: string[];
   readonly message: string;
+  /** Empty without a backup. */
+  readonly next: NextStep[];
 };
 
 /** How to get each database as it was before the first of these releases that has used it. */
@@ -115,13 +120,14 @@ export function listRestores(
     const name = shortName(database);
     if (backupsSince === null || backupsSince > new Date(time)) {
       const message = `No backup of ${name} from before ${time} is known, so you would have to undo the changes yourself`;
-      return { database, time, acceptedAt: null, args: [], message };
+      return { database, time, acceptedAt: null, message, next: [] };
     }
     const start = `To get ${name} as it was before`;
+    const target = { kind: 'database', name: database, namespace } as const;
     if (archive === null || archive.since > new Date(time)) {
-      const args = ['get', 'backups', name, '-n', namespace];
-      const message = `${start}, you need a backup from before ${time}: see \`windlass ${args.join(' ')}\``;
-      return { database, time, acceptedAt: null, args, message };
+      const message = `${start}, you need a backup from before ${time}`;
+      const step = { action: 'backups', label: `View the backups of ${name}`, target } as const;
+      return { database, time, acceptedAt: null, message, next: [step] };
     }
     const accepted = new Date(Math.ceil((Date.parse(time) + archive.delayMs) / 1_000) * 1_000);
     const acceptedAt = accepted.toISOString().replace('.000', '');
@@ -129,10 +135,12 @@ export function listRestores(
     const wait =
       accepted.getTime() > nowMs
         ? `will be accepted from ${acceptedAt}, in ${formatSince(new Date(nowMs), accepted.getTime())}`
-        : `is accepted from ${acceptedAt}, so you can run it now`;
-    const args = ['db', 'restore', name, copy, '-n', namespace, '--time', time];
-    const message = `${start}, run \`windlass ${args.join(' ')}\`. It ${wait}`;
-    return { database, time, acceptedAt, args, message };
+        : `is accepted from ${acceptedAt}, so you can start it now`;
+    const message = `${start}, restore a copy as of ${time}. The restore ${wait}`;
+    const label = `Restore a copy of ${name}`;
+    const condition = `from ${acceptedAt} on, if you need the earlier data`;
+    const step = { action: 'restore', label, target, copy, time, condition } as const;
+    return { database, time, acceptedAt, message, next: [step] };
   });
 }
 

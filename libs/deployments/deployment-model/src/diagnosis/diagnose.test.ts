@@ -1,5 +1,7 @@
+import { toCommand } from '@windlass/diagnosis';
 import { formatActions, formatCases, formatState, listWording } from '@windlass/diagnosis/testing';
 import { expect, it } from 'vitest';
+import { parseFacts } from '../health/facts.ts';
 import { diagnoseDeployment, summarizeDeployments } from './diagnose.ts';
 import { getSeverity, selectUnhealthy } from './problems.ts';
 import {
@@ -53,20 +55,55 @@ it('has the suspected change as data, without the values of variables', () => {
   ]);
 });
 
+const listCommands = (details: DeploymentDetails) => {
+  const found = diagnose(details);
+  return found.next.flatMap((step) => toCommand(step, found)?.args.join(' ') ?? []);
+};
+
 it.each([
-  ['secret "keys" not found', 'keys KEY'],
-  ["couldn't find key TOKEN in Secret shop/keys", 'keys TOKEN'],
-  ['configmap "keys" not found', null],
-])('suggests setting a secret after: %s', (healthMessage, words) => {
-  const observed = { healthReason: 'CreateContainerConfigError', healthMessage };
-  const { advice } = diagnoseDeployment(createDetails([broke], observed), nowMs);
-  expect(/`windlass secret set (.*) -n shop`/.exec(advice ?? '')?.[1] ?? null).toBe(words);
+  ['secret "keys" not found', ['secret set keys KEY']],
+  ["couldn't find key TOKEN in Secret shop/keys", ['secret set keys TOKEN']],
+  ['configmap "keys" not found', []],
+])('suggests setting a secret after: %s', (message, expected) => {
+  const observed = { healthReason: 'CreateContainerConfigError', healthFacts: parseFacts(message) };
+  const commands = listCommands(createDetails([broke], observed));
+  expect(commands.filter((each) => each.startsWith('secret'))).toEqual(expected);
 });
 
 it('says how to retry pods that a quota has rejected', () => {
-  const observed = { healthReason: 'FailedCreate', healthMessage: 'forbidden: exceeded quota: a' };
-  const { advice } = diagnoseDeployment(createDetails([broke], observed), nowMs);
-  expect(advice).toMatch(/Once there is room, `windlass restart \w+ -n shop`/);
+  const observed = { healthReason: 'FailedCreate', healthFacts: { quota: 'exceeded' } } as const;
+  expect(diagnose(createDetails([broke], observed)).next).toMatchObject([
+    { action: 'events' },
+    { action: 'restart', condition: expect.any(String) },
+    { path: '/runbooks/quota' },
+  ]);
+});
+
+it.each([
+  'exceeded quota: a',
+  'secret "keys" not found',
+  'the application redirects the probe to HTTPS',
+])(
+  'takes no facts from the message of the health, which can quote a probe: %s',
+  (healthMessage) => {
+    const explain = (observed: Partial<Observed>) => {
+      const { title, next } = diagnose(
+        createDetails([broke], { healthReason: 'NotReady', ...observed }),
+      );
+      return { title, next };
+    };
+    expect(explain({ healthMessage })).toEqual(explain({ healthMessage: '' }));
+  },
+);
+
+it.each(['OPEN', 'FAILURE'] as const)("has the steps of a revision's error: %s", (status) => {
+  const next = [{ action: 'takeover', label: 'Take over', id: 'i-1' }] as const;
+  const error = { code: 'foreign-object', message: 'A problem.', next };
+  const request = status === 'FAILURE' ? { status, error, updatedAt: ago(1) } : {};
+  const revisions = [revision(41, 1, { status, error }), worked];
+  expect(listCommands(createDetails(revisions, { health: 'Healthy' }, request))).toContain(
+    'takeover i-1',
+  );
 });
 
 const healthy = { health: 'Healthy' } as const;
@@ -91,7 +128,7 @@ it.each([
 ] as const)(
   "doesn't let %s or a warning hide an expired certificate",
   (_name, observed, request) => {
-    const other = { field: 'Secret/a', message: 'A problem.' };
+    const other = { code: 'unknown', field: 'Secret/a', message: 'A problem.' } as const;
     const certificate = { state: 'expired', severity: 'critical', sinceMs: nowMs } as const;
     const warnings = [other, { ...other, certificate }];
     const details = createDetails([broke], { ...observed, warnings }, request);
@@ -108,7 +145,7 @@ const restart = (number: number, fields: Partial<Revision> = {}) =>
   revision(number, 5, { operation: 'RESTART', ...fields });
 const restarted = (earlier: Partial<Revision>, restarts = [restart(42)]) =>
   createDetails([...restarts, { ...broke, ...earlier }, worked]);
-const bySecret = [restart(43), restart(42, { restartCause: 'secret keys' })];
+const bySecret = [restart(43), restart(42, { restartCause: { kind: 'secret', name: 'keys' } })];
 const proven = { healthy: true, wasHealthy: true };
 
 const edit = (manager: string, minutes: number, ...more: string[]) => {
@@ -239,14 +276,15 @@ it.each([
 it("names the key that the pods need, and doesn't set a database's secret", () => {
   const advise = (source: object) => {
     const env = [{ name: 'A', secretKeyRef: { name: 'keys', key: 'token' }, ...source }];
-    const healthMessage = 'secret "keys" not found';
-    const observed = { healthReason: 'CreateContainerConfigError', healthMessage };
-    return diagnose(createDetails([{ ...broke, spec: { ...bad, env } }], observed)).advice;
+    const healthFacts = { missingSecret: { name: 'keys' } };
+    const observed = { healthReason: 'CreateContainerConfigError', healthFacts };
+    return listCommands(createDetails([{ ...broke, spec: { ...bad, env } }], observed));
   };
-  expect(advise({})).toContain('secret set keys token -n shop');
-  expect(advise({ database: { name: 'orders', key: 'password' } })).toContain(
-    'why database/orders -n shop',
-  );
+  expect(advise({})).toEqual([expect.stringMatching(/^get events /), 'secret set keys token']);
+  expect(advise({ database: { name: 'orders', key: 'password' } })).toEqual([
+    expect.stringMatching(/^get events /),
+    'why database/orders',
+  ]);
 });
 
 const remedies: [

@@ -1,6 +1,6 @@
 /** Explains the state of a deployment. Every severity comes from problems.ts. */
 
-import { formatCount, toNameArguments } from '@windlass/base';
+import { formatCount, type NextStep } from '@windlass/base';
 import {
   addCause,
   type Diagnosis,
@@ -46,15 +46,7 @@ import {
   listDriftProblems,
   listWarnings,
 } from './problems.ts';
-import {
-  adviseOnQuota,
-  adviseOnSecret,
-  getSteps,
-  getTitle,
-  hasStarted,
-  healthStates,
-  isQuotaError,
-} from './reasons.ts';
+import { adviseOnFacts, getSteps, getTitle, hasStarted, healthStates } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
 type Context = DeploymentDetails & { readonly nowMs: number };
@@ -157,7 +149,7 @@ const certificateTitles: Partial<Record<CertificateVerdict['state'], string>> = 
 
 function explainWarning({ field, message, certificate, severity, since }: LastingWarning): Finding {
   const title = `${field.replace('/', ' ')} needs attention`;
-  const summary = message.slice(0, -1);
+  const summary = message.replace(/\.$/, '');
   const finding = {
     severity,
     since,
@@ -181,7 +173,7 @@ function explainDrift({ drift, ...problem }: DriftProblem): Finding {
       ObjectMissing: [
         'is missing',
         kind === 'PersistentVolumeClaim'
-          ? "Restore the claim. To continue without its data, apply the deployment's file with --accept-risk"
+          ? "Restore the claim. To continue without its data, apply the deployment's file, and accept the risk of data loss"
           : `${repair}. That doesn't restore what others had added to it`,
       ],
       ObjectDeleting: [
@@ -213,13 +205,18 @@ function explainDrift({ drift, ...problem }: DriftProblem): Finding {
 function addPendingRevision(health: Finding, { deployment, revisions }: DeploymentDetails) {
   const open = revisions.findLast(({ status }) => status === 'OPEN');
   if (open === undefined || open.operation === 'DELETE' || deployment === null) return health;
-  return addCause(health, describePending(open));
+  const next = [...(health.next ?? []), ...listErrorSteps(open)];
+  return addCause({ ...health, next }, describePending(open));
 }
 
 function describePending({ revision, error }: Revision): string {
   return error === null
     ? `Revision ${revision} is waiting for a worker`
     : `Revision ${revision} is being retried: ${error.message}`;
+}
+
+function listErrorSteps({ error }: Pick<Revision, 'error'>): readonly NextStep[] {
+  return error?.next ?? [];
 }
 
 function explainAbsence({ request, revisions: [newest], nowMs }: Context): Finding {
@@ -232,7 +229,8 @@ function explainAbsence({ request, revisions: [newest], nowMs }: Context): Findi
     summary: `The last request was ${formatSince(request.updatedAt, nowMs)} ago`,
   } as const;
   if (newest?.status !== 'OPEN' || isDeletion) return finding;
-  return { ...finding, causes: [describePending(newest)], next: [runbook('changes-not-applied')] };
+  const next = [...listErrorSteps(newest), runbook('changes-not-applied')];
+  return { ...finding, causes: [describePending(newest)], next };
 }
 
 function explainHealth(observed: Observed, context: Context): Finding {
@@ -296,13 +294,13 @@ function explainFailure(observed: Observed, context: Context): Explanation {
   );
   const duration = downAge === age ? '' : ` for ${downAge}`;
   const outage = readyReplicas === 0 ? `, with no pods serving traffic${duration}` : '';
+  const advice = adviseOnFacts(observed, context);
   return {
     title: getTitle(observed, exitCode, hasWorked),
     summary: `${health} for ${age}${outage} (${healthReason}). ${healthMessage}`,
     ...cause,
-    next: [...getSteps(observed), ...next],
-    ...adviseOnSecret(observed, context),
-    ...adviseOnQuota(observed, context),
+    ...advice,
+    next: [...getSteps(observed), ...(advice.next ?? []), ...next],
   };
 }
 
@@ -335,7 +333,7 @@ function explainPause(observed: Observed, context: Context, isProblem: boolean):
 
 /** A restart recreates the Deployment from the spec, but the spec of an adopted one is incomplete. */
 function adviseOnMissing({ request, adopted }: Context): Partial<Explanation> {
-  const { identifier, namespace, type, error } = request;
+  const { type, error } = request;
   // During a deletion, no other change is accepted. The deletion's finding has the next steps.
   if (type === 'DELETE') return {};
   const ifIntended =
@@ -345,11 +343,13 @@ function adviseOnMissing({ request, adopted }: Context): Partial<Explanation> {
     if (error?.code === 'foreign-object') return { causes: [ifIntended] };
     return { causes: [ifIntended], next: [{ action: 'restart', label: 'Restart to recreate it' }] };
   }
-  const from = adopted.managedBy === 'Helm' ? ' --from helm' : '';
-  const adopt = `windlass adopt ${namespace}/${adopted.name} --as ${toNameArguments(identifier)} --container ${adopted.container}${from}`;
+  const { name, container, managedBy } = adopted;
+  const object = { name, container, ...(managedBy === 'Helm' && { from: 'helm' }) };
+  const condition = 'after you have applied its manifest';
   return {
     causes: ['Windlass cannot recreate it, because it was adopted', ifIntended],
-    advice: `To restore it, apply its manifest with kubectl, then run \`${adopt}\``,
+    advice: 'To restore it, apply its manifest with kubectl, then adopt it again',
+    next: [{ action: 'adopt', label: 'Adopt it again', object, condition }],
   };
 }
 
@@ -394,7 +394,10 @@ function explainChange(context: Context): Finding | null {
       state: 'change-waits',
       title: `A change has been pending for ${age}`,
       summary: describePending(revision),
-      next: [runbook(revision.error === null ? 'changes-not-applied' : 'dead-letters')],
+      next: [
+        ...listErrorSteps(revision),
+        runbook(revision.error === null ? 'changes-not-applied' : 'dead-letters'),
+      ],
     };
   }
   const reason = request.error?.message ?? 'the reason is unknown';
@@ -419,11 +422,12 @@ function explainChange(context: Context): Finding | null {
     title: failed === null ? 'The last change failed' : 'The last release failed',
     summary: `Revision ${revision.revision} failed ${age} ago: ${reason}`,
     next: [
+      ...listErrorSteps(request),
       ...log,
       ...(failed === null ? [] : [runbook('release-failed')]),
       showChanges(revision),
       ...replay,
-      ...(isQuotaError(reason) ? [runbook('quota')] : []),
+      ...(request.error?.parameters?.quota ? [runbook('quota')] : []),
     ],
   };
 }

@@ -3,7 +3,12 @@ import { canonicalJson, type NextStep, shortenUserName } from '@windlass/base';
 import { formatSince, type Suspect } from '@windlass/diagnosis';
 import { isNodeReason } from '@windlass/kube-model';
 import { pickDependentFields } from '../changes/index.ts';
-import { describeRevision, hasSamePodFields, summarizeRevision } from '../spec/index.ts';
+import {
+  describeRestartCause,
+  describeRevision,
+  hasSamePodFields,
+  summarizeRevision,
+} from '../spec/index.ts';
 import type { Observed, Revision } from './types.ts';
 
 type Cause = {
@@ -55,7 +60,7 @@ export function findCause(
   if (restart !== undefined) {
     const suspect = blame(restart);
     if (restart.restartCause !== null) {
-      const advice = `Check the ${restart.restartCause}. A rollback does not restore its previous value.`;
+      const advice = `Check ${describeRestartCause(restart.restartCause)}. A rollback does not restore its previous value.`;
       return { causes: [suspect.text, advice], suspect, next: [] };
     }
     const origin = `The pods were healthy before the restart. Their spec is from ${formatRevision(first, nowMs)}.`;

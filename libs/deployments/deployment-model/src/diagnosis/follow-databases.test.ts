@@ -89,6 +89,7 @@ const brieflyHealthy = change(21, { wasHealthy: true });
 const noSecret = {
   healthReason: 'CreateContainerConfigError',
   healthMessage: 'secret "orders-x7k2p-app" not found',
+  healthFacts: { missingSecret: { name: 'orders-x7k2p-app' } },
 };
 const justLost = {
   health: 'Progressing',

@@ -24,8 +24,8 @@ type Failure = {
   readonly since: Date;
   /** Whether the program ran, and may have failed because it couldn't connect. */
   readonly mayNeedConnection: boolean;
-  /** From Kubernetes. It names a Secret that is missing. */
-  readonly message: string;
+  /** The Secret without which the pods can't start, if that is the reason. */
+  readonly missingSecret: string | undefined;
 };
 
 type Context = {
@@ -108,7 +108,7 @@ function findFailure(found: Diagnosis, details: DeploymentDetails): Failure | nu
 function findPodFailure(found: Diagnosis, details: DeploymentDetails): Failure | null {
   const { deployment, unhealthySince } = details;
   if (deployment === null || deployment.unreadSince !== null) return null;
-  const { health, healthReason, healthMessage, healthSince, downSince } = deployment;
+  const { health, healthReason, healthFacts, healthSince, downSince } = deployment;
   // Lost pods only count as a problem after a while, but their owner asks sooner.
   const hasLostPods = downSince !== null && !normalProgressReasons.has(healthReason);
   if (health === 'Healthy' || (found.severity === 'none' && !hasLostPods)) return null;
@@ -118,38 +118,38 @@ function findPodFailure(found: Diagnosis, details: DeploymentDetails): Failure |
     text: `${shortName(found.name)} is failing`,
     since: unhealthySince ?? healthSince,
     mayNeedConnection: hasCrashed || waitingReasons.has(healthReason),
-    message: healthMessage,
+    missingSecret: healthFacts?.missingSecret?.name,
   };
 }
 
 function findReleaseFailure({ request, revisions: [newest] }: DeploymentDetails): Failure | null {
   if (newest?.release?.status !== 'failed') return null;
-  const { reason, message } = newest.release;
+  const { reason, missingSecret } = newest.release;
   return {
     of: 'release',
     text: `The release of ${shortName(request.identifier)} failed`,
     since: newest.endedAt ?? request.updatedAt,
     mayNeedConnection: reason === 'Error' || reason === 'DeadlineExceeded',
-    message: message ?? '',
+    missingSecret,
   };
 }
 
 function findJobFailure(details: DeploymentDetails): Failure | null {
   const [problem] = listCronJobProblems(details);
   if (!problem?.job.lastRun) return null;
-  const { exitCode, message } = problem.job.lastRun;
+  const { exitCode, missingSecret } = problem.job.lastRun;
   return {
     of: 'job',
     text: `The job ${problem.job.name} failed`,
     since: problem.since,
     mayNeedConnection: exitCode !== null && exitCode !== killedExitCode,
-    message: message ?? '',
+    missingSecret,
   };
 }
 
 function explainsFailure(outage: Outage, context: Context): boolean {
   const { failure } = context;
-  const lacksSecret = outage.until === null && failure.message.includes(outage.resourceName);
+  const lacksSecret = outage.until === null && failure.missingSecret?.includes(outage.resourceName);
   if (outage.state === 'unknown' || !(failure.mayNeedConnection || lacksSecret)) return false;
   // If the order is too close to tell, a change of the deployment stays the suspect.
   const lagMs = suspectsChange(context) ? 0 : outage.lagMs;
@@ -200,11 +200,12 @@ function blameDatabase(outage: Outage, context: Context): Diagnosis {
   const own = isChangeCleared ? removeSuspect(found) : found;
   // It would advise to set the database's Secret by hand.
   const { advice: _advice, adviceWithoutTeam: _adviceWithoutTeam, ...rest } = own;
+  const ownSteps = rest.next.filter(({ action }) => action !== 'set-secret' && action !== 'why');
   return {
     ...rest,
     dependency: { name: outage.name, namespace: outage.namespace, text },
     causes: [text, ...rest.causes],
-    next: [...suggestDatabase(outage), ...rest.next.map(({ primary: _primary, ...step }) => step)],
+    next: [...suggestDatabase(outage), ...ownSteps.map(({ primary: _primary, ...step }) => step)],
   };
 }
 

@@ -2,7 +2,7 @@
 import { type NextStep, shortName } from '@windlass/base';
 import { type Finding, runbook, showEvents, showLogs } from '@windlass/diagnosis';
 import { isNodeReason, NodeReason } from '@windlass/kube-model';
-import { isCrash, isProbeRedirect } from '../health/index.ts';
+import { type HealthFacts, isCrash } from '../health/index.ts';
 import { listVariables } from '../spec/index.ts';
 import { normalProgressReasons } from './problems.ts';
 import type { DeploymentDetails, Observed } from './types.ts';
@@ -49,29 +49,29 @@ const nodeTitles: Readonly<Record<string, string>> = {
 
 /** @param hasWorked whether the same pods have been healthy before */
 export function getTitle(observed: Observed, exitCode: number | null, hasWorked: boolean): string {
-  const { healthReason, healthMessage, downSince } = observed;
+  const { healthReason, healthFacts, downSince } = observed;
   const nodeTitle = nodeTitles[healthReason];
   if (nodeTitle !== undefined) return nodeTitle;
-  if (isProbeRedirect(healthMessage)) return 'A probe is redirected to HTTPS';
+  if (healthFacts?.isProbeRedirected) return 'A probe is redirected to HTTPS';
   if (downSince !== null && normalProgressReasons.has(healthReason)) return 'No pods are ready';
   if (healthReason === 'CrashLoopBackOff' || healthReason === 'ContainerExited') {
     const title = hasWorked ? 'Pods keep crashing' : 'New pods crash on startup';
     return exitCode === null ? title : `${title} (exit code ${exitCode})`;
   }
-  const symptom = isQuotaError(healthMessage) ? 'exceed a resource quota' : symptoms[healthReason];
+  const symptom = healthFacts?.quota ? 'exceed a resource quota' : symptoms[healthReason];
   if (symptom === undefined) return hasWorked ? 'Pods are unavailable' : 'Rollout is stuck';
   return `${hasWorked ? 'Pods' : 'New pods'} ${symptom}`;
 }
 
 /** Where to start investigating, and the runbook. */
-export function getSteps({ healthReason, healthMessage }: Observed): readonly NextStep[] {
+export function getSteps({ healthReason, healthFacts }: Observed): readonly NextStep[] {
   if (isCrash(healthReason)) {
     const logs = { action: 'logs', label: 'View logs before the crash', previous: true } as const;
     return [logs, runbook('crash-loop')];
   }
   if (isNodeReason(healthReason)) return [showEvents, runbook('node-lost')];
   if (imageReasons.includes(healthReason)) return [showEvents, runbook('image-pull')];
-  const page = isQuotaError(healthMessage) ? 'quota' : 'rollout-stuck';
+  const page = healthFacts?.quota ? 'quota' : 'rollout-stuck';
   return [healthReason === 'NotReady' ? showLogs : showEvents, runbook(page)];
 }
 
@@ -80,43 +80,40 @@ export function hasStarted(reason: string | null): boolean {
   return reason === 'Error' || reason === 'Completed' || isCrash(reason ?? '');
 }
 
-/** Matches the kubelet's messages for a missing Secret or key. */
-export function adviseOnSecret(
-  { healthReason, healthMessage }: Observed,
+type Advice = Pick<Finding, 'advice' | 'adviceWithoutTeam' | 'next'>;
+
+/** Empty unless the facts show what to do. */
+export function adviseOnFacts({ healthFacts }: Observed, details: DeploymentDetails): Advice {
+  if (healthFacts?.missingSecret) return adviseOnSecret(healthFacts.missingSecret, details);
+  if (healthFacts?.quota !== 'exceeded') return {};
+  // The ReplicaSet controller backs off for up to 16 minutes, and doesn't notice that there is room.
+  return {
+    advice:
+      'Free up room in the namespace, or ask an admin to raise its quota. Once there is room, a restart retries at once.',
+    next: [{ action: 'restart', label: 'Restart', condition: 'once there is room' }],
+  };
+}
+
+function adviseOnSecret(
+  { name, key: missingKey }: NonNullable<HealthFacts['missingSecret']>,
   { request: { namespace }, revisions }: DeploymentDetails,
-): Pick<Finding, 'advice' | 'adviceWithoutTeam'> {
-  const pattern = /secret "([\w.-]+)" not found|find key ([\w.-]+) in Secret [\w-]+\/([\w.-]+)/;
-  const [, missing, missingKey, name = missing] = pattern.exec(healthMessage) ?? [];
-  if (name === undefined || isCrash(healthReason)) return {};
+): Advice {
   const spec = revisions.find(({ status }) => status === 'SUCCESS')?.spec ?? {};
   const variable = listVariables(spec)
     .map((each) => each.variable)
     .find(({ secretKeyRef }) => secretKeyRef?.name === name);
   if (variable?.database !== undefined) {
-    const database = shortName(variable.database.name);
+    const target = { kind: 'database', name: variable.database.name, namespace } as const;
     return {
-      advice: `That Secret belongs to a database. Run \`windlass why database/${database} -n ${namespace}\`.`,
+      advice: 'That Secret belongs to a database. Check the database first.',
+      next: [{ action: 'why', label: `View database ${shortName(target.name)}`, target }],
     };
   }
   const key = missingKey ?? variable?.secretKeyRef?.key ?? 'KEY';
+  const target = { kind: 'secret', name, namespace } as const;
   return {
-    advice: `To set the missing value, run \`windlass secret set ${name} ${key} -n ${namespace}\``,
+    advice: `Set the missing value in the secret ${name}`,
     adviceWithoutTeam: `Windlass only manages the secrets of teams. Create or complete the Secret ${name} with kubectl.`,
+    next: [{ action: 'set-secret', label: 'Set the missing value', target, key }],
   };
-}
-
-/** The ReplicaSet controller backs off for up to 16 minutes, and doesn't notice that there is room. */
-export function adviseOnQuota(
-  { healthMessage }: Observed,
-  { request: { identifier, namespace } }: DeploymentDetails,
-): Pick<Finding, 'advice'> {
-  if (!healthMessage.includes('exceeded quota')) return {};
-  return {
-    advice: `Free up room in the namespace, or ask an admin to raise its quota. Once there is room, \`windlass restart ${shortName(identifier)} -n ${namespace}\` retries at once.`,
-  };
-}
-
-/** Kubernetes has no `reason` code for quota errors, so this matches the message. */
-export function isQuotaError(message: string): boolean {
-  return /(?:exceeded|failed) quota/.test(message);
 }

@@ -1,9 +1,8 @@
 import type { Outage } from '@windlass/diagnosis';
-import type { DegradedCause } from '../health/index.ts';
-import type { Adopted, DeploymentSpec } from '../spec/index.ts';
+import type { DegradedCause, HealthFacts } from '../health/index.ts';
+import type { RevisionError } from '../requests/index.ts';
+import type { Adopted, DeploymentSpec, RestartCause } from '../spec/index.ts';
 import type { DeploymentFacts } from './problems.ts';
-
-type Failure = { readonly code: string; readonly message: string };
 
 export type Revision = Omit<DeploymentFacts['revisions'][number], 'spec'> & {
   readonly revision: number;
@@ -18,15 +17,16 @@ export type Revision = Omit<DeploymentFacts['revisions'][number], 'spec'> & {
   readonly wasHealthy: boolean;
   /** Null if it was never Degraded. `at` is when that was last seen, in RFC 3339. */
   readonly degraded: (DegradedCause & { readonly at: string; readonly hasLog: boolean }) | null;
-  /** What has changed, if Windlass made this restart for it. Such as `secret shop`. */
-  readonly restartCause: string | null;
-  readonly error: Failure | null;
+  /** What has changed, if Windlass made this restart for it. */
+  readonly restartCause: RestartCause | null;
+  readonly error: RevisionError | null;
   readonly createdBy: string;
 };
 
 export type Observed = NonNullable<DeploymentFacts['deployment']> & {
   readonly revision: number;
   readonly healthMessage: string;
+  readonly healthFacts?: HealthFacts | undefined;
   /** Edits with other tools, such as kubectl. */
   readonly outsideChanges: readonly {
     readonly manager: string;
@@ -54,7 +54,7 @@ export type RestoreOptions = ReadonlyMap<
 export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
   readonly request: DeploymentFacts['request'] & {
     readonly userId: string;
-    readonly error: Failure | null;
+    readonly error: RevisionError | null;
     readonly createdAt: Date;
   };
   readonly deployment: Observed | null;

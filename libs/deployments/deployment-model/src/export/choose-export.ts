@@ -1,7 +1,8 @@
-import { compareText, type SpecProblem } from '@windlass/base';
+import { compareText } from '@windlass/base';
 import { pickDependentFields } from '../changes/index.ts';
 import { compact, toFields } from '../pod/fields.ts';
 import { readPod, toPod } from '../pod/index.ts';
+import type { Warning } from '../preflight/index.ts';
 import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
 import { withPreStop } from '../spec/pre-stop.ts';
 
@@ -13,7 +14,7 @@ export function chooseExport(
   stored: DeploymentSpec,
   live: DeploymentSpec,
   storedName = 'the stored spec',
-): { readonly spec: DeploymentSpec; readonly warnings: readonly SpecProblem[] } {
+): { readonly spec: DeploymentSpec; readonly warnings: readonly Warning[] } {
   // The cluster doesn't show who has created an account or a volume claim.
   const creates =
     stored.createServiceAccount && stored.serviceAccountName === live.serviceAccountName;
@@ -30,7 +31,9 @@ export function chooseExport(
     return !isSameSpec({ ...base, ...pick(before) }, { ...base, ...pick(after) });
   });
   const message = `differs from ${storedName}. The export has what is in the cluster`;
-  const warnings = changed.toSorted().map((field) => ({ field, message }));
+  const warnings = changed
+    .toSorted()
+    .map<Warning>((field) => ({ code: 'field-differs', field, message }));
   return { spec: changed.length === 0 ? stored : spec, warnings };
 }
 

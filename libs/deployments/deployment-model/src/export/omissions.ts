@@ -1,6 +1,7 @@
-import { canonicalJson, type SpecProblem, shortName } from '@windlass/base';
+import { canonicalJson, shortName } from '@windlass/base';
 import { type Deployment, labelNames } from '@windlass/kube-model';
 import { getMember } from '../pod/fields.ts';
+import type { Warning } from '../preflight/index.ts';
 import {
   containerName,
   type DeploymentNames,
@@ -20,7 +21,7 @@ export function listOmissions(
   live: Deployment,
   spec: DeploymentSpec,
   names: DeploymentNames,
-): readonly SpecProblem[] {
+): readonly Warning[] {
   const copyName = shortName(names.identifier);
   const { selector, template, paused } = live.spec ?? {};
   const { labels, annotations } = template?.metadata ?? {};
@@ -60,7 +61,7 @@ function listEntries(
   live: Readonly<Record<string, string>> = {},
   desired: object = {},
   effect = 'A copy lacks it',
-): readonly SpecProblem[] {
+): readonly Warning[] {
   return Object.entries(live)
     .filter(([name, value]) => !bookkeeping.test(name) && getMember(desired, name) !== value)
     .map(([name, value]) => omit(memberPath(path, name), value, effect));
@@ -69,8 +70,12 @@ function listEntries(
 /** Annotations can hold whole documents. */
 const valueLengthMax = 100;
 
-function omit(field: string, value: unknown, effect: string): SpecProblem {
+function omit(field: string, value: unknown, effect: string): Warning {
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   const shown = text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text;
-  return { field, message: `(${shown.toWellFormed()}) is not in the spec. ${effect}` };
+  return {
+    code: 'field-omitted',
+    field,
+    message: `(${shown.toWellFormed()}) is not in the spec. ${effect}`,
+  };
 }

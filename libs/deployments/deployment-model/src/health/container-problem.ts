@@ -1,5 +1,5 @@
 import { formatCount } from '@windlass/base';
-import type { ContainerStateTerminated } from '@windlass/kube-model';
+import type { ContainerStateTerminated, KubeEvent } from '@windlass/kube-model';
 import {
   type Container,
   findPeriodEnd,
@@ -13,6 +13,8 @@ import {
   longRunMs,
 } from './container.ts';
 import { findNewestEvent, seenAtMs } from './events.ts';
+import { parseFacts } from './facts.ts';
+import { explainProbeRedirect } from './probe-redirect.ts';
 import type { PodProblem } from './problem.ts';
 
 /** Reasons for waiting that are part of a normal start. */
@@ -49,6 +51,9 @@ const stopCauses = [
   },
 ] as const;
 
+/** How the kubelet's event about any failed probe starts. */
+const probePrefix = /^\w+ probe (?:failed|errored)[^:]*: */;
+
 /** The problem of a container; null if there is none (yet). */
 export function findContainerProblem(container: Container, nowMs: number): PodProblem | null {
   const { name, isInit, status } = container;
@@ -63,7 +68,14 @@ export function findContainerProblem(container: Container, nowMs: number): PodPr
   if (reason === 'CrashLoopBackOff' && exit !== undefined) return toExitProblem(container, exit);
   // Kubernetes has no list of these reasons, but their names follow this rule.
   const stuck = reason.startsWith('Err') || /(?:Error|BackOff|InvalidImageName)$/.test(reason);
-  return { reason, message: `container ${name}: ${message}`, stuck };
+  if (reason === 'PostStartHookError')
+    return { reason, message: `container ${name}`, output: message, stuck };
+  return {
+    reason,
+    message: `container ${name}: ${message}`,
+    facts: parseFacts(message ?? ''),
+    stuck,
+  };
 }
 
 function findRunningContainerProblem(container: Container, nowMs: number): PodProblem | null {
@@ -82,11 +94,10 @@ function findRunningContainerProblem(container: Container, nowMs: number): PodPr
   // An init container doesn't have to be ready.
   if (isInit) return null;
   const probe = findNewestEvent(events, ({ reason }) => reason === 'Unhealthy');
-  const detail = probe === null ? '' : `: ${probe.message}`;
   const untilMs = findPeriodEnd(startMs, startingMs, nowMs) ?? undefined;
   const reason = untilMs === undefined ? 'NotReady' : 'Starting';
-  const message = `container ${name} is running but not ready${detail}`;
-  return { reason, message, stuck: false, untilMs };
+  const message = `container ${name} is running but not ready`;
+  return { reason, ...addProbeFailure(message, container, probe, 'whole'), stuck: false, untilMs };
 }
 
 function findReadyContainerProblem(container: Container, nowMs: number): PodProblem | null {
@@ -97,14 +108,14 @@ function findReadyContainerProblem(container: Container, nowMs: number): PodProb
   const stop = findNewestEvent(events, ({ message = '' }) => liveness.stop.test(message));
   // It stays ready until it exits, which can take its whole grace period. Its probe no longer runs.
   if (stop !== null && seenAtMs(stop) > getStartMs(container)) {
-    const detail = failure?.message?.replace(liveness.detail, ': ') ?? '';
-    const message = `container ${name} is being stopped because its liveness probe failed${detail}`;
-    return { reason: liveness.reason, message, stuck: false };
+    const message = `container ${name} is being stopped because its liveness probe failed`;
+    const report = addProbeFailure(message, container, failure, 'error');
+    return { reason: liveness.reason, ...report, stuck: false };
   }
   if (failure !== null && findRecheckEnd(container, nowMs) !== null) {
     const untilMs = seenAtMs(failure) + getProbeCycleMs(container);
-    const message = `container ${name}: ${failure.message}`;
-    if (nowMs < untilMs) return { ...starting, message, untilMs };
+    const report = addProbeFailure(`container ${name}`, container, failure, 'whole');
+    if (nowMs < untilMs) return { ...starting, ...report, untilMs };
   }
   const untilMs = findPeriodEnd(getReportedStartMs(container), getObservationMs(container), nowMs);
   if (untilMs === null) return null;
@@ -124,8 +135,9 @@ function toExitProblem(container: Container, exit: ContainerStateTerminated): Po
   const isPermanent = reason === 'OOMKilled' || reason === 'StartError';
   const stop = isPermanent ? null : findStopCause(container, exit);
   if (stop !== null) {
-    const message = `container ${name} was stopped because its ${stop.check} failed (${restarts})${stop.detail}`;
-    return { reason: stop.reason, message, stuck: isRepeated };
+    const message = `container ${name} was stopped because its ${stop.check} failed (${restarts})`;
+    const report = addProbeFailure(message, container, stop.failure, 'error');
+    return { reason: stop.reason, ...report, stuck: isRepeated };
   }
   const isPlainExit = reason === 'Error' || reason === 'Completed';
   const facts = [
@@ -160,6 +172,33 @@ function findStopCause({ events }: Container, exit: ContainerStateTerminated) {
     events,
     ({ message = '' }) => cause.detail?.test(message) === true,
   );
-  const text = failure?.message?.replace(cause.detail ?? '', '').trim() ?? '';
-  return { ...cause, detail: text === '' ? '' : `: ${text}` };
+  return { ...cause, failure };
+}
+
+/**
+ * Adds the kubelet's event about a failed probe to a message. If the container has a probe that runs
+ * a command, the event may quote the command's output, so it is kept apart.
+ *
+ * @param part `error` leaves out which probe has failed, for a message that already says so
+ */
+function addProbeFailure(
+  message: string,
+  { spec }: Container,
+  failure: KubeEvent | null,
+  part: 'whole' | 'error',
+): Pick<PodProblem, 'message' | 'output' | 'facts'> {
+  const event = failure?.message ?? '';
+  const [prefix = ''] = probePrefix.exec(event) ?? [];
+  const error = event.slice(prefix.length).trim();
+  const redirect = explainProbeRedirect(event, spec);
+  // The error comes last, because its URL can be long, and long messages are cut off.
+  const explained = redirect === null ? error : `${redirect}. The error was: ${error}`;
+  const detail = part === 'whole' ? prefix + explained : explained;
+  if (detail === '') return { message };
+
+  const facts = redirect === null ? {} : { isProbeRedirected: true };
+  const probes = [spec.startupProbe, spec.livenessProbe, spec.readinessProbe];
+  const runsCommand = probes.some((probe) => probe?.exec !== undefined);
+  if (runsCommand) return { message, output: detail, facts };
+  return { message: `${message}: ${detail}`, facts };
 }

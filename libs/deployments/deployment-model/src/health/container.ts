@@ -6,7 +6,6 @@ import type {
   KubeEvent,
   Pod,
 } from '@windlass/kube-model';
-import { explainProbeRedirect } from './probe-redirect.ts';
 
 export type Container = {
   readonly name: string;
@@ -59,7 +58,7 @@ export function getContainers(pod: Pod, events: readonly KubeEvent[]): readonly 
       spec,
       status,
       reportedAtMs: Math.max(0, ...reports),
-      events: ownEvents.map((event) => explainProbeRedirect(event, spec)),
+      events: ownEvents,
     };
   });
 }

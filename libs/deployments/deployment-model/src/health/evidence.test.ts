@@ -73,3 +73,23 @@ event a Unhealthy at=1 :: Liveness probe failed: password hunter2`);
     exitCode: 3,
   });
 });
+
+it('keeps the output of a postStart hook out of the cause', () => {
+  const input = createRollout(`pod a of=new
+container a web waiting=PostStartHookError`);
+  const waiting = input.pods[0]?.status?.containerStatuses?.[0]?.state?.waiting;
+  Object.assign(required(waiting, 'the state'), { message: 'password hunter2' });
+  expect(assessRollout(input, nowMs).message).toContain('hunter2');
+  expect(find(input)?.cause).toMatchObject({ reason: 'PostStartHookError' });
+  expect(JSON.stringify(find(input))).not.toContain('hunter2');
+});
+
+it.each([
+  ['pod a of=new\ncontainer a web waiting=CreateContainerConfigError', { name: 'keys' }],
+  ['pod a of=new\ncontainer a web waiting=PostStartHookError', undefined],
+])("only takes a missing Secret from the kubelet's own words: %j", (pods, missingSecret) => {
+  const input = createRollout(pods);
+  const waiting = input.pods[0]?.status?.containerStatuses?.[0]?.state?.waiting;
+  Object.assign(required(waiting, 'the state'), { message: 'secret "keys" not found' });
+  expect(assessRollout(input, nowMs).facts?.missingSecret).toEqual(missingSecret);
+});

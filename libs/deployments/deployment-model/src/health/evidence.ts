@@ -33,8 +33,6 @@ export type Evidence = {
   readonly run: FailedRun | null;
 };
 
-const probeReasons = ['LivenessProbeFailed', 'StartupProbeFailed', 'NotReady', 'Starting'];
-
 /** Null unless the health is Degraded. */
 export function findEvidence(input: RolloutInput, health: RolloutHealth): Evidence | null {
   const { deployment } = input;
@@ -48,7 +46,7 @@ export function findEvidence(input: RolloutInput, health: RolloutHealth): Eviden
   const { requestId, revision } = readOwnership(owner.metadata);
   const cause = {
     reason: health.reason,
-    message: container ? omitCommandOutput(health, container) : health.message,
+    message: health.messageWithoutOutput ?? health.message,
     exitCode: health.exitCode ?? run?.exit?.exitCode ?? null,
   };
   return { requestId, revision, cause, run };
@@ -64,12 +62,4 @@ function findFailedRun(
   if (lastState?.terminated && isCrash(reason))
     return { pod, container, previous: true, exit: lastState.terminated };
   return state?.running ? { pod, container, previous: false, exit: null } : null;
-}
-
-/** The kubelet quotes what the command of a probe or hook has printed: `Pod a: problem: output`. */
-function omitCommandOutput({ reason, message }: RolloutHealth, { spec }: Container): string {
-  const probes = [spec.startupProbe, spec.livenessProbe, spec.readinessProbe];
-  const mayQuoteProbe = probeReasons.includes(reason) && probes.some((probe) => probe?.exec);
-  const mayQuoteOutput = mayQuoteProbe || reason === 'PostStartHookError';
-  return mayQuoteOutput ? message.split(': ', 2).join(': ') : message;
 }

@@ -2,9 +2,9 @@
 
 export * from './crash-log.ts';
 export * from './evidence.ts';
+export type { HealthFacts } from './facts.ts';
 export { findNewestPods, findOwnPods } from './newest-pods.ts';
 export { findPodsNeedingEvents } from './pod-problem.ts';
-export { isProbeRedirect } from './probe-redirect.ts';
 export { isCrash, mayBeRepaired } from './problem.ts';
 export {
   assessOutgoingPods,

@@ -12,6 +12,7 @@ import {
 import { findRecheckEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';
+import { parseFacts } from './facts.ts';
 import { getName } from './newest-pods.ts';
 import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './problem.ts';
 
@@ -36,7 +37,10 @@ export function findPodProblem(
   const nodeProblem = findNodeProblem(pod, nowMs, others);
   if (nodeProblem !== null) {
     // Kubernetes replaces a pod on a lost node by itself, but it can't move a volume.
-    return { ...nodeProblem, stuck: nodeProblem.reason === NodeReason.VolumeUnreachable };
+    if (nodeProblem.reason !== NodeReason.VolumeUnreachable)
+      return { ...nodeProblem, stuck: false };
+    const isVolumeNodeKnown = describeLostVolumeUser(pod, others, nowMs) !== null;
+    return { ...nodeProblem, facts: { isVolumeNodeKnown }, stuck: true };
   }
   const containers = getContainers(pod, events).map((each) => {
     const problem = findContainerProblem(each, nowMs);
@@ -190,7 +194,8 @@ function findStartProblem(
     aboutMissingSources,
     (reason) => reason === 'FailedMount',
   );
-  if (failedMount !== null) return { ...failedMount, stuck: true };
+  if (failedMount !== null)
+    return { ...failedMount, facts: parseFacts(failedMount.message), stuck: true };
 
   const warning = findNewestWarning(pod, events, (reason) => reason !== 'FailedScheduling');
   if (warning === null) return null;
@@ -226,14 +231,16 @@ function findVolumeOnLostNode(pod: Pod, others: readonly Pod[], nowMs: number): 
   const lastUse = describeLostVolumeUser(pod, others, nowMs);
   if (lastUse === null) return null;
   const message = `its volume ${listMountedVolumeClaims(pod).join(', ')} is still attached, and ${lastUse}`;
-  return { reason: NodeReason.VolumeUnreachable, message, stuck: true };
+  const facts = { isVolumeNodeKnown: true };
+  return { reason: NodeReason.VolumeUnreachable, message, facts, stuck: true };
 }
 
 function findWorst(problems: readonly (PodProblem | null)[]): PodProblem | null {
   const found = problems.filter((problem) => problem !== null);
   const worstFirst = found.toSorted(
     (left, right) =>
-      getProblemRank(left) - getProblemRank(right) || compareText(left.message, right.message),
+      getProblemRank(left) - getProblemRank(right) ||
+      compareText(left.container ?? '', right.container ?? ''),
   );
   return worstFirst[0] ?? null;
 }

@@ -1,7 +1,7 @@
+import { required } from '@windlass/base';
 import type { Probe } from '@windlass/kube-model';
 import { expect, it } from 'vitest';
 import { findPodProblem } from './pod-problem.ts';
-import { isProbeRedirect } from './probe-redirect.ts';
 
 // As the kubelet 1.34 reports them.
 const samePort = 'Get "https://10.0.0.7:8080/": http: server gave HTTP response to HTTPS client';
@@ -11,7 +11,7 @@ const closedPort =
 
 const httpGet = { port: 8080, scheme: 'HTTP' };
 
-function explain(readinessProbe: Probe, error: string): string {
+function explain(readinessProbe: Probe, error: string) {
   const status = { name: 'web', image: '', imageID: '', ready: false, restartCount: 0 };
   const pod = {
     metadata: { uid: 'a' },
@@ -24,12 +24,12 @@ function explain(readinessProbe: Probe, error: string): string {
     reason: 'Unhealthy',
     message: `Readiness probe failed: ${error}`,
   };
-  return findPodProblem(pod, [event], 0)?.message ?? '';
+  return required(findPodProblem(pod, [event], 0), 'a problem');
 }
 
 it.each([samePort, defaultPort])('names the redirect and the line to write for %s', (error) => {
-  const message = explain({ httpGet }, error);
-  expect(isProbeRedirect(message)).toBe(true);
+  const { message, facts } = explain({ httpGet }, error);
+  expect(facts).toEqual({ isProbeRedirected: true });
   expect(message).toContain('`httpHeaders: [{ name: X-Forwarded-Proto, value: https }]`');
   expect(message).toContain(error);
 });
@@ -39,7 +39,7 @@ it.each([
   ['x-forwarded-proto', '`readinessProbe: { tcpSocket: { port: 8080 } }`'],
 ])('adapts the fix to a probe with the header %s, without its value', (name, fix) => {
   const httpHeaders = [{ name, value: 'hunter2' }];
-  const message = explain({ httpGet: { ...httpGet, httpHeaders } }, samePort);
+  const { message } = explain({ httpGet: { ...httpGet, httpHeaders } }, samePort);
   expect(message).toContain(fix);
   expect(message).not.toContain('hunter2');
 });
@@ -49,5 +49,7 @@ it.each<[string, Probe, string]>([
   ['runs a command', { exec: { command: ['check'] } }, samePort],
   ['finds a closed port', { httpGet }, closedPort],
 ])('reports no redirect for a probe that %s', (_name, probe, error) => {
-  expect(explain(probe, error)).toContain(`probe failed: ${error}`);
+  const { message, output = message, facts } = explain(probe, error);
+  expect(output).toContain(`probe failed: ${error}`);
+  expect(facts).toEqual({});
 });

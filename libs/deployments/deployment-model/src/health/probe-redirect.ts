@@ -5,7 +5,7 @@
  * So the sign of a redirect is an https URL in the failure of a probe that starts with plain HTTP.
  * A redirect to another host isn't followed, and counts as a success.
  */
-import type { Container, KubeEvent, Probe } from '@windlass/kube-model';
+import type { Container, Probe } from '@windlass/kube-model';
 
 const probes = [
   { field: 'readinessProbe', prefix: 'Readiness probe failed: ' },
@@ -13,27 +13,20 @@ const probes = [
   { field: 'startupProbe', prefix: 'Startup probe failed: ' },
 ] as const;
 
-const cause = 'the application redirects the probe to HTTPS';
-
 /** With this header, ingress controllers report that the client has used HTTPS. */
 const forwardedProto = '{ name: X-Forwarded-Proto, value: https }';
 
-/** Adds the cause and the fix to the event of a redirected probe. Returns other events unchanged. */
-export function explainProbeRedirect(event: KubeEvent, container: Container): KubeEvent {
-  const { message = '' } = event;
-  const probe = probes.find(({ prefix }) => message.startsWith(`${prefix}Get "https://`));
-  if (probe === undefined) return event;
-  const { field, prefix } = probe;
-  const request = container[field]?.httpGet;
-  if (request === undefined || request.scheme === 'HTTPS') return event;
-  // The error comes last, because its URL can be long, and long messages are cut off.
-  const error = message.slice(prefix.length);
-  const fix = describeFix(field, request);
-  return { ...event, message: `${prefix}${cause}. ${fix}. The error was: ${error}` };
-}
-
-export function isProbeRedirect(healthMessage: string): boolean {
-  return healthMessage.includes(cause);
+/**
+ * The cause and the fix. Null if the probe wasn't redirected.
+ *
+ * @param failure the message of the kubelet's event
+ */
+export function explainProbeRedirect(failure: string, container: Container): string | null {
+  const probe = probes.find(({ prefix }) => failure.startsWith(`${prefix}Get "https://`));
+  if (probe === undefined) return null;
+  const request = container[probe.field]?.httpGet;
+  if (request === undefined || request.scheme === 'HTTPS') return null;
+  return `the application redirects the probe to HTTPS. ${describeFix(probe.field, request)}`;
 }
 
 /** Never repeats the probe's own headers, which can contain a password. */

@@ -1,9 +1,14 @@
 /** The problem of a pod, and which one is reported if there are several. */
+import type { HealthFacts } from './facts.ts';
 
 export type PodProblem = {
   /** The name that Kubernetes uses, if it has one. */
   readonly reason: string;
+  /** Never contains a program's output. */
   readonly message: string;
+  /** The kubelet's report on a probe or hook, if it may quote what the command has printed. */
+  readonly output?: string | undefined;
+  readonly facts?: HealthFacts | undefined;
   /** The names of the pod and the container that `message` is about, if any. */
   readonly pod?: string | undefined;
   readonly container?: string | undefined;

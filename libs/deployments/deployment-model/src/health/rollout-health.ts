@@ -32,6 +32,7 @@ import {
   type ObjectCondition,
   type Pod,
 } from '@windlass/kube-model';
+import { parseFacts } from './facts.ts';
 import { findNewestPods, findOwnPods, getName, type NewestPods } from './newest-pods.ts';
 import {
   findBlockedDeletion,
@@ -136,7 +137,7 @@ function addNodeProblem(
   const problem = blocked ?? findWorstNodeProblem(ownPods, nowMs);
   if (problem === null) return settled;
   const message = truncate(`${settled.message}. ${problem.message}`);
-  return { ...settled, reason: problem.reason, message };
+  return { ...settled, reason: problem.reason, message, facts: problem.facts };
 }
 
 const missing: RolloutHealth = {
@@ -200,10 +201,13 @@ function toHealth(problem: PodProblem, isPastDeadline: boolean, nowMs: number): 
   const gracePeriodEndMs = getGracePeriodEndMs(problem);
   const isDegraded = isPastDeadline || gracePeriodEndMs <= nowMs;
   const isWaiting = !isDegraded && Number.isFinite(gracePeriodEndMs);
+  const { message, output } = problem;
   return {
     health: isDegraded ? Health.Degraded : Health.Progressing,
     reason: problem.reason,
-    message: truncate(problem.message),
+    message: truncate(output === undefined ? message : `${message}: ${output}`),
+    messageWithoutOutput: output === undefined ? undefined : truncate(message),
+    facts: problem.facts,
     exitCode: problem.exitCode,
     pod: problem.pod,
     container: problem.container,
@@ -289,7 +293,7 @@ function findReplicaFailure(deployment: Deployment): PodProblem | null {
 function toProblem(failure: ObjectCondition): PodProblem {
   const reason = failure.reason ?? 'ReplicaFailure';
   const { lastTransitionTime: since, message = reason } = failure;
-  return { reason, message, stuck: true, since };
+  return { reason, message, facts: parseFacts(message), stuck: true, since };
 }
 
 function condition(deployment: Deployment, type: string): ObjectCondition | undefined {

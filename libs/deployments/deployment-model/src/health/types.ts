@@ -2,9 +2,11 @@ import {
   type Deployment,
   type KubeEvent,
   NodeReason,
+  namespaceDeletedReason,
   type Pod,
   type ReplicaSet,
 } from '@windlass/kube-model';
+import type { HealthFacts } from './facts.ts';
 
 /** The Kubernetes objects that determine the health. */
 export type RolloutInput = {
@@ -42,6 +44,35 @@ export const goneHealths: readonly Health[] = [Health.Missing, Health.Deleting];
 export const ShownHealth = { ...Health, Stopped: 'Stopped', Unknown: 'Unknown' } as const;
 export type ShownHealth = (typeof ShownHealth)[keyof typeof ShownHealth];
 
+/** The reasons that Windlass itself sets. All others are those of Kubernetes, or of drift. Public. */
+export const healthReasons = {
+  RolloutComplete: 'All replicas are up to date and ready.',
+  ScaledToZero: 'It has 0 replicas.',
+  Paused: 'The rollout is paused.',
+  NotObserved: 'Kubernetes has not seen the last change yet.',
+  UpdatingReplicas: 'Not all replicas have the newest template yet.',
+  TerminatingOldReplicas: 'Old replicas are still terminating.',
+  WaitingForReplicas: 'Not all new replicas are available yet.',
+  Starting: 'A container has just started.',
+  NotStarted: 'A node has not reported on its new pod.',
+  NotReady: 'A pod is running, but not ready.',
+  ContainerExited: 'A container has exited.',
+  PodFailed: 'A pod has failed, and Kubernetes gives no reason.',
+  StartupProbeFailed: 'A container was stopped because of its startup probe.',
+  LivenessProbeFailed: 'A container was stopped because of its liveness probe.',
+  [NodeReason.NotResponding]: 'A pod is on a lost node.',
+  [NodeReason.StuckTerminating]: 'A terminating pod blocks the rollout or the deletion.',
+  [NodeReason.VolumeUnreachable]: 'No node can run a pod with its volume.',
+  Terminating: 'The Deployment is being deleted.',
+  NotFound: 'The Deployment is not in the cluster.',
+  [namespaceDeletedReason]: 'Its namespace was deleted.',
+  Pending: 'Its first revision is not applied yet.',
+  Releasing: 'The release of its first revision is running.',
+  ReleaseFailed: 'The release of its first revision has failed.',
+  ChangeFailed: 'Its first revision has failed.',
+  NotRead: 'The cluster has not been read recently.',
+} as const;
+
 export const stoppedMessage = 'Scaled to 0 replicas, so the rollout was not verified';
 
 /** Healthy pods aren't enough if another object has drifted. And no pods prove nothing. */
@@ -65,10 +96,12 @@ export function getShownHealth({
  *
  * @param node where a pod of the deployment last ran; null if that is unknown
  */
-export function addLastNode(reason: string, message: string, node: string | null): string {
-  if (reason !== NodeReason.VolumeUnreachable || node === null) return message;
-  const alreadyNamesNode = message.includes(' on node ');
-  return alreadyNamesNode ? message : `${message}. A pod last ran on node ${node}`;
+export function addLastNode(
+  { reason, message, facts }: Pick<RolloutHealth, 'reason' | 'message' | 'facts'>,
+  node: string | null,
+): string {
+  const lacksNode = reason === NodeReason.VolumeUnreachable && !facts?.isVolumeNodeKnown;
+  return lacksNode && node !== null ? `${message}. A pod last ran on node ${node}` : message;
 }
 
 export type RolloutHealth = {
@@ -77,6 +110,9 @@ export type RolloutHealth = {
   readonly reason: string;
   /** Human-readable, at most 1,024 characters. */
   readonly message: string;
+  /** Only set if `message` may end with a program's output, which can contain a password. */
+  readonly messageWithoutOutput?: string | undefined;
+  readonly facts?: HealthFacts | undefined;
   /** Exit code of the container that the reason refers to, if it has exited. */
   readonly exitCode?: number | undefined;
   /** The names of the pod and the container that the reason refers to, if any. */

@@ -28,6 +28,8 @@ export type JobResult = {
   readonly reason: string | null;
   /** The reason in words, such as "exited with code 3". Never contains log lines. */
   readonly message: string | null;
+  /** The Secret without which its pod can't start, if that is the reason. */
+  readonly missingSecret?: string | undefined;
   /** RFC 3339. */
   readonly startedAt: string | null;
   readonly finishedAt: string | null;
@@ -41,7 +43,7 @@ export type ObservedJob = {
   readonly result: JobResult;
 };
 
-type Cause = Pick<JobResult, 'reason' | 'message'>;
+type Cause = Pick<JobResult, 'reason' | 'message' | 'missingSecret'>;
 
 /** A stopped Job has `FailureTarget` before its pod is deleted, and `Failed` only afterwards. */
 const endConditions = ['Complete', 'Failed', 'FailureTarget'];
@@ -242,7 +244,11 @@ function findStartProblem(
   const found = pod ? findPodProblem(pod, events, nowMs) : warning && { ...warning, stuck: true };
   if (found === null) return null;
   const problem: PodProblem = { since: (pod ?? job).metadata.creationTimestamp, ...found };
-  const { reason, message, stuck } = problem;
-  const cause = { reason, message: `${stuck ? 'could not start' : 'has not started'}: ${message}` };
+  const { reason, message, facts, stuck } = problem;
+  const cause = {
+    reason,
+    message: `${stuck ? 'could not start' : 'has not started'}: ${message}`,
+    ...(facts?.missingSecret && { missingSecret: facts.missingSecret.name }),
+  };
   return { cause, isStuck: nowMs >= getGracePeriodEndMs(problem) };
 }

@@ -14,7 +14,7 @@ export type CronJobStatus = Required<Pick<CronJobEntry, 'name' | 'schedule' | 't
   readonly lastRun: LastRun | null;
 };
 
-type LastRun = Pick<JobResult, 'exitCode' | 'message'> & {
+type LastRun = Pick<JobResult, 'exitCode' | 'message' | 'missingSecret'> & {
   readonly name: string;
   readonly state: 'succeeded' | 'failed';
   /** When it finished. For a pod that can't start, when it was created. */
@@ -68,11 +68,11 @@ function findLastRun({ runs, previous }: Observation): LastRun | null {
   const stored = previous?.lastRun ?? null;
   const results = runs.flatMap(({ job: { metadata }, result }): LastRun[] => {
     const { name = '', creationTimestamp = '' } = metadata;
-    const { state, exitCode, message, reason, finishedAt } = result;
+    const { state, exitCode, message, missingSecret, reason, finishedAt } = result;
     if (state === 'pending' || state === 'running') return [];
     if (name === stored?.name && exitCode === null && !result.active) return [stored];
     const at = finishedAt ?? creationTimestamp;
-    return reason === 'Stopped' ? [] : [{ name, state, exitCode, message, at }];
+    return reason === 'Stopped' ? [] : [{ name, state, exitCode, message, missingSecret, at }];
   });
   const isListed = runs.some(({ job }) => job.metadata.name === stored?.name);
   const all = stored === null || isListed ? results : [...results, stored];

@@ -176,3 +176,17 @@ describe('readJobResult', () => {
     });
   });
 });
+
+it("names the Secret without which a Job's pod can't start", () => {
+  const waiting = { reason: 'CreateContainerConfigError', message: 'secret "keys" not found' };
+  const status = { name: 'web', image: '', imageID: '', ready: false, restartCount: 0 };
+  const owner = { apiVersion: 'batch/v1', kind: 'Job', name: 'a', uid: 'a' };
+  const pod = {
+    metadata: { ownerReferences: [owner] },
+    status: { containerStatuses: [{ ...status, state: { waiting } }] },
+  };
+  expect(readJobResult({ metadata: { uid: 'a' } }, [pod], 60_000)).toMatchObject({
+    state: 'failed',
+    missingSecret: 'keys',
+  });
+});

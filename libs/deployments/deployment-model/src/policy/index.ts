@@ -2,7 +2,7 @@
 export { checkMetadata } from './allow-lists.ts';
 export { checkPod } from './check-pod.ts';
 export { checkPolicy, type PolicyContext } from './check-policy.ts';
-export { describePodUse, describeSpecUse } from './describe-use.ts';
+export { describePodUse, describeSpecUse, hasSameUse } from './describe-use.ts';
 export { checkImagePattern } from './image-pattern.ts';
 export { checkLivePod, listPodOrigins } from './live-pod.ts';
 export { checkNamespace, isReservedNamespace, type NamespaceContext } from './namespaces.ts';

@@ -53,6 +53,22 @@ it('keeps an unknown target in the status only if a change has warned about it',
   );
 });
 
+it.each([
+  ['other wording', { message: 'Reworded.' }, 1],
+  ['no code, from an older worker', { code: 'unknown', message: '', parameters: {} }, 1],
+  ['another port', { parameters: { port: '82' } }, 0],
+] as const)(
+  'recalls an unknown target by its code, after a warning with %s',
+  (_name, stored, count) => {
+    const deaf = {
+      readinessProbe: { tcpSocket: { port: 81 } },
+      service: { ports: [{ port: 80 }] },
+    };
+    const reported = judge({}, deaf).lasting.map((warning) => ({ ...warning, ...stored }));
+    expect(judge(deaf, deaf, { reported }).lasting).toHaveLength(count);
+  },
+);
+
 it('explains each finding', async () => {
   const lines = cases.flatMap(({ before, after, situation }) => {
     const { refusals, warnings } = judge(before, after, situation);

@@ -6,6 +6,8 @@
  *
  * This file turns the rules' findings into a verdict.
  */
+
+import { canonicalJson } from '@windlass/base';
 import { readOwnership } from '../spec/index.ts';
 import { type Finding, toComparison } from './comparison.ts';
 import { rules } from './rules/rules.ts';
@@ -66,7 +68,7 @@ function refuseRisks(findings: readonly Finding[], { change }: Proposal): Refusa
 }
 
 function toWarnings(findings: readonly Finding[]): Warning[] {
-  return toLasting(findings).map(({ field, message }) => ({ field, message }));
+  return toLasting(findings).map(({ certificate: _certificate, ...warning }) => warning);
 }
 
 function toLasting(findings: readonly Finding[]): Warning[] {
@@ -77,6 +79,7 @@ function toLasting(findings: readonly Finding[]): Warning[] {
 
 /** Several variables or containers can have the same problem. */
 function withoutRepeats(findings: readonly Finding[]): Finding[] {
-  const byMessage = new Map(findings.map((finding) => [finding.message, finding]));
-  return [...byMessage.values()];
+  const toKey = ({ code, field, parameters = {} }: Finding) =>
+    canonicalJson([code, field, parameters]);
+  return [...new Map(findings.map((finding) => [toKey(finding), finding])).values()];
 }

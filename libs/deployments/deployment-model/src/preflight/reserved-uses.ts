@@ -2,7 +2,7 @@
 import type { PodTemplate } from '@windlass/kube-model';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { describeReservedUse, listCredentials, type ReservedUse } from '../policy/index.ts';
-import type { Preflight, Proposal } from './types.ts';
+import type { Preflight, Proposal, Warning } from './types.ts';
 
 /** The pod after the change. Releases and cron jobs run a copy of it. */
 export function toPodAfter({ state, calls }: Proposal): PodTemplate {
@@ -29,7 +29,8 @@ export function addReservedUses(
   uses: readonly ReservedUse[],
 ): Preflight {
   if (uses.length === 0) return verdict;
-  const warnings = uses.map(({ kind, name, reason }) => ({
+  const warnings = uses.map<Warning>(({ kind, name, reason }) => ({
+    code: 'object-reserved',
     field: `${kind}/${name}`,
     message: `The ${kind} ${name} ${reason}. Until you remove it from the deployment, you can't change its pods, run commands or open shells.`,
   }));

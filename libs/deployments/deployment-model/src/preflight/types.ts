@@ -1,4 +1,5 @@
 /** The inputs and the result of the preflight check. */
+import type { NextStep } from '@windlass/base';
 import type { PersistentVolumeClaim } from '@windlass/kube-model';
 import type { CertificateVerdict, Issuance, TlsSecret } from '../certificates/index.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
@@ -74,9 +75,53 @@ export type Surroundings = {
 export const risks = ['outage', 'data-loss', 'data-swap', 'host-swap'] as const;
 export type Risk = (typeof risks)[number];
 
-/** `field` is a path in the spec, or an object such as `Secret/shop`. `message` has whole sentences. */
+/** Stored and public, so never rename one. The meanings are part of the OpenAPI document. */
+export const warningCodes = {
+  'object-missing': 'An object that new pods need does not exist, or lacks the `keys`.',
+  'pull-secret-invalid': 'An image pull secret does not exist, or has no login.',
+  'object-reserved': 'The pods use a Secret or service account that is now reserved.',
+  'certificate-invalid':
+    'A certificate expires soon, or is not valid: see `state`. `wrong-host` has the `hosts`.',
+  'database-missing': 'A database of the variables was deleted or unadopted.',
+  'database-login-off': 'The variables use a read-only login that is turned off.',
+  'data-swapped': 'The pods switch `from` one claim or database `to` another. Null: other storage.',
+  'claim-recreated': 'A claim that was deleted is created again, without its data.',
+  'claim-created-empty': 'A claim that another deployment mounts is created without data.',
+  'claim-unmounted': 'No container mounts a claim.',
+  'claim-contended': 'Two pods could use a claim that only one node can attach.',
+  'claim-kept': 'A deletion has kept the `claim`, or else all claims.',
+  'storage-class-missing': 'The storage class of the `claim` does not exist.',
+  'target-port-unknown': 'The Service sends requests to a `port` that the pods do not declare.',
+  'routes-dropped': 'The deployment no longer serves some of its addresses.',
+  'edit-undone': 'The change undoes an edit or a deletion that was made with another tool.',
+  'jobs-continue': 'The cron jobs keep running while the deployment is stopped or paused.',
+  'field-differs': 'An export has a value from the cluster that differs from the stored spec.',
+  'field-omitted': 'The Deployment has a field that a spec cannot express.',
+  'field-rejected': 'An export has a value that a new deployment cannot have.',
+  'cluster-not-read': 'An export has the stored spec, because the Deployment could not be read.',
+  unknown: 'An earlier version of Windlass has stored the warning.',
+} as const;
+
+export type WarningCode = keyof typeof warningCodes;
+
+/** `warningCodes` says which ones each code has. */
+export type WarningParameters = {
+  readonly keys?: readonly string[];
+  readonly state?: string;
+  readonly hosts?: readonly string[];
+  readonly from?: string | null;
+  readonly to?: string | null;
+  readonly claim?: string;
+  readonly port?: string;
+};
+
+/** The code, the field and the parameters identify a warning. */
 export type Warning = {
+  readonly code: WarningCode;
+  /** A path in the spec, or an object such as `Secret/shop`. */
   readonly field: string;
+  readonly parameters?: WarningParameters;
+  /** Whole sentences. For an export or an adoption, it continues the name of the field. */
   readonly message: string;
   /** Only in a lasting warning about a certificate. */
   readonly certificate?: Pick<CertificateVerdict, 'state' | 'severity' | 'sinceMs'>;
@@ -87,11 +132,12 @@ export type Rejection = {
   readonly code: 'policy-violation' | 'object-missing';
   readonly field: string;
   readonly message: string;
+  readonly next?: NextStep[];
 };
 
 export type Refusal =
   | Rejection
-  | (Warning & { readonly code: 'unsafe-change'; readonly risk: Risk });
+  | (Omit<Rejection, 'code'> & { readonly code: 'unsafe-change'; readonly risk: Risk });
 
 export type Preflight = {
   /** The change may only be made if there are none. */

@@ -1,5 +1,5 @@
 /** The edits of others that a change undoes: its repairs, and the list items that it drops. */
-import { formatNames } from '@windlass/base';
+import { canonicalJson, formatNames } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-model';
 import { type Drift, findDrift, listEditedFields } from '../changes/drift.ts';
 import type { DesiredChange, PlannedCall } from '../changes/objects.ts';
@@ -64,7 +64,9 @@ function findInDependent(call: PlannedCall, context: Context): UndoneEdit[] {
 
 function isRepaired(drift: Drift, patched: KubeObject | null, { change, next }: Context): boolean {
   const afterwards = { deployment: next, dependents: { [drift.kind]: [patched] } };
-  return !findDrift(change, afterwards).some(({ message }) => message === drift.message);
+  const toKey = ({ reason, kind, name, fields = [] }: Drift) =>
+    canonicalJson([reason, kind, name, fields]);
+  return !findDrift(change, afterwards).map(toKey).includes(toKey(drift));
 }
 
 function findDropped(

@@ -44,7 +44,7 @@ export type ReleaseCommandStep =
   | { readonly kind: 'fail'; readonly error: ReleaseCommandFailure };
 
 /** Why a release has failed. */
-type Cause = Pick<ReleaseCommandRecord, 'reason' | 'message'> & {
+type Cause = Pick<ReleaseCommandRecord, 'reason' | 'message' | 'missingSecret'> & {
   readonly exitCode?: number | null;
 };
 
@@ -98,8 +98,8 @@ function nextStepWhileRunning(
   const { job, result } = own;
   if (job.metadata.deletionTimestamp && result.active) return recordFailure(record, jobDeleted);
   if (result.state === 'failed') {
-    const { exitCode, reason, message } = result;
-    return recordFailure(record, { exitCode, reason, message });
+    const { exitCode, reason, message, missingSecret } = result;
+    return recordFailure(record, { exitCode, reason, message, missingSecret });
   }
   if (result.state === 'succeeded') return recordSuccess(record, own, state.nowMs);
 

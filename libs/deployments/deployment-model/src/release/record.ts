@@ -16,6 +16,8 @@ export type ReleaseCommandRecord = {
   readonly reason: string | null;
   /** The reason in words, such as "exited with code 3". */
   readonly message?: string | null;
+  /** The Secret without which its pod couldn't start, if that is the reason. */
+  readonly missingSecret?: string | undefined;
   /** What a successful command wrote to /dev/termination-log. */
   readonly schemaVersion: string | null;
 };

@@ -7,4 +7,5 @@ export {
 } from './machine.ts';
 export { listOperations, operationProperties } from './operations.ts';
 export { getReplayRole } from './replay-role.ts';
+export * from './revision-error.ts';
 export * from './types.ts';

@@ -7,6 +7,7 @@ import type { ChangeSummary } from '@windlass/diagnosis';
 import { getMember, split } from '../pod/fields.ts';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sortFiles } from './files.ts';
+import type { RestartCause } from './operation-change.ts';
 import { isSameJson, sameIfEmpty } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
@@ -84,9 +85,10 @@ export function summarizeRevision(
   operation: string,
   before: DeploymentSpec | null,
   after: DeploymentSpec,
-  restartCause: string | null = null,
+  restartCause: RestartCause | null = null,
 ): ChangeSummary {
-  if (restartCause !== null) return only(`restarted, because the ${restartCause} changed`);
+  if (restartCause !== null)
+    return only(`restarted, because ${describeRestartCause(restartCause)} changed`);
   const word = operationSummaries[operation];
   if (word !== undefined) return only(word);
   if (before === null) {
@@ -174,4 +176,9 @@ function formatSource({ value = '', valueFrom, ...shorthand }: EnvironmentVariab
   if (secretKeyRef) return `secret ${secretKeyRef.name}/${secretKeyRef.key}`;
   if (configMapKeyRef) return `config map ${configMapKeyRef.name}/${configMapKeyRef.key}`;
   return valueFrom === undefined ? value : canonicalJson(valueFrom);
+}
+
+/** Such as `the secret shop`. */
+export function describeRestartCause({ kind, name }: RestartCause): string {
+  return kind === 'secret' ? `the secret ${name}` : `the password of database ${name}`;
 }

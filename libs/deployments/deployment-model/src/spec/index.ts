@@ -16,7 +16,12 @@ export {
   type VariableUser,
 } from './database-variables.ts';
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';
-export { describeRevision, diffSpecs, summarizeRevision } from './describe-change.ts';
+export {
+  describeRestartCause,
+  describeRevision,
+  diffSpecs,
+  summarizeRevision,
+} from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
 export { findFilesName, hasFiles } from './files.ts';
 export { checkRebasedLimits, checkSpecLimits, mayBePruned, revisionsKept } from './limits.ts';
@@ -39,6 +44,7 @@ export {
 } from './names.ts';
 export {
   operationChange,
+  type RestartCause,
   type Restored,
   readRestartCause,
   readRestored,

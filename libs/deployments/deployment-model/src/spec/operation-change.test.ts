@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { settleReplicas } from './autoscale.ts';
 import { checkSpec } from './check-spec.ts';
-import { operationChange, rebaseSpec } from './operation-change.ts';
+import { operationChange, readRestartCause, rebaseSpec } from './operation-change.ts';
 import { hasSamePodFields } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
@@ -95,7 +95,10 @@ describe('a queued change after an earlier one has failed', () => {
   const base = { image: 'good', replicas: 2 };
 
   it("doesn't get the cause of a restart into its spec", () => {
-    const restart = operationChange('RESTART', base, { nowMs: 0, cause: 'secret keys' });
+    const restart = operationChange('RESTART', base, {
+      nowMs: 0,
+      cause: { kind: 'secret', name: 'keys' },
+    });
     expect(rebaseSpec(base, 'RESTART', restart)).toEqual({
       ...base,
       restartedAt: expect.any(String),
@@ -169,4 +172,13 @@ it("takes only the Service's targets back in a rollback, also after a failed cha
   });
   expect(change.spec.service).toEqual({ ports: [{ port: 3000, targetPort: 8080 }] });
   expect(rebaseSpec(at(8080), 'ROLLBACK', change)).toEqual(at(8080));
+});
+
+it.each([
+  ['cause:secret keys', { kind: 'secret', name: 'keys' }],
+  ['cause:password of database orders', { kind: 'database', name: 'orders' }],
+] as const)('stores the cause of a restart as earlier versions did: %s', (key, cause) => {
+  const { patch } = operationChange('RESTART', { image: 'a', replicas: 1 }, { nowMs: 0, cause });
+  expect(patch).toMatchObject({ [key]: null });
+  expect(readRestartCause({ [key]: null })).toEqual(cause);
 });

@@ -39,10 +39,16 @@ export type Restored = {
  */
 const causePrefix = 'cause:';
 
+/** What has changed, if Windlass restarts the pods for it: a secret, or a database's password. */
+export type RestartCause = { readonly kind: 'secret' | 'database'; readonly name: string };
+
+/** The key is `cause:TAG NAME`. The tags are a stored format, which older versions read too. */
+const causeTags = { secret: 'secret', database: 'password of database' } as const;
+
 export type OperationCall =
   | readonly ['SCALE', DeploymentSpec, { readonly replicas: number }]
-  /** nowMs: the wall clock. cause: what has changed, such as `secret shop`. */
-  | readonly ['RESTART', DeploymentSpec, { readonly nowMs: number; readonly cause?: string }]
+  /** nowMs: the wall clock. */
+  | readonly ['RESTART', DeploymentSpec, { readonly nowMs: number; readonly cause?: RestartCause }]
   | readonly ['PAUSE' | 'RESUME', DeploymentSpec]
   /** spec: the spec to restore. */
   | readonly ['ROLLBACK', DeploymentSpec, Restored & { readonly spec: DeploymentSpec }];
@@ -63,7 +69,7 @@ export function operationChange(...[operation, current, args]: OperationCall): S
     case 'RESTART':
       return toPatchChange(current, {
         restartedAt: new Date(args.nowMs).toISOString(),
-        ...(args.cause !== undefined && { [causePrefix + args.cause]: null }),
+        ...(args.cause !== undefined && { [toCauseKey(args.cause)]: null }),
       });
     case 'PAUSE':
       return toPatchChange(current, { paused: true });
@@ -160,10 +166,16 @@ function toSpec(fields: object): DeploymentSpec {
   return Object.fromEntries(entries) as DeploymentSpec;
 }
 
+function toCauseKey({ kind, name }: RestartCause): string {
+  return [causePrefix + causeTags[kind], name].join(' ');
+}
+
 /** @param patch that of a restart. Returns null if a user has requested it. */
-export function readRestartCause(patch: SpecChange['patch']): string | null {
-  const key = Object.keys(patch ?? {}).find((name) => name.startsWith(causePrefix));
-  return key?.slice(causePrefix.length) ?? null;
+export function readRestartCause(patch: SpecChange['patch']): RestartCause | null {
+  const key = Object.keys(patch ?? {}).find((each) => each.startsWith(causePrefix));
+  if (key === undefined) return null;
+  const name = key.slice(key.lastIndexOf(' ') + 1);
+  return { kind: key === toCauseKey({ kind: 'secret', name }) ? 'secret' : 'database', name };
 }
 
 /** Undefined for other operations. */

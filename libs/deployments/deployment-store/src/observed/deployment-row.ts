@@ -32,6 +32,7 @@ const readingColumns = [
   'running',
   'pod_hash',
   'exit_code',
+  'health_facts',
   'resource_version',
   'health_version',
   'created_at',

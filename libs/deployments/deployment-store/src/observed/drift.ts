@@ -8,7 +8,8 @@ import {
   type Warning,
 } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import { fromJson, sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { type Model, sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { toWarnings } from '../requests/records.ts';
 import type { LeasedRevision } from '../revisions/revisions.ts';
 import { changedData } from './deployment-row.ts';
 
@@ -44,15 +45,17 @@ export async function listDriftNamespaces({ prisma }: Postgres): Promise<readonl
   return rows.map(({ namespace }) => namespace);
 }
 
-export function listDriftCandidates(
+export async function listDriftCandidates(
   { prisma }: Postgres,
   namespace: string,
 ): Promise<DriftCandidate[]> {
-  return prisma.$queryRaw<DriftCandidate[]>`
+  type Row = Omit<DriftCandidate, 'warnings'> & Pick<Model.Deployment, 'warnings'>;
+  const rows = await prisma.$queryRaw<Row[]>`
     SELECT d.identifier, d.namespace, d.user_id AS "userId", d.request_id AS request, d.uid, d.drift,
            x.adopted, x.last_revision::int AS revision, a.spec, d.cron_job_results AS "cronJobResults",
            d.warnings, a.revision::int AS "appliedRevision", (SELECT id FROM installation WHERE singleton) AS installation
       FROM ${candidates} AND d.namespace = ${namespace}`;
+  return rows.map((row) => ({ ...row, warnings: toWarnings(row.warnings) }));
 }
 
 /**
@@ -61,7 +64,8 @@ export function listDriftCandidates(
  * `written` updates the deployment's row, and the INSERT writes activity for the row that it
  * returns. The result is dropped if a worker has leased a later revision since, because the check
  * may have seen a part of that revision. If a healthy deployment gains its first drift or loses its
- * last, the health that users see changes, so `health_since` starts again.
+ * last, the health that users see changes, so `health_since` starts again. It also starts
+ * again for a warning about another field, but not for new wording.
  */
 export async function recordDrift(
   { prisma }: Postgres,
@@ -71,12 +75,15 @@ export async function recordDrift(
 ): Promise<boolean> {
   const json = sql`${toSanitizedJson(drift)}::jsonb`;
   const warned = sql`${toSanitizedJson(warnings)}::jsonb`;
+  const warnsAboutOtherFields = sql`
+    jsonb_path_query_array(warnings, '$[*].field') <> jsonb_path_query_array(${warned}, '$[*].field')`;
   const count = await prisma.$executeRaw`
     WITH written AS (
       UPDATE deployments
          SET drift = ${json}, warnings = ${warned},
-             health_since = CASE WHEN health = 'Healthy' AND '[]' IN (drift, ${json}) THEN now()
-                                 ELSE health_since END
+             health_since = CASE WHEN health = 'Healthy' AND '[]' IN (drift, ${json})
+                                  AND (drift <> ${json} OR ${warnsAboutOtherFields})
+                                 THEN now() ELSE health_since END
        WHERE identifier = ${identifier} AND request_id = ${request} AND NOT tombstone
          AND (drift <> ${json} OR warnings <> ${warned})
          AND NOT EXISTS (SELECT FROM revisions r
@@ -97,8 +104,7 @@ export async function readLastingWarnings(
 ): Promise<readonly Warning[]> {
   const query = { where: { identifier, requestId }, select: { warnings: true } };
   const row = await prisma.deployment.findFirst(query);
-  const warnings: readonly Warning[] = fromJson(row?.warnings ?? []);
-  return warnings;
+  return toWarnings(row?.warnings ?? []);
 }
 
 /** Null: it has no jobs any more. */

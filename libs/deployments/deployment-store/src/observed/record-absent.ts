@@ -31,7 +31,7 @@ export async function recordAbsent(
              ${reason}::text,
              'The cluster has no Deployment with this name and the labels of Windlass.', '[]', '{}',
              '[]',
-             NULL, NULL, NULL, ${resourceVersion}::numeric(20, 0),
+             NULL, NULL, NULL, NULL, ${resourceVersion}::numeric(20, 0),
              ${resourceVersion}::numeric(20, 0), q.created_at,
              x.user_id, x.first_revision, q.type = 'DELETE',
              CASE WHEN q.type = 'DELETE' THEN '0' ELSE pg_current_xact_id() END, NULL, NULL

@@ -58,6 +58,7 @@ describe('recordObserved', () => {
       failedRevision: null,
       scaledAt: time,
       downSince: null,
+      healthFacts: {},
       drift: [],
       warnings: [],
     };

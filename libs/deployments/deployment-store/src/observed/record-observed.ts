@@ -7,6 +7,7 @@ import { assert } from '@windlass/base';
 import { isCrash } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { createStatementBatcher, limitItems, sql, toSanitizedJson } from '@windlass/postgres/sql';
+import { toStoredFacts } from '../stored-facts.ts';
 import { changedData, holderColumns, listReadingColumns, writeNewer } from './deployment-row.ts';
 import { firstRecheckSeconds } from './due-rechecks.ts';
 import { isOurs } from './installation.ts';
@@ -87,6 +88,7 @@ function toInputRow(observed: ObservedDeployment) {
     health: observed.health,
     health_reason: observed.healthReason,
     health_message: observed.healthMessage,
+    health_facts: toStoredFacts(observed.healthMessage, observed.healthFacts ?? {}),
     conditions: observed.conditions,
     labels: observed.labels,
     outside_changes: observed.outsideChanges,
@@ -126,7 +128,7 @@ WITH input AS MATERIALIZED (
     ready_replicas integer, updated_replicas integer, available_replicas integer, paused boolean,
     health text, health_reason text, health_message text, conditions jsonb, labels jsonb,
     outside_changes jsonb, running jsonb, pod_hash text, settled boolean, recheck_in_ms float8,
-    crashed boolean, exit_code integer, last_node text, created_at timestamptz)
+    crashed boolean, exit_code integer, health_facts jsonb, last_node text, created_at timestamptz)
   ${limitItems(rows.length)}
 ), written AS (
   INSERT INTO deployments AS d (${listReadingColumns()}, ${holderColumns})

@@ -48,7 +48,13 @@ export async function findManaging(
   const { identifier, requestId: request, userId } = row;
   const isOtherForm =
     identifier !== names.identifier && shortName(identifier) === shortName(names.identifier);
-  return { identifier, request, isOtherForm, isInScope: isInScope(scope, { userId, namespace }) };
+  return {
+    identifier,
+    namespace,
+    request,
+    isOtherForm,
+    isInScope: isInScope(scope, { userId, namespace }),
+  };
 }
 
 /** The caller must hold the request's lock. */

@@ -5,6 +5,7 @@ import {
   type CronJobEntry,
   type CronJobStatus,
   Health,
+  type HealthFacts,
   type IngressSpec,
   ingressUrl,
   toInitialStatus,
@@ -17,6 +18,8 @@ import {
   type Sql,
   sql,
 } from '@windlass/postgres/sql';
+import { readStoredFacts } from '../stored-facts.ts';
+import { toWarnings } from './records.ts';
 import type { DeploymentRecord } from './requests.ts';
 
 type Version = 'resourceVersion' | 'healthVersion';
@@ -64,6 +67,7 @@ export const deploymentColumns = sql`
   d.request_id AS "requestId", d.image, d.replicas, d.ready_replicas AS "readyReplicas",
   d.updated_replicas AS "updatedReplicas", d.available_replicas AS "availableReplicas", d.paused,
   d.health, d.health_reason AS "healthReason", d.health_message AS "healthMessage",
+  d.health_facts AS "healthFacts",
   d.health_version::text AS "healthVersion", d.conditions, d.labels, d.drift, d.scaled_at AS "scaledAt",
   d.outside_changes AS "outsideChanges", d.created_at AS "createdAt", d.synced_at AS "syncedAt",
   d.down_since AS "downSince", d.last_node AS "lastNode", d.warnings,
@@ -82,6 +86,8 @@ export const shownHealth = sql`
 export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
   const { ingress, jobs, cronJobResults, lastNode, ...row } = selected;
   const results: readonly CronJobStatus[] = fromJson(cronJobResults ?? []);
+  const { healthReason: reason, healthMessage: message } = row;
+  const facts = readStoredFacts<HealthFacts>(message, row.healthFacts);
   return {
     ...row,
     generation: Number(row.generation),
@@ -92,10 +98,11 @@ export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
       (job) => results.find(({ name }) => name === job.name) ?? toInitialStatus(job),
     ),
     health: oneOf(Health, row.health),
-    healthMessage: addLastNode(row.healthReason, row.healthMessage, lastNode),
+    healthMessage: addLastNode({ reason, message, facts }, lastNode),
+    healthFacts: facts,
     conditions: fromJson(row.conditions),
     drift: fromJson(row.drift),
-    warnings: fromJson(row.warnings),
+    warnings: toWarnings(row.warnings),
     labels: fromJson(row.labels),
     outsideChanges: fromJson(row.outsideChanges),
   };

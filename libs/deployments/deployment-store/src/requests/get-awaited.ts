@@ -5,7 +5,12 @@ import { fromJson } from '@windlass/postgres/sql';
 import { getAdopted } from './adopted.ts';
 import { findKey } from './change-request.ts';
 import { readObservedState } from './read-seen.ts';
-import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
+import {
+  type ListedRevisionRow,
+  listedRevisionColumns,
+  toListedRevision,
+  toWarnings,
+} from './records.ts';
 import type { ChangeInput, ListedRevision, RequestRecord } from './requests.ts';
 
 /** An observation from before a repair can be recorded just after it. That must not fail a wait. */
@@ -44,9 +49,9 @@ export async function readWarnings(
   identifier: string,
   revision: number,
 ): Promise<Warning[]> {
-  const [row] = await prisma.$queryRaw<{ warnings: Warning[] }[]>`
+  const [row] = await prisma.$queryRaw<{ warnings: unknown }[]>`
     SELECT warnings FROM revisions WHERE identifier = ${identifier} AND revision = ${revision}`;
-  return row?.warnings ?? [];
+  return toWarnings(row?.warnings ?? []);
 }
 
 /** The revision of the first attempt with this idempotency key. Null if there was none. */

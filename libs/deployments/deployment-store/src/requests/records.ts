@@ -4,24 +4,27 @@ import {
   Operation,
   RequestStatus,
   RequestType,
+  type RevisionError,
   RevisionStatus,
   readRestartCause,
+  type Warning,
 } from '@windlass/deployment-model';
-import type { Failure } from '@windlass/postgres';
-import { fromJson, type Model, oneOf, sql } from '@windlass/postgres/sql';
+import { fromJson, type Model, oneOf, sql, truncateMessage } from '@windlass/postgres/sql';
 import { degradedColumn } from '../observed/evidence.ts';
 import { hasCrashed } from '../observed/working-specs.ts';
+import { readStoredFacts, toStoredFacts } from '../stored-facts.ts';
 import type { ListedRevision, RequestRecord } from './requests.ts';
 
 /** The columns of RequestRow, for SQL on request_records. */
 export const requestColumns = sql`
   id, idempotency_key AS "idempotencyKey", user_id AS "userId", identifier, namespace, type,
   operation, status, revision, spec, error_code AS "errorCode", error_message AS "errorMessage",
+  error_facts AS "errorFacts",
   dead_lettered AS "deadLettered", attempts, version, created_at AS "createdAt",
   updated_at AS "updatedAt", completed_at AS "completedAt"`;
 
 export function toRequestRecord(stored: Model.RequestRow): RequestRecord {
-  const { errorCode, errorMessage, ...row } = stored;
+  const { errorCode, errorMessage, errorFacts, ...row } = stored;
   const status = oneOf(RequestStatus, row.status);
   return {
     ...row,
@@ -31,7 +34,7 @@ export function toRequestRecord(stored: Model.RequestRow): RequestRecord {
     revision: Number(row.revision),
     spec: fromJson(row.spec),
     // During retries, the error of the last attempt belongs to the revision, not to the request.
-    error: status === 'FAILURE' ? toFailure(errorCode, errorMessage) : null,
+    error: status === 'FAILURE' ? toRevisionError({ errorCode, errorMessage, errorFacts }) : null,
   };
 }
 
@@ -53,7 +56,8 @@ export const listedRevisionColumns = sql`
      WHERE s.request_id = r.request_id AND r.revision = ANY (s.revisions) AND ${hasCrashed}
   ) AS healthy,
   r.healthy AS "wasHealthy", CASE WHEN r.operation = 'RESTART' THEN r.patch END AS "restartPatch",
-  r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts, r.release,
+  r.error_code AS "errorCode", r.error_message AS "errorMessage", r.error_facts AS "errorFacts",
+  r.attempts, r.release,
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt",
   ${restoredRevisionColumn}, r.warnings, r.accepted_risk AS "acceptedRisk", ${degradedColumn},
   (SELECT p.spec FROM revisions p
@@ -63,7 +67,7 @@ export const listedRevisionColumns = sql`
     LIMIT 1) AS "previousSpec"`;
 
 export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
-  const { errorCode, errorMessage, restartPatch, ...row } = stored;
+  const { errorCode, errorMessage, errorFacts, restartPatch, ...row } = stored;
   return {
     ...row,
     restartCause: readRestartCause(restartPatch),
@@ -73,11 +77,29 @@ export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
     spec: fromJson(row.spec),
     release: fromJson(row.release),
     degraded: fromJson(row.degraded),
-    warnings: fromJson(row.warnings),
-    error: toFailure(errorCode, errorMessage),
+    warnings: toWarnings(row.warnings),
+    error: toRevisionError({ errorCode, errorMessage, errorFacts }),
   };
 }
 
-export function toFailure(code: string | null, message: string | null): Failure | null {
-  return code === null || message === null ? null : { code, message };
+type ErrorColumns = Pick<Model.Revision, 'errorCode' | 'errorMessage' | 'errorFacts'>;
+
+export function toRevisionError(columns: ErrorColumns): RevisionError | null {
+  const { errorCode: code, errorMessage: message, errorFacts } = columns;
+  if (code === null || message === null) return null;
+  return { code, message, ...readStoredFacts<RevisionError>(message, errorFacts) };
+}
+
+/** The values of the columns that `toRevisionError` reads. */
+export function toErrorColumns(error: RevisionError | null) {
+  if (error === null) return { error_code: null, error_message: null, error_facts: null };
+  const { code, message: wholeMessage, ...facts } = error;
+  const message = truncateMessage(wholeMessage);
+  return { error_code: code, error_message: message, error_facts: toStoredFacts(message, facts) };
+}
+
+/** Older workers store warnings without a code. */
+export function toWarnings(column: unknown): Warning[] {
+  const stored: readonly (Omit<Warning, 'code'> & Partial<Warning>)[] = fromJson(column);
+  return stored.map((warning) => ({ code: 'unknown', ...warning }));
 }

@@ -1,5 +1,6 @@
 /** Finds the deployments that use a Secret, and restarts them after it has changed. */
 import { required } from '@windlass/base';
+import type { RestartCause } from '@windlass/deployment-model';
 import {
   type DeploymentSpec,
   isDeleted,
@@ -31,8 +32,8 @@ type SecretUser = {
 type RestartInput = {
   readonly namespace: string;
   readonly secrets: readonly string[];
-  /** What has changed, for the history. Such as `secret shop`. */
-  readonly cause: string;
+  /** What has changed, for the history. */
+  readonly cause: RestartCause;
   /** Skips deployments that were created or restarted since this time, or restarted for this ID. */
   readonly unless: { readonly since: Date } | { readonly id: string };
   /** Default: Windlass itself. */

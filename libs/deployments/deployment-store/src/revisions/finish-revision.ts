@@ -17,8 +17,8 @@ import {
   type RawQueryable,
   sql,
   toSanitizedJson,
-  truncateMessage,
 } from '@windlass/postgres/sql';
+import { toErrorColumns } from '../requests/records.ts';
 import { auditFailedRevisions } from './audit-failed.ts';
 import { rebaseOpen } from './rebase-open.ts';
 import type { FinishInput, FinishOutcome } from './revisions.ts';
@@ -93,8 +93,7 @@ function toInputRow({ lease, outcome }: FinishInput, ordinal: number) {
     revision: lease.revision,
     leases: lease.attempt,
     status: outcome.kind === 'success' ? 'SUCCESS' : 'FAILURE',
-    error_code: error?.code ?? null,
-    error_message: error === null ? null : truncateMessage(error.message),
+    ...toErrorColumns(error),
     letter_id: outcome.kind === 'failure' && outcome.isDeadLetter ? newUuid() : null,
   };
 }
@@ -128,13 +127,14 @@ const finishRevisions = (rows: readonly FinishInput[]) => sql`
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset(${toSanitizedJson(rows.map(toInputRow))}::jsonb) AS i(
     ordinal integer, identifier text, revision bigint, leases integer, status text,
-    error_code text, error_message text, letter_id uuid)
+    error_code text, error_message text, error_facts jsonb, letter_id uuid)
   ORDER BY identifier
   ${limitItems(rows.length)}
 ), finished AS (
   UPDATE revisions r
      SET status = i.status, ended_at = now(), leased_by = NULL, leased_until = NULL,
-         not_before = NULL, error_code = i.error_code, error_message = i.error_message
+         not_before = NULL, error_code = i.error_code, error_message = i.error_message,
+         error_facts = i.error_facts
     FROM input i
    -- Without coalesce, the planner reads all open revisions: in its statistics, there are none.
    WHERE r.identifier = i.identifier AND r.revision = i.revision AND coalesce(r.status) = 'OPEN'

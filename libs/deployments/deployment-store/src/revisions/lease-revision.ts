@@ -14,7 +14,7 @@ import {
   sql,
 } from '@windlass/postgres/sql';
 import { isAdoptedLater } from '../requests/adopted.ts';
-import { toFailure } from '../requests/records.ts';
+import { toRevisionError } from '../requests/records.ts';
 import type { LeasedRevision, LeaseInput, LeaseOutcome } from './revisions.ts';
 
 /** `raced`: another transaction changed the revision between reading and leasing it. */
@@ -74,7 +74,7 @@ function toLease(row: LeaseRow): Lease {
         kind: 'exhausted',
         revision: toLeasedRevision(row),
         attempts: required(row.attempts, 'attempts'),
-        lastError: toFailure(row.errorCode, row.errorMessage),
+        lastError: toRevisionError(row),
       };
     default:
       return unreachable(row.kind);
@@ -117,6 +117,7 @@ type LeaseRow = Pick<LeasedRevision, 'identifier' | 'patch' | 'uid' | 'adopted' 
       | 'attempts'
       | 'errorCode'
       | 'errorMessage'
+      | 'errorFacts'
       | 'createdAt'
       | 'traceparent'
     > &
@@ -199,7 +200,7 @@ SELECT o.identifier,
                 AND r.spec ? field) AS "usedFields",
        (SELECT id FROM installation WHERE singleton) AS installation,
        c.attempts, c.error_code AS "errorCode", c.error_message AS "errorMessage",
-       c.created_at AS "createdAt", c.traceparent
+       c.error_facts AS "errorFacts", c.created_at AS "createdAt", c.traceparent
   FROM oldest o
   LEFT JOIN leased c ON c.identifier = o.identifier
   LEFT JOIN deployment_requests q ON q.id = c.request_id

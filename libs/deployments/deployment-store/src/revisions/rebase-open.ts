@@ -3,6 +3,7 @@ import {
   countReplicasMax,
   type DeploymentSpec,
   describeSpecUse,
+  hasSameUse,
   RevisionStatus,
   rebaseSpec,
 } from '@windlass/deployment-model';
@@ -38,12 +39,12 @@ async function auditRebase(
   rows: readonly Row[],
   { rebased }: Rebase,
 ): Promise<void> {
-  const audited = new Map(rows.map((row) => [Number(row.revision), describeSpecUse(row.spec)]));
+  const audited = new Map(rows.map((row) => [Number(row.revision), row.spec]));
   const entry = { ...system, action: 'request.rebase', target: identifier, namespace };
   const outcome = `revision ${failed} failed`;
   const data = rebased
-    .map(({ revision, spec }) => ({ ...entry, revision, outcome, detail: describeSpecUse(spec) }))
-    .filter(({ revision, detail }) => detail !== audited.get(revision));
+    .filter(({ revision, spec }) => !hasSameUse(spec, audited.get(revision) ?? spec))
+    .map(({ revision, spec }) => ({ ...entry, revision, outcome, detail: describeSpecUse(spec) }));
   if (data.length > 0) await client.auditLog.createMany({ data });
 }
 

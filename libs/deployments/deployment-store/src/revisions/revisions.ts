@@ -2,8 +2,7 @@
  * The workers' queue. A worker leases the oldest open revision of a deployment, renews the lease
  * while it works, and then finishes the revision, or requeues it for a retry.
  */
-import type { Adopted, DeploymentSpec, Operation } from '@windlass/deployment-model';
-import type { Failure } from '@windlass/postgres';
+import type { Adopted, DeploymentSpec, Operation, RevisionError } from '@windlass/deployment-model';
 import type { AppliedRevision } from '../requests/requests.ts';
 
 export type LeaseInput = {
@@ -54,7 +53,7 @@ export type LeaseOutcome =
       readonly revision: LeasedRevision;
       /** Leases that only write the dead letter don't count as attempts. */
       readonly attempts: number;
-      readonly lastError: Failure | null;
+      readonly lastError: RevisionError | null;
     };
 
 export type FinishInput = {
@@ -63,7 +62,7 @@ export type FinishInput = {
     | { readonly kind: 'success' }
     | {
         readonly kind: 'failure';
-        readonly error: Failure;
+        readonly error: RevisionError;
         /** Also stores a dead letter, whose reason is the error's message. */
         readonly isDeadLetter: boolean;
       };

@@ -1,8 +1,9 @@
 /** Renews a lease while its worker needs more time, or gives the lease up for a retry. */
 
-import type { Warning } from '@windlass/deployment-model';
-import type { Failure, Postgres } from '@windlass/postgres';
-import { sql, toInterval, toSanitizedJson, truncateMessage } from '@windlass/postgres/sql';
+import type { RevisionError, Warning } from '@windlass/deployment-model';
+import type { Postgres } from '@windlass/postgres';
+import { sql, toInterval, toSanitizedJson } from '@windlass/postgres/sql';
+import { toErrorColumns } from '../requests/records.ts';
 import type { LeasedRevision } from './revisions.ts';
 
 /** Extends the lease. False if the lease is lost. */
@@ -28,25 +29,25 @@ export async function renewLease(
 export async function requeueRevision(
   { prisma }: Postgres,
   lease: LeasedRevision,
-  error: Failure | null,
+  error: RevisionError | null,
   delayMs: number,
   counts: boolean,
 ): Promise<boolean> {
-  const failure = toSanitizedJson(
-    error && { code: error.code, message: truncateMessage(error.message) },
-  );
+  const columns = toSanitizedJson(toErrorColumns(error));
   const count = await prisma.$executeRaw`
     UPDATE revisions
        SET leased_by = NULL, leased_until = NULL, attempts = attempts - ${counts ? 0 : 1},
            not_before = now() + ${toInterval(delayMs)},
-           error_code = ${failure}::jsonb ->> 'code', error_message = ${failure}::jsonb ->> 'message'
+           (error_code, error_message, error_facts) = (
+             SELECT * FROM jsonb_to_record(${columns}::jsonb)
+                        AS e(error_code text, error_message text, error_facts jsonb))
      WHERE ${isLeased(lease)}`;
   return count > 0;
 }
 
 /**
  * Adds the warnings that the revision doesn't have yet. Those of earlier attempts stay, because the
- * writes of those attempts may have removed the cause.
+ * writes of those attempts may have removed the cause. The wording doesn't make a warning new.
  */
 export async function addWarnings(
   { prisma }: Postgres,
@@ -56,7 +57,7 @@ export async function addWarnings(
   await prisma.$executeRaw`
     UPDATE revisions SET warnings = warnings || (
       SELECT coalesce(jsonb_agg(w), '[]') FROM jsonb_array_elements(${toSanitizedJson(all)}::jsonb) w
-       WHERE NOT warnings @> jsonb_build_array(w))
+       WHERE NOT warnings @> jsonb_build_array(w - 'message'))
      WHERE ${isLeased(lease)}`;
 }
 

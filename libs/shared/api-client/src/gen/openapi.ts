@@ -3073,8 +3073,42 @@ export interface components {
             url: string | null;
             /** @description Why it failed; null: it did not fail. */
             error: {
+                /**
+                 * @description The cause. Later versions may add codes.
+                 *
+                 *     - `unsafe-change`: The preflight check has found a risk that was not accepted.
+                 *     - `policy-violation`: The policy forbids it.
+                 *     - `refused-by-kubernetes`: Kubernetes has rejected it, for example in admission or for a quota.
+                 *     - `foreign-object`: An object with this name exists, but Windlass didn't create it.
+                 *     - `object-missing`: An object that it needs is missing, and Windlass cannot create it.
+                 *     - `object-changed`: The Deployment has changed since it was checked for adoption.
+                 *     - `object-terminating`: An object with this name is still being deleted.
+                 *     - `autoscaled`: Another autoscaler controls the replicas.
+                 *     - `volume-claim-conflict`: An existing volume claim can't be used or changed as requested.
+                 *     - `locks-unavailable`: The pods can't get the lock manager's address or CA.
+                 *     - `records-outdated`: PostgreSQL has lost later revisions, which the cluster has.
+                 *     - `earlier-change-failed`: It is incomplete without an earlier change, which has failed.
+                 *     - `release-paused`: It needs a release, but the rollout is paused.
+                 *     - `release-stopped`: A later rollback, deletion or unadoption has stopped its release.
+                 *     - `release-failed`: Its release command has failed.
+                 *     - `release-running`: The release of an earlier revision was still running.
+                 *     - `database-not-ready`: A database's operator had not created the credentials.
+                 *     - `kubernetes-unavailable`: Kubernetes has failed to handle the requests.
+                 *     - `object-contended`: The object has changed too often to be updated.
+                 *     - `attempts-used-up`: The worker has crashed in each attempt.
+                 */
                 code: string;
+                /** @description For people. Its wording can change. */
                 message: string;
+                parameters?: {
+                    /**
+                     * @description A ResourceQuota is the cause. exceeded: it has no room. failed: it requires requests or limits.
+                     * @enum {string}
+                     */
+                    quota: "exceeded" | "failed";
+                };
+                /** @description What you can do next, in the recommended order. */
+                next?: components["schemas"]["NextStep"][];
             } | null;
             /** @description True if it failed and is in the dead letters. */
             deadLettered: boolean;
@@ -3140,9 +3174,9 @@ export interface components {
                      * @description From when a restore accepts `time`. Null: it needs a backup.
                      */
                     acceptedAt: string | null;
-                    /** @description Of the suggested `windlass` command. Empty if no backup is old enough. */
-                    args: string[];
                     message: string;
+                    /** @description What you can do next, in the recommended order. */
+                    next: components["schemas"]["NextStep"][];
                 }[];
             };
             /** @description Only with ?wait. */
@@ -3158,11 +3192,10 @@ export interface components {
                 reason?: string;
                 /** @description The reason as text. */
                 message?: string;
+                /** @description What you can do next, in the recommended order. */
+                next?: components["schemas"]["NextStep"][];
                 /** @description The warnings of the revision, if it has any. */
-                warnings?: {
-                    field: string;
-                    message: string;
-                }[];
+                warnings?: components["schemas"]["DeploymentWarning"][];
             };
         };
         DeploymentRequestList: {
@@ -3216,14 +3249,60 @@ export interface components {
                 testOf?: string | null;
             }[];
         };
+        /** @description A problem that does not stop a change. */
+        DeploymentWarning: {
+            /**
+             * @description What it is about. Later versions may add codes.
+             *
+             *     - `object-missing`: An object that new pods need does not exist, or lacks the `keys`.
+             *     - `pull-secret-invalid`: An image pull secret does not exist, or has no login.
+             *     - `object-reserved`: The pods use a Secret or service account that is now reserved.
+             *     - `certificate-invalid`: A certificate expires soon, or is not valid: see `state`. `wrong-host` has the `hosts`.
+             *     - `database-missing`: A database of the variables was deleted or unadopted.
+             *     - `database-login-off`: The variables use a read-only login that is turned off.
+             *     - `data-swapped`: The pods switch `from` one claim or database `to` another. Null: other storage.
+             *     - `claim-recreated`: A claim that was deleted is created again, without its data.
+             *     - `claim-created-empty`: A claim that another deployment mounts is created without data.
+             *     - `claim-unmounted`: No container mounts a claim.
+             *     - `claim-contended`: Two pods could use a claim that only one node can attach.
+             *     - `claim-kept`: A deletion has kept the `claim`, or else all claims.
+             *     - `storage-class-missing`: The storage class of the `claim` does not exist.
+             *     - `target-port-unknown`: The Service sends requests to a `port` that the pods do not declare.
+             *     - `routes-dropped`: The deployment no longer serves some of its addresses.
+             *     - `edit-undone`: The change undoes an edit or a deletion that was made with another tool.
+             *     - `jobs-continue`: The cron jobs keep running while the deployment is stopped or paused.
+             *     - `field-differs`: An export has a value from the cluster that differs from the stored spec.
+             *     - `field-omitted`: The Deployment has a field that a spec cannot express.
+             *     - `field-rejected`: An export has a value that a new deployment cannot have.
+             *     - `cluster-not-read`: An export has the stored spec, because the Deployment could not be read.
+             *     - `unknown`: An earlier version of Windlass has stored the warning.
+             * @enum {string}
+             */
+            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "edit-undone" | "jobs-continue" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
+            /** @description A path in the spec, or an object such as `Secret/shop`. */
+            field: string;
+            /** @description The meaning of each code names its parameters. */
+            parameters?: {
+                keys?: string[];
+                /** @description Such as `expired` or `expiring`. */
+                state?: string;
+                hosts?: string[];
+                /** @description The claim or database before the change. */
+                from?: string | null;
+                /** @description The claim or database after the change. */
+                to?: string | null;
+                claim?: string;
+                /** @description Such as `8080`, `53/UDP` or `http`. */
+                port?: string;
+            };
+            /** @description For people. Its wording can change. */
+            message: string;
+        };
         /** @description A deployment as it is in the cluster. */
         DeploymentExport: {
             spec: components["schemas"]["PutDeploymentRequest"];
             /** @description What differs from the stored spec, what a spec can't express, and what a new deployment can't have. */
-            warnings: {
-                field: string;
-                message: string;
-            }[];
+            warnings: components["schemas"]["DeploymentWarning"][];
         };
         /** @description A deployment, with its state in the cluster. */
         Deployment: {
@@ -3277,7 +3356,35 @@ export interface components {
              * @enum {string}
              */
             health: "Healthy" | "Progressing" | "Degraded" | "Suspended" | "Missing" | "Deleting" | "Stopped" | "Unknown";
-            /** @description The reason for the health, for programs, such as CrashLoopBackOff. */
+            /**
+             * @description The reason for the health, for programs: one from Kubernetes, such as `CrashLoopBackOff`, the reason of the first `drift`, or one of these.
+             *
+             *     - `RolloutComplete`: All replicas are up to date and ready.
+             *     - `ScaledToZero`: It has 0 replicas.
+             *     - `Paused`: The rollout is paused.
+             *     - `NotObserved`: Kubernetes has not seen the last change yet.
+             *     - `UpdatingReplicas`: Not all replicas have the newest template yet.
+             *     - `TerminatingOldReplicas`: Old replicas are still terminating.
+             *     - `WaitingForReplicas`: Not all new replicas are available yet.
+             *     - `Starting`: A container has just started.
+             *     - `NotStarted`: A node has not reported on its new pod.
+             *     - `NotReady`: A pod is running, but not ready.
+             *     - `ContainerExited`: A container has exited.
+             *     - `PodFailed`: A pod has failed, and Kubernetes gives no reason.
+             *     - `StartupProbeFailed`: A container was stopped because of its startup probe.
+             *     - `LivenessProbeFailed`: A container was stopped because of its liveness probe.
+             *     - `NodeNotResponding`: A pod is on a lost node.
+             *     - `StuckTerminating`: A terminating pod blocks the rollout or the deletion.
+             *     - `VolumeUnreachable`: No node can run a pod with its volume.
+             *     - `Terminating`: The Deployment is being deleted.
+             *     - `NotFound`: The Deployment is not in the cluster.
+             *     - `NamespaceDeleted`: Its namespace was deleted.
+             *     - `Pending`: Its first revision is not applied yet.
+             *     - `Releasing`: The release of its first revision is running.
+             *     - `ReleaseFailed`: The release of its first revision has failed.
+             *     - `ChangeFailed`: Its first revision has failed.
+             *     - `NotRead`: The cluster has not been read recently.
+             */
             healthReason: string;
             /** @description The reason for the health, as text. */
             healthMessage: string;
@@ -3290,20 +3397,25 @@ export interface components {
             drift: {
                 /**
                  * @description What is wrong.
+                 *
+                 *     - `ObjectMissing`: The object was deleted outside of Windlass.
+                 *     - `ObjectDeleting`: The object is being deleted.
+                 *     - `ObjectReplaced`: The object was replaced by one that Windlass did not create.
+                 *     - `ObjectChanged`: Its `fields` were changed outside of Windlass.
+                 *     - `PartlyApplied`: A revision failed after a part of it was applied.
+                 *     - `AutoscalerInactive`: The autoscaler cannot scale.
                  * @enum {string}
                  */
                 reason: "ObjectMissing" | "ObjectDeleting" | "ObjectReplaced" | "ObjectChanged" | "PartlyApplied" | "AutoscalerInactive";
                 kind: string;
                 name: string;
+                fields?: string[];
                 message: string;
                 /** @description Whether requests or new pods may fail. */
                 isCritical: boolean;
             }[];
             /** @description Problems of what it refers to. They do not affect its health. */
-            warnings: {
-                field: string;
-                message: string;
-            }[];
+            warnings: components["schemas"]["DeploymentWarning"][];
             /** @description Its scheduled jobs. Checked every minute. */
             jobs: {
                 name: string;
@@ -3438,9 +3550,44 @@ export interface components {
             healthy: boolean;
             /** @description Whether its pods were ready, but crashed soon after. */
             crashed: boolean;
+            /** @description Why it failed, or why its last attempt did. */
             error: {
+                /**
+                 * @description The cause. Later versions may add codes.
+                 *
+                 *     - `unsafe-change`: The preflight check has found a risk that was not accepted.
+                 *     - `policy-violation`: The policy forbids it.
+                 *     - `refused-by-kubernetes`: Kubernetes has rejected it, for example in admission or for a quota.
+                 *     - `foreign-object`: An object with this name exists, but Windlass didn't create it.
+                 *     - `object-missing`: An object that it needs is missing, and Windlass cannot create it.
+                 *     - `object-changed`: The Deployment has changed since it was checked for adoption.
+                 *     - `object-terminating`: An object with this name is still being deleted.
+                 *     - `autoscaled`: Another autoscaler controls the replicas.
+                 *     - `volume-claim-conflict`: An existing volume claim can't be used or changed as requested.
+                 *     - `locks-unavailable`: The pods can't get the lock manager's address or CA.
+                 *     - `records-outdated`: PostgreSQL has lost later revisions, which the cluster has.
+                 *     - `earlier-change-failed`: It is incomplete without an earlier change, which has failed.
+                 *     - `release-paused`: It needs a release, but the rollout is paused.
+                 *     - `release-stopped`: A later rollback, deletion or unadoption has stopped its release.
+                 *     - `release-failed`: Its release command has failed.
+                 *     - `release-running`: The release of an earlier revision was still running.
+                 *     - `database-not-ready`: A database's operator had not created the credentials.
+                 *     - `kubernetes-unavailable`: Kubernetes has failed to handle the requests.
+                 *     - `object-contended`: The object has changed too often to be updated.
+                 *     - `attempts-used-up`: The worker has crashed in each attempt.
+                 */
                 code: string;
+                /** @description For people. Its wording can change. */
                 message: string;
+                parameters?: {
+                    /**
+                     * @description A ResourceQuota is the cause. exceeded: it has no room. failed: it requires requests or limits.
+                     * @enum {string}
+                     */
+                    quota: "exceeded" | "failed";
+                };
+                /** @description What you can do next, in the recommended order. */
+                next?: components["schemas"]["NextStep"][];
             } | null;
             /** @description Only if its rollout or its pods have failed, even if they recovered later. */
             degraded?: {
@@ -3483,10 +3630,7 @@ export interface components {
                 schemaVersion: string | null;
             };
             /** @description What the preflight check found before it was applied. */
-            warnings: {
-                field: string;
-                message: string;
-            }[];
+            warnings: components["schemas"]["DeploymentWarning"][];
             /** @description The value of `acceptRisk` with which it was requested. */
             acceptedRisk: string | null;
             attempts: number;
@@ -3669,10 +3813,7 @@ export interface components {
                 after: string | null;
             }[];
             /** @description The findings of the preflight check. For an adoption: what stays on the Deployment, but isn't in the spec. */
-            warnings?: {
-                field: string;
-                message: string;
-            }[];
+            warnings?: components["schemas"]["DeploymentWarning"][];
             /** @description Whether the `release` command would run first. */
             runsRelease?: boolean;
             /** @description Only for a rollback: the revision that it would restore, if there is one. */
@@ -3733,9 +3874,9 @@ export interface components {
                      * @description From when a restore accepts `time`. Null: it needs a backup.
                      */
                     acceptedAt: string | null;
-                    /** @description Of the suggested `windlass` command. Empty if no backup is old enough. */
-                    args: string[];
                     message: string;
+                    /** @description What you can do next, in the recommended order. */
+                    next: components["schemas"]["NextStep"][];
                 }[];
             };
             /** @description The Deployment that would be sent; null for a deletion, an adoption or an unadoption. */
@@ -6086,10 +6227,7 @@ export interface components {
             /** @description The keys that were set or removed. */
             changedKeys: string[];
             /** @description Set if its certificate expires soon, or isn't valid. */
-            warnings?: {
-                field: string;
-                message: string;
-            }[];
+            warnings?: components["schemas"]["DeploymentWarning"][];
             /** @description Those whose pods read it. Empty with `restart=false`. */
             deployments: {
                 identifier: string;
@@ -6396,8 +6534,8 @@ export interface components {
                 name: string;
                 /** @description A Deployment's main container. */
                 container?: string;
-                /** @description Helm has managed it. */
-                isFromHelm?: boolean;
+                /** @description The tool that has managed it, such as `helm`. */
+                from?: string;
             };
             /**
              * @description The role that this step needs. Only set if yours is lower.

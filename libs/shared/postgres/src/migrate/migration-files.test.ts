@@ -9,6 +9,7 @@ const frozenChecksums = {
   '20261229000000_baseline': 'c078cf6f15fb72b224b68f65d947ad7e0911a4f0f607e203f75eabd015f7c839',
   '20270104191500_last_step': '3c7f637cd9a8707be00a7a1c3468470599ecb3adc6e3adca09d4f6a6d1e68a76',
   '20270104221500_one_identity': '6add09d2b05ea326b44e6b3ef8f7512d609b2ee444186ec1574fd798b8263c33',
+  '20270105041000_health_facts': '5037a399bd1c26a5882d19b5a9118d8092b2a3c6ac2d6aa7a060591d08903f41',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {

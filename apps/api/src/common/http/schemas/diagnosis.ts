@@ -60,7 +60,7 @@ const stepSchema = schemaFor<NextStep>()(
           {
             name: Type.String({ description: "Its name in the target's namespace." }),
             container: optionalText("A Deployment's main container."),
-            isFromHelm: Type.Optional(Type.Boolean({ description: 'Helm has managed it.' })),
+            from: optionalText('The tool that has managed it, such as `helm`.'),
           },
           { description: 'For `adopt`: the Deployment, or the resource of the database.' },
         ),

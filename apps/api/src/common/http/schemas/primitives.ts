@@ -83,12 +83,21 @@ export function codeOf<Code extends string>(
   description: string,
   meanings: Readonly<Record<Code, string>>,
 ): TUnsafe<Code> {
-  const list = Object.entries<string>(meanings).map(([code, text]) => `- \`${code}\`: ${text}`);
   return Type.Unsafe<Code>({
     type: 'string',
     enum: Object.keys(meanings),
-    description: [description, '', ...list].join('\n'),
+    description: describeCodes(description, meanings),
   });
+}
+
+/** Like `codeOf`, for a field that can have other values too. */
+export function openCodeOf(description: string, meanings: Readonly<Record<string, string>>) {
+  return Type.String({ description: describeCodes(description, meanings) });
+}
+
+function describeCodes(description: string, meanings: Readonly<Record<string, string>>): string {
+  const list = Object.entries(meanings).map(([code, meaning]) => `- \`${code}\`: ${meaning}`);
+  return [description, '', ...list].join('\n');
 }
 
 export function timestamp(description: string) {

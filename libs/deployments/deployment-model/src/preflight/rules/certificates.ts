@@ -15,10 +15,13 @@ export function rejectMissingCertificate({ before, after, namespace }: Compariso
   const hasCertificate = found?.certificate !== undefined;
   if (!isNewlyNamed || hasCertificate) return [];
 
-  const advice = `To create it, run \`windlass secret set ${name} --from-file tls.crt --from-file tls.key -n ${namespace}\``;
-  const cause = found === null ? `doesn't exist. ${advice}` : lacksCertificate;
+  const cause = found === null ? "doesn't exist. Create it first" : lacksCertificate;
   const message = `must name a secret with a certificate, but ${name} ${cause}`;
-  return [{ code: 'object-missing', field: 'ingress.tlsSecret', message }];
+  const rejection = { code: 'object-missing', field: 'ingress.tlsSecret', message } as const;
+  if (found !== null) return [rejection];
+  const target = { kind: 'secret', name, namespace } as const;
+  const label = `Create the secret ${name}`;
+  return [{ ...rejection, next: [{ action: 'set-certificate', label, target }] }];
 }
 
 /** This only warns, so that an expired or deleted certificate doesn't block an urgent change. */
@@ -30,7 +33,10 @@ export function findBadCertificates({ before, after, nowMs }: Comparison): Findi
     const isJustRequested = state === 'pending' && !isServed(facts, before);
     if (message === null || severity === 'none' || isJustRequested) return [];
     const certificate = { state, severity, sinceMs };
-    return { field: `Secret/${facts.secretName}`, message, certificate };
+    // Several entries of an Ingress can have the same Secret. Only their hosts can differ.
+    const parameters = state === 'wrong-host' ? { state, hosts: facts.hosts } : { state };
+    const field = `Secret/${facts.secretName}`;
+    return { code: 'certificate-invalid', field, parameters, message, certificate };
   });
 }
 

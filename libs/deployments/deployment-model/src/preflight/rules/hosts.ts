@@ -32,10 +32,11 @@ export function findDroppedRoutes({ before, after, isRollback }: Comparison): Fi
   const oldHosts = new Set(before.routes.map(({ host }) => host));
   const keepsHost = after.routes.some(({ host }) => oldHosts.has(host));
   const replacesAllHosts = after.routes.length > 0 && !keepsHost;
-  if (!replacesAllHosts) return [{ field: 'ingress', message: loss }];
+  const subject = { code: 'routes-dropped', field: 'ingress' } as const;
+  if (!replacesAllHosts) return [{ ...subject, message: loss }];
 
   const message = `${loss} It serves ${formatRoutes(after.routes)} instead.`;
-  return [{ field: 'ingress', message, risk: isRollback ? undefined : 'host-swap' }];
+  return [{ ...subject, message, risk: isRollback ? undefined : 'host-swap' }];
 }
 
 /** A route also serves all paths below its own. */

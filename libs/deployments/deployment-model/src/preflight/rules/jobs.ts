@@ -10,5 +10,5 @@ export function findContinuingJobs({ before, after }: Comparison): Finding[] {
 
   const state = stops ? 'with 0 replicas' : 'while it is paused';
   const message = `Its cron jobs keep running ${state}: ${formatNames(after.activeJobs)}. To stop a job, add "suspend: true" to it in the deployment's file.`;
-  return [{ field: 'jobs', message }];
+  return [{ code: 'jobs-continue', field: 'jobs', message }];
 }

@@ -4,6 +4,7 @@
  */
 import { formatNames } from '@windlass/base';
 import type { Comparison, Finding } from '../comparison.ts';
+import type { Warning } from '../types.ts';
 import type { Ports, Target } from '../usage/ports.ts';
 
 /** The change sets a target that matches no known port, or takes a target's port out of `ports`. */
@@ -20,7 +21,7 @@ export function findNewUnknownTargets({ before, after }: Comparison): Finding[] 
 /** Keeps the warning of an earlier change until the target matches a known port. */
 export function recallUnknownTargets({ after, reported = [] }: Comparison): Finding[] {
   return listUnknownTargets(after.ports)
-    .filter((target) => reported.some(({ message }) => message.startsWith(describeTarget(target))))
+    .filter((target) => reported.some((warning) => isAbout(warning, target)))
     .map((target) => toFinding(target, after.ports));
 }
 
@@ -32,12 +33,16 @@ export function listUnknownTargets({ targets, known, describesMainContainer }: P
   );
 }
 
-function toFinding(target: Target, { known }: Ports): Finding {
-  const { field } = target;
-  const message = `${describeTarget(target)} but the pods declare or probe ${formatNames(known)}. Set ${field}, or add the port to \`ports\`.`;
-  return { field, message };
+/**
+ * An older worker stores its warning without a code, so only the field is known. No other lasting
+ * warning has the field of a target.
+ */
+function isAbout({ code, field, parameters }: Warning, target: Target): boolean {
+  if (code === 'unknown') return field === target.field;
+  return code === 'target-port-unknown' && parameters?.port === target.port;
 }
 
-function describeTarget({ port }: Target): string {
-  return `The Service sends requests to port ${port},`;
+function toFinding({ field, port }: Target, { known }: Ports): Finding {
+  const message = `The Service sends requests to port ${port}, but the pods declare or probe ${formatNames(known)}. Set ${field}, or add the port to \`ports\`.`;
+  return { code: 'target-port-unknown', field, parameters: { port }, message };
 }

@@ -11,15 +11,26 @@ export function findMissingObjects({ after, stopsAllPods }: Comparison): Finding
     if (problem === null) return [];
     const { kind, name } = object;
     const message = `The ${kind} ${name} ${problem}, so new pods can't start.`;
-    return { field: `${kind}/${name}`, message, risk: stopsAllPods ? 'outage' : undefined };
+    return {
+      code: 'object-missing',
+      field: `${kind}/${name}`,
+      parameters: { keys: listMissingKeys(object) },
+      message,
+      risk: stopsAllPods ? 'outage' : undefined,
+    };
   });
 }
 
-function describeProblem({ kind, keys, found }: UsedObject): string | null {
+function listMissingKeys({ keys, found }: UsedObject): string[] {
+  return keys.filter((key) => !found?.keys.includes(key));
+}
+
+function describeProblem(object: UsedObject): string | null {
+  const { kind, found } = object;
   if (found === undefined) return null;
   if (found === null) return "doesn't exist";
   if (kind === 'PersistentVolumeClaim' && found.isDeleting) return 'is being deleted';
-  const missingKeys = keys.filter((key) => !found.keys.includes(key));
+  const missingKeys = listMissingKeys(object);
   return missingKeys.length > 0 ? `has no key ${formatNames(missingKeys)}` : null;
 }
 
@@ -31,7 +42,7 @@ export function findBadPullSecrets({ after }: Comparison): Finding[] {
     if (found === undefined || hasLogin) return [];
     const problem = found === null ? "doesn't exist" : 'has no registry login';
     const message = `The Secret ${name} ${problem}, so private images can't be pulled.`;
-    return { field: `Secret/${name}`, message };
+    return { code: 'pull-secret-invalid', field: `Secret/${name}`, message };
   });
 }
 
@@ -39,6 +50,7 @@ export function findBadPullSecrets({ after }: Comparison): Finding[] {
 export function findDeletedDatabases({ after, stopsAllPods }: Comparison): Finding[] {
   const gone = after.databases.filter(({ state }) => state === 'deleted' || state === 'unmanaged');
   return gone.map(({ name, state }) => ({
+    code: 'database-missing',
     field: `Database/${name}`,
     message: `The variables still lead to the database ${name}, which was deleted or unadopted. Apply the deployment's file with a database that exists.`,
     risk: stopsAllPods && state === 'deleted' ? 'outage' : undefined,
@@ -49,6 +61,7 @@ export function findDeletedDatabases({ after, stopsAllPods }: Comparison): Findi
 export function findDisabledLogins({ after, stopsAllPods }: Comparison): Finding[] {
   const disabled = after.databases.filter(({ state }) => state === 'login-off');
   return disabled.map(({ name }) => ({
+    code: 'database-login-off',
     field: `Database/${name}`,
     message: `The variables use the read-only login of the database ${name}, which is off. New pods can't start until you set readOnlyLogin: true.`,
     risk: stopsAllPods ? 'outage' : undefined,

@@ -3,33 +3,37 @@ import type { Comparison, Finding } from '../comparison.ts';
 import type { Link } from '../usage/links.ts';
 import type { Usage } from '../usage/usage.ts';
 
+type Kind = 'claim' | 'database';
+
 type Swap = {
-  /** Such as `the claim uploads`. */
-  readonly from: string;
-  readonly to: string;
+  /** The claim or the database. Null: other storage. */
+  readonly from: string | null;
+  readonly to: string | null;
   /** The new spec names the other data, so its author knows of the swap. */
   readonly isExplicit: boolean;
 };
 
 export function findClaimSwaps(comparison: Comparison): Finding[] {
-  return judgeSwaps(comparison, 'volumes', listClaimSwaps);
+  return judgeSwaps(comparison, 'claim', listClaimSwaps);
 }
 
 export function findDatabaseSwaps(comparison: Comparison): Finding[] {
-  return judgeSwaps(comparison, 'env', listDatabaseSwaps);
+  return judgeSwaps(comparison, 'database', listDatabaseSwaps);
 }
 
 /** Nobody writes the spec of a rollback, so each of its swaps can be a surprise. */
 function judgeSwaps(
   { before, after, lastHealthy, isRollback }: Comparison,
-  field: string,
+  kind: Kind,
   listSwaps: (from: Usage, to: Usage) => Swap[],
 ): Finding[] {
   const surprises = listSwaps(before, after).filter(({ isExplicit }) => isRollback || !isExplicit);
   const leavesUsedData = isRollback && listSwaps(lastHealthy, after).length > 0;
   return surprises.map(({ from, to }) => ({
-    field,
-    message: `This change switches from ${from} to ${to}, which may lack the current data.`,
+    code: 'data-swapped',
+    field: kind === 'claim' ? 'volumes' : 'env',
+    parameters: { from, to },
+    message: `This change switches from ${describe(kind, from)} to ${describeSuccessor(kind, from, to)}, which may lack the current data.`,
     risk: leavesUsedData ? 'data-swap' : undefined,
   }));
 }
@@ -40,7 +44,7 @@ function listClaimSwaps({ mounts: before }: Usage, { mounts: after }: Usage): Sw
     const { dataId = null, store = null } = findSuccessor(old, before, after) ?? {};
     if (dataId === old.dataId) return [];
     const isExplicit = store !== null && store !== old.store;
-    return { from: describe('claim', old.dataId), to: describe('claim', dataId), isExplicit };
+    return { from: old.dataId, to: dataId, isExplicit };
   });
 }
 
@@ -55,8 +59,7 @@ function listDatabaseSwaps({ variables: before }: Usage, { variables: after }: U
     if (!isSwap) return [];
 
     const isNamesake = next.store === old.store;
-    const to = isNamesake ? 'another one with that name' : describe('database', next.store);
-    return { from: describe('database', old.store), to, isExplicit: !isNamesake };
+    return { from: old.store, to: next.store, isExplicit: !isNamesake };
   });
 }
 
@@ -77,6 +80,10 @@ function isAbsent(link: Link, others: readonly Link[]): boolean {
   return link.store !== null && !others.some(({ dataId }) => dataId === link.dataId);
 }
 
-function describe(kind: 'claim' | 'database', name: string | null): string {
+function describe(kind: Kind, name: string | null): string {
   return name === null ? 'other storage' : `the ${kind} ${name}`;
+}
+
+function describeSuccessor(kind: Kind, from: string | null, to: string | null): string {
+  return from === to ? 'another one with that name' : describe(kind, to);
 }

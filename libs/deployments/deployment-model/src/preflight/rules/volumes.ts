@@ -1,5 +1,6 @@
 /** Whether the volume claims have their data, get a volume, and are used as intended. */
 import type { Comparison, Finding } from '../comparison.ts';
+import type { WarningCode } from '../types.ts';
 import type { Claim } from '../usage/volumes.ts';
 
 /** The change creates a claim that the deployment already had. */
@@ -8,7 +9,11 @@ export function findLostClaims({ before, after }: Comparison): Finding[] {
   return created.flatMap((claim) => {
     const lost = before.claims.find(({ name, isDeclared }) => isDeclared && name === claim.name);
     if (lost === undefined) return [];
-    const finding = toFinding(claim, 'was deleted, and this change creates an empty one');
+    const finding = toFinding(
+      'claim-recreated',
+      claim,
+      'was deleted, and this change creates an empty one',
+    );
     return isReplacedOnPurpose(lost, claim) ? finding : { ...finding, risk: 'data-loss' };
   });
 }
@@ -25,7 +30,11 @@ export function findLostClaimsOfOthers({ after }: Comparison): Finding[] {
   return after.claims.flatMap((claim) => {
     const other = findRunningUser(claim);
     if (!claim.isCreated || other === undefined) return [];
-    return toFinding(claim, `is created empty, although the deployment ${other} mounts it`);
+    return toFinding(
+      'claim-created-empty',
+      claim,
+      `is created empty, although the deployment ${other} mounts it`,
+    );
   });
 }
 
@@ -37,7 +46,9 @@ export function findMissingClasses({ after, stopsAllPods }: Comparison): Finding
       ? `The storage class ${storageClass} doesn't exist`
       : 'No default storage class applies';
     return {
+      code: 'storage-class-missing',
       field: `StorageClass/${storageClass || 'default'}`,
+      parameters: { claim: name },
       message: `${cause}, so the claim ${name} gets no volume. Set its storageClassName to a class of this cluster.`,
       risk: stopsAllPods && isRequired ? 'outage' : undefined,
     };
@@ -50,7 +61,7 @@ export function findUnmountedClaims({ after }: Comparison): Finding[] {
     "isn't mounted by any container, so nothing is stored in it. List it in `volumes` with a mountPath, or remove it from `volumeClaims`";
   return after.claims
     .filter((claim) => claim.isDeclared && !claim.isMounted && claim.otherUsers.length === 0)
-    .map((claim) => toFinding(claim, problem));
+    .map((claim) => toFinding('claim-unmounted', claim, problem));
 }
 
 /** Two pods could use a claim that only one node can attach. */
@@ -65,7 +76,7 @@ export function findContestedClaims({ after }: Comparison): Finding[] {
         ? 'the replicas or the strategy allow two pods at once'
         : `the deployment ${other} mounts it too`;
     const problem = `is ReadWriteOnce, but ${cause}. A second pod can't start on another node, and writes to the same files on the same one`;
-    return toFinding(claim, problem);
+    return toFinding('claim-contended', claim, problem);
   });
 }
 
@@ -73,7 +84,7 @@ function findRunningUser({ otherUsers }: Claim): string | undefined {
   return otherUsers.find(({ isRunning }) => isRunning)?.name;
 }
 
-function toFinding({ name }: Claim, problem: string): Finding {
+function toFinding(code: WarningCode, { name }: Claim, problem: string): Finding {
   const message = `The PersistentVolumeClaim ${name} ${problem}.`;
-  return { field: `PersistentVolumeClaim/${name}`, message };
+  return { code, field: `PersistentVolumeClaim/${name}`, message };
 }
