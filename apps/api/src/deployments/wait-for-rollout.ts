@@ -43,6 +43,8 @@ type OwnRevision = NonNullable<Awaited<ReturnType<Store['getAwaited']>>>;
 type Verdict = {
   /** Null until the wait is over. */
   readonly outcome: WaitOutcome | null;
+  /** The worker's error code, if the revision has failed. */
+  readonly code?: string | undefined;
   /** Why the revision has failed, or what has superseded it. */
   readonly message?: string;
   /** What to do about its error. */
@@ -80,7 +82,9 @@ export async function waitForRollout(
   });
   const unfinished = result === 'timeout' ? WaitOutcome.Timeout : WaitOutcome.Interrupted;
   const outcome = progress.outcome ?? unfinished;
-  return { record: progress.record, waited: { outcome, ...presentDetails(progress), ...found } };
+  const { record, code } = progress;
+  const waited = { outcome, ...(code && { code }), ...presentDetails(progress), ...found };
+  return { record, waited };
 }
 
 function presentDetails(
@@ -111,7 +115,7 @@ async function readProgress(
     if (verdict !== null) return { ...verdict, record, deployment: null };
   }
   if (record.status === RequestStatus.Failure)
-    return { ...withoutHealth(record, WaitOutcome.Failed), next: record.error?.next };
+    return { ...withoutHealth(record, WaitOutcome.Failed), code: record.error?.code, next: record.error?.next };
   if (record.status === RequestStatus.Created) return withoutHealth(record, null);
   if (until === 'applied') return withoutHealth(record, WaitOutcome.Applied);
   return readRollout(requests, wait, record, previous.deployment);
@@ -134,6 +138,7 @@ function judgeEarlierRevision(own: OwnRevision, newest: RequestRecord): Verdict 
   if (own.status === 'FAILURE')
     return {
       outcome: WaitOutcome.Failed,
+      code: own.error?.code,
       message: own.error?.message ?? '',
       next: own.error?.next,
     };

@@ -201,8 +201,11 @@ function blameDatabase(outage: Outage, context: Context): Diagnosis {
   // It would advise to set the database's Secret by hand.
   const { advice: _advice, adviceWithoutTeam: _adviceWithoutTeam, ...rest } = own;
   const ownSteps = rest.next.filter(({ action }) => action !== 'set-secret' && action !== 'why');
+  // Even pods that have worked can use up the connections, for example after scaling.
+  const isOnlyCause = isChangeCleared && outage.state !== 'exhausted';
   return {
     ...rest,
+    ...(isOnlyCause && { externalCause: 'database' }),
     dependency: { name: outage.name, namespace: outage.namespace, text },
     causes: [text, ...rest.causes],
     next: [...suggestDatabase(outage), ...ownSteps.map(({ primary: _primary, ...step }) => step)],

@@ -3071,7 +3071,7 @@ export interface components {
             spec: components["schemas"]["DeploymentSpec"];
             /** @description The address of the `ingress` in the spec; null if it has none. */
             url: string | null;
-            /** @description Why it failed; null: it did not fail. */
+            /** @description Why it failed; null: it did not fail. `waited.code` lists the codes. */
             error: {
                 /**
                  * @description The cause. Later versions may add codes.
@@ -3186,6 +3186,32 @@ export interface components {
                  * @enum {string}
                  */
                 outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "drifted" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
+                /**
+                 * @description Only with the outcome `failed`: why the awaited revision has failed. Later versions can add codes. These codes are rejections of valid input: unsafe-change, policy-violation, refused-by-kubernetes, foreign-object, object-missing, object-changed, object-terminating, autoscaled, volume-claim-conflict, locks-unavailable, records-outdated, earlier-change-failed, release-paused, release-stopped.
+                 *
+                 *     - `unsafe-change`: The preflight check has found a risk that was not accepted.
+                 *     - `policy-violation`: The policy forbids it.
+                 *     - `refused-by-kubernetes`: Kubernetes has rejected it, for example in admission or for a quota.
+                 *     - `foreign-object`: An object with this name exists, but Windlass didn't create it.
+                 *     - `object-missing`: An object that it needs is missing, and Windlass cannot create it.
+                 *     - `object-changed`: The Deployment has changed since it was checked for adoption.
+                 *     - `object-terminating`: An object with this name is still being deleted.
+                 *     - `autoscaled`: Another autoscaler controls the replicas.
+                 *     - `volume-claim-conflict`: An existing volume claim can't be used or changed as requested.
+                 *     - `locks-unavailable`: The pods can't get the lock manager's address or CA.
+                 *     - `records-outdated`: PostgreSQL has lost later revisions, which the cluster has.
+                 *     - `earlier-change-failed`: It is incomplete without an earlier change, which has failed.
+                 *     - `release-paused`: It needs a release, but the rollout is paused.
+                 *     - `release-stopped`: A later rollback, deletion or unadoption has stopped its release.
+                 *     - `release-failed`: Its release command has failed.
+                 *     - `release-running`: The release of an earlier revision was still running.
+                 *     - `database-not-ready`: A database's operator had not created the credentials.
+                 *     - `kubernetes-unavailable`: Kubernetes has failed to handle the requests.
+                 *     - `object-contended`: The object has changed too often to be updated.
+                 *     - `attempts-used-up`: The worker has crashed in each attempt.
+                 * @enum {string}
+                 */
+                code?: "unsafe-change" | "policy-violation" | "refused-by-kubernetes" | "foreign-object" | "object-missing" | "object-changed" | "object-terminating" | "autoscaled" | "volume-claim-conflict" | "locks-unavailable" | "records-outdated" | "earlier-change-failed" | "release-paused" | "release-stopped" | "release-failed" | "release-running" | "database-not-ready" | "kubernetes-unavailable" | "object-contended" | "attempts-used-up";
                 /** @description The deployment's health, if known. */
                 health?: string;
                 /** @description Why it has that health. */
@@ -3790,7 +3816,7 @@ export interface components {
             /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
-                /** @description A code as in problem documents, or a reason from the cluster. */
+                /** @description The code with which the real change would be rejected, in a problem document or in `waited.code`. `permission-missing`: the cluster does not allow the dry run itself. */
                 code: string;
                 /** @description The invalid field, if there is one. */
                 field: string | null;
@@ -5854,7 +5880,37 @@ export interface components {
              * @enum {string}
              */
             step: "queued" | "starting" | "pending" | "progressing" | "ended";
-            /** @description The reason for its result, or what it is waiting for. */
+            /**
+             * @description Why it has finished. Missing until then. Later versions can add codes. These codes are rejections, after which nothing was tried: dependency-failed, write-rejected, quota-exceeded, backups-unavailable, resource-missing, resource-replaced, manifest-needed, record-lost, volumes-lost, data-exists, data-not-kept, login-missing, precondition-failed.
+             *
+             *     - `done`: It has succeeded.
+             *     - `cancelled`: It was cancelled.
+             *     - `superseded`: A later operation has replaced it.
+             *     - `deadline`: It did not finish in time.
+             *     - `dependency-failed`: It depends on an earlier operation, which did not succeed.
+             *     - `write-rejected`: Kubernetes or the operator has rejected the change.
+             *     - `quota-exceeded`: It would exceed a ResourceQuota.
+             *     - `backups-unavailable`: The cluster lacks something that backups need, such as a backup store.
+             *     - `resource-missing`: The database's resource doesn't exist.
+             *     - `resource-replaced`: Another resource has the name of the adopted one.
+             *     - `manifest-needed`: Windlass can't create an adopted resource again.
+             *     - `record-lost`: The database already runs, but Windlass has no record of it.
+             *     - `volumes-lost`: The database's volumes are gone.
+             *     - `data-exists`: A restore would overwrite data.
+             *     - `data-not-kept`: The operator can't keep the data of a deleted database.
+             *     - `login-missing`: The database has no read-only login.
+             *     - `precondition-failed`: Another check before the change has failed.
+             *     - `operator-failed`: The operator has tried, and failed.
+             *     - `change-undone`: The database didn't accept the new values, so the old ones were restored.
+             *     - `changed-outside`: Its change, request or resource was removed outside of Windlass.
+             *     - `restore-incomplete`: The restored data is incomplete. A retry accepts it.
+             *     - `stop-rejected`: Kubernetes has rejected the attempt to stop it.
+             *     - `failed`: It has failed for another reason.
+             *     - `unknown`: An earlier version of Windlass has finished it, and recorded no code.
+             * @enum {string}
+             */
+            code?: "done" | "cancelled" | "superseded" | "deadline" | "dependency-failed" | "write-rejected" | "quota-exceeded" | "backups-unavailable" | "resource-missing" | "resource-replaced" | "manifest-needed" | "record-lost" | "volumes-lost" | "data-exists" | "data-not-kept" | "login-missing" | "precondition-failed" | "operator-failed" | "change-undone" | "changed-outside" | "restore-incomplete" | "stop-rejected" | "failed" | "unknown";
+            /** @description The reason for its result, or what it is waiting for. The wording can change. */
             reason: string;
             /** @description Whether it can be cancelled now. */
             cancellable: boolean;
@@ -5979,7 +6035,7 @@ export interface components {
             /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
-                /** @description A code as in problem documents, or a reason from the cluster. */
+                /** @description The code with which the real change would be rejected, in a problem document or in `waited.code`. `permission-missing`: the cluster does not allow the dry run itself. */
                 code: string;
                 /** @description The invalid field, if there is one. */
                 field: string | null;
@@ -6638,6 +6694,13 @@ export interface components {
                     isFailing: boolean;
                 }[];
             };
+            /**
+             * @description Why the pods fail, if a rollback is unlikely to help.
+             * @enum {string}
+             */
+            externalCause?: "database" | "secret" | "node";
+            /** @description The `error.code` of a deployment's failed change. */
+            errorCode?: string;
             /** @description Such as `No backups are scheduled`. Problems with the same text, kind and severity can be shown as one line. */
             sharedIssue?: string;
             /** @description What is not affected, such as `3 pods are serving traffic`. */
