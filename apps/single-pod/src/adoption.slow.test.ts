@@ -231,7 +231,9 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     await shell('helm -n $ns install web $chart --set image=shop:1,replicas=1');
     const pods = await podUids(selector, 1);
     const original = await deployment();
-    expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('"from": "helm"');
+    expect((await call('POST', 'web/adopt', { namespace })).next).toMatchObject([
+      { object: { from: 'helm' } },
+    ]);
     await step('get values');
     await step('delete secret');
     await step('--from helm');
@@ -251,7 +253,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     const pods = await podUids('app=web', 1);
     const original = await deployment();
     const rejected = await call('POST', 'web/adopt', { namespace, from: 'helm' });
-    expect(rejected.detail).toContain('"from": "argocd"');
+    expect(rejected.next).toMatchObject([{ object: { from: 'argocd' } }]);
     await step('--from argocd');
     await operate('app=web', original, pods);
 

@@ -115,7 +115,11 @@ async function readProgress(
     if (verdict !== null) return { ...verdict, record, deployment: null };
   }
   if (record.status === RequestStatus.Failure)
-    return { ...withoutHealth(record, WaitOutcome.Failed), code: record.error?.code, next: record.error?.next };
+    return {
+      ...withoutHealth(record, WaitOutcome.Failed),
+      code: record.error?.code,
+      next: record.error?.next,
+    };
   if (record.status === RequestStatus.Created) return withoutHealth(record, null);
   if (until === 'applied') return withoutHealth(record, WaitOutcome.Applied);
   return readRollout(requests, wait, record, previous.deployment);

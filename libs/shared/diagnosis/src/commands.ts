@@ -64,12 +64,20 @@ function listGlobalWords({ action, id }: NextStep, subject: StepSubject | null):
   }
 }
 
-/** The identifier is written in full, so that the resource gets exactly that name again. */
+/** The command resolves `--as` in the object's namespace. */
 function listAdoptionWords({ object }: NextStep, { kind, name, namespace }: Resource): Word[] {
   const container = object?.container === undefined ? [] : ['--container', object.container];
   const origin = object?.from === undefined ? [] : ['--from', object.from];
   const group = kind === 'database' ? 'db' : undefined;
-  return [group, 'adopt', `${namespace}/${object?.name}`, '--as', name, ...container, ...origin];
+  return [
+    group,
+    'adopt',
+    `${namespace}/${object?.name}`,
+    '--as',
+    shortName(name),
+    ...container,
+    ...origin,
+  ];
 }
 
 function listResourceWords(step: NextStep, resource: Resource): Word[] | null {

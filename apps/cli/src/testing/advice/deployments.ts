@@ -196,7 +196,9 @@ export function testDeploymentAdvice(): void {
     const applied = run('ada', `apply -f - -n ${shop}`, file);
     // Its pod has no log until it has started.
     await eventually(() => followWhy('first', /Releasing for.*--run/s), waitOptions);
-    expect(await follow('ada', await run('ada', 'logs first'))).toEqual([`why first -n ${shop}`]);
+    expect(await follow('ada', await run('ada', 'logs first'))).toEqual([
+      `why deployment/first -n ${shop}`,
+    ]);
     await succeed('ada', 'delete first --yes');
     expect(await applied).toMatch(/Revision 1 of first.* failed: The release was stopped/);
   });
@@ -223,7 +225,7 @@ export function testDeploymentAdvice(): void {
     await kubectl('create deployment charted --image a:1');
     await kubectl('annotate deployment charted meta.helm.sh/release-name=charted');
     expect(await follow('ada', await run('ada', `adopt ${shop}/charted`))).toEqual([
-      expect.stringMatching(/^adopt \S+ --as charted\S* --from helm$/),
+      `adopt ${shop}/charted --as charted --from helm`,
     ]);
   });
 

@@ -96,7 +96,10 @@ describe('conflicts', () => {
     ['flux', { labels: { 'kustomize.toolkit.fluxcd.io/name': 'web' } }],
   ] as const)('the marks of %s need its name: %j', (tool, metadata) => {
     for (const from of [null, 'helm', 'argocd', 'flux'] as const) {
-      const expected = from === tool ? { container: 'app' } : conflict(`"from": "${tool}"`);
+      const expected =
+        from === tool
+          ? { container: 'app' }
+          : { kind: 'conflict', next: [{ object: { from: tool } }] };
       expect(check({ metadata }, { from })).toMatchObject(expected);
     }
   });

@@ -159,6 +159,6 @@ function findToolConflict(
   } as const;
   const message =
     `is managed by ${toolTitles[tool]}, which would undo changes. ` +
-    `Release it from there without deleting it (see ${citeGuide('adoptDeployment')}), then adopt it again, and confirm that it comes from ${toolTitles[tool]} (in the API, "from": "${tool}").`;
+    `Release it from there without deleting it (see ${citeGuide('adoptDeployment')}), then adopt it again, and confirm that it comes from ${tool}.`;
   return { message, next: [step] };
 }

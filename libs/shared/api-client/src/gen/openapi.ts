@@ -3071,7 +3071,7 @@ export interface components {
             spec: components["schemas"]["DeploymentSpec"];
             /** @description The address of the `ingress` in the spec; null if it has none. */
             url: string | null;
-            /** @description Why it failed; null: it did not fail. `waited.code` lists the codes. */
+            /** @description Why it failed; null: it did not fail. */
             error: {
                 /**
                  * @description The cause. Later versions may add codes.
