@@ -122,6 +122,6 @@ export function printDataWarning(
   out.note(`warning: ${from.dataWarning.message}`);
   const { releases, restores = [] } = from.dataWarning;
   for (const { message } of [...releases, ...restores]) out.note(`  ${message}.`);
-  const steps = restores.flatMap(({ next = [] }) => next);
-  for (const line of formatSteps(steps, endpoint)) out.note(`  ${line}`);
+  const steps = restores.flatMap(({ next }) => formatSteps(next, endpoint));
+  for (const line of steps) out.note(`  ${line}`);
 }

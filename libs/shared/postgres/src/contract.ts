@@ -49,8 +49,6 @@ export type NameSearch = {
 /** For the overview, which the caller can narrow further. */
 export type FilteredScope = Scope & { readonly namespaces?: readonly string[] };
 
-export type Failure = { readonly code: string; readonly message: string };
-
 export type Page<Item> = { readonly items: readonly Item[]; readonly next: PageKey | null };
 /** The end of a page. The API puts it into an opaque cursor, together with the filters. */
 export type PageKey = { readonly after: string; readonly id: string };

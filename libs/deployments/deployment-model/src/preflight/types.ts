@@ -105,7 +105,7 @@ export const warningCodes = {
 export type WarningCode = keyof typeof warningCodes;
 
 /** `warningCodes` says which ones each code has. */
-export type WarningParameters = {
+type WarningParameters = {
   readonly keys?: readonly string[];
   readonly state?: string;
   readonly hosts?: readonly string[];
