@@ -79,7 +79,9 @@ function toLasting(findings: readonly Finding[]): Warning[] {
 
 /** Several variables or containers can have the same problem. */
 function withoutRepeats(findings: readonly Finding[]): Finding[] {
-  const toKey = ({ code, field, parameters = {} }: Finding) =>
-    canonicalJson([code, field, parameters]);
   return [...new Map(findings.map((finding) => [toKey(finding), finding])).values()];
+}
+
+function toKey({ code, field, parameters = {} }: Finding): string {
+  return canonicalJson([code, field, parameters]);
 }

@@ -64,9 +64,11 @@ function findInDependent(call: PlannedCall, context: Context): UndoneEdit[] {
 
 function isRepaired(drift: Drift, patched: KubeObject | null, { change, next }: Context): boolean {
   const afterwards = { deployment: next, dependents: { [drift.kind]: [patched] } };
-  const toKey = ({ reason, kind, name, fields = [] }: Drift) =>
-    canonicalJson([reason, kind, name, fields]);
   return !findDrift(change, afterwards).map(toKey).includes(toKey(drift));
+}
+
+function toKey({ reason, kind, name, fields = [] }: Drift): string {
+  return canonicalJson([reason, kind, name, fields]);
 }
 
 function findDropped(

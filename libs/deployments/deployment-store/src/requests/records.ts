@@ -91,7 +91,9 @@ export function toRevisionError(columns: ErrorColumns): RevisionError | null {
 }
 
 /** The values of the columns that `toRevisionError` reads. */
-export function toErrorColumns(error: RevisionError | null) {
+export function toErrorColumns(
+  error: RevisionError | null,
+): Record<'error_code' | 'error_message' | 'error_facts', unknown> {
   if (error === null) return { error_code: null, error_message: null, error_facts: null };
   const { code, message: wholeMessage, ...facts } = error;
   const message = truncateMessage(wholeMessage);
