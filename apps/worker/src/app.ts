@@ -10,11 +10,11 @@
  * databases/advance-database.ts, loops/all-loops.ts.
  */
 
+import { startLoops } from '@windlass/lifecycle';
 import { createActivityPublisher, respondToPings, subjects } from '@windlass/nats';
 import { createWorkerContext, type WorkerDeps } from './context.ts';
 import { startDatabaseConsumer } from './databases/consumer.ts';
 import { createLoops } from './loops/all-loops.ts';
-import { startLoops } from './loops/loop.ts';
 import { startRevisionConsumer } from './revisions/consumer.ts';
 import { startSyncConsumer } from './sync/consumer.ts';
 
@@ -29,7 +29,6 @@ export function startWorker(deps: WorkerDeps): void {
   lifetime.onStop('activity publisher', activity.stop);
   const context = createWorkerContext(deps, activity.wake);
   lifetime.onStop('reads of crash logs', context.syncDeps.evidence.drain);
-  lifetime.onStop('checks of previews', context.previewChecker.drain);
 
   const consumptions = [
     startRevisionConsumer(context),

@@ -1,4 +1,6 @@
-/** All periodic loops of the worker. Its README lists them too, and loop.ts explains the fields. */
+/** All periodic loops of the worker. Its README lists them too. */
+
+import type { DueWork, Loop } from '@windlass/lifecycle';
 import { ping, subjects } from '@windlass/nats';
 import type { WorkerContext } from '../context.ts';
 import { requestInstanceChecks } from '../databases/instances.ts';
@@ -12,17 +14,25 @@ import { recheckDue } from '../sync/handle-sync.ts';
 import { getCheckTimes, shareChecks } from '../sync/share-checks.ts';
 import { createTeamsRound } from '../teams/copy-teams.ts';
 import { readUsage } from '../usage/read-usage.ts';
-import { createUsageRound } from '../usage/usage-round.ts';
-import type { Loop, Round } from './loop.ts';
+import { createUsageWork } from '../usage/usage-round.ts';
 import { createSweepRound } from './sweep.ts';
+
+type WorkerLoop = Loop & {
+  /**
+   * Every worker runs every loop. This field documents how the rounds of several workers relate:
+   *
+   * - `every worker`: each worker does all of the work, which is safe to repeat.
+   * - `one worker`: PostgreSQL gives each item that is due to a single worker.
+   */
+  readonly doneBy: 'every worker' | 'one worker';
+};
 
 /** Short, so that work resumes within seconds after an outage of NATS or PostgreSQL. */
 const sweepBackoffMaxMs = 2_000;
 /** For the loops without which the API serves stale data. */
 const shortBackoffMaxMs = 5_000;
-const longBackoffMaxMs = 30_000;
 
-export function createLoops(context: WorkerContext): readonly Loop[] {
+export function createLoops(context: WorkerContext): readonly WorkerLoop[] {
   const { settings, timing, kube, observed, syncDeps, databaseDeps } = context;
   const syncIntervalMs = settings.statusSyncIntervalSeconds * 1_000;
   const { pollMs, databasePodsMs, usageMs, driftMs } = getCheckTimes(syncIntervalMs);
@@ -45,7 +55,6 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       name: 'rechecks',
       doneBy: 'one worker',
       intervalMs: 500,
-      backoffMaxMs: longBackoffMaxMs,
       run: (signal) => recheckDue({ ...syncDeps, signal }, getSyncConcurrency(settings)),
     },
     {
@@ -59,14 +68,12 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       name: 'polling',
       doneBy: 'every worker',
       intervalMs: syncIntervalMs,
-      backoffMaxMs: longBackoffMaxMs,
       run: (signal) => pollWithoutWatcher(context, signal),
     },
     {
       name: 'status sync',
       doneBy: 'every worker',
       intervalMs: syncIntervalMs,
-      backoffMaxMs: longBackoffMaxMs,
       run: (signal) => requestMissedChecks(databaseDeps, signal),
     },
     {
@@ -74,30 +81,26 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: databasePodsMs,
-      backoffMaxMs: longBackoffMaxMs,
-      run: createDatabasePodsRound(context, syncIntervalMs, databasePodsMs),
+      ...createDatabasePodsWork(context, syncIntervalMs, databasePodsMs),
     },
     {
       name: 'database usage',
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: usageMs,
-      backoffMaxMs: longBackoffMaxMs,
-      run: createDatabaseUsageRound(context, syncIntervalMs),
+      ...createDatabaseUsageWork(context, syncIntervalMs),
     },
     {
       name: 'drift',
       doneBy: 'one worker',
       intervalMs: pollMs,
       periodMs: driftMs,
-      backoffMaxMs: longBackoffMaxMs,
-      run: createDriftRound(context, syncIntervalMs, driftMs),
+      ...createDriftWork(context, syncIntervalMs, driftMs),
     },
     {
       name: 'crash logs',
       doneBy: 'every worker',
       intervalMs: 60_000,
-      backoffMaxMs: longBackoffMaxMs,
       run: () => pruneCrashLogs(context),
     },
     {
@@ -114,7 +117,7 @@ export function createLoops(context: WorkerContext): readonly Loop[] {
       // A pipeline waits for this. A round without due checks sends no request to Kubernetes.
       intervalMs: 500,
       backoffMaxMs: shortBackoffMaxMs,
-      run: (signal) => context.previewChecker.runRound(signal),
+      ...context.previewChecker,
     },
     {
       name: 'records',
@@ -146,34 +149,35 @@ async function pollWithoutWatcher(
 }
 
 /** A single shared check covers the pods of all databases. */
-function createDatabasePodsRound(
-  { observed, databaseDeps }: WorkerContext,
-  syncIntervalMs: number,
-  periodMs: number,
-): Round {
-  const runDueChecks = shareChecks(observed, syncIntervalMs, periodMs);
-  // The other checks are named after namespaces, whose names have no spaces.
-  const names = ['database pods'];
-  return (signal) => runDueChecks(names, () => requestInstanceChecks({ ...databaseDeps, signal }));
-}
-
-function createDatabaseUsageRound(
+function createDatabasePodsWork(
   { observed, databaseDeps, log }: WorkerContext,
   syncIntervalMs: number,
-): Round {
+  periodMs: number,
+): DueWork {
+  // The other checks are named after namespaces, whose names have no spaces.
+  const names = ['database pods'];
+  const check = (_name: string, signal: AbortSignal) =>
+    requestInstanceChecks({ ...databaseDeps, signal });
+  const checks = { store: observed, listNames: async () => names, check, log };
+  return shareChecks(checks, syncIntervalMs, periodMs);
+}
+
+function createDatabaseUsageWork(
+  { observed, databaseDeps, log }: WorkerContext,
+  syncIntervalMs: number,
+): DueWork {
   const listNamespaces = () => databaseDeps.store.listMeasuredNamespaces();
   const read = (namespace: string, validMs: number, signal: AbortSignal) =>
     readUsage({ ...databaseDeps, signal }, namespace, validMs);
-  return createUsageRound({ checks: observed, listNamespaces, read, log }, syncIntervalMs);
+  return createUsageWork({ checks: observed, listNamespaces, read, log }, syncIntervalMs);
 }
 
 /** Each namespace is a shared check of its own. */
-function createDriftRound(
-  { settings, observed, syncDeps, preflightSources }: WorkerContext,
+function createDriftWork(
+  { settings, observed, syncDeps, preflightSources, log }: WorkerContext,
   syncIntervalMs: number,
   periodMs: number,
-): Round {
-  const runDueChecks = shareChecks(observed, syncIntervalMs, periodMs);
+): DueWork {
   const deps = {
     ...preflightSources,
     ...syncDeps,
@@ -181,10 +185,10 @@ function createDriftRound(
     lockSettings: settings,
     referenceCache: new Map(),
   };
-  return async (signal) => {
-    const namespaces = await observed.listDriftNamespaces();
-    return runDueChecks(namespaces, (namespace) => checkDrift({ ...deps, signal }, namespace));
-  };
+  const listNames = () => observed.listDriftNamespaces();
+  const check = (namespace: string, signal: AbortSignal) =>
+    checkDrift({ ...deps, signal }, namespace);
+  return shareChecks({ store: observed, listNames, check, log }, syncIntervalMs, periodMs);
 }
 
 async function compareAllRecords(
