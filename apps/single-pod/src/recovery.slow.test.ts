@@ -307,14 +307,16 @@ describe.concurrent('after a restore', { timeout: 300_000 }, () => {
       code: 'conflict',
     });
     const { problems } = await call('GET', 'overview', undefined, 'admin');
-    const { summary, causes } = problems.find(({ name }: Json) => name === 'unknown databases');
+    const { summary, next } = problems.find(({ name }: Json) => name === 'unknown databases');
     // The overview only names ten, and the databases of other test files are unknown too.
     const isOmitted =
       /, and \d+ more/.test(summary) && !summary.includes(`${namespace}/${resource}`);
-    expect(causes.join()).toMatch(
-      isOmitted
-        ? /windlass db adopt \S+\/\S+ --as /
-        : `windlass db adopt ${namespace}/${resource} --as newer`,
+    const own = {
+      target: { kind: 'database', name: 'newer', namespace },
+      object: { name: resource },
+    };
+    expect(next).toContainEqual(
+      expect.objectContaining({ action: 'adopt', ...(!isOmitted && own) }),
     );
     const body = { namespace, resource };
     // The database of another installation looks the same.
