@@ -240,7 +240,8 @@ describe.concurrent('after a restore', { timeout: 300_000 }, () => {
   it("doesn't delete or overwrite a later deployment with the same name", async () => {
     await requestBecomes('replaced', { type: 'DELETE', status: 'SUCCESS' });
     const rejected = await call('PUT', 'deployments/replaced?wait=applied', old);
-    expect(rejected.error.message).toContain(`windlass takeover ${installation}`);
+    const next = [{ action: 'takeover', id: installation }];
+    expect(rejected).toMatchObject({ error: { code: 'foreign-object', next }, waited: { next } });
     expect(await fetchImage('replaced')).toBe('nginx:2');
     expect(await takeOver('replaced', 'admin')).toMatchObject({ status: 'SUCCESS' });
     await deploy('replaced', old);
@@ -306,14 +307,16 @@ describe.concurrent('after a restore', { timeout: 300_000 }, () => {
       code: 'conflict',
     });
     const { problems } = await call('GET', 'overview', undefined, 'admin');
-    const { summary, causes } = problems.find(({ name }: Json) => name === 'unknown databases');
+    const { summary, next } = problems.find(({ name }: Json) => name === 'unknown databases');
     // The overview only names ten, and the databases of other test files are unknown too.
     const isOmitted =
       /, and \d+ more/.test(summary) && !summary.includes(`${namespace}/${resource}`);
-    expect(causes.join()).toMatch(
-      isOmitted
-        ? /windlass db adopt \S+\/\S+ --as /
-        : `windlass db adopt ${namespace}/${resource} --as newer`,
+    const own = {
+      target: { kind: 'database', name: 'newer', namespace },
+      object: { name: resource },
+    };
+    expect(next).toContainEqual(
+      expect.objectContaining({ action: 'adopt', ...(!isOmitted && own) }),
     );
     const body = { namespace, resource };
     // The database of another installation looks the same.

@@ -4,6 +4,7 @@
  * health is only reported while the revision is in effect: see superseded.ts in deployment-model.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { NextStep } from '@windlass/base';
 import {
   type AwaitedRevision,
   findReplacedFields,
@@ -46,6 +47,8 @@ type Verdict = {
   readonly code?: string | undefined;
   /** Why the revision has failed, or what has superseded it. */
   readonly message?: string;
+  /** What to do about its error. */
+  readonly next?: readonly NextStep[] | undefined;
 };
 
 type Progress = Verdict & {
@@ -84,9 +87,12 @@ export async function waitForRollout(
   return { record, waited };
 }
 
-function presentDetails(progress: Progress): Pick<Waited, 'health' | 'reason' | 'message'> {
-  if (progress.message !== undefined) return { message: progress.message };
-  if (progress.deployment === null) return {};
+function presentDetails(
+  progress: Progress,
+): Pick<Waited, 'health' | 'reason' | 'message' | 'next'> {
+  const steps = progress.next === undefined ? {} : { next: [...progress.next] };
+  if (progress.message !== undefined) return { message: progress.message, ...steps };
+  if (progress.deployment === null) return steps;
   const { health, healthReason, healthMessage } = presentHealth(progress.deployment);
   return { health, reason: healthReason, message: healthMessage };
 }
@@ -109,7 +115,11 @@ async function readProgress(
     if (verdict !== null) return { ...verdict, record, deployment: null };
   }
   if (record.status === RequestStatus.Failure)
-    return { ...withoutHealth(record, WaitOutcome.Failed), code: record.error?.code };
+    return {
+      ...withoutHealth(record, WaitOutcome.Failed),
+      code: record.error?.code,
+      next: record.error?.next,
+    };
   if (record.status === RequestStatus.Created) return withoutHealth(record, null);
   if (until === 'applied') return withoutHealth(record, WaitOutcome.Applied);
   return readRollout(requests, wait, record, previous.deployment);
@@ -134,6 +144,7 @@ function judgeEarlierRevision(own: OwnRevision, newest: RequestRecord): Verdict 
       outcome: WaitOutcome.Failed,
       code: own.error?.code,
       message: own.error?.message ?? '',
+      next: own.error?.next,
     };
   // Later revisions wait for the release, which may still fail.
   if (own.status === 'OPEN' && own.spec.release !== undefined) return { outcome: null };

@@ -165,7 +165,11 @@ const readers: Readonly<Record<KindName, Reader>> = {
     for await (const each of history) {
       if (each.revision !== revision) continue;
       const warnings = each.warnings.map(({ message }) => `warning: ${message}`);
-      const details = [...changeLines(each.changes), ...warnings];
+      const details = [
+        ...changeLines(each.changes),
+        ...warnings,
+        ...formatSteps(each.error?.next, endpoint),
+      ];
       return one(tables.revisions, each, [...details, ...degradedLines(name, each, endpoint)]);
     }
     throw new Failure('not-found', `${formatIdentifier(name)} has no revision ${revision}.`);

@@ -82,7 +82,7 @@ function describeOutcome(subject: string, { waited, error }: WaitedRequest): Pro
       return { tone: 'warning', message: `${subject} was superseded. ${reason}` };
     case 'failed':
     case 'degraded':
-      return { tone: 'critical', message: `${subject} failed: ${reason}` };
+      return { tone: 'critical', message: `${subject} failed: ${reason}`, next: waited.next };
     default:
       return { tone: 'warning', message: unfinished };
   }

@@ -9,6 +9,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import type { ApiClient } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { useEffect } from 'react';
+import { StepCommands } from '../components/step-commands.tsx';
 import { PageLink } from '../components/text.tsx';
 import type { Accepted } from './dialog.ts';
 import { followChanges, type Progress } from './follow.ts';

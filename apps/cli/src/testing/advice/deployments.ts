@@ -147,10 +147,12 @@ export function testDeploymentAdvice(): void {
 
   it('sets a missing secret', async () => {
     await deploy('keyless');
+    const stored = { message: 'Missing', facts: { missingSecret: { name: 'keys' } } };
     const output = await eventually(async () => {
       // The simulated pods need no Secrets, and a worker may overwrite this.
       await sql(`UPDATE deployments SET health = 'Degraded', health_reason = 'CreateContainerConfigError',
-                 health_message = 'secret "keys" not found' WHERE identifier = 'keyless.${shop}'`);
+                 health_message = 'Missing', health_facts = '${JSON.stringify(stored)}'
+                 WHERE identifier = 'keyless.${shop}'`);
       const text = await run('ada', 'why keyless');
       return text.includes('secret set') && text;
     }, waitOptions);
@@ -194,7 +196,9 @@ export function testDeploymentAdvice(): void {
     const applied = run('ada', `apply -f - -n ${shop}`, file);
     // Its pod has no log until it has started.
     await eventually(() => followWhy('first', /Releasing for.*--run/s), waitOptions);
-    expect(await follow('ada', await run('ada', 'logs first'))).toEqual([`why first -n ${shop}`]);
+    expect(await follow('ada', await run('ada', 'logs first'))).toEqual([
+      `why deployment/first -n ${shop}`,
+    ]);
     await succeed('ada', 'delete first --yes');
     expect(await applied).toMatch(/Revision 1 of first.* failed: The release was stopped/);
   });
@@ -215,6 +219,14 @@ export function testDeploymentAdvice(): void {
     expect(await why('ada', 'basket', /Missing/)).not.toContain('windlass restart');
     await kubectl(create);
     await followWhy('basket', /windlass adopt/);
+  });
+
+  it('adopts a Deployment of Helm once that is confirmed', async () => {
+    await kubectl('create deployment charted --image a:1');
+    await kubectl('annotate deployment charted meta.helm.sh/release-name=charted');
+    expect(await follow('ada', await run('ada', `adopt ${shop}/charted`))).toEqual([
+      `adopt ${shop}/charted --as charted --from helm`,
+    ]);
   });
 
   it('replays and drops dead letters, and forgets obsolete ones', async () => {
@@ -239,7 +251,7 @@ export function testDeploymentAdvice(): void {
   it('lets an admin take over the deployments of a lost installation', async () => {
     const output = await why('admin', 'unknown-deployments', new RegExp(lostInstallation));
     expect(await run('ada', `adopt ${shop}/orphan`)).toContain(
-      `an admin can run \`windlass takeover ${lostInstallation}\``,
+      `next: windlass takeover ${lostInstallation}  # only if`,
     );
     await follow('admin', output, new RegExp(lostInstallation));
   });

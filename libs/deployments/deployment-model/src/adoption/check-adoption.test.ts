@@ -14,6 +14,7 @@ const policy: PodPolicy = {
   podFieldsAllowed: [],
 };
 const input: AdoptionInput = {
+  identifier: 'web.shop',
   container: null,
   from: null,
   installation: 'i-1',
@@ -95,7 +96,10 @@ describe('conflicts', () => {
     ['flux', { labels: { 'kustomize.toolkit.fluxcd.io/name': 'web' } }],
   ] as const)('the marks of %s need its name: %j', (tool, metadata) => {
     for (const from of [null, 'helm', 'argocd', 'flux'] as const) {
-      const expected = from === tool ? { container: 'app' } : conflict(`"from": "${tool}"`);
+      const expected =
+        from === tool
+          ? { container: 'app' }
+          : { kind: 'conflict', next: [{ object: { from: tool } }] };
       expect(check({ metadata }, { from })).toMatchObject(expected);
     }
   });
@@ -106,7 +110,16 @@ describe('conflicts', () => {
     ['another installation', { annotations: { 'windlass.dev/installation': 'i-2' } }],
     ['another installation', { labels: { [managedBy]: 'windlass' } }],
   ])('%s', (text, metadata) => {
-    expect(check({ metadata })).toEqual(conflict(text));
+    expect(check({ metadata })).toMatchObject(conflict(text));
+  });
+
+  it.each([
+    [{ annotations: { 'windlass.dev/installation': 'i-2' } }, { action: 'takeover', id: 'i-2' }],
+    [{ labels: helm }, { action: 'adopt', target: { name: 'web.shop' }, object: { from: 'helm' } }],
+  ])('has a step with a condition for %j', (metadata, step) => {
+    expect(check({ metadata })).toMatchObject({
+      next: [{ ...step, condition: expect.any(String) }],
+    });
   });
 
   it('remembers the old label, unless it is a copy of ours', () => {
