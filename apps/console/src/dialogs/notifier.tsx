@@ -1,5 +1,4 @@
 /** Shows a notification for each accepted change, which follows the change to its end. */
-import { StepCommands } from '../components/step-commands.tsx';
 import '@mantine/notifications/styles.css';
 import './notifier.css';
 import { Text } from '@mantine/core';

@@ -28,7 +28,7 @@ export {
   type LoginRejection,
 } from './login.ts';
 export { findSplitName, parseNameList } from './name-list.ts';
-export { type NextStep, type StepAction, type StepTarget, stepActions } from './next-step.ts';
+export { type NextStep, type StepAction, stepActions } from './next-step.ts';
 export { type OptionRule, type OptionRules, omitUndefined, option, timerMsMax } from './options.ts';
 export { pause, raceDeadline, startTimer } from './pause.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';

@@ -50,7 +50,7 @@ export const stepActions = {
 
 export type StepAction = keyof typeof stepActions;
 
-export type StepTarget = {
+type StepTarget = {
   readonly kind: 'deployment' | 'database' | 'secret';
   /** The identifier of a deployment or database, or the name of a secret. */
   readonly name: string;

@@ -22,8 +22,8 @@ type Word = string | number | undefined;
  */
 export function toCommand(step: NextStep, subject: StepSubject | null): Command | null {
   const resource = step.target ?? subject;
-  const global = listGlobalWords(step, subject);
-  if (global !== null) return { args: toArgs(global), namespace: null };
+  const globalWords = listGlobalWords(step, subject);
+  if (globalWords !== null) return { args: toArgs(globalWords), namespace: null };
   if (resource === null) return null;
   if (step.action === 'adopt')
     return { args: toArgs(listAdoptionWords(step, resource)), namespace: null };
