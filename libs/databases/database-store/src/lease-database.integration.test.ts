@@ -92,7 +92,12 @@ describe('the audit trail', () => {
   const readFailures = (name: string) =>
     db.rows(`SELECT user_id, role, action, namespace, outcome, detail FROM audit_log
               WHERE target = '${name}' AND outcome <> 'accepted' ORDER BY id`);
-  const failed = { kind: 'settled', status: 'failed', reason: 'A webhook denied it.' } as const;
+  const failed = {
+    kind: 'settled',
+    status: 'failed',
+    code: 'quota-exceeded',
+    reason: 'It would exceed the quota.',
+  } as const;
 
   it('has one entry for each failed operation, with the user who asked', async () => {
     const database = await create('denied');
@@ -104,6 +109,14 @@ describe('the audit trail', () => {
     expect(await readFailures('denied')).toMatchObject([
       { ...entry, action: 'database.create', detail },
       { ...entry, action: 'database.restart' },
+    ]);
+  });
+
+  it("omits the message of Kubernetes' rejection, which may quote the object", async () => {
+    const rejected = { ...failed, code: 'write-rejected', reason: 'denied: hunter2' } as const;
+    await databases.recordAndRelease(await lease(await create('quoted')), result(rejected));
+    expect(await readFailures('quoted')).toMatchObject([
+      { outcome: 'failed', detail: expect.stringMatching(/^Operation [\w-]+$/) },
     ]);
   });
 

@@ -9,6 +9,7 @@ import {
   storageBytes,
   toResultCode,
 } from '@windlass/database-model';
+import { isRejection, operationCodes } from '@windlass/database-model/operation-codes';
 import type { DatabaseUpdate, OperationProgress } from '@windlass/database-model/planner';
 import type { Postgres } from '@windlass/postgres';
 import {
@@ -253,15 +254,19 @@ export async function recordProgress(
      WHERE w.changed`;
 }
 
+const explainedCodes = Object.keys(operationCodes).filter(
+  (code) => isRejection(code) && code !== 'write-rejected',
+);
+
 /**
- * SQL: the operation of `recordProgress`, if it has just failed. Once the operator has received an
- * operation, its reason can quote the database's log. That must stay out of the audit trail.
+ * SQL: the operation of `recordProgress`, if it has just failed. Only our own checks have their reason
+ * stored. Other reasons can quote the database's log, or an admission policy that quotes the object.
  */
 const newFailures = sql`
   SELECT w.created_by, w.created_at, 'database.' || w.type AS action, d.name AS target, d.namespace,
          NULL::bigint AS revision, w.status AS outcome,
          'Operation ' || w.id ||
-           CASE WHEN b.step IN ('queued', 'starting') THEN ': ' || w.reason ELSE '' END AS detail
+           CASE WHEN w.code = ANY(${explainedCodes}::text[]) THEN ': ' || w.reason ELSE '' END AS detail
     FROM before b, written w JOIN databases d ON d.id = w.database_id
    WHERE b.ended_at IS NULL AND w.status IN ('failed', 'deadline')`;
 

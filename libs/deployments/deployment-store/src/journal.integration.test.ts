@@ -73,15 +73,24 @@ describe('the audit trail', () => {
     await change(db.store, scaling('failing', 2, { actor }));
     const crashed = await lease(db.store, 'failing', { leaseMs: -1_000 });
     const current = await lease(db.store, 'failing');
-    const outcome = { kind: 'failure', error: broken, isDeadLetter: false } as const;
+    const error = { code: 'policy-violation', message: 'The Secret admin is reserved.' };
+    const outcome = { kind: 'failure', error, isDeadLetter: false } as const;
     for (const held of [crashed, current, current])
       await db.store.finishRevision({ lease: held, outcome });
     const scale = { ...actor, action: 'request.scale', namespace: 'default', revision: 2 };
     expect(await readTrail('failing')).toMatchObject([
       { userId: 'alice', outcome: 'accepted' },
       { ...scale, outcome: 'accepted' },
-      { ...scale, outcome: broken.code, detail: broken.message },
+      { ...scale, outcome: error.code, detail: error.message },
     ]);
+  });
+
+  it('omits a reason that may quote Kubernetes, and so the value of a variable', async () => {
+    await accept(db.store, 'quoted');
+    const error = { code: 'refused-by-kubernetes', message: 'denied request: bad env hunter2' };
+    const outcome = { kind: 'failure', error, isDeadLetter: false } as const;
+    await db.store.finishRevision({ lease: await lease(db.store, 'quoted'), outcome });
+    expect((await readTrail('quoted')).at(-1)).toMatchObject({ outcome: error.code, detail: null });
   });
 
   it('has an entry for a revision that a newer cluster has made fail', async () => {
