@@ -23,7 +23,7 @@ import { StepCommands } from './step-commands.tsx';
 import { Age, Ago, PageLink, RunbookLink, UserName } from './text.tsx';
 
 type Diagnosis = Schemas['Diagnosis'];
-type Step = Schemas['NextStep'] & Pick<Diagnosis, 'namespace'> & { readonly target: Target };
+type Step = Schemas['NextStep'] & Pick<Diagnosis, 'namespace'> & { readonly destination: Target };
 
 type IssueProps = {
   readonly diagnosis: Diagnosis;
@@ -205,10 +205,10 @@ function Steps({ diagnosis, here }: IssueProps) {
   const { me } = useSession();
   const { namespace } = diagnosis;
   const steps = diagnosis.next.flatMap((step): Step[] => {
-    const target = getStepTarget(diagnosis, step);
-    const changes = target?.kind === 'dialog' && step.action !== 'compare';
-    if (target === null || step.action === here) return [];
-    return changes && !seesActions(me, diagnosis) ? [] : [{ ...step, target, namespace }];
+    const destination = getStepTarget(diagnosis, step);
+    const changes = destination?.kind === 'dialog' && step.action !== 'compare';
+    if (destination === null || step.action === here) return [];
+    return changes && !seesActions(me, diagnosis) ? [] : [{ ...step, destination, namespace }];
   });
   const first = steps.find(({ primary }) => primary) ?? steps[0];
   if (first === undefined) return null;
@@ -225,32 +225,32 @@ function Steps({ diagnosis, here }: IssueProps) {
 }
 
 function StepButton({
-  target,
+  destination,
   label,
   variant,
   namespace,
   requiredRole,
 }: Step & { readonly variant: string }) {
   const props = { variant, children: label };
-  if (target.kind === 'dialog')
-    return <DialogButton dialog={target.dialog} {...{ namespace, requiredRole }} {...props} />;
-  if (target.kind === 'page') {
+  if (destination.kind === 'dialog')
+    return <DialogButton dialog={destination.dialog} {...{ namespace, requiredRole }} {...props} />;
+  if (destination.kind === 'page') {
     return (
-      <Link asChild href={target.path} state={{}}>
+      <Link asChild href={destination.path} state={{}}>
         <Button component="a" {...props} />
       </Link>
     );
   }
-  return <Button component="a" href={apiUrl + target.path} target="_blank" {...props} />;
+  return <Button component="a" href={apiUrl + destination.path} target="_blank" {...props} />;
 }
 
-function StepLink({ target, label, namespace, requiredRole }: Step) {
-  if (target.kind === 'dialog')
+function StepLink({ destination, label, namespace, requiredRole }: Step) {
+  if (destination.kind === 'dialog')
     return (
-      <DialogLink dialog={target.dialog} {...{ namespace, requiredRole }}>
+      <DialogLink dialog={destination.dialog} {...{ namespace, requiredRole }}>
         {label}
       </DialogLink>
     );
-  if (target.kind === 'page') return <PageLink to={target.path}>{label}</PageLink>;
-  return <RunbookLink path={target.path}>{label}</RunbookLink>;
+  if (destination.kind === 'page') return <PageLink to={destination.path}>{label}</PageLink>;
+  return <RunbookLink path={destination.path}>{label}</RunbookLink>;
 }
