@@ -28,6 +28,10 @@ describe('tidy', () => {
     [`const file = '${path}';`, 'contains a path of a personal machine'],
     [`// ${suppression} lint/complexity/noExcessiveCognitiveComplexity: why`, suppressionMessage],
     [`// ${suppression}-all lint: why`, suppressionMessage],
+    [
+      "const advice = 'Run `windlass why`.';",
+      'puts a command into a message: add a NextStep instead',
+    ],
   ])('finds %s', (line, message) => {
     const text = `// First.\n${line}\n`;
     expect(findings({ 'libs/base/src/a.ts': text })).toEqual([`libs/base/src/a.ts:2: ${message}`]);

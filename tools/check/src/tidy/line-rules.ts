@@ -18,6 +18,11 @@ const registryHosts =
 const machinePaths =
   /(?:^|[\s'"`=:(])\/(?:roo[t]\/|hom[e]\/(?!me\/)[a-z]|User[s]\/[A-Za-z]|wor[k]\/[a-z])/;
 
+function isServerCode(path: string): boolean {
+  const isProduct = /^(?:apps|libs)\/.*\/src\/.*\.ts$/.test(path) && !/\.test[.-]/.test(path);
+  return isProduct && !/^apps\/(?:cli|console)\//.test(path);
+}
+
 const rules: readonly LineRule[] = [
   {
     pattern: /\b(?:TOD[O]|FIXM[E]|XX[X])\b/,
@@ -36,6 +41,12 @@ const rules: readonly LineRule[] = [
     message: 'may only pass the environment on: read settings in config.ts',
     appliesTo: (path) =>
       /^(?:apps|libs)\/(?!.*test(?:ing|kit)\/).*\/src\/(?:.*\/)?main\.ts$/.test(path),
+  },
+  {
+    // Only a client knows the context that a command needs. See ADR 0107.
+    pattern: /^(?!\s*(?:\/?\*|\/\/)).*`windlass [a-z]/,
+    message: 'puts a command into a message: add a NextStep instead',
+    appliesTo: isServerCode,
   },
 ];
 
