@@ -8,6 +8,7 @@ export function renderErrorsDocument(): string {
 
 The API returns errors as problem documents (RFC 9457, \`application/problem+json\`). \`code\` identifies the error, and
 \`errors\` lists all invalid fields as \`{"field", "message", "limit"}\`.
+\`next\` lists the steps that you can take, if there are any. The wording of \`detail\` can change in any release.
 
 Exit codes of commands: ${formatExitCodes()}.
 
