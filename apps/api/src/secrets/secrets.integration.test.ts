@@ -147,9 +147,9 @@ describe('secrets', () => {
       database.id,
     ]);
     await postgres.close();
-    expect((await patch('old-abc12-auth', { A: '1' })).body.detail).toContain(
-      'credentials vault -n',
-    );
+    expect((await patch('old-abc12-auth', { A: '1' })).body.next).toMatchObject([
+      { action: 'rotate-credentials', target: { name: 'vault' } },
+    ]);
     const first = (await api.call('erin', 'GET', `${getPath()}?limit=1`)).body;
     const rest = await fetchItems('erin', `${getPath()}?cursor=${first.nextCursor}`, 'name');
     expect([first.items[0].name, ...rest]).toEqual(['full', 'merged']);
