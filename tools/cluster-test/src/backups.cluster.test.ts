@@ -282,7 +282,7 @@ it('adopts the database that has survived, with its backups and without a restar
   const admin = await connectWindlass();
   const readStatus = async () => (await admin.run('status')).stdout;
   await until(async () => expect(await readStatus()).toContain('windlass db adopt'), waitMs);
-  const command = /windlass (db adopt [^`]*)/.exec(await readStatus())?.[1] ?? '';
+  const command = /windlass (db adopt .+?)(?: {2}#.*)?$/m.exec(await readStatus())?.[1] ?? '';
   blog = await connectMember('blog-prod');
   await expect(blog.succeed('db', 'create', posts, '--engine=postgres')).rejects.toThrow('adopt');
   await admin.succeed(...command.split(' '));

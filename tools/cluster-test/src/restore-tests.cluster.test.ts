@@ -64,7 +64,7 @@ it('skips a test that exceeds the quota', long, async () => {
   await kubectl('-n', namespace, 'create', 'quota', 'tight', '--hard=persistentvolumeclaims=0');
   const { exitCode, stderr } = await deployer.run('db', 'verify', orders);
   await kubectl('-n', namespace, 'delete', 'quota', 'tight');
-  expect([exitCode, stderr]).toEqual([1, expect.stringContaining('ResourceQuota tight')]);
+  expect([exitCode, stderr]).toEqual([3, expect.stringContaining('ResourceQuota tight')]);
   expect(await readOrders()).toMatchObject({
     restoreTest: { status: 'skipped' },
     restoreWarning: 'none',
