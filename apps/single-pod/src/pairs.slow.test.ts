@@ -307,11 +307,11 @@ describe.concurrent.each([kubeDb, cloudNativePg])(
       async (fields) => {
         const { db, stuck } = await hang(driver, 'create');
         for (const query of ['', '?dryRun=server']) {
-          const { errors, problems } = await call(db, 'PUT', `databases/${db.name}${query}`, {
+          const response = await call(db, 'PUT', `databases/${db.name}${query}`, {
             engine: driver.engine,
             ...fields,
           });
-          expect(findWayOut({ errors, problems }, db, stuck)).toBe('delete');
+          expect(findWayOut(response.problems?.[0] ?? response, db, stuck)).toBe('delete');
         }
       },
     );
