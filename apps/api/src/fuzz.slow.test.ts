@@ -105,7 +105,7 @@ it('responds to invalid HTTP, and keeps running', async () => {
     'nonsense\r\n\r\n',
     'GET /api/v1/ping HTTP/1.1\r\n\r\n',
     `GET /api/v1/ping?${'x'.repeat(9_000)} HTTP/1.1\r\nHost: x\r\n\r\n`,
-    `GET /api/v1/ping HTTP/1.1\r\nHost: x\r\nX-Big: ${'y'.repeat(20_000)}\r\n\r\n`,
+    `GET /api/v1/ping HTTP/1.1\r\nHost: x\r\nX-Big: ${'y'.repeat(70_000)}\r\n\r\n`,
     'GET /api/v1/%E0%A4%A HTTP/1.1\r\nHost: x\r\n\r\n',
     'POST /api/v1/deployments/requests/create HTTP/1.1\r\nHost: x\r\nX-User-ID: a\r\nContent-Type: application/json\r\nContent-Length: -5\r\n\r\n{}',
     'POST /api/v1/deployments/requests/create HTTP/1.1\r\nHost: x\r\nX-User-ID: a\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n',

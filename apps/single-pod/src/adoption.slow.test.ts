@@ -342,7 +342,7 @@ it('uses the short name of name.namespace in the cluster', { timeout: 240_000 },
   expect(JSON.parse(await kubectl('get service cart -o json')).spec).toMatchObject({ selector });
   expect(await rollOut('PUT', identifier, spec)).toMatchObject({ revision: 1 });
   expect(await call('GET', `${identifier}/export`)).toMatchObject({ spec, warnings: [] });
-  expect(await call('PUT', 'cart', spec)).toMatchObject({ code: 'identifier-taken' });
+  expect(await call('PUT', 'cart', spec)).toMatchObject({ identifier, revision: 1 });
   await rollOut('PUT', identifier, { image: 'cart:1' });
   expect(await kubectl('get service cart --ignore-not-found')).toBe('');
   await call('POST', `${identifier}/unadopt?wait=applied`);

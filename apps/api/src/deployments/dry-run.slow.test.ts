@@ -241,6 +241,6 @@ describe('?dryRun=server', () => {
     expect(await getProblemCodes({ ...base, identifier: 'foreign' })).toEqual(['foreign-object']);
     const elsewhere = await dryRun({ ...base, namespace: 'no-such-namespace' });
     expect(elsewhere.body.valid).toBe(false);
-    expect(elsewhere.body.problems[0]).toMatchObject({ code: 'NotFound' });
+    expect(elsewhere.body.problems[0]).toMatchObject({ code: 'refused-by-kubernetes' });
   });
 });
