@@ -80,6 +80,10 @@ describe.concurrent('windlass', () => {
     await windlass('pause crash');
     await kubectl(`patch deployment crash -p '${patch}'`);
     expect(await failing('deploy crash --image shop:2')).toMatch(/^3 .*is paused/s);
+    for (const line of ['apply -f - --dry-run', 'rollback crash 1 --dry-run'])
+      expect(await failing(line, '{deployment: crash, image: "shop:3"}')).toMatch(
+        /^3 .*is paused/s,
+      );
     expect(await failing('resume crash')).toMatch(
       /^1 .*failed: .*last log lines of container crash.*KWOK.*next: windlass logs/s,
     );

@@ -18,10 +18,11 @@ import {
   formatDocument,
 } from '../text/documents.ts';
 import { finishOperation, warnIfArchiveEnds } from './databases.ts';
+import { rejectIfPaused } from './deployments.ts';
 import { checkFirst, createDryRun } from './dry-run.ts';
 import { changeDocuments, resolveDocuments, tryEach, withPlace } from './files.ts';
 import { suggestRestart } from './image.ts';
-import { fetchDatabase } from './names.ts';
+import { fetchDatabase, fetchRequest } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
 import { undoChanges } from './undo.ts';
@@ -48,7 +49,13 @@ export async function apply(
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
   const documents = await resolveDocuments(session, read, routeRoles.putDeployment);
   const dryRun = createDryRun(session);
-  if (options.dryRun) return out.printEach(tryEach(documents, withPlace(session, dryRun)));
+  const showDryRun = async (document: Document) => {
+    const view = await dryRun(document);
+    if (document.kind === 'deployment')
+      rejectIfPaused(session, await fetchRequest(session, document.name), view);
+    return view;
+  };
+  if (options.dryRun) return out.printEach(tryEach(documents, withPlace(session, showDryRun)));
   await checkFirst(session, documents, options, dryRun);
   await out.printEach(applyEach(session, documents, options));
 }

@@ -6,7 +6,7 @@ import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
-import { formatSteps } from '../text/next-steps.ts';
+import { commandLine, formatSteps } from '../text/next-steps.ts';
 import { patchImage, suggestRestart } from './image.ts';
 import {
   defined,
@@ -264,6 +264,20 @@ export function dryRunView(
     names: [`deployment/${name}`],
     lines: [`deployment ${formatIdentifier(name)} ${result}`, ...lines, ...release],
   };
+}
+
+/**
+ * For `--dry-run`. The real command saves the change, but fails because no pod runs it.
+ *
+ * @param request null for a new deployment
+ */
+export function rejectIfPaused({ endpoint }: Session, request: Request | null, view: View): void {
+  if (request?.spec.paused !== true) return;
+  const name = request.identifier;
+  const text = `The change would be saved but not verified, because deployment ${formatIdentifier(name)} is paused.`;
+  const next = `next: ${commandLine(endpoint, 'resume', { name })}`;
+  const changes = view.lines.map((line) => (typeof line === 'string' ? line : line.text));
+  throw new Failure('conflict', text, { notes: [...changes, next] });
 }
 
 export async function replay(

@@ -6,7 +6,7 @@ import { formatIdentifier, routeRoles } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { assertValid, dryRunView, report } from './deployments.ts';
+import { assertValid, dryRunView, rejectIfPaused, report } from './deployments.ts';
 import { findRevision } from './find-revision.ts';
 import { defined, fetchRequest, resolveName } from './names.ts';
 import { printDataWarning } from './release.ts';
@@ -66,6 +66,7 @@ async function showDryRun(session: Session, id: string, planned: DryRun): Promis
     const current = await findRevision(session.api, id, ({ status }) => status !== 'FAILURE');
     if (current !== null) warnOfSameSpec(session, current);
   }
+  rejectIfPaused(session, await fetchRequest(session, id), view);
   session.out.print(view);
 }
 
