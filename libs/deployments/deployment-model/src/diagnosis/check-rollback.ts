@@ -2,6 +2,7 @@
  * A rollback without a revision restores earlier pods. After a change of only a secret, the Service
  * or the Ingress, it would replace a version that has worked, and not undo that change.
  */
+
 import type { NextStep } from '@windlass/base';
 import { listRequiredKeys } from '../policy/index.ts';
 import {
@@ -11,6 +12,7 @@ import {
   isEquivalent,
   type NewestRevision,
 } from '../spec/index.ts';
+import { suggestSetSecret } from './secret-step.ts';
 import type { Revision } from './types.ts';
 
 export type RollbackFacts = Pick<NewestRevision, 'isEdited' | 'isDegraded' | 'isReleaseBlocked'> & {
@@ -91,9 +93,8 @@ function findSecretChange(facts: RollbackFacts, firstHealthy: Revision): OtherCh
     ];
   // The history doesn't say which key has changed. An empty key stands for the whole secret.
   const [firstKey = '', ...otherKeys] = new Set(listRequiredKeys(restart.spec, secret));
-  const key = firstKey !== '' && otherKeys.length === 0 ? firstKey : 'KEY';
-  const target = { kind: 'secret', name: secret, namespace } as const;
-  const step = { action: 'set-secret', label: 'Set the earlier value', target, key } as const;
+  const key = firstKey !== '' && otherKeys.length === 0 ? firstKey : undefined;
+  const step = suggestSetSecret('Set the earlier value', { name: secret, namespace }, key);
   return [
     { subject, message: 'To undo that, set the earlier value of the secret again.', next: [step] },
   ];

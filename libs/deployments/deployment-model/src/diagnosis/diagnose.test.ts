@@ -70,6 +70,14 @@ it.each([
   expect(commands.filter((each) => each.startsWith('secret'))).toEqual(expected);
 });
 
+it('says that KEY is a placeholder, if the missing key is unknown', () => {
+  const healthFacts = { missingSecret: { name: 'keys' } };
+  const observed = { healthReason: 'CreateContainerConfigError', healthFacts };
+  expect(diagnose(createDetails([broke], observed)).next).toContainEqual(
+    expect.objectContaining({ key: 'KEY', condition: expect.stringContaining('KEY') }),
+  );
+});
+
 it('says how to retry pods that a quota has rejected', () => {
   const observed = { healthReason: 'FailedCreate', healthFacts: { quota: 'exceeded' } } as const;
   expect(diagnose(createDetails([broke], observed)).next).toMatchObject([

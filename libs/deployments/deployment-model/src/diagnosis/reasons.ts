@@ -1,10 +1,12 @@
 /** The title and the next steps for each reason why a rollout fails. */
+
 import { type NextStep, shortName } from '@windlass/base';
 import { type Finding, runbook, showEvents, showLogs } from '@windlass/diagnosis';
 import { isNodeReason, NodeReason } from '@windlass/kube-model';
 import { type HealthFacts, isCrash } from '../health/index.ts';
 import { listVariables } from '../spec/index.ts';
 import { normalProgressReasons } from './problems.ts';
+import { suggestSetSecret } from './secret-step.ts';
 import type { DeploymentDetails, Observed } from './types.ts';
 
 /** The state of a diagnosis for each health. */
@@ -109,11 +111,10 @@ function adviseOnSecret(
       next: [{ action: 'why', label: `View database ${shortName(target.name)}`, target }],
     };
   }
-  const key = missingKey ?? variable?.secretKeyRef?.key ?? 'KEY';
-  const target = { kind: 'secret', name, namespace } as const;
+  const key = missingKey ?? variable?.secretKeyRef?.key;
   return {
     advice: `Set the missing value in the secret ${name}`,
     adviceWithoutTeam: `Windlass only manages the secrets of teams. Create or complete the Secret ${name} with kubectl.`,
-    next: [{ action: 'set-secret', label: 'Set the missing value', target, key }],
+    next: [suggestSetSecret('Set the missing value', { name, namespace }, key)],
   };
 }
