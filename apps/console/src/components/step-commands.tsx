@@ -18,7 +18,7 @@ export function StepCommands(props: {
   });
   if (commands.length === 0) return null;
   return (
-    <Stack gap="sm" mt="sm">
+    <Stack gap="sm" my="sm">
       {commands.map(({ label, condition, args }) => (
         <div key={label}>
           <Text c="dimmed" fz="xs" mb="xs">
