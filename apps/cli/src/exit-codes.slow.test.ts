@@ -43,6 +43,7 @@ const results: Readonly<Record<Stage, readonly Result[]>> = {
   ],
   operation: [
     [{ status: 'failed', code: 'write-rejected' }, 3, 'refused-by-kubernetes'],
+    [{ status: 'failed', code: 'quota-exceeded' }, 3, 'refused-by-kubernetes'],
     [{ status: 'failed', code: 'data-exists' }, 3, 'data-exists'],
     [{ status: 'cancelled', code: 'unknown' }, 3, 'cancelled'],
     [{ status: 'superseded', code: 'superseded' }, 3, 'superseded'],

@@ -62,7 +62,13 @@ const socketSchema = {
     "A WebSocket, which is audited. Binary messages follow Kubernetes' `v4.channel.k8s.io`, or v5 for stdin without a terminal. Send a renewed token as the text `{token}`. Close the socket when you get the text `{reason, message}`. A killed container can look like `finished`: send `{explain: true}` to end the connection, and to get `pod-stopped` or `no-cause` within 5 seconds. Requests with an Origin are denied.",
   response: {
     [switchingProtocols]: emptyResponse('The WebSocket is open.'),
-    ...problemResponses('not-found', 'forbidden', 'conflict', 'policy-violation'),
+    ...problemResponses(
+      'not-found',
+      'forbidden',
+      'conflict',
+      'refused-by-kubernetes',
+      'policy-violation',
+    ),
   },
 };
 

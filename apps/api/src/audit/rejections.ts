@@ -38,6 +38,8 @@ const audited: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'version-mismatch',
   'idempotency-payload-mismatch',
   'conflict',
+  'refused-by-kubernetes',
+  'foreign-object',
   'preview-closed',
 ]);
 

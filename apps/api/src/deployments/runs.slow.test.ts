@@ -72,7 +72,7 @@ describe('one-off commands', () => {
     await eventually(async () => {
       const { items } = (await api.call('root', 'GET', '/api/v1/audit?target=busy')).body;
       const stops = items.filter(({ action }: { action: string }) => action === 'run.stop');
-      expect(stops).toMatchObject([{ outcome: 'conflict' }]);
+      expect(stops).toMatchObject([{ outcome: 'refused-by-kubernetes' }]);
     });
     await call('POST', `/runs/${name}/stop`);
     await eventually(async () => {

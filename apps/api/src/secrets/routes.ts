@@ -84,7 +84,8 @@ const params = Type.Object({
   namespace: namespaceSchema,
   name: Type.String({ ...subdomain('Name of the secret.'), maxLength: secretNameLengthMax }),
 });
-const problems = problemResponses('not-found', 'conflict');
+const errorCodes = ['not-found', 'conflict', 'refused-by-kubernetes', 'foreign-object'] as const;
+const problems = problemResponses(...errorCodes);
 
 export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
   server.get('/api/v1/secrets/:namespace', {
@@ -142,7 +143,7 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
       body: patchBody,
       response: {
         200: jsonResponse('The secret.', 'ChangedSecret'),
-        ...problemResponses('not-found', 'conflict', 'version-mismatch', 'policy-violation'),
+        ...problemResponses(...errorCodes, 'version-mismatch', 'policy-violation'),
       },
     },
     preValidation: async ({ body }) => checkKeys(body),

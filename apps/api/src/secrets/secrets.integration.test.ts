@@ -141,6 +141,7 @@ describe('secrets', () => {
       expect((await patch(name, { A: '1' })).status).toBe(409);
       expect((await api.call('erin', 'DELETE', getPath(name))).status).toBe(409);
     }
+    expect((await patch('foreign', { A: '1' })).body.code).toBe('foreign-object');
     // As after an adoption under another name.
     const postgres = await connectForTest(api.databaseUrl);
     await postgres.pool.query(`UPDATE databases SET resource_name = 'old-abc12' WHERE id = $1`, [
@@ -160,11 +161,11 @@ describe('secrets', () => {
     await patch('frozen', Object.fromEntries(keys.map((key) => [key, '1'])));
     const key = { namespace: api.namespace, name: 'frozen' };
     await api.kube().mergePatch(secrets, key, { immutable: true }, { fieldManager: 'kubectl' });
-    expect((await patch('frozen', { A: '1' })).status).toBe(409);
+    expect((await patch('frozen', { A: '1' })).body.code).toBe('refused-by-kubernetes');
     const trail = `/api/v1/audit?target=${api.namespace}/frozen`;
     await eventually(async () =>
       expect(await fetchItems('erin', trail, 'outcome', 'detail')).toEqual([
-        'conflict null',
+        'refused-by-kubernetes null',
         `accepted Changed keys: ${keys.join(', ')}`,
       ]),
     );

@@ -264,7 +264,7 @@ async function rejectIfReserved(kube: KubeClient, caller: Caller, { namespace, n
   throw new WindlassError('forbidden', detail);
 }
 
-/** Null if the name is free. @throws WindlassError `conflict` if it belongs to something else */
+/** Null if the name is free. @throws WindlassError if it belongs to something else */
 async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Promise<Secret | null> {
   const owners = await deps.readDatabaseOwners(key.namespace, [key.name]);
   const database = owners.get(key.name)?.at(-1);
@@ -281,8 +281,8 @@ async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Prom
   const live = await orNull(kube.get(secrets, { ...key, deadlineMs }));
   if (live === null || live.metadata.labels?.[secretLabel] === 'true') return live;
   if (toReferenced(live).certificateName !== undefined) throw belongsToCertManager(key);
-  const detail = `The Secret ${key.name} is not managed by Windlass. Choose another name, or hand it over with \`kubectl label secret ${key.name} -n ${key.namespace} ${secretLabel}=true\`.`;
-  throw new WindlassError('conflict', detail);
+  const detail = `The Secret ${key.name} is not managed by Windlass. To hand it over, run \`kubectl label secret ${key.name} -n ${key.namespace} ${secretLabel}=true\`.`;
+  throw new WindlassError('foreign-object', detail);
 }
 
 /**
@@ -341,7 +341,7 @@ function audit(
 
 function belongsToCertManager({ namespace, name }: Key): WindlassError {
   const detail = `The Secret ${name} belongs to cert-manager, so Windlass doesn't change or delete it. If nothing uses it any more, an admin can run \`kubectl delete secret ${name} -n ${namespace}\`. To have such Secrets deleted with their deployments, set enableCertificateOwnerRef=true in cert-manager's chart.`;
-  return new WindlassError('conflict', detail);
+  return new WindlassError('foreign-object', detail);
 }
 
 function notFound({ namespace, name }: Key): WindlassError {

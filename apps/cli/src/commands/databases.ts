@@ -24,6 +24,8 @@ type Operation = Schemas['DatabaseOperation'];
 /** A result that a deployment can have too is reported with the same code. */
 const deploymentCodes: Partial<Record<NonNullable<Operation['code']>, string>> = {
   'write-rejected': 'refused-by-kubernetes',
+  // The API's error `quota-exceeded` is about Windlass's own quotas.
+  'quota-exceeded': 'refused-by-kubernetes',
   'resource-missing': 'object-missing',
   'resource-replaced': 'foreign-object',
   'dependency-failed': 'earlier-change-failed',

@@ -137,6 +137,23 @@ export const errorRegistry = {
     transient: false,
     description: 'The operation is not possible in the current state of the resource.',
   },
+  'refused-by-kubernetes': {
+    status: 409,
+    title: 'Kubernetes has rejected the request',
+    grpcStatus: 'FAILED_PRECONDITION',
+    exitCode: 'Rejected',
+    transient: false,
+    description:
+      'Kubernetes has rejected the request, for example in admission, or because of a ResourceQuota. `detail` has its reason.',
+  },
+  'foreign-object': {
+    status: 409,
+    title: 'The object belongs to another tool',
+    grpcStatus: 'FAILED_PRECONDITION',
+    exitCode: 'Rejected',
+    transient: false,
+    description: 'An object with this name exists, but Windlass does not manage it.',
+  },
   'identifier-taken': {
     status: 409,
     title: 'The identifier is taken',

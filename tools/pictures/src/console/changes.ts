@@ -88,7 +88,11 @@ export const changeScenes: Record<string, Scene> = {
     '/me': { ...Object(defaultResponses['/me']), namespaces: [] },
   }),
   'secrets-denied': scene('/secrets', [], '', {
-    '/secrets/shop': problem(409, 'conflict', 'The cluster rejected the request: forbidden'),
+    '/secrets/shop': problem(
+      409,
+      'refused-by-kubernetes',
+      'The cluster rejected the request: forbidden',
+    ),
   }),
   'secret-create': scene('/secrets', ['New secret', ['Name of key 1', 'API KEY']]),
   'secret-edit': scene('/secrets', [

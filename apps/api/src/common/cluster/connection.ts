@@ -57,9 +57,11 @@ export function clusterFailure(error: unknown): unknown {
       return new WindlassError('not-found', 'The object is not in the cluster.', { cause: error });
     case 'permanent':
     case 'already-exists':
-      return new WindlassError('conflict', `The cluster rejected the request: ${error.message}`, {
-        cause: error,
-      });
+      return new WindlassError(
+        'refused-by-kubernetes',
+        `The cluster rejected the request: ${error.message}`,
+        { cause: error },
+      );
     case 'conflict':
     case 'gone':
     case 'transient':

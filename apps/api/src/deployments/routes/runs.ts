@@ -13,7 +13,7 @@ import { runBody, runNameSchema } from '../schemas/run.ts';
 
 const url = '/api/v1/deployments/:id/runs';
 const closed = { additionalProperties: false };
-const problems = problemResponses('not-found', 'conflict');
+const problems = problemResponses('not-found', 'conflict', 'refused-by-kubernetes');
 
 export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
   server.get(url, {
@@ -56,6 +56,7 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
         ...problemResponses(
           'not-found',
           'conflict',
+          'refused-by-kubernetes',
           'deletion-in-progress',
           'policy-violation',
           'idempotency-payload-mismatch',
