@@ -29,7 +29,11 @@ function readShop(): string {
     .replaceAll(/^ +(?:autoscale|ingress): .*\n/gm, '');
 }
 
-const apply = (file: string) => ada.pipe(file, 'apply', '-f', '-', ...inNamespace);
+/** Without the database, which the file would otherwise restore. */
+const readDeployments = () => readShop().replace(/ {2}- database:.*?(?= {2}- deployment)/s, '');
+
+const apply = (file: string, ...args: readonly string[]) =>
+  ada.pipe(file, 'apply', '-f', '-', ...args, ...inNamespace);
 /** On a busy node, the API can miss its deadline. */
 const why = (name: string) =>
   eventually(() => ada.succeed('why', name, ...inNamespace), { deadlineMs: 60_000 });
@@ -64,6 +68,15 @@ it('explains a job that has failed during the halt', async () => {
     .toContain('The job nightly failed, and its database orders has been down');
 });
 
+it('keeps the version despite --rollback-on-failure, because the database is at fault', async () => {
+  // A release would fail before the rollout starts.
+  const file = readDeployments().replace(/release: .*/, 'replicas: 2');
+  await expect(apply(file, '--rollback-on-failure')).rejects.toThrow(
+    /exited with 1.*the pods fail because of a database/s,
+  );
+  expect(await ada.succeed('export', 'web', ...inNamespace)).toContain('replicas: 2');
+});
+
 it('says nothing about the database once both have recovered', async () => {
   await ada.succeed('db', 'resume', 'orders', ...inNamespace);
   await expect.poll(() => why('web'), slowly).toContain('Healthy for');
@@ -87,10 +100,7 @@ it('names the resize that has broken the database', async () => {
 });
 
 it('leads from a failed change to the database, and not to a rollback', async () => {
-  // Without the database, whose size the file would restore.
-  const file = readShop()
-    .replace(/ {2}- database:.*?(?= {2}- deployment)/s, '')
-    .replace('[bin/migrate]', '[bin/migrate, again]');
+  const file = readDeployments().replace('[bin/migrate]', '[bin/migrate, again]');
   const output = await apply(file).catch(String);
   expect(output).toMatch(
     /and its database orders has been down.*next: windlass why database\/orders/s,
