@@ -69,12 +69,13 @@ it('explains a job that has failed during the halt', async () => {
 });
 
 it('keeps the version despite --rollback-on-failure, because the database is at fault', async () => {
-  // A release would fail before the rollout starts.
-  const file = readDeployments().replace(/release: .*/, 'replicas: 2');
+  // The change replaces the release, which would fail before the rollout starts.
+  const change = 'progressDeadlineSeconds: 30\n    terminationGracePeriodSeconds: 17';
+  const file = readDeployments().replace(/release: .*/, change);
   await expect(apply(file, '--rollback-on-failure')).rejects.toThrow(
     /exited with 1.*the pods fail because of a database/s,
   );
-  expect(await ada.succeed('export', 'web', ...inNamespace)).toContain('replicas: 2');
+  expect(await ada.succeed('export', 'web', ...inNamespace)).toContain('PeriodSeconds: 17');
 });
 
 it('says nothing about the database once both have recovered', async () => {
