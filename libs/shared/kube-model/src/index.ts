@@ -19,5 +19,11 @@ export {
   listMountedVolumeClaims,
 } from './pods.ts';
 export { parseQuantityNanos } from './quantity.ts';
-export { parseQuotaProblem, type QuotaProblem } from './quota.ts';
+export {
+  describeQuotaShortage,
+  findQuotaShortage,
+  parseQuotaProblem,
+  type QuotaAmounts,
+  type QuotaProblem,
+} from './quota.ts';
 export { secretBytesMax, secretKeyForm, secretKeyPattern, secretLabel } from './secrets.ts';

@@ -1,9 +1,15 @@
 /**
  * Predicts whether a database fits its namespace's ResourceQuotas. Kubernetes only rejects the pods
  * and volumes that the operator creates later. The operator then retries forever, and may already
- * have stopped a pod. Names: https://kubernetes.io/docs/concepts/policy/resource-quotas/
+ * have stopped a pod.
  */
-import { parseQuantityNanos, type ResourceQuota } from '@windlass/kube-model';
+import {
+  describeQuotaShortage,
+  findQuotaShortage,
+  parseQuantityNanos,
+  type QuotaAmounts,
+  type ResourceQuota,
+} from '@windlass/kube-model';
 import type { DatabaseSpec } from './types.ts';
 
 type Size = Pick<DatabaseSpec, 'replicas' | 'cpu' | 'memory' | 'storage' | 'halted'>;
@@ -23,27 +29,12 @@ export function checkResourceQuotas(
   quotas: readonly ResourceQuota[],
   growth: Growth,
 ): string | null {
-  const increases = Object.entries(computeIncreases(growth)).filter(([, more]) => more > 0n);
-  for (const { metadata, spec, status } of quotas) {
-    const hasScope = spec?.scopes !== undefined || spec?.scopeSelector !== undefined;
-    if (hasScope) continue;
-    for (const [name, more] of increases) {
-      const limit = spec?.hard?.[name];
-      const used = status?.used?.[name] ?? '0';
-      if (limit === undefined || toNanos(used) + more <= toNanos(limit)) continue;
-      return `This would exceed the ResourceQuota ${metadata.name}: it needs ${formatAmount(name, more)} more of ${name}, and ${used} of ${limit} is in use. Request less, free up room in the namespace, or ask an admin to raise the quota.`;
-    }
-  }
-  return null;
+  const shortage = findQuotaShortage(quotas, computeIncreases(growth));
+  if (shortage === null) return null;
+  return `This would exceed ${describeQuotaShortage(shortage)}. Request less, free up room in the namespace, or ask an admin to raise the quota.`;
 }
 
-/** By the names in a ResourceQuota, in billionths of their units. */
-function computeIncreases({
-  before,
-  after,
-  claimSizes,
-  storageClass,
-}: Growth): Record<string, bigint> {
+function computeIncreases({ before, after, claimSizes, storageClass }: Growth): QuotaAmounts {
   const had = sumRequests(before);
   const needed = sumRequests(after);
   const claimed = claimSizes.reduce((sum, size) => sum + toNanos(size), 0n);
@@ -81,10 +72,4 @@ function sumRequests(size: Size | null) {
 /** An adopted resource may have no request, which is an empty text. */
 function toNanos(quantity: string): bigint {
   return parseQuantityNanos(quantity) ?? 0n;
-}
-
-function formatAmount(name: string, nanos: bigint): string {
-  const unit = /(?:memory|storage)$/.test(name) ? 'Gi' : '';
-  const amount = Number(nanos) / Number(toNanos(`1${unit}`));
-  return `${Number(amount.toFixed(3))}${unit}`;
 }
