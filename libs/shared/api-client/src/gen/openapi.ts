@@ -10997,7 +10997,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -11119,7 +11119,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. deletion-in-progress: The resource is deleted or being deleted. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. deletion-in-progress: The resource is deleted or being deleted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -11227,7 +11227,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -14312,7 +14312,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. foreign-object: The object belongs to another tool. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -14400,7 +14400,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. foreign-object: The object belongs to another tool. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -14517,7 +14517,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. foreign-object: The object belongs to another tool. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -15307,7 +15307,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -15410,7 +15410,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -15518,7 +15518,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -15631,7 +15631,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: The request conflicts with the current state. */
+            /** @description conflict: The request conflicts with the current state. refused-by-kubernetes: Kubernetes has rejected the request. */
             409: {
                 headers: {
                     [name: string]: unknown;
