@@ -1,7 +1,7 @@
 /** A file that changes `readOnlyLogin` and uses that login, with a stub API. */
 import { expect, it } from 'vitest';
 import { runWindlass } from '../testing/run.ts';
-import { dryRun, type StubResponse, standIn } from '../testing/stand-in.ts';
+import { dryRun, found, type StubResponse, standIn } from '../testing/stand-in.ts';
 
 const loginMissing = dryRun({ code: 'validation-failed', field: 'env[0].database.readOnly' });
 
@@ -21,7 +21,7 @@ async function check(readOnlyLogin: boolean, ...responses: StubResponse[]) {
 }
 
 it('accepts a login that the file turns on, and still finds other problems', async () => {
-  expect((await check(true, loginMissing, dryRun())).stdout).toMatch(/web.* would be changed/);
+  expect((await check(true, loginMissing, dryRun(), found())).stdout).toMatch(/web.* would be changed/);
   const forbidden = dryRun({ code: 'policy-violation', field: 'image', message: 'is forbidden' });
   expect((await check(true, loginMissing, forbidden)).stderr).toContain('is forbidden');
 });
