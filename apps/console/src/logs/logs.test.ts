@@ -111,6 +111,9 @@ describe('following', () => {
   const pod = (name: string, restarts = 0) =>
     ({ name, containers: [{ name: 'web', state: 'running', restarts }] }) as Schemas['Pod'];
 
+  /** Not `runAllTimers`: tests share a process, so an earlier test's loop can use these timers too. */
+  const passRetries = () => vi.advanceTimersByTimeAsync(10_000);
+
   function follow(query: FollowLogsOptions, ...streams: (LogEvent | Error)[][]) {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
@@ -136,7 +139,7 @@ describe('following', () => {
     );
     for (const pods of [[pod('a'), pod('b')], [pod('a'), pod('b', 1)], [pod('a', 1)], [pod('b')]]) {
       log.observePods(pods);
-      await vi.runAllTimersAsync();
+      await passRetries();
     }
     expect(queries.map((query) => query.pod)).toEqual([undefined, 'a', undefined]);
     expect(getTexts().join('\n')).toMatch(
@@ -155,7 +158,7 @@ describe('following', () => {
       retryAfterMs: null,
     });
     const { log, queries } = follow({}, [ready('a'), broken], [closed], [finished]);
-    await vi.runAllTimersAsync();
+    await passRetries();
     expect([queries.length, log.state, log.message]).toEqual([2, 'failed', 'It is closed.']);
   });
 
@@ -168,7 +171,7 @@ describe('following', () => {
       [ready('a', 'b'), lost],
       [ready('a', 'b'), b, a, line(`a ${at(2, 'three')}`), finished],
     );
-    await vi.runAllTimersAsync();
+    await passRetries();
     expect(queries[2]?.sinceTime).toBe('2026-01-01T00:00:01.500000000Z');
     expect(getTexts()).toEqual(['a one', 'b two', 'a three']);
   });

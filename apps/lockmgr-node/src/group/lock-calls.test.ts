@@ -35,6 +35,6 @@ it('shares one poll among all calls that wait for a leader', async () => {
   const waiting = Promise.allSettled([1, 2, 3].map(() => calls.leaderAddress(context)));
   expect(vi.getTimerCount()).toBe(1);
   calls.shutDown();
-  await vi.runAllTimersAsync();
+  await vi.advanceTimersByTimeAsync(30_000);
   expect((await waiting).map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
 });

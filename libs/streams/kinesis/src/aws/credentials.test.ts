@@ -16,7 +16,7 @@ describe.each([
 
   it("is reported, and Kinesis isn't blamed", async () => {
     const key = connect(broken).getKey();
-    await vi.runAllTimersAsync();
+    await vi.advanceTimersByTimeAsync(30_000);
     expect(await key).toEqual(failure);
   });
 
@@ -63,7 +63,7 @@ it('uses credentials that arrive after the deadline', async () => {
     () => new Promise((resolve) => void setTimeout(() => resolve(issue('late')), 20_000)),
   );
   const first = getKey();
-  await vi.runAllTimersAsync();
+  await vi.advanceTimersByTimeAsync(30_000);
   expect([await first, await getKey()]).toMatchObject([{ kind: 'no-credentials' }, 'late']);
 });
 
