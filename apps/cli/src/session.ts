@@ -12,7 +12,12 @@ import { type Endpoint, formatSteps } from './text/next-steps.ts';
 import { inTermsOfCommand, type Terms } from './text/terms.ts';
 import { trackChanges } from './unconfirmed.ts';
 
-type Warning = { readonly message: string; readonly next?: readonly Schemas['NextStep'][] };
+export type Warning = {
+  readonly code?: string;
+  readonly parameters?: { readonly claim?: string };
+  readonly message: string;
+  readonly next?: readonly Schemas['NextStep'][];
+};
 
 export type Session = {
   readonly api: Api;

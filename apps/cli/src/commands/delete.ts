@@ -16,7 +16,7 @@ import {
   withPlace,
 } from './files.ts';
 import { fetchDatabase, fetchRequest } from './names.ts';
-import { mayHaveKeptData, noteVolumeClaims } from './volume-claims.ts';
+import { mayHaveKeptData, noteVolumeClaims, withoutInterimWarnings } from './volume-claims.ts';
 import { confirm } from './wait.ts';
 
 /** What happens to a document. The notes say what stays. */
@@ -36,19 +36,19 @@ export async function deleteAll(
   const databases = found.filter(({ kind }) => kind === 'database');
   const deployments = documents.flatMap(({ kind, name }) => (kind === 'deployment' ? name : []));
   for (const { name } of databases) await warnOfDependents(session, name, deployments);
-  await noteVolumeClaims(session, deployments, options.deleteData);
+  const claims = await noteVolumeClaims(session, deployments, options.deleteData);
   const data = options.deleteData ? ', and the data permanently' : ', and keep the data';
   const action = `delete ${found.map(formatDocument).join(', ')}${databases.length > 0 || options.deleteData ? data : ''}`;
   if (found.length > 0) await confirm(session, action, options.yes);
   // Even with --no-wait, a deployment whose deletion fails must keep its database.
   const wait = options.wait || databases.length > 0;
-  await session.out.printEach(
-    changeDocuments(session, found, 'deleted', ({ kind, name }) =>
-      kind === 'database'
-        ? deleteDatabase(session, name, options)
-        : deleteDeployment(session, name, { ...options, wait }),
-    ),
-  );
+  const deleteDocument = ({ kind, name }: Document) => {
+    if (kind === 'database') return deleteDatabase(session, name, options);
+    const later = deployments.slice(0, deployments.indexOf(name));
+    const quiet = withoutInterimWarnings(session, claims.get(name) ?? [], later);
+    return deleteDeployment(quiet, name, { ...options, wait });
+  };
+  await session.out.printEach(changeDocuments(session, found, 'deleted', deleteDocument));
   for (const note of steps.flatMap(({ notes }) => notes)) session.out.note(note);
 }
 

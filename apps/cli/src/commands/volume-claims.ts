@@ -1,7 +1,7 @@
 /** Before deployments are deleted, says which volume claims go with them, and which stay. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
-import type { Session } from '../session.ts';
+import type { Session, Warning } from '../session.ts';
 
 type Request = Schemas['DeploymentRequest'];
 type Claim = NonNullable<Schemas['DryRun']['volumeClaims']>[number];
@@ -9,21 +9,54 @@ type Claim = NonNullable<Schemas['DryRun']['volumeClaims']>[number];
 /** As long as the API waits for the cluster. Retries during an outage must not hold up a deletion. */
 const CHECK_DEADLINE_MS = 10_000;
 
-/** Prints one note for each volume claim, even if several of the deployments use it. */
+/**
+ * Prints one note for each volume claim, even if several of the deployments use it.
+ *
+ * @returns the claims of each deployment
+ */
 export async function noteVolumeClaims(
   session: Session,
   ids: readonly string[],
   deleteData = false,
-): Promise<void> {
+): Promise<ReadonlyMap<string, readonly Claim[]>> {
+  const claimsById = new Map<string, readonly Claim[]>();
   const notes = new Set<string>();
   for (const id of ids) {
     const claims = await listClaims(session, id);
+    claimsById.set(id, claims ?? []);
     if (claims === null)
       notes.add(`The volume claims of ${formatIdentifier(id)} could not be checked.`);
     for (const claim of claims ?? [])
       notes.add(`The volume claim ${claim.name} ${describeFate(claim, ids, deleteData)}.`);
   }
   for (const note of notes) session.out.note(note);
+  return claimsById;
+}
+
+/**
+ * A shared claim stays until its last user is deleted. Only that deletion decides its fate, so the
+ * returned session doesn't warn that an earlier one has kept it.
+ *
+ * @param claims of the deployment that is deleted now
+ * @param later the deployments that the command deletes afterwards
+ */
+export function withoutInterimWarnings(
+  session: Session,
+  claims: readonly Claim[],
+  later: readonly string[],
+): Session {
+  const laterUsers = later.map((id) => `deployment ${id}`);
+  const shared = claims.filter(({ usedBy }) => usedBy.some((user) => laterUsers.includes(user)));
+  const isInterim = ({ code, parameters }: Warning) =>
+    code === 'claim-kept' && shared.some(({ name }) => name === parameters?.claim);
+  return {
+    ...session,
+    warn: (deployment, warnings = []) =>
+      session.warn(
+        deployment,
+        warnings.filter((each) => !isInterim(each)),
+      ),
+  };
 }
 
 /** Whether a deleted deployment has left volume claims. Also true if that is unknown. */
