@@ -56,7 +56,7 @@ async function acceptAdoption(
   const rejection = holder === null ? null : objectTaken(holder);
   const owner = former !== null && { ownerId: former.userId || caller.userId };
   const creation = { identifier, namespace, spec, adopted, rejection, ...owner };
-  if (command.isDryRun) return dryRunCreation(deps, caller, creation);
+  if (command.isDryRun) return dryRunCreation(deps, command, creation);
   // A retry goes through `changeDeployment`, so both must hash the same action.
   const context = toWriteContext(command, `${Operation.Adopt} ${identifier}`, body);
   using slot = deps.waits.reserve(command);

@@ -144,7 +144,7 @@ async function planChange(
   const admitIfAbsent = (planned: SpecChange) => (isDeployed ? ok(planned) : admit(planned));
   switch (change.operation) {
     case Operation.Update: {
-      const { filled, error } = await fillVariables(deps, caller, change.body, current, tx);
+      const { filled, error } = await fillVariables(deps, { caller }, change.body, current, tx);
       if (error !== null) return fail(error);
       const patched = applyPatch(current, filled, change.validateSpec);
       return patched.ok ? admit(patched.value) : patched;

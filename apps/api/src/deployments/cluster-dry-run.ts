@@ -13,6 +13,8 @@ import {
   sendPlanned,
 } from '@windlass/deployment-cluster';
 import {
+  addEffects,
+  assumeState,
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
@@ -30,6 +32,7 @@ import {
   toIngress,
   toReleaseCommandName,
   toService,
+  writesAssumedClaim,
 } from '@windlass/deployment-model';
 import type { RevisionCode } from '@windlass/deployment-model/revision-codes';
 import { WindlassError } from '@windlass/errors';
@@ -46,7 +49,9 @@ import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { toClaimant } from '../common/http/claimant.ts';
+import { type Earlier, findEffects, nothingEarlier } from '../common/http/earlier.ts';
 import { describeLimit, type Slots } from '../common/http/slots.ts';
+import { assumeEarlier } from './assume-earlier.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];
@@ -55,6 +60,7 @@ type ClusterDryRun = Omit<DryRun, 'valid' | 'changes'>;
 type DryRunChange = Omit<DesiredChange, 'identity'> & {
   readonly identity: Omit<DeploymentIdentity, 'userLabel'>;
   readonly sources: Omit<PreflightSources, 'kube'>;
+  readonly earlier?: Earlier | undefined;
   /** The request would add no revision, so only the present state is checked. */
   readonly isUnchanged?: boolean;
 };
@@ -109,7 +115,10 @@ async function attemptDryRun(
   const change = { ...input, identity };
   const { spec } = change;
   const { appliesSpec } = operationProperties[change.operation];
-  const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
+  const { earlier = nothingEarlier } = input;
+  const effects = findEffects(earlier, identity.namespace);
+  const live = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
+  const state = assumeState(live, change, effects);
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
   const settings = state.dependents.Ingress?.length ? undefined : change.ingressSettings;
   const manifests = {
@@ -123,7 +132,7 @@ async function attemptDryRun(
   if (!identity.adopted && isOwnedByAnotherUser(state, identity))
     return { ...manifests, problems: [], diff: [] };
   const scope = { namespace: identity.namespace, deadlineMs: clusterDeadlineMs };
-  const check = createPreflight({ kube, ...input.sources }, scope);
+  const check = createPreflight(assumeEarlier({ kube, ...input.sources }, change, earlier), scope);
   if (input.isUnchanged) {
     const { warnings = [] } = state.deployment ? await check({ change, state, calls: [] }) : {};
     return { ...manifests, problems: [], diff: [], warnings: [...warnings] };
@@ -136,7 +145,7 @@ async function attemptDryRun(
   }
   const results = await Promise.all(
     plan.calls
-      .filter(({ verb }) => verb !== 'own')
+      .filter((call) => call.verb !== 'own' && !writesAssumedClaim(call, effects))
       .map((call) => (isLast ? withoutPrecondition(call) : call))
       .map((call) => dryRunCall(kube, call, state, identity)),
   );
@@ -144,12 +153,14 @@ async function attemptDryRun(
   const release = manifests.runsRelease
     ? await dryRunReleaseCommand(kube, change, state, plan.calls)
     : [];
-  const { warnings, refusals } = await check({ change, state, calls: plan.calls });
+  const proposal = { change, state, calls: plan.calls };
+  const { warnings, refusals } = await check(proposal);
   return {
     ...manifests,
     ...(warnings.length > 0 && { warnings: [...warnings] }),
     problems: [...refusals, ...denials, ...release, ...results.flatMap(({ problems }) => problems)],
     diff: results.flatMap(({ diff }) => diff),
+    effects: { ...effects, ...addEffects(effects, proposal) },
   };
 }
 

@@ -30,7 +30,7 @@ export async function completeChange(
   slot: WaitSlot | null,
   outcome: Outcome,
 ): Promise<ChangeResult> {
-  if (command.isDryRun) return dryRunChange(deps, command.caller, outcome);
+  if (command.isDryRun) return dryRunChange(deps, command, outcome);
   if (!('request' in outcome)) throw toError(outcome);
   const record = outcome.request;
   const isAccepted = outcome.kind === 'accepted';

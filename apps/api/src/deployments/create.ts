@@ -3,7 +3,6 @@ import { newUuid, shortName } from '@windlass/base';
 import { listObjectNames } from '@windlass/deployment-model';
 import type { AcceptOutcome } from '@windlass/deployment-store';
 import type { WriteContext } from '@windlass/postgres';
-import type { Caller } from '../common/http/caller.ts';
 import { type Command, toWriteContext } from '../common/use-cases/command.ts';
 import { chooseNamespace } from '../common/use-cases/names.ts';
 import { buildNamespaceContext } from '../tenancy/authorization/namespaces.ts';
@@ -26,8 +25,8 @@ export async function createDeployment(
   command: Command,
   body: CreateBody,
 ): Promise<ChangeResult> {
-  const creation = await checkCreation(deps, command.caller, body);
-  if (command.isDryRun) return dryRunCreation(deps, command.caller, creation);
+  const creation = await checkCreation(deps, command, body);
+  if (command.isDryRun) return dryRunCreation(deps, command, creation);
   const context = toWriteContext(command, 'CREATE', body);
   const { check, ...unchecked } = creation;
   const isRetry = (creation.rejection ?? check) !== undefined && (await isKeyUsed(deps, context));
@@ -52,13 +51,14 @@ async function isKeyUsed(
 
 export async function checkCreation(
   deps: DeploymentDeps,
-  caller: Caller,
+  command: Pick<Command, 'caller' | 'earlier'>,
   { identifier, namespace: inBody, ...fields }: CreateBody,
 ): Promise<Creation> {
+  const { caller } = command;
   const namespace = chooseNamespace(identifier, inBody) ?? deps.defaultNamespace;
   const replicas = fields.replicas ?? fields.autoscale?.min ?? replicasDefault;
   const withDefaults = { ...fields, replicas };
-  const { filled: spec, error } = await fillVariables(deps, caller, withDefaults, { namespace });
+  const { filled: spec, error } = await fillVariables(deps, command, withDefaults, { namespace });
   const excess = checkSize(spec);
   if (excess !== null) return { identifier, namespace, spec, rejection: excess };
   const name = shortName(identifier);

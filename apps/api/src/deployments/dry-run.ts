@@ -17,6 +17,7 @@ import { type Transaction, toQuotaHolder } from '@windlass/postgres';
 import { requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
+import type { Command } from '../common/use-cases/command.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { addressTaken, type Outcome, objectTaken, quotaExceeded, toError } from './errors.ts';
@@ -42,7 +43,7 @@ const listedKinds: readonly Outcome['kind'][] = ['rejected', 'quota-exceeded', '
 /** Sends the planned change of an existing deployment to the cluster as a dry run. */
 export async function dryRunChange(
   deps: DeploymentDeps,
-  caller: Caller,
+  { caller, earlier }: Command,
   outcome: Outcome,
 ): Promise<DryRun> {
   if (!('request' in outcome)) {
@@ -76,6 +77,7 @@ export async function dryRunChange(
     operation: input?.operation ?? Operation.Update,
     acceptedRisk: input?.acceptedRisk ?? null,
     sources: toSources(deps, caller),
+    earlier,
     isUnchanged,
     ingressSettings: deps.ingressSettings,
     isTeam: caller.teams.findTeam(namespace) !== null,
@@ -118,7 +120,7 @@ async function findRollbackTarget(
 
 export async function dryRunCreation(
   deps: DeploymentDeps,
-  caller: Caller,
+  { caller, earlier }: Command,
   { identifier, namespace, spec, ownerId, rejection, check, ...creation }: Creation,
 ): Promise<DryRun> {
   const kube = requireKube(deps.kube);
@@ -150,6 +152,7 @@ export async function dryRunCreation(
     applied: null,
     uid: null,
     sources: toSources(deps, caller),
+    earlier,
     ingressSettings: deps.ingressSettings,
     operation: adopted === null ? Operation.Create : Operation.Adopt,
   });

@@ -90,7 +90,7 @@ async function listRejections(
   caller: Caller,
   body: CreateBody,
 ): Promise<readonly FieldProblem[]> {
-  const { rejection } = await checkCreation(deps, caller, body);
+  const { rejection } = await checkCreation(deps, { caller }, body);
   const problems = rejection?.fields ?? [];
   // A viewer can't create anything here, so the other problems would mislead.
   return problems.some(({ field }) => field === 'namespace') ? [] : problems;

@@ -77,8 +77,8 @@ export async function putDeployment(
   if (updated !== null) return await completeChange(deps, command, slot, updated);
 
   checkPrecondition(command, 'deployment', null);
-  const creation = await checkCreation(deps, command.caller, { ...body, identifier });
-  if (command.isDryRun) return await dryRunCreation(deps, command.caller, creation);
+  const creation = await checkCreation(deps, command, { ...body, identifier });
+  if (command.isDryRun) return await dryRunCreation(deps, command, creation);
   if (creation.rejection !== null) throw creation.rejection;
   const created = await acceptCreation(deps, input, creation);
   if (created.kind !== 'identifier-taken')
@@ -145,7 +145,7 @@ async function reviseIfDifferent(
   deps: DeploymentDeps,
   tx: Transaction,
   locked: LockedRequest,
-  { command: { caller }, input, body }: Put,
+  { command, input, body }: Put,
   drift: DriftCheck | null,
 ): Promise<Outcome> {
   const { record, current } = locked;
@@ -153,7 +153,7 @@ async function reviseIfDifferent(
   const conflict = checkReplicas(spec);
   if (conflict !== null) return { kind: 'rejected', error: conflict };
 
-  const variables = await fillVariables(deps, caller, spec, current, tx);
+  const variables = await fillVariables(deps, command, spec, current, tx);
   const state = await readPutState(tx, locked);
   const hasDrifted = drift?.revision === record.revision && drift.hasDrifted;
   const planned = planPut(variables.filled, { ...state, hasDrifted });
@@ -166,7 +166,7 @@ async function reviseIfDifferent(
   const blocked = checkRequestState(locked, input);
   if (blocked !== null) return blocked;
   const change = settleReplicas(current, planned);
-  const error = variables.error ?? (await admitChange(deps, tx, caller, current, change));
+  const error = variables.error ?? (await admitChange(deps, tx, command.caller, current, change));
   if (error !== null) return { kind: 'rejected', error };
   return addRevision(tx, locked, input, change);
 }

@@ -3,8 +3,6 @@ import { expect, it } from 'vitest';
 import { runWindlass } from '../testing/run.ts';
 import { dryRun, found, type StubResponse, standIn } from '../testing/stand-in.ts';
 
-const loginMissing = dryRun({ code: 'validation-failed', field: 'env[0].database.readOnly' });
-
 /** @param responses to the dry runs of the deployment */
 async function check(readOnlyLogin: boolean, ...responses: StubResponse[]) {
   const operations = [{ type: 'set-access', change: { readOnlyLogin } }];
@@ -21,9 +19,9 @@ async function check(readOnlyLogin: boolean, ...responses: StubResponse[]) {
 }
 
 it('accepts a login that the file turns on, and still finds other problems', async () => {
-  expect((await check(true, loginMissing, dryRun(), found())).stdout).toMatch(/web.* would be changed/);
+  expect((await check(true, dryRun(), found())).stdout).toMatch(/web.* would be changed/);
   const forbidden = dryRun({ code: 'policy-violation', field: 'image', message: 'is forbidden' });
-  expect((await check(true, loginMissing, forbidden)).stderr).toContain('is forbidden');
+  expect((await check(true, forbidden)).stderr).toContain('is forbidden');
 });
 
 it('rejects a login that the file turns off', async () => {

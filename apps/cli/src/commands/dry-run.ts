@@ -1,4 +1,7 @@
-/** The dry runs of `apply`. The API checks one document at a time, against the current state. */
+/**
+ * The dry runs of `apply`. The API checks one document at a time, so each request says what the
+ * earlier documents would have changed. See ADR 0108.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { bodyOf, mapDatabaseVariables, type Schemas } from '@windlass/api-client';
@@ -25,13 +28,14 @@ type Problem = Schemas['DryRun']['problems'][number];
 
 /** What the documents so far would change. */
 type Earlier = {
-  readonly newDatabases: Set<string>;
+  /** What the API has returned last for each namespace. */
+  readonly effects: Map<string, Schemas['DryRunEffects']>;
+  /** Whether each new database starts empty, by its name. */
+  readonly newDatabases: Map<string, boolean>;
   /** The new values of `readOnlyLogin`, by `name.namespace`. */
   readonly readOnlyLogins: Map<string, boolean>;
   /** The addresses that their deployments have now. No two documents use the same one. */
   readonly addresses: Set<string>;
-  /** The volume claims and accounts that they create, as `KIND/NAME`. */
-  readonly objects: Set<string>;
   scalesDown: boolean;
 };
 
@@ -64,40 +68,54 @@ export async function checkFirst(
 /** Call the result once for each document, in order. */
 export function createDryRun(session: Session): (document: Document) => Promise<View> {
   const earlier: Earlier = {
-    newDatabases: new Set(),
+    effects: new Map(),
+    newDatabases: new Map(),
     readOnlyLogins: new Map(),
     addresses: new Set(),
-    objects: new Set(),
     scalesDown: false,
   };
   return (document) =>
     (document.kind === 'database' ? dryRunDatabase : dryRunDeployment)(session, document, earlier);
 }
 
+function toRequestField({ effects, newDatabases }: Earlier): Schemas['EarlierChanges'] {
+  return {
+    effects: [...effects.values()],
+    newDatabases: [...newDatabases].map(([name, isEmpty]) => ({ name, isEmpty })),
+  };
+}
+
+function keepEffects(earlier: Earlier, effects: Schemas['DryRunEffects'] | undefined): void {
+  if (effects !== undefined) earlier.effects.set(effects.namespace, effects);
+}
+
 async function dryRunDatabase(session: Session, document: Document, earlier: Earlier) {
   const { name } = document;
-  // If it is rejected, its deployments must not also report that it is missing.
-  earlier.newDatabases.add(name);
+  const body = databaseBody(document.body);
   const init = {
     params: { path: { id: name }, query: DRY_RUN },
-    body: databaseBody(document.body),
+    body: { earlier: toRequestField(earlier), ...body },
   };
-  const dryRun = await bodyOf(session.api.PUT('/api/v1/databases/{id}', init));
-  if (!('valid' in dryRun)) throw new Error('the API ignored the dry run');
+  // If it is rejected, its deployments must not also report that it is missing.
+  earlier.newDatabases.set(name, false);
+  const response = await bodyOf(session.api.PUT('/api/v1/databases/{id}', init));
+  if (!('valid' in response)) throw new Error('the API ignored the dry run');
+  const { effects, ...dryRun } = response;
   assertValid(session, dryRun);
-  await warnIfArchiveEnds(session, name, init.body);
+  keepEffects(earlier, effects);
+  await warnIfArchiveEnds(session, name, body);
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
   if (!isNew) earlier.newDatabases.delete(name);
-  const startsEmpty = dryRun.operations[0]?.type === 'create' && init.body.restore === undefined;
+  const startsEmpty = dryRun.operations[0]?.type === 'create' && body.restore === undefined;
   if (startsEmpty) {
     // Its namespace is certain, and deployments in others won't find it by its plain name.
-    const namespace = init.body.namespace ?? (await findNewNamespace(session, name));
+    const namespace = body.namespace ?? (await findNewNamespace(session, name));
     earlier.newDatabases.delete(name);
     const id = qualifyName(shortName(name), namespace);
-    earlier.newDatabases.add(id);
-    earlier.readOnlyLogins.set(id, init.body.readOnlyLogin ?? false);
+    earlier.newDatabases.set(id, true);
+    earlier.readOnlyLogins.set(id, body.readOnlyLogin ?? false);
   }
-  await noteLoginChange(session, name, init.body, earlier);
+  await noteLoginChange(session, name, body, earlier);
   const changes = [
     ...dryRun.operations.map(
       ({ type, change }) => `${type}: ${formatFields(type === 'create' ? document.body : change)}`,
@@ -128,30 +146,31 @@ async function noteLoginChange(
 async function dryRunDeployment(session: Session, { name, body }: Document, earlier: Earlier) {
   const send = async (fields: object) => {
     const query = { ...DRY_RUN, ...session.risk };
-    const init = { params: { path: { id: name }, query }, body: deploymentBody(fields) };
+    const init = {
+      params: { path: { id: name }, query },
+      body: { earlier: toRequestField(earlier), ...deploymentBody(fields) },
+    };
     const response = await bodyOf(session.api.PUT('/api/v1/deployments/{id}', init));
     if (!('valid' in response)) throw new Error('the API ignored the dry run');
     return response;
   };
   const request = await fetchRequest(session, name);
-  let dryRun = await send(body);
-  const mayUseNewDatabase = (!dryRun.valid || dryRun.warnings) && earlier.newDatabases.size > 0;
-  if (mayUseNewDatabase || earlier.readOnlyLogins.size > 0) {
-    const namespace = request?.namespace ?? (await findNewNamespace(session, name));
-    const { known, usesNewLogin } = replaceNewVariables(session, body, namespace, earlier);
-    if (!isDeepStrictEqual(known, body)) dryRun = await send(known);
-    if (usesNewLogin) dryRun = hideChanges(dryRun);
-  }
+  const known =
+    earlier.readOnlyLogins.size === 0
+      ? body
+      : replaceNewLogins(
+          session,
+          body,
+          request?.namespace ?? (await findNewNamespace(session, name)),
+          earlier,
+        );
+  const { effects, ...response } = await send(known);
+  const dryRun = isDeepStrictEqual(known, body) ? response : hideChanges(response);
+  keepEffects(earlier, effects);
   const problems = dryRun.problems.filter((each) => !isSolved(each, body, earlier));
-  const warnings = (dryRun.warnings ?? []).filter(({ field }) => !earlier.objects.has(field));
-  if (problems.length === 0) {
-    const spec = deploymentBody(body);
-    session.warn(name, [...warnings, ...suggestProbe(spec)]);
-    const creates = (kind: string) => dryRun.diff.some(({ object }) => object === kind);
-    for (const claim of creates('PersistentVolumeClaim') ? (spec.volumeClaims ?? []) : [])
-      earlier.objects.add(`PersistentVolumeClaim/${claim.name}`);
-    if (creates('ServiceAccount')) earlier.objects.add(`ServiceAccount/${spec.serviceAccountName}`);
-  }
+  const { warnings = [] } = dryRun;
+  if (problems.length === 0)
+    session.warn(name, [...warnings, ...suggestProbe(deploymentBody(body))]);
   for (const address of listAddresses(request?.spec.ingress)) earlier.addresses.add(address);
   earlier.scalesDown ||= dryRun.changes.some(
     ({ field, before, after }) => countsReplicas(field) && Number(after) < Number(before),
@@ -166,19 +185,18 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
 }
 
 /**
- * The API can't fill in variables from a database or a login that the dry run hasn't created. For a
- * login, the owner's stands in, so that the other checks still see the same database.
+ * The API can't fill in variables from a read-only login that an existing database doesn't have yet.
+ * The owner's login stands in, so that the other checks still see the same database.
  *
  * @throws Failure if a variable needs a read-only login that the earlier documents leave off
  */
-function replaceNewVariables(
+function replaceNewLogins(
   session: Session,
   body: Document['body'],
   namespace: string,
   earlier: Earlier,
-) {
+): Document['body'] {
   const problems: Problem[] = [];
-  let usesNewLogin = false;
   const known = mapDatabaseVariables(body, (variable, database) => {
     const ids = [database, `${database}.${namespace}`];
     const { readOnly, ...reference } = isObject(variable['database']) ? variable['database'] : {};
@@ -187,22 +205,17 @@ function replaceNewVariables(
       const message = `has ${String(variable['name'])} with readOnly, which needs readOnlyLogin: true in the database ${database}`;
       problems.push({ code: 'validation-failed', field: 'env', message });
     }
-    if (ids.some((id) => earlier.newDatabases.has(id)))
-      return { name: variable['name'], value: `(from the new database ${shortName(database)})` };
-    if (!logins.includes(true)) return variable;
-    usesNewLogin = true;
-    return { ...variable, database: reference };
+    const isNewDatabase = ids.some((id) => earlier.newDatabases.has(id));
+    const isNewLogin = logins.includes(true) && !isNewDatabase;
+    return isNewLogin ? { ...variable, database: reference } : variable;
   });
   assertValid(session, { problems });
-  return { known, usesNewLogin };
+  return known;
 }
 
-/** They would show the owner's Secret, which the deployment never gets. Later documents need the new objects. */
+/** They would show the owner's Secret, which the deployment never gets. */
 function hideChanges(dryRun: Schemas['DryRun']): Schemas['DryRun'] {
-  const diff = dryRun.diff.filter(
-    ({ object }) => object === 'PersistentVolumeClaim' || object === 'ServiceAccount',
-  );
-  return { ...dryRun, valid: false, changes: [], diff };
+  return { ...dryRun, valid: false, changes: [], diff: [] };
 }
 
 /** Where the API creates a resource with this identifier. */
@@ -229,9 +242,8 @@ function countsReplicas(field: string | null): boolean {
   return field === 'replicas' || field === 'autoscale.max';
 }
 
-/** An earlier deployment can create an object, or give up its address or a part of the quota. */
+/** An earlier deployment can give up its address or a part of the quota. */
 function isSolved({ code, field }: Problem, body: Document['body'], earlier: Earlier): boolean {
-  if (code === 'unsafe-change') return earlier.objects.has(field ?? '');
   if (code === 'quota-exceeded') return countsReplicas(field) && earlier.scalesDown;
   const index =
     field === 'ingress.host' ? -1 : /^ingress\.aliases\[(\d+)\]$/.exec(field ?? '')?.[1];

@@ -42,6 +42,8 @@ export type PreflightSources = {
     identifier: string,
     request: string,
   ) => Promise<readonly Warning[]>;
+  /** Only for a dry run: adds what the earlier documents of a file would change. */
+  readonly assume?: (surroundings: Surroundings) => Surroundings;
 };
 
 const noFindings: Preflight = { refusals: [], warnings: [], lasting: [] };
@@ -64,11 +66,14 @@ export function createPreflight(
     if (isRemoval) return noFindings;
     const refusals = checkBackupSecret(proposal, sources.backupSecret);
     if (refusals.length > 0) return { ...noFindings, refusals };
-    const verdict = appliesSpec
-      ? preflight(proposal, await readSurroundings(sources, cluster, proposal))
-      : noFindings;
+    const verdict = appliesSpec ? await judge(sources, cluster, proposal) : noFindings;
     return addReservedUses(verdict, proposal, await findReserved(sources, cluster, proposal));
   };
+}
+
+async function judge(sources: PreflightSources, cluster: ClusterReader, proposal: Proposal) {
+  const surroundings = await readSurroundings(sources, cluster, proposal);
+  return preflight(proposal, sources.assume?.(surroundings) ?? surroundings);
 }
 
 async function findReserved(sources: PreflightSources, cluster: ClusterReader, proposal: Proposal) {

@@ -1,6 +1,7 @@
 /** The problems that a dry run lists, for deployments and databases. */
 import type { WindlassError } from '@windlass/errors';
 import { type Static, Type } from 'typebox';
+import { effectsProperty } from './earlier.ts';
 import { nextSteps } from './schemas/diagnosis.ts';
 import { nullableText } from './schemas/primitives.ts';
 
@@ -19,6 +20,7 @@ export const dryRunProperties = {
     description: 'True if the same request without dryRun would be accepted.',
   }),
   problems: Type.Array(problemSchema),
+  effects: effectsProperty,
 };
 
 export function toDryRunProblems({

@@ -5,6 +5,7 @@ import { WindlassError } from '@windlass/errors';
 import type { WriteContext } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
+import type { Earlier } from '../http/earlier.ts';
 
 export type Command = {
   readonly caller: Caller;
@@ -12,6 +13,8 @@ export type Command = {
   readonly idempotencyKey: string | null;
   readonly precondition: Precondition;
   readonly isDryRun: boolean;
+  /** Only in the dry run of a PUT. */
+  readonly earlier?: Earlier | undefined;
   /** Only for deployments: overrides a refusal of the preflight check. */
   readonly acceptedRisk?: string | undefined;
   /** Null if the client doesn't wait, and in a dry run. */

@@ -1,7 +1,7 @@
 /** POST /api/v1/databases, PUT /api/v1/databases/:id */
 
 import type { ApiServer } from '../../common/http/api-server.ts';
-import { parseCommand } from '../../common/http/parse-command.ts';
+import { parseCommand, parsePut } from '../../common/http/parse-command.ts';
 import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../common/http/schemas/responses.ts';
 import { keepNamespace } from '../../common/http/target.ts';
@@ -106,9 +106,8 @@ export function createDatabaseRoutes(server: ApiServer, deps: DatabaseDeps): voi
       },
     },
     handler: async (request, reply) => {
-      const command = parseCommand(request, reply);
-      const body = { ...keepNamespace(request.params.id, request), name: request.target.name };
-      const result = await putDatabase(deps, command, body);
+      const { command, body } = parsePut(request, reply, keepNamespace(request.params.id, request));
+      const result = await putDatabase(deps, command, { ...body, name: request.target.name });
       return 'database' in result ? sendPut(reply, result) : reply.send(result);
     },
   });

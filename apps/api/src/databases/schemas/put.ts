@@ -2,6 +2,7 @@
 import { OperationType } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
 import { dryRunProperties } from '../../common/http/dry-run.ts';
+import { type Earlier, earlierProperty } from '../../common/http/earlier.ts';
 import { oneOf, reference } from '../../common/http/schemas/primitives.ts';
 import { type CreateDatabaseBody, createDatabaseSchema, type Database } from './database.ts';
 import { databaseNameSchema } from './fields.ts';
@@ -24,17 +25,22 @@ const { name: _name, ...withoutName } = createDatabaseSchema.properties;
 /** Without an `$id`, so that a route can compile it. */
 export const adoptedSpecSchema = Type.Object(withoutName);
 
-export const putDatabaseSchema = Type.Object(withoutName, {
-  $id: 'PutDatabase',
-  additionalProperties: false,
-  description:
-    'The desired state of a database. Omitted fields keep their value; a new database gets the defaults.',
-  examples: [
-    { engine: 'postgres' },
-    { engine: 'postgres', version: '17', replicas: 3, storage: '20Gi', deletionProtection: true },
-  ],
-});
-export const putDatabaseReference = reference<Omit<CreateDatabaseBody, 'name'>>('PutDatabase');
+export const putDatabaseSchema = Type.Object(
+  { ...withoutName, earlier: earlierProperty },
+  {
+    $id: 'PutDatabase',
+    additionalProperties: false,
+    description:
+      'The desired state of a database. Omitted fields keep their value; a new database gets the defaults.',
+    examples: [
+      { engine: 'postgres' },
+      { engine: 'postgres', version: '17', replicas: 3, storage: '20Gi', deletionProtection: true },
+    ],
+  },
+);
+export const putDatabaseReference = reference<
+  Omit<CreateDatabaseBody, 'name'> & { readonly earlier?: Earlier }
+>('PutDatabase');
 
 export const acceptedPutSchema = Type.Object(
   {

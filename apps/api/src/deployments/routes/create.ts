@@ -1,7 +1,7 @@
 /** Creates a deployment. A PUT also updates one that exists. */
 
 import type { ApiServer } from '../../common/http/api-server.ts';
-import { parseCommand } from '../../common/http/parse-command.ts';
+import { parseCommand, parsePut } from '../../common/http/parse-command.ts';
 import { createHeaders, putHeaders } from '../../common/http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../common/http/schemas/responses.ts';
 import { keepNamespace } from '../../common/http/target.ts';
@@ -86,8 +86,7 @@ export function createDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
       },
     },
     handler: async (request, reply) => {
-      const command = parseCommand(request, reply);
-      const body = keepNamespace(request.params.id, request);
+      const { command, body } = parsePut(request, reply, keepNamespace(request.params.id, request));
       return sendResult(reply, await putDeployment(deps, command, request.target.name, body));
     },
   });

@@ -10,6 +10,7 @@ import { isRejection, revisionCodes } from '@windlass/deployment-model/revision-
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
 import type { CallerTeams } from '../../common/http/caller.ts';
+import { type Earlier, earlierProperty } from '../../common/http/earlier.ts';
 import { pageSchema } from '../../common/http/page.ts';
 import { nextSteps } from '../../common/http/schemas/diagnosis.ts';
 import { namespaceSchema } from '../../common/http/schemas/parameters.ts';
@@ -70,14 +71,16 @@ export const putBodySchema = {
   type: 'object',
   additionalProperties: false,
   required: ['image'],
-  properties: { namespace: namespaceSchema, ...specProperties },
+  properties: { namespace: namespaceSchema, ...specProperties, earlier: earlierProperty },
   description:
     'The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica, or `autoscale.min`.',
   examples: [{ image: 'nginx:1.27', replicas: 2 }],
   'x-verbatim': true,
 };
 
-export const putBodyReference = reference<PutBody>('PutDeploymentRequest');
+export const putBodyReference = reference<PutBody & { readonly earlier?: Earlier }>(
+  'PutDeploymentRequest',
+);
 
 export type PatchBody = Readonly<Record<string, unknown>>;
 const patchBodySchema = Type.Unsafe<PatchBody>({

@@ -6,7 +6,10 @@ import { podSchemas } from '../../deployments/schemas/pod.ts';
 import { identifierSchema, putBodySchema } from '../../deployments/schemas/request.ts';
 import { files } from '../../deployments/schemas/spec.ts';
 
-type Body = { readonly properties: object; readonly required?: readonly string[] };
+type Body = {
+  readonly properties: Readonly<Record<string, unknown>>;
+  readonly required?: readonly string[];
+};
 
 const documents = [{ $ref: 'deployment#' }, { $ref: 'database#' }];
 
@@ -51,11 +54,13 @@ export function formatFileSchema(): string {
 }
 
 function toDocumentSchema(kind: string, name: object, { properties, required = [] }: Body) {
+  // The command line adds it to dry runs.
+  const { earlier: _earlier, ...fields } = properties;
   return {
     type: 'object',
     additionalProperties: false,
     required: [kind, ...required],
-    properties: { [kind]: name, ...properties },
+    properties: { [kind]: name, ...fields },
   };
 }
 

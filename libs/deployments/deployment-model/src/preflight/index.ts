@@ -1,6 +1,13 @@
 /** Checks a change against what runs, and what it refers to. Pure. Start with preflight.ts. */
 export { checkBackupSecret } from './backup-secret.ts';
 export { toUsageAfter } from './comparison.ts';
+export {
+  addEffects,
+  assumeState,
+  assumeSurroundings,
+  type Effects,
+  writesAssumedClaim,
+} from './effects.ts';
 export { preflight } from './preflight.ts';
 export { addReservedUses, keepsPods, toPodAfter } from './reserved-uses.ts';
 export { listUnknownTargets } from './rules/ports.ts';

@@ -13,6 +13,7 @@ export {
   listUrlSecrets,
   listVariables,
   restoreDatabases,
+  toNewDatabaseValue,
   type VariableUser,
 } from './database-variables.ts';
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';

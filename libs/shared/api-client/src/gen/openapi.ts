@@ -2575,6 +2575,7 @@ export interface components {
                 /** @description Seconds until the command is stopped; one hour by default. */
                 timeoutSeconds?: number;
             }[];
+            earlier?: components["schemas"]["EarlierChanges"];
         };
         /**
          * @description A JSON merge patch (RFC 7396) of the spec: null removes a field, and lists are replaced as a whole. You can repeat identifier and namespace, but not change them.
@@ -3811,6 +3812,56 @@ export interface components {
                 issuerNote: string | null;
             };
         };
+        /** @description What changes would leave in one namespace. */
+        DryRunEffects: {
+            /** @description The namespace. */
+            namespace: string;
+            /** @description The volume claims that would be created or changed. */
+            claims: {
+                /** @description Its name. */
+                name: string;
+                /** @description Such as 10Gi. */
+                size: string;
+                /** @description Its class. */
+                storageClassName?: string;
+                /**
+                 * @description Its access mode.
+                 * @enum {string}
+                 */
+                accessMode?: "ReadWriteOnce" | "ReadWriteMany";
+                /** @description Whether it would be created. */
+                isNew: boolean;
+            }[];
+            /** @description The accounts that would be created. */
+            serviceAccounts: string[];
+            /** @description The changed Deployments with claims. */
+            claimUsers: {
+                /** @description The name of a Deployment. */
+                name: string;
+                isRunning: boolean;
+                /** @description The claims that it would mount. */
+                claims: string[];
+            }[];
+            /** @description The use of the ResourceQuotas. */
+            quotaIncreases: {
+                /** @description As in a ResourceQuota, such as `requests.memory`. */
+                resource: string;
+                /** @description In billionths of its unit. Negative if room would be freed. */
+                nanos: string;
+            }[];
+        };
+        /** @description Only with dryRun: the changes that would be made before this one. The dry run assumes that they have been made. */
+        EarlierChanges: {
+            /** @description The last `effects` of each namespace. */
+            effects: components["schemas"]["DryRunEffects"][];
+            /** @description The databases that would be created. */
+            newDatabases: {
+                /** @description As a variable would name it, or with its namespace. */
+                name: string;
+                /** @description False if it is restored, or has kept data. */
+                isEmpty: boolean;
+            }[];
+        };
         /** @description The result of a dry run. Nothing was changed. */
         DryRun: {
             /** @description True if the same request without dryRun would be accepted. */
@@ -3829,6 +3880,7 @@ export interface components {
                  */
                 risk?: "outage" | "data-loss" | "data-swap" | "host-swap";
             }[];
+            effects?: components["schemas"]["DryRunEffects"];
             /** @description What would change in the spec. */
             changes: {
                 /** @description Such as `image` or `env.DB_URL`. */
@@ -6083,6 +6135,7 @@ export interface components {
                 store?: string;
                 archive?: string;
             };
+            earlier?: components["schemas"]["EarlierChanges"];
         };
         /** @description The database, and its operations in order. */
         DatabaseWithOperations: {
@@ -6103,6 +6156,7 @@ export interface components {
                 /** @description What you can do next, in the recommended order. */
                 next?: components["schemas"]["NextStep"][];
             }[];
+            effects?: components["schemas"]["DryRunEffects"];
             /** @description The operations that would be added, in order. */
             operations: {
                 /**

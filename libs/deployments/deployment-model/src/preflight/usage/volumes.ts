@@ -79,14 +79,17 @@ export function toClaimUsers(deployments: readonly Deployment[]): ClaimUsers {
   const usersByClaim = new Map<string, ClaimUser[]>();
   for (const deployment of deployments) {
     const { metadata, spec } = deployment;
-    const claims = listMountLinks({ deployment }).flatMap(({ store }) => store ?? []);
-    for (const claim of new Set(claims)) {
+    for (const claim of listMountedClaims(deployment)) {
       const users = usersByClaim.get(claim) ?? [];
       users.push({ name: metadata.name ?? '', isRunning: spec?.replicas !== 0 });
       usersByClaim.set(claim, users);
     }
   }
   return usersByClaim;
+}
+
+export function listMountedClaims(deployment: Deployment): string[] {
+  return [...new Set(listMountLinks({ deployment }).flatMap(({ store }) => store ?? []))];
 }
 
 function listOtherUsers(claim: string, { deployment }: Version, { claimUsers }: Surroundings) {

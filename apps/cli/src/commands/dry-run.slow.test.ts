@@ -1,0 +1,122 @@
+/** Each document of a file is judged against the state that the earlier ones leave. */
+import {
+  eventually,
+  type KubeRequester,
+  kubeRequester,
+  testKubernetes,
+  testNats,
+  testPostgres,
+} from '@windlass/testkit';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startPod } from '../testing/pod.ts';
+import { runWindlass } from '../testing/run.ts';
+import { startWebhook } from '../testing/search/admission.ts';
+
+const cleanups = new AsyncDisposableStack();
+let kube: KubeRequester;
+let [url, namespace] = ['', ''];
+
+beforeAll(async () => {
+  const servers = await Promise.all([testPostgres(), testNats(), testKubernetes({ kubedb: true })]);
+  for (const { drop } of servers) cleanups.defer(drop);
+  const [database, nats, cluster] = servers;
+  namespace = cluster.namespace;
+  kube = cleanups.adopt(kubeRequester(cluster.kubeconfigPath), ({ close }) => close());
+  const labels = { 'windlass.dev/team': namespace };
+  await send('PATCH', '', { metadata: { labels, annotations: { 'windlass.dev/users': 'ada' } } });
+  // It lets simulated pods start without their claims.
+  cleanups.defer(await startWebhook(kube, namespace, new Map()));
+  const classes = '/apis/storage.k8s.io/v1/storageclasses';
+  await kube.send('POST', classes, { metadata: { name: namespace }, provisioner: 'example.com/a' });
+  cleanups.defer(async () => void (await kube.send('DELETE', `${classes}/${namespace}`)));
+  const settings = { KUBECONFIG: cluster.kubeconfigPath, RATE_LIMIT_MAX: '0' };
+  ({ url } = cleanups.adopt(await startPod(database, nats, settings), ({ stop }) => stop()));
+  await eventually(async () => (await run('apply --dry-run', app('first'))).startsWith('0 '));
+});
+
+afterAll(() => cleanups.disposeAsync());
+
+/** Runs a command with a file. Returns the exit code, followed by all output. */
+async function run(line: string, ...items: object[]) {
+  const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada', WINDLASS_NAMESPACE: namespace };
+  const result = await runWindlass(`${line} -f -`, env, JSON.stringify({ items }));
+  return `${result.code} ${result.stdout}${result.stderr}`;
+}
+
+function send(method: string, path: string, body?: object) {
+  return kube.send(method, `/api/v1/namespaces/${namespace}${path}`, body);
+}
+
+async function hasClaim(name: string) {
+  return (await send('GET', `/persistentvolumeclaims/${name}`)).status === 200;
+}
+
+function app(deployment: string, ...parts: object[]): object {
+  const base = {
+    image: 'shop:1',
+    strategy: { type: 'Recreate' },
+    labels: { volumes: 'simulated' },
+  };
+  return Object.assign({ deployment }, base, ...parts);
+}
+
+const mounts = (claimName: string) => ({
+  volumes: [{ name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName } }],
+});
+
+const declares = (name: string, more = {}) => ({
+  ...mounts(name),
+  volumeClaims: [{ name, size: '1Gi', storageClassName: namespace, ...more }],
+});
+
+const shareable = { accessMode: 'ReadWriteMany' };
+const silent = /^0 (?!.*warning)/s;
+
+it('warns that two new deployments share a new ReadWriteOnce claim', async () => {
+  const warning =
+    /^0 .*warning: deployment b: .* ReadWriteOnce, but the deployment a mounts it too/s;
+  for (const second of [mounts('once'), declares('once')]) {
+    const output = await run('apply --dry-run', app('a', declares('once')), app('b', second));
+    expect(output).toMatch(warning);
+    expect(output.match(/warning/g)).toHaveLength(1);
+  }
+  const shared = declares('once', shareable);
+  expect(await run('apply --dry-run', app('a', shared), app('b', shared))).toMatch(silent);
+});
+
+it('changes nothing if two documents disagree about a new claim', async () => {
+  const file = [app('a', declares('odd')), app('b', declares('odd', shareable))];
+  expect(await run('apply', ...file)).toMatch(/^3 .*accessMode must be ReadWriteOnce/s);
+  expect(await hasClaim('odd')).toBe(false);
+});
+
+it('lets a claim pass from one deployment to the next', async () => {
+  expect(await run('apply', app('giver', declares('baton')))).toMatch(silent);
+  const stopped = app('giver', declares('baton'), { replicas: 0 });
+  expect(await run('apply --dry-run', stopped, app('taker', mounts('baton')))).toMatch(silent);
+  expect(await run('apply --dry-run', app('taker', mounts('baton')))).toContain('mounts it too');
+});
+
+it('knows the service account that an earlier document creates', async () => {
+  const account = { serviceAccountName: 'robot' };
+  const file = [app('a', account, { createServiceAccount: true }), app('b', account)];
+  expect(await run('apply --dry-run', ...file)).toMatch(silent);
+});
+
+it('only says that a shared claim was not deleted if it stays', async () => {
+  const file = ['c', 'd', 'e'].map((name) => app(name, declares('photos', shareable)));
+  expect(await run('apply', ...file)).toMatch(silent);
+  const remove = 'delete --delete-data --yes';
+  expect(await run(remove, ...file.slice(2))).toMatch(/^0 .*photos was not deleted/s);
+  expect(await run(remove, ...file.slice(0, 2))).toMatch(silent);
+  expect(await hasClaim('photos')).toBe(false);
+});
+
+it('rejects `earlier` in a real change', async () => {
+  const response = await fetch(`${url}/api/v1/deployments/eager.${namespace}`, {
+    method: 'PUT',
+    headers: { 'x-user-id': 'ada', 'content-type': 'application/json' },
+    body: JSON.stringify({ image: 'shop:1', earlier: { effects: [], newDatabases: [] } }),
+  });
+  expect(await response.json()).toMatchObject({ status: 400, errors: [{ field: 'earlier' }] });
+});
