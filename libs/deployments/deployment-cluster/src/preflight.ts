@@ -8,6 +8,7 @@ import {
   type Issuance,
   keepsPods,
   listUnknownTargets,
+  listVolumeClaimNames,
   type ObjectName,
   operationProperties,
   type Preflight,
@@ -100,9 +101,7 @@ async function readSurroundings(
 
   // The Secrets of a database are only read if Windlass has no record of it.
   const usage = draft.databases.length > 0 ? toUsageAfter(proposal, records) : draft;
-  const claims = usage.claims.map(
-    ({ name }): ObjectName => ({ kind: 'PersistentVolumeClaim', name }),
-  );
+  const claims = listClaimsToRead(proposal, usage);
   const tlsSecrets = usage.certificates.map(
     ({ secretName }): ObjectName => ({ kind: 'Secret', name: secretName }),
   );
@@ -112,6 +111,19 @@ async function readSurroundings(
   const usesStorage = claims.length > 0 || usage.volumeRequests.length > 0;
   const known = { ...records, objects, issuances };
   return usesStorage ? addStorage(cluster, proposal, known) : known;
+}
+
+/** If the pods get a new store, it matters whether their present claims can have data. */
+function listClaimsToRead({ state }: Proposal, usage: Usage): ObjectName[] {
+  const present = usesNewStore(usage)
+    ? listVolumeClaimNames(state.deployment?.spec?.template ?? {})
+    : [];
+  const names = new Set([...usage.claims.map(({ name }) => name), ...present]);
+  return [...names].map((name) => ({ kind: 'PersistentVolumeClaim', name }));
+}
+
+function usesNewStore({ mounts, variables }: Usage): boolean {
+  return [...mounts, ...variables].some(({ state }) => state === 'new');
 }
 
 /** A certificate that is valid or unknown causes no warning, and so needs no request. */
@@ -131,11 +143,12 @@ async function readRecords(sources: PreflightSources, { change, calls }: Proposa
   const { identifier, namespace, requestId } = change.identity;
   const writesIngress = calls.some(({ kind }) => kind === 'Ingress');
   const isRollback = readRestored(change.patch) !== undefined;
+  const mayLeaveData = isRollback || (change.applied !== null && usesNewStore(usage));
   const hasUnknownTarget = listUnknownTargets(usage.ports).length > 0;
   return {
     databases: await readDatabaseStates(sources, usage, namespace),
     allowedHosts: writesIngress ? await sources.findAllowedHosts(namespace) : undefined,
-    healthySpec: isRollback ? await sources.findHealthySpec(requestId) : null,
+    healthySpec: mayLeaveData ? await sources.findHealthySpec(requestId) : null,
     reported: hasUnknownTarget ? await sources.readLastingWarnings(identifier, requestId) : [],
   };
 }

@@ -1,4 +1,5 @@
 /** All that a rule gets to see. It contains no spec, so a rule can't depend on a spelling. */
+import type { NextStep } from '@windlass/base';
 import type { Ingress } from '@windlass/kube-model';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { type DeploymentSpec, toDeployment } from '../spec/index.ts';
@@ -13,7 +14,7 @@ export type Comparison = {
   /** Empty for a new deployment. */
   readonly before: Usage;
   readonly after: Usage;
-  /** When the pods were last healthy. Empty if they never were, or if this is no rollback. */
+  /** When the pods were last healthy. Empty if they never were, or if no rule needs it. */
   readonly lastHealthy: Usage;
   readonly isRollback: boolean;
   /** Whether the ready pods stop before a new one is ready. */
@@ -23,7 +24,13 @@ export type Comparison = {
 } & Pick<Surroundings, 'allowedHosts' | 'reported' | 'nowMs'>;
 
 /** With a risk, the change is refused unless it accepts that risk. */
-export type Finding = Warning & { readonly risk?: Risk | undefined };
+export type Finding = Warning & {
+  readonly risk?: Risk | undefined;
+  /** Only for the refusal. It replaces the usual explanation of the risk. */
+  readonly advice?: Advice;
+};
+
+export type Advice = { readonly text: string; readonly next?: NextStep[] };
 
 export function toComparison(proposal: Proposal, surroundings: Surroundings): Comparison {
   const { change, state, calls } = proposal;

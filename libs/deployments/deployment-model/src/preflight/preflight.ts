@@ -27,7 +27,8 @@ const warningsMax = 20;
 const explanations: Readonly<Record<Risk, string>> = {
   outage: 'This change would stop all ready pods before new ones can start.',
   'data-loss': 'To keep the data, restore the claim first.',
-  'data-swap': 'To keep the current data, deploy the earlier image instead.',
+  'data-swap':
+    'To keep the data, keep using the old one, or fill the new one before you switch to it.',
   'host-swap':
     'If this is another application, give its deployment another name. To keep a host, list it in ingress.aliases.',
 };
@@ -60,10 +61,16 @@ function refuseRisks(findings: readonly Finding[], { change }: Proposal): Refusa
 
   const found = risks.filter((risk) => findings.some((each) => each.risk === risk));
   const override = `You can accept the risk (in the API, acceptRisk=${found.join(',')}).`;
-  return withoutRepeats(findings).flatMap(({ field, message, risk }) => {
+  return withoutRepeats(findings).flatMap(({ field, message, risk, advice }) => {
     if (risk === undefined || accepted.includes(risk)) return [];
-    const explained = `${message} ${explanations[risk]} ${override}`;
-    return { code: 'unsafe-change', risk, field, message: explained };
+    const explained = `${message} ${advice?.text ?? explanations[risk]} ${override}`;
+    return {
+      code: 'unsafe-change',
+      risk,
+      field,
+      message: explained,
+      ...(advice?.next && { next: advice.next }),
+    };
   });
 }
 
@@ -74,7 +81,7 @@ function toWarnings(findings: readonly Finding[]): Warning[] {
 function toLasting(findings: readonly Finding[]): Warning[] {
   return withoutRepeats(findings)
     .slice(0, warningsMax)
-    .map(({ risk: _risk, ...warning }) => warning);
+    .map(({ risk: _risk, advice: _advice, ...warning }) => warning);
 }
 
 /** Several variables or containers can have the same problem. */

@@ -57,6 +57,11 @@ export type Surroundings = {
   readonly objects?: ReadonlyMap<string, Referenced | null | undefined>;
   /** By the ID that `toDatabaseId` returns. */
   readonly databases?: ReadonlyMap<string, DatabaseState>;
+  /**
+   * What earlier documents of the same file create without data: `PersistentVolumeClaim/NAME`, or
+   * `Database/ID` with the ID that `toDatabaseId` returns.
+   */
+  readonly newStores?: ReadonlySet<string> | undefined;
   /** By the name of the Secret. */
   readonly issuances?: ReadonlyMap<string, Issuance | undefined>;
   readonly claimUsers?: ClaimUsers | undefined;

@@ -1,6 +1,7 @@
 /** Whether the pods keep their data: the same volume claims, and the same databases. */
 import type { Comparison, Finding } from '../comparison.ts';
 import type { Link } from '../usage/links.ts';
+import type { StoreLink, StoreState } from '../usage/stores.ts';
 import type { Usage } from '../usage/usage.ts';
 
 type Kind = 'claim' | 'database';
@@ -9,6 +10,9 @@ type Swap = {
   /** The claim or the database. Null: other storage. */
   readonly from: string | null;
   readonly to: string | null;
+  /** Null for other storage. */
+  readonly fromState: StoreState | null;
+  readonly toState: StoreState | null;
   /** The new spec names the other data, so its author knows of the swap. */
   readonly isExplicit: boolean;
 };
@@ -21,30 +25,61 @@ export function findDatabaseSwaps(comparison: Comparison): Finding[] {
   return judgeSwaps(comparison, 'database', listDatabaseSwaps);
 }
 
-/** Nobody writes the spec of a rollback, so each of its swaps can be a surprise. */
 function judgeSwaps(
-  { before, after, lastHealthy, isRollback }: Comparison,
+  comparison: Comparison,
   kind: Kind,
   listSwaps: (from: Usage, to: Usage) => Swap[],
 ): Finding[] {
-  const surprises = listSwaps(before, after).filter(({ isExplicit }) => isRollback || !isExplicit);
-  const leavesUsedData = isRollback && listSwaps(lastHealthy, after).length > 0;
-  return surprises.map(({ from, to }) => ({
+  const { before, after, lastHealthy, isRollback } = comparison;
+  const swaps = listSwaps(before, after);
+  const sinceHealthy = listSwaps(lastHealthy, after);
+  if (!isRollback) return judgeChange(kind, swaps, sinceHealthy);
+
+  // Nobody writes the spec of a rollback, so each of its swaps can be a surprise.
+  const leavesUsedData = sinceHealthy.length > 0;
+  return swaps.map((swap) => ({
+    ...toFinding(kind, swap),
+    risk: leavesUsedData ? 'data-swap' : undefined,
+    advice: { text: 'To keep the current data, deploy the earlier image instead.' },
+  }));
+}
+
+/**
+ * Whoever renames a store throughout a file may expect its data to follow. After a failed rollout,
+ * the store in use can still be that of the last healthy pods.
+ */
+function judgeChange(kind: Kind, swaps: readonly Swap[], sinceHealthy: readonly Swap[]): Finding[] {
+  const leavingData = [
+    ...swaps.filter(({ fromState }) => fromState === 'present'),
+    ...sinceHealthy.filter(({ fromState }) => fromState !== null),
+  ];
+  const emptying = leavingData.filter(({ toState }) => toState === 'new');
+  const surprises = swaps.filter(({ isExplicit }) => !isExplicit);
+  // Of two findings about the same swap, the later one counts.
+  return [
+    ...surprises.map((swap) => toFinding(kind, swap)),
+    ...emptying.map((swap): Finding => ({ ...toFinding(kind, swap), risk: 'data-swap' })),
+  ];
+}
+
+function toFinding(kind: Kind, { from, to, toState }: Swap): Finding {
+  const problem = toState === 'new' ? 'is new and empty' : 'may lack the current data';
+  return {
     code: 'data-swapped',
     field: kind === 'claim' ? 'volumes' : 'env',
     parameters: { from, to },
-    message: `This change switches from ${describe(kind, from)} to ${describeSuccessor(kind, from, to)}, which may lack the current data.`,
-    risk: leavesUsedData ? 'data-swap' : undefined,
-  }));
+    message: `This change switches from ${describe(kind, from)} to ${describeSuccessor(kind, from, to)}, which ${problem}.`,
+  };
 }
 
 /** Without its mount, the application writes to the container's own disk. That is a swap too. */
 function listClaimSwaps({ mounts: before }: Usage, { mounts: after }: Usage): Swap[] {
   return before.flatMap((old) => {
-    const { dataId = null, store = null } = findSuccessor(old, before, after) ?? {};
+    const next = findSuccessor(old, before, after);
+    const { dataId = null, store = null } = next ?? {};
     if (dataId === old.dataId) return [];
     const isExplicit = store !== null && store !== old.store;
-    return { from: old.dataId, to: dataId, isExplicit };
+    return { from: old.dataId, to: dataId, isExplicit, ...toStates(old, next) };
   });
 }
 
@@ -59,16 +94,20 @@ function listDatabaseSwaps({ variables: before }: Usage, { variables: after }: U
     if (!isSwap) return [];
 
     const isNamesake = next.store === old.store;
-    return { from: old.store, to: next.store, isExplicit: !isNamesake };
+    return { from: old.store, to: next.store, isExplicit: !isNamesake, ...toStates(old, next) };
   });
+}
+
+function toStates(old: StoreLink, next: StoreLink | undefined) {
+  return { fromState: old.store ? old.state : null, toState: next?.store ? next.state : null };
 }
 
 /** The link in the same place. If the place is gone: one to the same data, or else to new data. */
 function findSuccessor(
   old: Link,
   before: readonly Link[],
-  after: readonly Link[],
-): Link | undefined {
+  after: readonly StoreLink[],
+): StoreLink | undefined {
   const inSamePlace = after.find(({ place }) => place === old.place);
   if (inSamePlace !== undefined || old.store === null) return inSamePlace;
   const moved = after.find(({ dataId }) => dataId === old.dataId);

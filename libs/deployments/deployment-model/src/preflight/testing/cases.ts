@@ -246,6 +246,76 @@ const swaps = moves.flatMap(([name, field, from, to, isExplicit]): Case[] => [
   [`a failed change is rolled back to ${name}`, `warning ${field}`, from, to, earlyRollback],
 ]);
 
+const own = (name: string, more = {}) => ({
+  ...recreate,
+  ...mount(name, more),
+  ...claim({ name }),
+});
+const ownBoth = (...paths: [string, string]) => ({
+  ...recreate,
+  volumeClaims: ['a', 'b'].map((name) => ({ name, size: '1Gi' })),
+  volumes: ['a', 'b'].flatMap(
+    (name, index) => mount(name, { name, mountPath: paths[index] }).volumes,
+  ),
+});
+const creating = (...keys: string[]) => ({ newStores: new Set(keys) });
+const [newClaim, newDatabase] = [
+  creating('PersistentVolumeClaim/b'),
+  creating('Database/other-aaaaa.default'),
+];
+const neverHealthy = { healthy: null };
+const unbound = { ...neverHealthy, objects: { [pvc]: { keys: [], claimSpec: {} } } };
+const other = uses('other-aaaaa');
+const [emptyClaim, emptyDatabase] = ['data-swap volumes', 'data-swap env'];
+const renames: Case[] = [
+  ['a claim is renamed', emptyClaim, own('a'), own('b')],
+  ['a claim and its path are renamed', emptyClaim, own('a'), own('b', { mountPath: '/new' })],
+  ['a new claim takes the path of the old one', emptyClaim, own('a'), ownBoth('/old', '/data')],
+  ['a new claim gets its own path', 'ok', own('a'), ownBoth('/data', '/new')],
+  ['the pods switch to a claim that they have filled', 'ok', ownBoth('/data', '/new'), own('b')],
+  [
+    'a claim replaces an emptyDir',
+    'ok',
+    { volumes: [{ name: 'data', mountPath: '/data', emptyDir: {} }] },
+    own('b'),
+  ],
+  ['the claim of unhealthy pods is renamed', emptyClaim, own('a'), own('b'), neverHealthy],
+  ['a claim without a volume is renamed', 'ok', own('a'), own('b'), unbound],
+  ['a misspelt claim is corrected', 'ok', mount('a'), own('b'), { ...lost, ...neverHealthy }],
+  [
+    'a claim is renamed after a typo',
+    emptyClaim,
+    mount('a'),
+    own('b'),
+    { ...lost, healthy: own('c') },
+  ],
+  ['an earlier document creates the other claim', emptyClaim, mount('a'), mount('b'), newClaim],
+  ['an earlier document creates the first claim', 'ok', {}, mount('b'), newClaim],
+  ['a database is renamed', emptyDatabase, orders, other, newDatabase],
+  [
+    'a database and its variable are renamed',
+    emptyDatabase,
+    orders,
+    uses('other-aaaaa', 'OTHER'),
+    newDatabase,
+  ],
+  [
+    'the file creates a namesake',
+    emptyDatabase,
+    orders,
+    uses('orders-bbbbb'),
+    creating('Database/orders-bbbbb.default'),
+  ],
+  [
+    'a new database gets its own variable',
+    'ok',
+    orders,
+    { env: [...orders.env, toHostVariable('other-aaaaa', 'OTHER')] },
+    newDatabase,
+  ],
+  ['a new database replaces a plain value', 'ok', plain('sqlite'), other, newDatabase],
+];
+
 const joined = { env: [toHostVariable('orders-aaaaa', 'HOST'), ...plain('pg://$(HOST)').env] };
 const ordersAre = (state: DatabaseState) => ({
   databases: new Map([['orders-aaaaa.default', state]]),
@@ -309,6 +379,7 @@ export const cases = [
   certificates,
   claims,
   swaps,
+  renames,
   data,
   repairs,
   jobs,

@@ -16,12 +16,14 @@ export type Situation = Partial<Omit<Surroundings, 'objects' | 'healthySpec'>> &
   readonly acceptedRisk?: string;
   /** Makes the change a rollback, and says which of the two specs was last healthy. */
   readonly rollback?: 'healthy now' | 'healthy then';
+  /** The spec that was last healthy, if that isn't the running one. Null: there is none. */
+  readonly healthy?: Fields | null;
   /** Makes it a partial change, such as that of `deploy`. */
   readonly patch?: Fields;
 };
 
 export function judge(running: Fields, desired: Fields, situation: Situation = {}): Preflight {
-  const { objects = {}, acceptedRisk = null, rollback } = situation;
+  const { objects = {}, acceptedRisk = null } = situation;
   const before = { image: 'shop:1', replicas: 1, ...running };
   const after = { image: 'shop:2', replicas: 1, ...desired };
   const change = {
@@ -41,9 +43,18 @@ export function judge(running: Fields, desired: Fields, situation: Situation = {
     volumeClasses: [],
     ...situation,
     objects: new Map(Object.entries(objects)),
-    healthySpec: rollback === 'healthy then' ? after : before,
+    healthySpec: chooseHealthySpec(before, after, situation),
   };
   return preflight({ change, state, calls: plan.calls }, surroundings);
+}
+
+function chooseHealthySpec(
+  before: DeploymentSpec,
+  after: DeploymentSpec,
+  { rollback, healthy }: Situation,
+): DeploymentSpec | null {
+  if (healthy !== undefined) return healthy && { image: 'shop:0', replicas: 1, ...healthy };
+  return rollback === 'healthy then' ? after : before;
 }
 
 function toSpecChange(

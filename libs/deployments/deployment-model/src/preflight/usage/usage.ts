@@ -6,10 +6,11 @@ import { compareText } from '@windlass/base';
 import { type CertificateFacts, listCertificateUses } from '../../certificates/index.ts';
 import type { Surroundings } from '../types.ts';
 import { type Database, listDatabases } from './databases.ts';
-import { type Link, listMountLinks, listVariableLinks } from './links.ts';
+import { listMountLinks, listVariableLinks } from './links.ts';
 import { type Ports, toPorts } from './ports.ts';
 import { listUsedObjects, type UsedObject } from './references.ts';
 import { listRoutes, type Route } from './routes.ts';
+import { addClaimState, addDatabaseState, type StoreLink } from './stores.ts';
 import type { Version } from './version.ts';
 import { type Claim, listClaims, listVolumeRequests, type VolumeRequest } from './volumes.ts';
 
@@ -21,8 +22,8 @@ export type Usage = {
   readonly databases: readonly Database[];
   readonly claims: readonly Claim[];
   readonly volumeRequests: readonly VolumeRequest[];
-  readonly mounts: readonly Link[];
-  readonly variables: readonly Link[];
+  readonly mounts: readonly StoreLink[];
+  readonly variables: readonly StoreLink[];
   /** How many pods can exist at the same time, also during a rollout. */
   readonly podsAtOnce: 'none' | 'one' | 'several';
   readonly isPaused: boolean;
@@ -56,8 +57,10 @@ export function toUsage(version: Version, surroundings: Surroundings): Usage {
     databases,
     claims,
     volumeRequests: listVolumeRequests(version, claims, surroundings),
-    mounts: listMountLinks(version),
-    variables: listVariableLinks(version),
+    mounts: listMountLinks(version).map((link) => addClaimState(link, claims, surroundings)),
+    variables: listVariableLinks(version).map((link) =>
+      addDatabaseState(link, databases, surroundings),
+    ),
     podsAtOnce: countPodsAtOnce(version),
     isPaused: version.deployment.spec?.paused === true,
     activeJobs: listActiveJobs(version),
