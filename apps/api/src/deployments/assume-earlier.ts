@@ -16,12 +16,14 @@ export function assumeEarlier(
   const newDatabases = databaseNames(spec).flatMap(
     (name) => findNewDatabase(earlier, name, namespace) ?? [],
   );
+  const emptyDatabases = newDatabases.filter(({ isEmpty }) => isEmpty).map(({ name }) => name);
   const isNew = (source: string) =>
     newDatabases.some(({ name }) => toNewDatabaseValue(name) === source);
   return {
     ...sources,
     findDatabase: async (source) =>
       isNew(source) ? { status: 'present' } : sources.findDatabase(source, namespace),
-    assume: (surroundings) => assumeSurroundings(surroundings, findEffects(earlier, namespace)),
+    assume: (surroundings) =>
+      assumeSurroundings(surroundings, findEffects(earlier, namespace), emptyDatabases),
   };
 }

@@ -97,6 +97,37 @@ it('lets a claim pass from one deployment to the next', async () => {
   expect(await run('apply --dry-run', app('taker', mounts('baton')))).toContain('mounts it too');
 });
 
+it('rejects the switch to a claim that an earlier document creates', async () => {
+  const file = (name: string) => [
+    app('owner', { volumeClaims: declares(name, shareable).volumeClaims }),
+    app('reader', mounts(name)),
+  ];
+  await run('apply', ...file('pages'));
+  expect(await run('apply', ...file('sheets'))).toMatch(
+    /^3 .*deployment reader.*to the claim sheets, which is new and empty.*--accept-risk/s,
+  );
+  expect(await hasClaim('sheets')).toBe(false);
+});
+
+it('rejects a database that is renamed throughout the file, until the risk is accepted', async () => {
+  const database = (name: string) => ({ database: name, engine: 'postgres' });
+  const uses = (name: string) =>
+    app('shop', { env: [{ name: 'DB', database: { name, key: 'host' } }] });
+  expect(await run('apply', database('orders'), uses('orders'))).toMatch(silent);
+  expect(await run('apply --dry-run', database('extra'), uses('orders'))).toMatch(silent);
+
+  const renamed = [database('sales'), uses('sales')];
+  expect(await run('apply', ...renamed)).toMatch(
+    /^3 .*from the database orders to the database sales, which is new and empty.*--accept-risk/s,
+  );
+  expect(await run('apply --dry-run', database('sales'))).toContain('would be created');
+  expect(await run('apply --dry-run --accept-risk', ...renamed)).toMatch(/^0 .*warning: .*sales/s);
+
+  // Its owner may have filled a database that was created separately.
+  await run('apply', database('sales'));
+  expect(await run('apply --dry-run', ...renamed)).toMatch(silent);
+});
+
 it('knows the service account that an earlier document creates', async () => {
   const account = { serviceAccountName: 'robot' };
   const file = [app('a', account, { createServiceAccount: true }), app('b', account)];

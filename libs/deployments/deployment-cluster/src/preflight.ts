@@ -96,8 +96,9 @@ async function readSurroundings(
   proposal: Proposal,
 ): Promise<Surroundings> {
   const nowMs = Date.now();
-  const draft = toUsageAfter(proposal, { nowMs });
-  const records = { nowMs, ...(await readRecords(sources, proposal, draft)) };
+  const start = sources.assume?.({ nowMs }) ?? { nowMs };
+  const draft = toUsageAfter(proposal, start);
+  const records = { ...start, ...(await readRecords(sources, proposal, draft)) };
 
   // The Secrets of a database are only read if Windlass has no record of it.
   const usage = draft.databases.length > 0 ? toUsageAfter(proposal, records) : draft;

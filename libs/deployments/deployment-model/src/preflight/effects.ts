@@ -2,6 +2,7 @@
  * What the earlier documents of a file would leave in a namespace. Their dry runs have written
  * nothing, so the next dry run adds these facts to what it reads from the cluster. See ADR 0108.
  */
+import { shortName } from '@windlass/base';
 import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
@@ -91,8 +92,16 @@ function toClaim(
   };
 }
 
-/** The surroundings for the preflight check, as the effects leave them. */
-export function assumeSurroundings(surroundings: Surroundings, effects: Effects): Surroundings {
+/**
+ * The surroundings for the preflight check, as the effects leave them.
+ *
+ * @param emptyDatabases the names of those that the earlier documents create without data
+ */
+export function assumeSurroundings(
+  surroundings: Surroundings,
+  effects: Effects,
+  emptyDatabases: readonly string[],
+): Surroundings {
   const objects = new Map(surroundings.objects);
   for (const name of effects.serviceAccounts) objects.set(`ServiceAccount/${name}`, { keys: [] });
   const newClaims = effects.claims.filter(({ isNew }) => isNew);
@@ -102,7 +111,11 @@ export function assumeSurroundings(surroundings: Surroundings, effects: Effects)
       claimSpec: toClaim(claim).spec,
     });
   const claimUsers = surroundings.claimUsers && replaceClaimUsers(surroundings.claimUsers, effects);
-  return { ...surroundings, objects, claimUsers };
+  const newStores = new Set([
+    ...newClaims.map(({ name }) => `PersistentVolumeClaim/${name}`),
+    ...emptyDatabases.map((name) => `Database/${shortName(name)}`),
+  ]);
+  return { ...surroundings, objects, claimUsers, newStores };
 }
 
 function replaceClaimUsers(live: ClaimUsers, { claimUsers }: Effects): ClaimUsers {

@@ -59,7 +59,7 @@ export type Surroundings = {
   readonly databases?: ReadonlyMap<string, DatabaseState>;
   /**
    * What earlier documents of the same file create without data: `PersistentVolumeClaim/NAME`, or
-   * `Database/ID` with the ID that `toDatabaseId` returns.
+   * `Database/NAME` with the short name.
    */
   readonly newStores?: ReadonlySet<string> | undefined;
   /** By the name of the Secret. */

@@ -261,7 +261,7 @@ const ownBoth = (...paths: [string, string]) => ({
 const creating = (...keys: string[]) => ({ newStores: new Set(keys) });
 const [newClaim, newDatabase] = [
   creating('PersistentVolumeClaim/b'),
-  creating('Database/other-aaaaa.default'),
+  creating('Database/other'),
 ];
 const neverHealthy = { healthy: null };
 const unbound = { ...neverHealthy, objects: { [pvc]: { keys: [], claimSpec: {} } } };
@@ -304,7 +304,7 @@ const renames: Case[] = [
     emptyDatabase,
     orders,
     uses('orders-bbbbb'),
-    creating('Database/orders-bbbbb.default'),
+    creating('Database/orders'),
   ],
   [
     'a new database gets its own variable',

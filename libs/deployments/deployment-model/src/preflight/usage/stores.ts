@@ -31,7 +31,7 @@ export function addDatabaseState(
   databases: readonly Database[],
   { newStores }: Surroundings,
 ): StoreLink {
-  if (newStores?.has(`Database/${link.dataId}`)) return { ...link, state: 'new' };
+  if (newStores?.has(`Database/${link.store}`)) return { ...link, state: 'new' };
   const database = databases.find(({ id }) => id === link.dataId);
   return { ...link, state: database?.state === 'deleted' ? 'missing' : 'present' };
 }
