@@ -20,6 +20,7 @@ export {
 } from './pods.ts';
 export { parseQuantityNanos } from './quantity.ts';
 export {
+  assumeUsed,
   describeQuotaShortage,
   findQuotaShortage,
   parseQuotaProblem,

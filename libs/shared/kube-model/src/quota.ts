@@ -53,6 +53,25 @@ function formatQuotaAmount(resource: string, nanos: bigint): string {
   return `${Number(amount.toFixed(3))}${unit}`;
 }
 
+/** The quota as it would be after these increases. */
+export function assumeUsed(quota: ResourceQuota, increases: QuotaAmounts): ResourceQuota {
+  const used = { ...quota.status?.used };
+  for (const resource of Object.keys(quota.spec?.hard ?? {})) {
+    const more = increases[resource];
+    if (more === undefined) continue;
+    const sum = toNanos(used[resource] ?? '0') + more;
+    used[resource] = toExactQuantity(resource, sum > 0n ? sum : 0n);
+  }
+  return { ...quota, status: { ...quota.status, used } };
+}
+
+/** With the largest usual unit that needs no rounding. */
+function toExactQuantity(resource: string, nanos: bigint): string {
+  const units = /(?:memory|storage)$/.test(resource) ? ['Gi', 'Mi', ''] : ['', 'm'];
+  const unit = units.find((each) => nanos % toNanos(`1${each}`) === 0n) ?? 'n';
+  return `${nanos / toNanos(`1${unit}`)}${unit}`;
+}
+
 function toNanos(quantity: string): bigint {
   return parseQuantityNanos(quantity) ?? 0n;
 }

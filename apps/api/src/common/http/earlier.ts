@@ -3,6 +3,7 @@
  * `effects`, and the client sends them with the next one. They only influence the caller's own dry
  * run, so they needn't be trusted. See ADR 0108.
  */
+import type { QuotaAmounts } from '@windlass/kube-model';
 import { type Static, Type } from 'typebox';
 import { label, oneOf, qualifiedName, reference, subdomain, text } from './schemas/primitives.ts';
 
@@ -95,6 +96,20 @@ export const nothingEarlier: Earlier = { effects: [], newDatabases: [] };
 export function findEffects({ effects }: Earlier, namespace: string): NamespaceEffects {
   const none = { namespace, claims: [], serviceAccounts: [], claimUsers: [], quotaIncreases: [] };
   return effects.find((each) => each.namespace === namespace) ?? none;
+}
+
+export function readQuotaIncreases({ quotaIncreases }: NamespaceEffects): QuotaAmounts {
+  return Object.fromEntries(quotaIncreases.map(({ resource, nanos }) => [resource, BigInt(nanos)]));
+}
+
+export function addQuotaIncreases(effects: NamespaceEffects, more: QuotaAmounts): NamespaceEffects {
+  const sums = new Map(Object.entries(readQuotaIncreases(effects)));
+  for (const [resource, nanos] of Object.entries(more))
+    sums.set(resource, (sums.get(resource) ?? 0n) + nanos);
+  const quotaIncreases = [...sums]
+    .filter(([, nanos]) => nanos !== 0n)
+    .map(([resource, nanos]) => ({ resource, nanos: String(nanos) }));
+  return { ...effects, quotaIncreases };
 }
 
 /** @param name as a variable of a deployment in this namespace has it */
