@@ -22,6 +22,7 @@ import { rejectIfPaused } from './deployments.ts';
 import { checkFirst, createDryRun } from './dry-run.ts';
 import { changeDocuments, resolveDocuments, tryEach, withPlace } from './files.ts';
 import { suggestRestart } from './image.ts';
+import { withoutUnmountedClaims } from './interim-warnings.ts';
 import { fetchDatabase, fetchRequest } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
@@ -41,10 +42,11 @@ export async function checkApply(session: Session, read: readonly Document[]): P
 }
 
 export async function apply(
-  session: Session,
+  given: Session,
   read: readonly Document[],
   options: ApplyOptions,
 ): Promise<void> {
+  const session = withoutUnmountedClaims(given, read);
   const { out } = session;
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
   const documents = await resolveDocuments(session, read, routeRoles.putDeployment);

@@ -15,8 +15,9 @@ import {
   resolveDocuments,
   withPlace,
 } from './files.ts';
+import { withoutKeptClaims } from './interim-warnings.ts';
 import { fetchDatabase, fetchRequest } from './names.ts';
-import { mayHaveKeptData, noteVolumeClaims, withoutInterimWarnings } from './volume-claims.ts';
+import { mayHaveKeptData, noteVolumeClaims } from './volume-claims.ts';
 import { confirm } from './wait.ts';
 
 /** What happens to a document. The notes say what stays. */
@@ -45,7 +46,7 @@ export async function deleteAll(
   const deleteDocument = ({ kind, name }: Document) => {
     if (kind === 'database') return deleteDatabase(session, name, options);
     const later = deployments.slice(0, deployments.indexOf(name));
-    const quiet = withoutInterimWarnings(session, claims.get(name) ?? [], later);
+    const quiet = withoutKeptClaims(session, claims.get(name) ?? [], later);
     return deleteDeployment(quiet, name, { ...options, wait });
   };
   await session.out.printEach(changeDocuments(session, found, 'deleted', deleteDocument));

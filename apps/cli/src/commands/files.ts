@@ -133,7 +133,7 @@ async function resolveDocument(session: Session, document: Document, needed: Tea
 }
 
 /** The namespace in the document's name or field. @throws Failure if the two differ */
-function findNamespace({ name, body }: Document): string | null {
+export function findNamespace({ name, body }: Document): string | null {
   const inName = splitIdentifier(name).namespace;
   const inField = body['namespace'];
   if (typeof inField !== 'string') return inName;

@@ -1,10 +1,10 @@
 /** Before deployments are deleted, says which volume claims go with them, and which stay. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
-import type { Session, Warning } from '../session.ts';
+import type { Session } from '../session.ts';
 
 type Request = Schemas['DeploymentRequest'];
-type Claim = NonNullable<Schemas['DryRun']['volumeClaims']>[number];
+export type Claim = NonNullable<Schemas['DryRun']['volumeClaims']>[number];
 
 /** As long as the API waits for the cluster. Retries during an outage must not hold up a deletion. */
 const CHECK_DEADLINE_MS = 10_000;
@@ -31,32 +31,6 @@ export async function noteVolumeClaims(
   }
   for (const note of notes) session.out.note(note);
   return claimsById;
-}
-
-/**
- * A shared claim stays until its last user is deleted. Only that deletion decides its fate, so the
- * returned session doesn't warn that an earlier one has kept it.
- *
- * @param claims of the deployment that is deleted now
- * @param later the deployments that the command deletes afterwards
- */
-export function withoutInterimWarnings(
-  session: Session,
-  claims: readonly Claim[],
-  later: readonly string[],
-): Session {
-  const laterUsers = later.map((id) => `deployment ${id}`);
-  const shared = claims.filter(({ usedBy }) => usedBy.some((user) => laterUsers.includes(user)));
-  const isInterim = ({ code, parameters }: Warning) =>
-    code === 'claim-kept' && shared.some(({ name }) => name === parameters?.claim);
-  return {
-    ...session,
-    warn: (deployment, warnings = []) =>
-      session.warn(
-        deployment,
-        warnings.filter((each) => !isInterim(each)),
-      ),
-  };
 }
 
 /** Whether a deleted deployment has left volume claims. Also true if that is unknown. */

@@ -90,6 +90,12 @@ export function listAddresses(ingress: unknown): string[] {
 
 const listObjects = (...lists: unknown[]) => lists.flat().filter(isObject);
 
+/** The claims' names, as far as the document is valid. */
+export function listMountedClaims({ volumes }: Document['body']): unknown[] {
+  const sources = listObjects(volumes).map(({ persistentVolumeClaim }) => persistentVolumeClaim);
+  return listObjects(sources).map(({ claimName }) => claimName);
+}
+
 /** Files and commands are left out, because a shell may replace their `${NAME}`. */
 export function findPlaceholders(body: Document['body']): { message: string }[] {
   const containers = listObjects(body, body['containers'], body['initContainers']);

@@ -86,5 +86,5 @@ function findRunningUser({ otherUsers }: Claim): string | undefined {
 
 function toFinding(code: WarningCode, { name }: Claim, problem: string): Finding {
   const message = `The PersistentVolumeClaim ${name} ${problem}.`;
-  return { code, field: `PersistentVolumeClaim/${name}`, message };
+  return { code, field: `PersistentVolumeClaim/${name}`, parameters: { claim: name }, message };
 }

@@ -259,10 +259,7 @@ const ownBoth = (...paths: [string, string]) => ({
   ),
 });
 const creating = (...keys: string[]) => ({ newStores: new Set(keys) });
-const [newClaim, newDatabase] = [
-  creating('PersistentVolumeClaim/b'),
-  creating('Database/other'),
-];
+const [newClaim, newDatabase] = [creating('PersistentVolumeClaim/b'), creating('Database/other')];
 const neverHealthy = { healthy: null };
 const unbound = { ...neverHealthy, objects: { [pvc]: { keys: [], claimSpec: {} } } };
 const other = uses('other-aaaaa');
