@@ -63,6 +63,11 @@ type DryRunChange = Omit<DesiredChange, 'identity'> & {
   readonly earlier?: Earlier | undefined;
   /** The request would add no revision, so only the present state is checked. */
   readonly isUnchanged?: boolean;
+  /**
+   * The Ingress isn't sent then. An ingress controller's webhook would reject it, even if an earlier
+   * document of the file gives up the address.
+   */
+  readonly isAddressTaken?: boolean;
 };
 
 /** The code with which the worker would fail the revision. */
@@ -146,6 +151,7 @@ async function attemptDryRun(
   const results = await Promise.all(
     plan.calls
       .filter((call) => call.verb !== 'own' && !writesAssumedClaim(call, effects))
+      .filter((call) => !(call.kind === 'Ingress' && input.isAddressTaken))
       .map((call) => (isLast ? withoutPrecondition(call) : call))
       .map((call) => dryRunCall(kube, call, state, identity)),
   );

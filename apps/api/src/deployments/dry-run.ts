@@ -37,9 +37,6 @@ export type Creation = {
   readonly check?: (tx: Transaction) => Promise<WindlassError | null>;
 };
 
-/** A dry run lists these outcomes as problems. Other rejections are still errors. */
-const listedKinds: readonly Outcome['kind'][] = ['rejected', 'quota-exceeded', 'address-taken'];
-
 /** Sends the planned change of an existing deployment to the cluster as a dry run. */
 export async function dryRunChange(
   deps: DeploymentDeps,
@@ -47,7 +44,8 @@ export async function dryRunChange(
   outcome: Outcome,
 ): Promise<DryRun> {
   if (!('request' in outcome)) {
-    if (listedKinds.includes(outcome.kind)) return toRejectedDryRun(toError(outcome));
+    // A dry run lists this as a problem. Other rejections are still errors.
+    if (outcome.kind === 'rejected') return toRejectedDryRun(outcome.error);
     throw toError(outcome);
   }
   const { request } = outcome;
@@ -55,6 +53,7 @@ export async function dryRunChange(
   if (outcome.kind !== 'planned' && !isUnchanged) return noChange;
   const present = { input: null, change: { spec: request.spec, patch: {} }, applied: request };
   const { input, change, applied } = outcome.kind === 'planned' ? outcome : present;
+  const shortages = outcome.kind === 'planned' ? outcome.shortages : [];
   const { identifier, namespace, userId, id: requestId, revision } = request;
   const [installation, seen, adopted] = await Promise.all([
     deps.installation(),
@@ -79,6 +78,7 @@ export async function dryRunChange(
     sources: toSources(deps, caller),
     earlier,
     isUnchanged,
+    isAddressTaken: shortages.some(({ kind }) => kind === 'address-taken'),
     ingressSettings: deps.ingressSettings,
     isTeam: caller.teams.findTeam(namespace) !== null,
   });
@@ -88,8 +88,9 @@ export async function dryRunChange(
   const isAdoption = input.operation === Operation.Adopt;
   const changes = isAdoption ? [] : [...diffSpecs(request.spec, change.spec)];
   const rollbackTarget = await findRollbackTarget(deps, request, change);
-  const valid = result.problems.length === 0;
-  return { ...result, changes, valid, ...(rollbackTarget && { rollbackTarget }) };
+  const problems = [...shortages.map(toError).flatMap(toDryRunProblems), ...result.problems];
+  const valid = problems.length === 0;
+  return { ...result, changes, valid, problems, ...(rollbackTarget && { rollbackTarget }) };
 }
 
 /** Like the worker, the check sees all databases. It only reports on those that the spec has. */
@@ -153,6 +154,7 @@ export async function dryRunCreation(
     uid: null,
     sources: toSources(deps, caller),
     earlier,
+    isAddressTaken: usedAddress !== null,
     ingressSettings: deps.ingressSettings,
     operation: adopted === null ? Operation.Create : Operation.Adopt,
   });

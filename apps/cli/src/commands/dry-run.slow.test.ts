@@ -7,7 +7,7 @@ import {
   testNats,
   testPostgres,
 } from '@windlass/testkit';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startPod } from '../testing/pod.ts';
 import { runWindlass } from '../testing/run.ts';
 import { startWebhook } from '../testing/search/admission.ts';
@@ -23,7 +23,8 @@ beforeAll(async () => {
   namespace = cluster.namespace;
   kube = cleanups.adopt(kubeRequester(cluster.kubeconfigPath), ({ close }) => close());
   const labels = { 'windlass.dev/team': namespace };
-  await send('PATCH', '', { metadata: { labels, annotations: { 'windlass.dev/users': 'ada' } } });
+  const annotations = { 'windlass.dev/users': 'ada', 'windlass.dev/hosts': '*.example.com' };
+  await send('PATCH', '', { metadata: { labels, annotations } });
   // It lets simulated pods start without their claims.
   cleanups.defer(await startWebhook(kube, namespace, new Map()));
   const classes = '/apis/storage.k8s.io/v1/storageclasses';
@@ -97,6 +98,12 @@ it('lets a claim pass from one deployment to the next', async () => {
   expect(await run('apply --dry-run', app('taker', mounts('baton')))).toContain('mounts it too');
 });
 
+it('only warns about an unmounted claim if no document of the file mounts it', async () => {
+  const owner = app('host', { volumeClaims: declares('guest', shareable).volumeClaims });
+  expect(await run('apply --dry-run', owner, app('other'))).toContain("guest isn't mounted");
+  expect(await run('apply', owner, app('visitor', mounts('guest')))).toMatch(silent);
+});
+
 it('rejects the switch to a claim that an earlier document creates', async () => {
   const file = (name: string) => [
     app('owner', { volumeClaims: declares(name, shareable).volumeClaims }),
@@ -126,6 +133,27 @@ it('rejects a database that is renamed throughout the file, until the risk is ac
   // Its owner may have filled a database that was created separately.
   await run('apply', database('sales'));
   expect(await run('apply --dry-run', ...renamed)).toMatch(silent);
+});
+
+it('checks all of a document that takes over the host of an earlier one', async () => {
+  const readinessProbe = { tcpSocket: { port: 80 } };
+  const served = { readinessProbe, service: { ports: [{ name: 'http', port: 80 }] } };
+  const published = { ...served, ingress: { host: 'relay.example.com' } };
+  await run('apply', app('old', published), app('new', served));
+  const odd = [
+    app('old', served, declares('relay')),
+    app('new', published, declares('relay', shareable)),
+  ];
+  expect(await run('apply', ...odd)).toMatch(/^3 .*accessMode must be/s);
+  expect(await run('apply --dry-run', app('old', published))).toContain('unchanged');
+
+  // Like the webhook of ingress-nginx, this rejects a second Ingress for the host.
+  const hard = { 'count/ingresses.networking.k8s.io': 1 };
+  await send('POST', '/resourcequotas', { metadata: { name: 'hosts' }, spec: { hard } });
+  onTestFinished(async () => void (await send('DELETE', '/resourcequotas/hosts')));
+  await eventually(async () => (await send('GET', '/resourcequotas/hosts')).text.includes('used'));
+  for (const taker of [app('new', published), app('newer', published)])
+    expect(await run('apply --dry-run', app('old', served), taker)).toMatch(/^0 /);
 });
 
 it('knows the service account that an earlier document creates', async () => {

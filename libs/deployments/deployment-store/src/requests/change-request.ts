@@ -23,7 +23,13 @@ import type { LockedRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
 import { findExceededQuota, moveUsage, selectLimits } from './quotas.ts';
 import { readObservedState } from './read-seen.ts';
-import type { AppliedRevision, ChangeInput, ChangeOutcome, RequestRecord } from './requests.ts';
+import type {
+  AppliedRevision,
+  ChangeInput,
+  ChangeOutcome,
+  RequestRecord,
+  Shortage,
+} from './requests.ts';
 
 /** The outcome for an idempotency key that was used before. Null if the key is new or absent. */
 export async function findRetry(
@@ -176,17 +182,13 @@ export async function addRevision(
   const { operation, key, payloadHash } = input;
   const holder = toQuotaHolder(input, record);
   const type = operationType(operation, record.type);
-  if (type !== RequestType.Delete) {
-    const check = input.isDryRun ? checkAddresses : reserveAddresses;
-    const rejection =
-      (await check(tx, input.scope, record.id, change.spec)) ??
-      (await checkQuota(tx, locked, holder, input, change.spec));
-    if (rejection !== null) return rejection;
-  }
+  const isDeletion = type === RequestType.Delete;
+  const shortages = isDeletion ? [] : await listShortages(tx, locked, holder, input, change.spec);
   if (input.isDryRun) {
     const applied = await findApplied(tx, record);
-    return { kind: 'planned', request: current, input, change, applied };
+    return { kind: 'planned', request: current, input, change, applied, shortages };
   }
+  if (shortages[0] !== undefined) return shortages[0];
   if (holderId !== null && holderId !== holder.id)
     await moveUsage(tx, record.identifier, counted, { from: holderId, to: holder.id });
   if (input.adopted !== undefined) await replaceAdopted(tx, record.identifier, input.adopted);
@@ -205,6 +207,20 @@ export async function addRevision(
   return { kind: 'accepted', request: required(opened, 'the identifier of a live request') };
 }
 
+/** Unless it is a dry run, this also reserves the addresses. */
+async function listShortages(
+  tx: Queryable,
+  locked: LockedRequest,
+  holder: QuotaHolder,
+  input: ChangeInput,
+  spec: DeploymentSpec,
+): Promise<Shortage[]> {
+  const check = input.isDryRun ? checkAddresses : reserveAddresses;
+  const address = await check(tx, input.scope, locked.record.id, spec);
+  const quota = await checkQuota(tx, locked, holder, input, spec);
+  return [address, quota].filter((each) => each !== null);
+}
+
 /** A change that doesn't increase usage is always allowed, even if the holder is over quota. */
 async function checkQuota(
   tx: Queryable,
@@ -212,7 +228,7 @@ async function checkQuota(
   holder: QuotaHolder,
   input: ChangeInput,
   spec: DeploymentSpec,
-): Promise<ChangeOutcome | null> {
+): Promise<Shortage | null> {
   const quota = selectLimits(input.quota, holder);
   const replicas = countReplicasMax(spec) - counted.replicas;
   const more = { deployments: 1 - counted.deployments, replicas };

@@ -187,6 +187,10 @@ type CommonOutcome =
   | { readonly kind: 'deleted-since'; readonly oldRequest: string }
   /** The same ID with another payload, or for a request that has left the scope. */
   | { readonly kind: 'payload-mismatch' }
+  | Shortage;
+
+/** Other deployments have what the request needs. */
+export type Shortage =
   | AddressTaken
   | (ExceededQuota & { readonly kind: 'quota-exceeded'; readonly spec: DeploymentSpec });
 
@@ -247,13 +251,15 @@ export type AppliedRevision = { readonly revision: number; readonly spec: Deploy
 
 export type ChangeOutcome =
   | CommonOutcome
-  /** Result of a dry run: what would be accepted. `request` has the spec that it would change. */
+  /** Result of a dry run: what would be added. `request` has the spec that it would change. */
   | {
       readonly kind: 'planned';
       readonly request: RequestRecord;
       readonly input: ChangeInput;
       readonly change: SpecChange;
       readonly applied: AppliedRevision | null;
+      /** They would reject it now. An earlier document of its file may remove them. */
+      readonly shortages: readonly Shortage[];
     }
   /** The deployment is deleted or being deleted. A DELETE returns `replayed` instead. */
   | { readonly kind: 'deleting' }
