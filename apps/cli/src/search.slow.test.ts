@@ -18,10 +18,12 @@
  * 14. Writing the same thing differently never changes that verdict.
  * 15. Every warning has a cause, so an ordinary, correct change gets none.
  * 16. A suggested command is accepted, and doesn't lead back to the same advice.
+ * 17. The dry run of a file with several documents predicts what they do, one after the other.
  *
  * The short run has fixed seeds. SEARCH_MINUTES=30 searches with new ones, and shrinks a failure to
  * a few steps. SEARCH_SEED repeats a seed that it has printed. `-t references` runs only
- * the searches in which secrets, volume claims, databases, ports and certificates change and vanish.
+ * the searches in which secrets, volume claims, databases, ports and certificates change and vanish,
+ * and `-t documents` only that with files of several documents.
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
@@ -38,11 +40,16 @@ import {
   testPostgres,
 } from '@windlass/testkit';
 import * as fc from 'fast-check';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { startPod } from './testing/pod.ts';
 import { type Admission, startWebhook } from './testing/search/admission.ts';
 import { setCertificate } from './testing/search/certificates.ts';
 import { apply, type Model, type Step, type World, windlass } from './testing/search/checks.ts';
+import {
+  anyDocumentStep,
+  knownDocumentSteps,
+  runDocumentSteps,
+} from './testing/search/documents.ts';
 import { anyFields, type Fields, storageClassName } from './testing/search/files.ts';
 import { outageSteps } from './testing/search/nodes.ts';
 import { readComparable, toPath } from './testing/search/objects.ts';
@@ -97,7 +104,7 @@ beforeAll(async () => {
   const kube = cleanups.adopt(kubeRequester(kubeconfigPath), ({ close }) => close());
   await createStorageClass(kube);
   const admissions = new Map<string, Admission>();
-  for (const _seed of [...seeds, ...referenceSeeds])
+  for (const _seed of [...seeds, ...referenceSeeds, firstSeed])
     admissions.set(use(await testKubernetes()).namespace, { active: new Set(), writes: [] });
   cleanups.defer(await startWebhook(kube, source, admissions));
   for (const namespace of [source, ...admissions.keys()]) {
@@ -218,6 +225,8 @@ async function search<Value>(
 }
 
 const options = { timeout: searchMs + 600_000 };
+// The long run has more searches than Vitest runs at once by default.
+if (searchMs > 0) vi.setConfig({ maxConcurrency: seeds.length + 2 });
 
 it.concurrent.for(seeds)('finds nothing with the seed %i', options, async (seed) => {
   const lane = required(worlds[seeds.indexOf(seed)], 'a namespace');
@@ -227,7 +236,6 @@ it.concurrent.for(seeds)('finds nothing with the seed %i', options, async (seed)
   expect(count).toBeGreaterThan(0);
 });
 
-// One test, because Vitest runs at most five at once.
 it.concurrent('finds nothing with references', options, async () => {
   const steps = fc.array(anyReferenceStep, { maxLength: 20, size: 'max' });
   const searches = referenceSeeds.map(async (seed, index) => {
@@ -238,4 +246,11 @@ it.concurrent('finds nothing with references', options, async () => {
   });
   await Promise.allSettled(searches);
   expect(await Promise.all(searches)).not.toContain(0);
+});
+
+it.concurrent('finds nothing with several documents', options, async () => {
+  const lane = required(worlds.at(-1), 'a namespace');
+  const steps = fc.array(anyDocumentStep, { maxLength: 6, size: 'max' });
+  const run = (value: typeof knownDocumentSteps) => runDocumentSteps(withNewName(lane), value);
+  expect(await search(firstSeed, steps, run, [[knownDocumentSteps]])).toBeGreaterThan(0);
 });

@@ -1,0 +1,220 @@
+/**
+ * Check 17: files of several documents, whose deployments share claims, hosts, a service account and
+ * databases. These steps predict nothing. They compare a file's dry run with what its documents do.
+ */
+// oxlint-disable vitest/no-standalone-expect -- the steps run inside the search's test
+import type { Schemas } from '@windlass/api-client';
+import type { Deployment, Ingress, PersistentVolumeClaim } from '@windlass/kube-model';
+import { eventually } from '@windlass/testkit';
+import * as fc from 'fast-check';
+import { expect } from 'vitest';
+import { applyLine, type Result, soon, type World, windlass } from './checks.ts';
+import { storageClassName } from './files.ts';
+import { isRefusal } from './harm.ts';
+import { list, toPath } from './objects.ts';
+import { readNewest } from './verdicts.ts';
+
+const names = ['a', 'b', 'c'] as const;
+const stores = ['x', 'y'] as const;
+
+const rarely = <Value>(any: fc.Arbitrary<Value>) =>
+  fc.oneof({ weight: 2, arbitrary: fc.constant(undefined) }, any);
+
+const anyApp = fc.record(
+  {
+    name: fc.constantFrom(...names),
+    replicas: fc.constantFrom(1, 1, 0),
+    claim: fc.constantFrom(undefined, ...stores),
+    /** Undefined: it only mounts the claim. */
+    accessMode: fc.constantFrom(undefined, 'ReadWriteOnce', 'ReadWriteOnce', 'ReadWriteMany'),
+    host: rarely(fc.constantFrom('www', 'blog')),
+    account: rarely(fc.constantFrom('creates', 'uses')),
+    database: rarely(fc.constantFrom(...stores)),
+  },
+  { noNullPrototype: true },
+);
+
+type App = Partial<typeof anyApp extends fc.Arbitrary<infer Value> ? Value : never> & {
+  readonly name: string;
+};
+type Step = { toString: () => string; run: (world: World) => Promise<void> };
+
+const toName = ({ name }: World, suffix: string) => `${name}-${suffix}`;
+
+function toDeploymentDocument(world: World, app: App, image: string) {
+  const claimName = app.claim && toName(world, app.claim);
+  const { accessMode } = app;
+  return {
+    deployment: toName(world, app.name),
+    image,
+    replicas: app.replicas ?? 1,
+    strategy: { type: 'Recreate' },
+    labels: { volumes: 'simulated' },
+    readinessProbe: { tcpSocket: { port: 80 } },
+    service: { ports: [{ name: 'http', port: 80 }] },
+    ingress: app.host && { host: `${toName(world, app.host)}.example.com` },
+    volumeClaims: claimName &&
+      accessMode && [{ name: claimName, size: '1Gi', storageClassName, accessMode }],
+    volumes: claimName && [
+      { name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName } },
+    ],
+    serviceAccountName: app.account && world.name,
+    createServiceAccount: app.account === 'creates' || undefined,
+    env: app.database && [
+      { name: 'DATABASE', database: { name: toName(world, app.database), key: 'host' } },
+    ],
+  };
+}
+
+/** The stand-in starts no server for MySQL. */
+function toDatabaseDocuments(world: World, apps: readonly App[]) {
+  const used = stores.filter((store) => apps.some(({ database }) => database === store));
+  return used.map((store) => ({ database: toName(world, store), engine: 'mysql', storage: '1Gi' }));
+}
+
+const run = (world: World, line: string, ...items: object[]) =>
+  windlass(world, line, JSON.stringify({ items }));
+
+async function readCluster(world: World) {
+  const [deployments, ingresses, claims, databases] = await Promise.all([
+    list<Deployment>(world, 'deployments'),
+    list<Ingress>(world, 'ingresses'),
+    list<PersistentVolumeClaim>(world, 'persistentvolumeclaims'),
+    windlass(world, 'get databases -o name'),
+  ]);
+  const objects = [...deployments, ...ingresses, ...claims];
+  return { objects: objects.map(({ spec }) => spec), databases: databases.stdout };
+}
+
+/** Only the check of a whole file knows that a store is new, so the worker can't repeat this. */
+const isAboutNewStore = (text: string) => text.includes('which is new and empty');
+
+function listPredictedWarnings({ stderr }: Result, name: string): string[] {
+  const prefix = `warning: deployment ${name}: `;
+  return stderr
+    .split('\n')
+    .filter((line) => line.startsWith(prefix))
+    .map((line) => line.slice(prefix.length));
+}
+
+async function expectPredictedWarnings(world: World, name: string, dryRun: Result) {
+  const revision: Schemas['Revision'] | undefined = await readNewest({ ...world, name });
+  const predicted = listPredictedWarnings(dryRun, name);
+  const real = (revision?.warnings ?? []).map(({ message }) => message);
+  const unexpected = real.filter((text) => !predicted.some((each) => each.includes(text)));
+  const untrue = predicted.filter(
+    (text) => !isAboutNewStore(text) && !real.some((each) => text.includes(each)),
+  );
+  const check = `check 17: the dry run has the warnings of ${name}\n${dryRun.stderr}`;
+  expect({ unexpected, untrue }, check).toEqual({ unexpected: [], untrue: [] });
+}
+
+/** Applies the documents one by one, until one is rejected. */
+async function expectTrueRejection(world: World, items: readonly object[], dryRun: Result) {
+  for (const item of items) {
+    const { code } = await run(world, `${applyLine} --accept-risk`, item);
+    if (code !== 0) return;
+  }
+  expect.fail(`check 17: a file is only rejected if one of its documents is\n${dryRun.stderr}`);
+}
+
+let imageCount = 0;
+
+const applyFile = (apps: readonly App[]): Step => ({
+  toString: () => `\napply ${JSON.stringify(apps)}`,
+  run: async (world) => {
+    const image = `shop:1.${++imageCount}`;
+    const deployments = apps.map((app) => toDeploymentDocument(world, app, image));
+    const items = [...toDatabaseDocuments(world, apps), ...deployments];
+    const before = await readCluster(world);
+    let line = applyLine;
+    let dryRun = await run(world, `${line} --dry-run`, ...items);
+    if (dryRun.code !== 0) {
+      const { code } = await run(world, line, ...items);
+      const check = 'check 17: a rejected file changes nothing';
+      expect([code, await readCluster(world)], check).toEqual([dryRun.code, before]);
+    }
+    if (isRefusal(dryRun)) {
+      line += ' --accept-risk';
+      dryRun = await run(world, `${line} --dry-run`, ...items);
+    }
+    if (dryRun.code !== 0) return expectTrueRejection(world, items, dryRun);
+
+    const { code, stderr } = await run(world, line, ...items);
+    // Simulated pods start without their claim, but Windlass still reports that it is missing.
+    const wasForetold = /was rolled out, but/.test(stderr) && dryRun.stderr.includes('warning: ');
+    if (wasForetold) return;
+    expect(`${code} ${stderr}`, 'check 17: an accepted file never fails halfway').toMatch(/^0 /);
+    for (const { deployment } of deployments)
+      await expectPredictedWarnings(world, deployment, dryRun);
+  },
+});
+
+const deleteFile = (chosen: readonly string[]): Step => ({
+  toString: () => `\ndelete ${chosen.join(' and ')} with their data`,
+  run: async (world) => {
+    const existing = (await list(world, 'deployments')).map(({ metadata }) => metadata.name);
+    const items = chosen
+      .map((name) => ({ deployment: toName(world, name), image: 'shop:1' }))
+      .filter(({ deployment }) => existing.includes(deployment));
+    if (items.length === 0) return;
+    const { code, stderr } = await run(world, 'delete -f - --delete-data --yes', ...items);
+    expect(`${code} ${stderr}`, 'check 4: no failure without a cause').toMatch(/^0 /);
+    const claims = await eventually(() => listSettledClaims(world), soon);
+    const kept = [...stderr.matchAll(/claim (\S+) was not deleted/g)].map(([, name]) => name);
+    const check = `check 17: a claim that was not deleted exists\n${stderr}`;
+    expect(claims, check).toEqual(expect.arrayContaining(kept));
+  },
+});
+
+async function listSettledClaims(world: World) {
+  const claims = await list(world, 'persistentvolumeclaims');
+  expect(claims.filter(({ metadata }) => metadata.deletionTimestamp)).toEqual([]);
+  return claims.map(({ metadata }) => metadata.name);
+}
+
+/** Pods without their account take half a minute to fail. */
+function createsAccountFirst(apps: readonly App[]): boolean {
+  return apps.find(({ account }) => account !== undefined)?.account !== 'uses';
+}
+
+export const anyDocumentStep = fc.oneof(
+  {
+    weight: 5,
+    arbitrary: fc
+      .uniqueArray(anyApp, { selector: ({ name }) => name, minLength: 2, maxLength: 3 })
+      .filter(createsAccountFirst)
+      .map(applyFile),
+  },
+  fc.shuffledSubarray([...names], { minLength: 1 }).map(deleteFile),
+);
+
+const once = { claim: 'x', accessMode: 'ReadWriteOnce' } as const;
+
+/** A short run is too short to find these by chance. */
+export const knownDocumentSteps = [
+  applyFile([
+    { name: 'a', ...once, host: 'www', account: 'creates' },
+    { name: 'b', ...once, accessMode: 'ReadWriteMany' },
+  ]),
+  applyFile([
+    { name: 'a', ...once, claim: 'y', database: 'x', account: 'creates' },
+    { name: 'b', ...once, claim: 'y', host: 'www', account: 'uses' },
+  ]),
+  deleteFile(['a', 'b']),
+];
+
+export async function runDocumentSteps(world: World, steps: readonly Step[]) {
+  try {
+    for (const step of steps) await step.run(world);
+  } finally {
+    // Most of them don't exist.
+    for (const name of names) await windlass(world, `delete ${toName(world, name)} --yes`);
+    for (const store of stores)
+      await windlass(world, `db delete ${toName(world, store)} --delete-data --yes`);
+    for (const kind of ['serviceaccounts', 'persistentvolumeclaims'] as const) {
+      for (const { metadata } of await list(world, kind))
+        await world.kube.send('DELETE', toPath(world, kind, metadata.name));
+    }
+  }
+}
