@@ -73,7 +73,7 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, create, patch]
-  # To check that a database fits, before its operator gets the change.
+  # To check that pods and volumes fit, before anything is changed.
   - apiGroups: [""]
     resources: [resourcequotas]
     verbs: [list]

@@ -6,7 +6,12 @@ import {
   databaseNames,
   toNewDatabaseValue,
 } from '@windlass/deployment-model';
-import { type Earlier, findEffects, findNewDatabase } from '../common/http/earlier.ts';
+import {
+  type Earlier,
+  findEffects,
+  findNewDatabase,
+  readQuotaIncreases,
+} from '../common/http/earlier.ts';
 
 export function assumeEarlier(
   sources: PreflightSources,
@@ -19,11 +24,13 @@ export function assumeEarlier(
   const emptyDatabases = newDatabases.filter(({ isEmpty }) => isEmpty).map(({ name }) => name);
   const isNew = (source: string) =>
     newDatabases.some(({ name }) => toNewDatabaseValue(name) === source);
+  const effects = findEffects(earlier, namespace);
+  const quotaIncreases = readQuotaIncreases(effects);
   return {
     ...sources,
     findDatabase: async (source) =>
       isNew(source) ? { status: 'present' } : sources.findDatabase(source, namespace),
     assume: (surroundings) =>
-      assumeSurroundings(surroundings, findEffects(earlier, namespace), emptyDatabases),
+      assumeSurroundings(surroundings, effects, emptyDatabases, quotaIncreases),
   };
 }

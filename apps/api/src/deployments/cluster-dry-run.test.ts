@@ -9,6 +9,8 @@ import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
 const rejection = (status: number, reason: string) =>
   new KubeError({ operation: 'test', status, reason, message: reason, about: 'object' });
 
+const listAll = async () => ({ items: [] });
+
 const input = {
   identity: {
     identifier: 'web',
@@ -36,6 +38,7 @@ it('retries if the object changes meanwhile, for example during a rollout', asyn
   let attempts = 0;
   const kube = {
     get: () => Promise.reject(rejection(404, 'NotFound')),
+    listAll,
     create: (_resource: unknown, object: KubeObject) => {
       attempts += 1;
       return attempts < 3 ? Promise.reject(rejection(409, 'Conflict')) : Promise.resolve(object);
@@ -54,6 +57,7 @@ it('responds even if the Deployment changes during every attempt', async () => {
   const kube = {
     get: (resource: unknown) =>
       resource === deployments ? Promise.resolve(live) : Promise.reject(rejection(404, 'NotFound')),
+    listAll,
     mergePatch: (_resource: unknown, _key: unknown, { metadata }: KubeObject) =>
       metadata.resourceVersion ? Promise.reject(rejection(409, 'Conflict')) : Promise.resolve(live),
   };
@@ -77,6 +81,7 @@ it.each([
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
   const kube = {
     get: () => Promise.reject(rejection(404, 'NotFound')),
+    listAll,
     create: () => Promise.reject(denial),
   } as unknown as KubeClient;
   expect((await dryRun(kube, input)).problems).toMatchObject([{ code }]);
@@ -87,6 +92,7 @@ it('limits the number of pending dry runs per user', async () => {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
   const kube = {
     get: () => Promise.reject(rejection(404, 'NotFound')),
+    listAll,
     create: (_resource: unknown, object: KubeObject) => webhook.promise.then(() => object),
   } as unknown as KubeClient;
   const slots = createSlots({ max: 2, perUserMax: 1 });
@@ -111,6 +117,7 @@ it.each([
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
     const kube = {
       get: () => Promise.reject(rejection(404, 'NotFound')),
+      listAll,
       listMetadata: () => Promise.resolve([]),
       create: (resource: unknown, object: KubeObject) =>
         resource === secrets ? Promise.reject(denial) : Promise.resolve(object),

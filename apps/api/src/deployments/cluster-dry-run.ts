@@ -49,7 +49,12 @@ import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
 import { toClaimant } from '../common/http/claimant.ts';
-import { type Earlier, findEffects, nothingEarlier } from '../common/http/earlier.ts';
+import {
+  addQuotaIncreases,
+  type Earlier,
+  findEffects,
+  nothingEarlier,
+} from '../common/http/earlier.ts';
 import { describeLimit, type Slots } from '../common/http/slots.ts';
 import { assumeEarlier } from './assume-earlier.ts';
 import type { DryRun } from './schemas/dry-run.ts';
@@ -160,13 +165,22 @@ async function attemptDryRun(
     ? await dryRunReleaseCommand(kube, change, state, plan.calls)
     : [];
   const proposal = { change, state, calls: plan.calls };
-  const { warnings, refusals } = await check(proposal);
+  const { warnings, refusals, quotaIncreases } = await check(proposal);
+  const problems = [
+    ...refusals,
+    ...denials,
+    ...release,
+    ...results.flatMap((each) => each.problems),
+  ];
+  // A rejected change takes no room from the next ones. The workers may have a missing permission.
+  const isRejected = problems.some(({ code }) => code !== 'permission-missing');
+  const counted = isRejected ? effects : addQuotaIncreases(effects, quotaIncreases);
   return {
     ...manifests,
     ...(warnings.length > 0 && { warnings: [...warnings] }),
-    problems: [...refusals, ...denials, ...release, ...results.flatMap(({ problems }) => problems)],
+    problems,
     diff: results.flatMap(({ diff }) => diff),
-    effects: { ...effects, ...addEffects(effects, proposal) },
+    effects: { ...counted, ...addEffects(effects, proposal) },
   };
 }
 

@@ -10,6 +10,7 @@ import {
 } from '@windlass/deployment-cluster';
 import {
   checkLivePod,
+  checkRunQuota,
   containerName,
   type DeploymentSpec,
   describePodUse,
@@ -120,6 +121,7 @@ export async function startRun(
   const first = existing.find(({ job }) => job.metadata.name === name);
   if (first !== undefined) return toRetry(first, body);
   const object = await planRun(context, name, body);
+  await requireRoom(context, object.spec.template);
   await removeOldRuns(context, existing);
   const kube = requireKube(deps.kube);
   const started = body.job ? `job ${body.job}` : describeProgram(body.command);
@@ -174,6 +176,14 @@ export async function admitPod(
     readReservedUses(cluster, present, (secret) => findDatabase(secret, namespace)),
   );
   if (reserved.length > 0) throw toPolicyError(reserved.map(describeReservedUse));
+}
+
+/** @throws `refused-by-kubernetes` if the pod can never fit. Kubernetes would still accept its Job. */
+async function requireRoom({ deps, request: { namespace } }: RunContext, pod: PodTemplate) {
+  const scope = { namespace, deadlineMs: clusterDeadlineMs };
+  const quotas = await fromCluster(createClusterReader(requireKube(deps.kube), scope).listQuotas());
+  const problem = checkRunQuota(quotas ?? [], pod.spec);
+  if (problem !== null) throw new WindlassError('refused-by-kubernetes', problem);
 }
 
 /** @param recent the audit entries of recent starts, so that a run counts before its Job exists */

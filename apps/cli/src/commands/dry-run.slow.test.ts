@@ -7,7 +7,7 @@ import {
   testNats,
   testPostgres,
 } from '@windlass/testkit';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startPod } from '../testing/pod.ts';
 import { runWindlass } from '../testing/run.ts';
 import { startWebhook } from '../testing/search/admission.ts';
@@ -178,4 +178,70 @@ it('rejects `earlier` in a real change', async () => {
     body: JSON.stringify({ image: 'shop:1', earlier: { effects: [], newDatabases: [] } }),
   });
   expect(await response.json()).toMatchObject({ status: 400, errors: [{ field: 'earlier' }] });
+});
+
+// These come last, because the quota rejects pods without a request.
+describe('under a ResourceQuota', () => {
+  const needs = (memory: string) => ({ resources: { requests: { memory } } });
+
+  async function waitUntilUsed(memory: string) {
+    await eventually(async () => {
+      const { status } = JSON.parse((await send('GET', '/resourcequotas/small')).text);
+      expect(status.used['requests.memory']).toBe(memory);
+    });
+  }
+
+  beforeAll(async () => {
+    await run('apply', app('large', needs('600Mi')), app('little', needs('100Mi')));
+    const hard = { 'requests.memory': '1Gi', 'requests.storage': '100Gi' };
+    await send('POST', '/resourcequotas', { metadata: { name: 'small' }, spec: { hard } });
+    await waitUntilUsed('700Mi');
+  });
+
+  it('rejects a request that would stop the only pod', async () => {
+    expect(await run('apply', app('little', needs('4Gi')))).toMatch(
+      /^3 .*ResourceQuota small.*stop all ready pods.*--accept-risk/s,
+    );
+  });
+
+  it('warns about pods that only fit alone', async () => {
+    const file = [app('one', needs('200Mi')), app('two', needs('200Mi'))];
+    expect(await run('apply --dry-run', ...file.slice(1))).toMatch(silent);
+    expect(await run('apply --dry-run', ...file)).toMatch(/warning: deployment two.*Quota small/);
+  });
+
+  it('rejects an outage that an earlier document causes, before the first change', async () => {
+    const file = [app('one', needs('300Mi')), app('little', needs('200Mi'))];
+    expect(await run('apply', ...file)).toMatch(/^3 .*deployment little.*stop all ready pods/s);
+    expect(await run('apply --dry-run', ...file.slice(0, 1))).toContain('would be created');
+  });
+
+  it('rejects claims that only fit alone, before the first change', async () => {
+    const stores = (name: string) => app(name, needs('1Mi'), declares(name, { size: '60Gi' }));
+    expect(await run('apply', stores('left'), stores('right'))).toMatch(
+      /^3 .*deployment right.*ResourceQuota small.*60Gi more of requests.storage/s,
+    );
+    expect(await hasClaim('left')).toBe(false);
+  });
+
+  it('counts nothing for a rejected document', async () => {
+    const output = await run('apply --dry-run', app('one', needs('4Gi')), app('two', needs('1Mi')));
+    expect(output).toMatch(/^3 (?!.*warning).*can never fit/s);
+  });
+
+  it('returns what a deletion frees', async () => {
+    const path = `${url}/api/v1/deployments/large.${namespace}?dryRun=server`;
+    const response = await fetch(path, { method: 'DELETE', headers: { 'x-user-id': 'ada' } });
+    const freed = { resource: 'requests.memory', nanos: String(-600n * 2n ** 20n * 10n ** 9n) };
+    expect(await response.json()).toMatchObject({
+      effects: { quotaIncreases: expect.arrayContaining([freed]) },
+    });
+  });
+
+  it('accepts a file that frees room before it uses it', async () => {
+    const file = [app('large', needs('600Mi'), { replicas: 0 }), app('little', needs('800Mi'))];
+    expect(await run('apply --dry-run', ...file.slice(1))).toMatch(/^3 /);
+    expect(await run('apply', ...file)).toMatch(silent);
+    await waitUntilUsed('800Mi');
+  });
 });

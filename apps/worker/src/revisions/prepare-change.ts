@@ -98,12 +98,18 @@ async function checkPlan(
   const check = createPreflight(deps, { namespace: lease.namespace, signal: deps.signal });
   const { refusals, warnings, lasting } = await check(proposal);
   const [firstRefusal] = refusals;
-  if (firstRefusal !== undefined) {
-    const steps = refusals.flatMap(({ next = [] }) => next);
-    return toPermanent(firstRefusal.code, refusals.map(describeRefusal).join(' '), steps);
-  }
+  if (firstRefusal !== undefined) return toRejectedOutcome(firstRefusal.code, refusals);
   if (warnings.length > 0) await deps.revisions.addWarnings(lease, warnings);
   return { kind: 'planned', ...proposal, lasting };
+}
+
+function toRejectedOutcome(code: Refusal['code'], refusals: readonly Refusal[]): AttemptOutcome {
+  const message = refusals.map(describeRefusal).join(' ');
+  // Only the rules for quotas have this code.
+  if (code === 'refused-by-kubernetes')
+    return { kind: 'permanent', error: { code, message, parameters: { quota: 'exceeded' } } };
+  const steps = refusals.flatMap(({ next = [] }) => next);
+  return toPermanent(code, message, steps);
 }
 
 function describeRefusal({ code, field, message }: Refusal): string {

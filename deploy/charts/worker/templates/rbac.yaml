@@ -50,11 +50,11 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, create, patch]
-  {{- if .Values.rbac.databases }}
-  # To check that a database fits, before its operator gets the change.
+  # To check that pods and volumes fit, before anything is changed.
   - apiGroups: [""]
     resources: [resourcequotas]
     verbs: [list]
+  {{- if .Values.rbac.databases }}
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]
     verbs: [get, create, patch, delete]

@@ -11,13 +11,16 @@ import {
 } from '@windlass/deployment-model';
 import {
   deployments,
+  formatSelector,
   isDenied,
   type KubeClient,
   namespaces,
   persistentVolumes,
+  pods,
+  resourceQuotas,
   storageClasses,
 } from '@windlass/kube';
-import type { KubeObject } from '@windlass/kube-model';
+import type { KubeObject, LabelSelector, Pod, ResourceQuota } from '@windlass/kube-model';
 import { createIssuanceReader, type IssuanceReader } from './read-issuance.ts';
 import { createReferenceReader, type ReferenceCache } from './read-references.ts';
 import type { NamespaceScope } from './resources.ts';
@@ -34,6 +37,9 @@ export type ClusterReader = {
   readonly readStorageClasses: () => Promise<StorageClasses | undefined>;
   /** The class of each PersistentVolume. Empty if it has none. */
   readonly listVolumeClasses: () => Promise<readonly string[] | undefined>;
+  readonly listQuotas: () => Promise<readonly ResourceQuota[] | undefined>;
+  /** Without a selector, all pods of the namespace. */
+  readonly listPods: (selector?: LabelSelector) => Promise<readonly Pod[] | undefined>;
 };
 
 export function createClusterReader(
@@ -65,6 +71,11 @@ export function createClusterReader(
       const { items } = await kube.listAll(persistentVolumes, clusterScope);
       return items.map(({ spec }) => spec?.storageClassName ?? '');
     }),
+    listQuotas: readOnce(async () => (await kube.listAll(resourceQuotas, scope)).items),
+    listPods: (selector) =>
+      kube
+        .listAll(pods, { ...scope, ...(selector && { labelSelector: formatSelector(selector) }) })
+        .then(({ items }) => items, ignoreDenial),
   };
 }
 

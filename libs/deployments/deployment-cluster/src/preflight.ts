@@ -5,10 +5,12 @@ import {
   type DatabaseState,
   type DeploymentSpec,
   findIssuanceName,
+  hasAmpleRoom,
   type Issuance,
   keepsPods,
   listUnknownTargets,
   listVolumeClaimNames,
+  needsRoom,
   type ObjectName,
   operationProperties,
   type Preflight,
@@ -16,7 +18,9 @@ import {
   preflight,
   readRestored,
   type Surroundings,
+  toDemand,
   toPodAfter,
+  toRemovalIncreases,
   toUsageAfter,
   type Usage,
   type Warning,
@@ -47,7 +51,7 @@ export type PreflightSources = {
   readonly assume?: (surroundings: Surroundings) => Surroundings;
 };
 
-const noFindings: Preflight = { refusals: [], warnings: [], lasting: [] };
+const noFindings: Preflight = { refusals: [], warnings: [], lasting: [], quotaIncreases: {} };
 
 /**
  * Creates the check for the deployments of one namespace. Each object is read once, and only if a
@@ -64,7 +68,7 @@ export function createPreflight(
   const cluster = createClusterReader(sources.kube, scope, cache);
   return async (proposal) => {
     const { isRemoval, appliesSpec } = operationProperties[proposal.change.operation];
-    if (isRemoval) return noFindings;
+    if (isRemoval) return { ...noFindings, quotaIncreases: toRemovalIncreases(proposal) };
     const refusals = checkBackupSecret(proposal, sources.backupSecret);
     if (refusals.length > 0) return { ...noFindings, refusals };
     const verdict = appliesSpec ? await judge(sources, cluster, proposal) : noFindings;
@@ -110,7 +114,8 @@ async function readSurroundings(
   const issuances = await readIssuances(cluster, usage, { nowMs, objects });
 
   const usesStorage = claims.length > 0 || usage.volumeRequests.length > 0;
-  const known = { ...records, objects, issuances };
+  const room = await readRoom(sources, cluster, proposal, records);
+  const known = { ...records, objects, issuances, ...room };
   return usesStorage ? addStorage(cluster, proposal, known) : known;
 }
 
@@ -125,6 +130,25 @@ function listClaimsToRead({ state }: Proposal, usage: Usage): ObjectName[] {
 
 function usesNewStore({ mounts, variables }: Usage): boolean {
   return [...mounts, ...variables].some(({ state }) => state === 'new');
+}
+
+/** The pods show what a rollout frees. Unlike their template, they have what admission has added. */
+async function readRoom(
+  sources: PreflightSources,
+  cluster: ClusterReader,
+  proposal: Proposal,
+  known: Surroundings,
+) {
+  const demand = toDemand(proposal, known);
+  if (demand === null || !needsRoom(demand)) return {};
+  const quotas = await cluster.listQuotas();
+  const assumed = sources.assume?.({ ...known, quotas }) ?? { quotas };
+  if (hasAmpleRoom(demand, assumed.quotas ?? [])) return { quotas };
+
+  const selector = proposal.state.deployment?.spec?.selector;
+  const pods = selector === undefined ? [] : await cluster.listPods(selector);
+  if (pods === undefined) return {};
+  return { quotas, pods, namespacePods: await cluster.listPods() };
 }
 
 /** A certificate that is valid or unknown causes no warning, and so needs no request. */

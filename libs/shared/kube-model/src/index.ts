@@ -23,8 +23,10 @@ export {
   assumeUsed,
   describeQuotaShortage,
   findQuotaShortage,
+  formatQuotaAmount,
   parseQuotaProblem,
   type QuotaAmounts,
   type QuotaProblem,
+  type QuotaShortage,
 } from './quota.ts';
 export { secretBytesMax, secretKeyForm, secretKeyPattern, secretLabel } from './secrets.ts';

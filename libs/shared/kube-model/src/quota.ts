@@ -22,10 +22,15 @@ export type QuotaShortage = {
   readonly limit: string;
 };
 
-/** The first increase that doesn't fit, or null. Quotas with scopes aren't considered. */
+/**
+ * The first increase that doesn't fit, or null. Quotas with scopes aren't considered.
+ *
+ * @param freed what is in use now, but no longer when the increases are needed
+ */
 export function findQuotaShortage(
   quotas: readonly ResourceQuota[],
   increases: QuotaAmounts,
+  freed: QuotaAmounts = {},
 ): QuotaShortage | null {
   for (const { metadata, spec, status } of quotas) {
     const hasScope = spec?.scopes !== undefined || spec?.scopeSelector !== undefined;
@@ -34,7 +39,7 @@ export function findQuotaShortage(
       const limit = spec?.hard?.[resource];
       if (more <= 0n || limit === undefined) continue;
       const used = status?.used?.[resource] ?? '0';
-      const fits = toNanos(used) + more <= toNanos(limit);
+      const fits = toNanos(used) - (freed[resource] ?? 0n) + more <= toNanos(limit);
       if (!fits) return { quota: metadata.name ?? '', resource, more, used, limit };
     }
   }
@@ -47,7 +52,7 @@ export function describeQuotaShortage(shortage: QuotaShortage): string {
   return `the ResourceQuota ${quota}: it needs ${formatQuotaAmount(resource, more)} more of ${resource}, and ${used} of ${limit} is in use`;
 }
 
-function formatQuotaAmount(resource: string, nanos: bigint): string {
+export function formatQuotaAmount(resource: string, nanos: bigint): string {
   const unit = /(?:memory|storage)$/.test(resource) ? 'Gi' : '';
   const amount = Number(nanos) / Number(toNanos(`1${unit}`));
   return `${Number(amount.toFixed(3))}${unit}`;

@@ -8,6 +8,8 @@ import { applyCall } from './apply-call.ts';
 import { stopsAllPods } from './stops-all-pods.ts';
 import type { Proposal, Risk, Surroundings, Warning } from './types.ts';
 import { listUndoneEdits, type UndoneEdit } from './undone-edits.ts';
+import { type Demand, toDemand } from './usage/demand.ts';
+import { type Room, toRoom } from './usage/room.ts';
 import { noUsage, toUsage, type Usage } from './usage/usage.ts';
 
 export type Comparison = {
@@ -20,8 +22,11 @@ export type Comparison = {
   /** Whether the ready pods stop before a new one is ready. */
   readonly stopsAllPods: boolean;
   readonly undoneEdits: readonly UndoneEdit[];
+  /** Null if nothing changes. */
+  readonly demand: Demand | null;
   readonly namespace: string;
-} & Pick<Surroundings, 'allowedHosts' | 'reported' | 'nowMs'>;
+} & Room &
+  Pick<Surroundings, 'allowedHosts' | 'reported' | 'nowMs'>;
 
 /** With a risk, the change is refused unless it accepts that risk. */
 export type Finding = Warning & {
@@ -46,6 +51,8 @@ export function toComparison(proposal: Proposal, surroundings: Surroundings): Co
     isRollback: readRestored(change.patch) !== undefined,
     stopsAllPods: !isPresentState && stopsAllPods(state.deployment, next),
     undoneEdits: isPresentState ? [] : listUndoneEdits(proposal, next),
+    demand: toDemand(proposal, surroundings),
+    ...toRoom(surroundings),
     namespace: change.identity.namespace,
     allowedHosts,
     reported,

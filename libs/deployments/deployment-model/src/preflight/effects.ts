@@ -3,7 +3,12 @@
  * nothing, so the next dry run adds these facts to what it reads from the cluster. See ADR 0108.
  */
 import { shortName } from '@windlass/base';
-import type { KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
+import {
+  assumeUsed,
+  type KubeObject,
+  type PersistentVolumeClaim,
+  type QuotaAmounts,
+} from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { volumeClaimLabel } from '../changes/volume-claim-row.ts';
@@ -96,11 +101,13 @@ function toClaim(
  * The surroundings for the preflight check, as the effects leave them.
  *
  * @param emptyDatabases the names of those that the earlier documents create without data
+ * @param quotaIncreases what they use more than before
  */
 export function assumeSurroundings(
   surroundings: Surroundings,
   effects: Effects,
   emptyDatabases: readonly string[],
+  quotaIncreases: QuotaAmounts,
 ): Surroundings {
   const objects = new Map(surroundings.objects);
   for (const name of effects.serviceAccounts) objects.set(`ServiceAccount/${name}`, { keys: [] });
@@ -115,7 +122,8 @@ export function assumeSurroundings(
     ...newClaims.map(({ name }) => `PersistentVolumeClaim/${name}`),
     ...emptyDatabases.map((name) => `Database/${shortName(name)}`),
   ]);
-  return { ...surroundings, objects, claimUsers, newStores };
+  const quotas = surroundings.quotas?.map((quota) => assumeUsed(quota, quotaIncreases));
+  return { ...surroundings, objects, claimUsers, newStores, quotas };
 }
 
 function replaceClaimUsers(live: ClaimUsers, { claimUsers }: Effects): ClaimUsers {

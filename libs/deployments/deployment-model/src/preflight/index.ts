@@ -11,7 +11,9 @@ export {
 export { preflight } from './preflight.ts';
 export { addReservedUses, keepsPods, toPodAfter } from './reserved-uses.ts';
 export { listUnknownTargets } from './rules/ports.ts';
+export { checkRunQuota } from './rules/quotas.ts';
 export * from './types.ts';
+export { hasAmpleRoom, needsRoom, toDemand, toRemovalIncreases } from './usage/demand.ts';
 export { listReferences } from './usage/references.ts';
 export type { Usage } from './usage/usage.ts';
 export { toClaimUsers } from './usage/volumes.ts';

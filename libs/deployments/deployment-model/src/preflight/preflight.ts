@@ -20,6 +20,7 @@ import {
   type Surroundings,
   type Warning,
 } from './types.ts';
+import { toQuotaIncreases } from './usage/demand.ts';
 
 /** A spec can have hundreds of references. */
 const warningsMax = 20;
@@ -41,14 +42,16 @@ export function preflight(proposal: Proposal, surroundings: Surroundings): Prefl
   const ofResult = rules.ofResult.flatMap((rule) => rule(comparison));
   const reminders = rules.reminders.flatMap((rule) => rule(comparison));
   const lasting = toLasting([...ofResult, ...reminders]);
+  const quotaIncreases = comparison.demand === null ? {} : toQuotaIncreases(comparison.demand);
 
   // An earlier attempt has judged the risks. Stopping now would leave the change half done.
-  if (isWritten(proposal)) return { refusals: rejections, warnings: toWarnings(ofResult), lasting };
+  if (isWritten(proposal))
+    return { refusals: rejections, warnings: toWarnings(ofResult), lasting, quotaIncreases };
 
   const findings = [...ofChange, ...ofResult];
   // Don't offer to accept a risk while that can't help.
   const refusals = rejections.length > 0 ? rejections : refuseRisks(findings, proposal);
-  return { refusals, warnings: toWarnings(findings), lasting };
+  return { refusals, warnings: toWarnings(findings), lasting, quotaIncreases };
 }
 
 function isWritten({ change, state }: Proposal): boolean {

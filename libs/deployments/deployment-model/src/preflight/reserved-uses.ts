@@ -39,5 +39,5 @@ export function addReservedUses(
     return { ...verdict, warnings: [...warnings, ...verdict.warnings], lasting };
   const code = 'policy-violation';
   const refusals = uses.map((use) => ({ code, ...describeReservedUse(use) }) as const);
-  return { refusals, warnings: [], lasting };
+  return { ...verdict, refusals, warnings: [], lasting };
 }

@@ -1,6 +1,6 @@
 /** The inputs and the result of the preflight check. */
 import type { NextStep } from '@windlass/base';
-import type { PersistentVolumeClaim } from '@windlass/kube-model';
+import type { PersistentVolumeClaim, Pod, QuotaAmounts, ResourceQuota } from '@windlass/kube-model';
 import type { CertificateVerdict, Issuance, TlsSecret } from '../certificates/index.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
@@ -68,6 +68,11 @@ export type Surroundings = {
   readonly storageClasses?: StorageClasses | undefined;
   /** The classes of the PersistentVolumes. A static volume's class needs no StorageClass. */
   readonly volumeClasses?: readonly string[] | undefined;
+  readonly quotas?: readonly ResourceQuota[] | undefined;
+  /** The Deployment's pods. They are only read if the quotas are nearly full. */
+  readonly pods?: readonly Pod[] | undefined;
+  /** All pods of the namespace. They are only read together with `pods`. */
+  readonly namespacePods?: readonly Pod[] | undefined;
   /** The hosts of the namespace's team, such as `*.shop.example.com`. */
   readonly allowedHosts?: readonly string[] | undefined;
   /** The last spec that was healthy. Null if there is none. */
@@ -100,6 +105,7 @@ export const warningCodes = {
   'routes-dropped': 'The deployment no longer serves some of its addresses.',
   'edit-undone': 'The change undoes an edit or a deletion that was made with another tool.',
   'jobs-continue': 'The cron jobs keep running while the deployment is stopped or paused.',
+  'quota-too-small': 'A ResourceQuota has no room for some of the pods.',
   'field-differs': 'An export has a value from the cluster that differs from the stored spec.',
   'field-omitted': 'The Deployment has a field that a spec cannot express.',
   'field-rejected': 'An export has a value that a new deployment cannot have.',
@@ -134,7 +140,7 @@ export type Warning = {
 
 /** Nothing overrides it. As in a validation error, `message` continues the name of the field. */
 export type Rejection = {
-  readonly code: 'policy-violation' | 'object-missing';
+  readonly code: 'policy-violation' | 'object-missing' | 'refused-by-kubernetes';
   readonly field: string;
   readonly message: string;
   readonly next?: NextStep[];
@@ -151,4 +157,6 @@ export type Preflight = {
   readonly warnings: readonly Warning[];
   /** For the deployment's status: the warnings whose cause remains after the change. */
   readonly lasting: readonly Warning[];
+  /** What its pods and claims use more than before, once the change is complete. */
+  readonly quotaIncreases: QuotaAmounts;
 };

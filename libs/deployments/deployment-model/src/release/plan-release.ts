@@ -74,7 +74,7 @@ export function toReleaseCommandRecord(
 /** The Job, with the pod that the Deployment will have after these calls. It is suspended: see next-step.ts. */
 export function planReleaseCommand(
   { identity, spec: { release, ...declared } }: DesiredChange,
-  { deployment: live }: ClusterState,
+  { deployment: live }: Pick<ClusterState, 'deployment'>,
   calls: readonly PlannedCall[],
   name: string,
 ): Result<Job, ReleaseCommandFailure> {

@@ -3298,6 +3298,7 @@ export interface components {
              *     - `routes-dropped`: The deployment no longer serves some of its addresses.
              *     - `edit-undone`: The change undoes an edit or a deletion that was made with another tool.
              *     - `jobs-continue`: The cron jobs keep running while the deployment is stopped or paused.
+             *     - `quota-too-small`: A ResourceQuota has no room for some of the pods.
              *     - `field-differs`: An export has a value from the cluster that differs from the stored spec.
              *     - `field-omitted`: The Deployment has a field that a spec cannot express.
              *     - `field-rejected`: An export has a value that a new deployment cannot have.
@@ -3305,7 +3306,7 @@ export interface components {
              *     - `unknown`: An earlier version of Windlass has stored the warning.
              * @enum {string}
              */
-            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "edit-undone" | "jobs-continue" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
+            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "edit-undone" | "jobs-continue" | "quota-too-small" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
             /** @description A path in the spec, or an object such as `Secret/shop`. */
             field: string;
             /** @description The meaning of each code names its parameters. */

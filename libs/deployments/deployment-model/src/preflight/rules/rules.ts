@@ -5,6 +5,13 @@ import { findDroppedRoutes, rejectForbiddenHosts } from './hosts.ts';
 import { findContinuingJobs } from './jobs.ts';
 import { findNewUnknownTargets, recallUnknownTargets } from './ports.ts';
 import {
+  findJobsWithoutRoom,
+  findPodsWithoutRoom,
+  rejectOversizedClaims,
+  rejectOversizedPods,
+  rejectOversizedRelease,
+} from './quotas.ts';
+import {
   findBadPullSecrets,
   findDeletedDatabases,
   findDisabledLogins,
@@ -21,7 +28,13 @@ import {
 
 export const rules = {
   /** They stop the change, whichever risks it accepts. */
-  rejections: [rejectForbiddenHosts, rejectMissingCertificate],
+  rejections: [
+    rejectForbiddenHosts,
+    rejectMissingCertificate,
+    rejectOversizedPods,
+    rejectOversizedRelease,
+    rejectOversizedClaims,
+  ],
   /** What the change does. This is reported once. */
   ofChange: [
     findLostClaims,
@@ -31,6 +44,8 @@ export const rules = {
     findDroppedRoutes,
     findUndoneEdits,
     findContinuingJobs,
+    findPodsWithoutRoom,
+    findJobsWithoutRoom,
   ],
   /** What is wrong after the change. The deployment's status shows this too. */
   ofResult: [
