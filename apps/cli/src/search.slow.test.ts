@@ -23,7 +23,7 @@
  * The short run has fixed seeds. SEARCH_MINUTES=30 searches with new ones, and shrinks a failure to
  * a few steps. SEARCH_SEED repeats a seed that it has printed. `-t references` runs only
  * the searches in which secrets, volume claims, databases, ports and certificates change and vanish,
- * and `-t documents` only that with files of several documents.
+ * `-t documents` only that with files of several documents, and `-t quota` those under a quota.
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
@@ -54,6 +54,7 @@ import { anyFields, type Fields, storageClassName } from './testing/search/files
 import { outageSteps } from './testing/search/nodes.ts';
 import { readComparable, toPath } from './testing/search/objects.ts';
 import { otherSteps, setQuota, templateSteps } from './testing/search/others.ts';
+import { anyQuotaSequence, knownQuotaSequence, runQuotaSequence } from './testing/search/quotas.ts';
 import {
   anyReferenceStep,
   createDatabase,
@@ -104,7 +105,7 @@ beforeAll(async () => {
   const kube = cleanups.adopt(kubeRequester(kubeconfigPath), ({ close }) => close());
   await createStorageClass(kube);
   const admissions = new Map<string, Admission>();
-  for (const _seed of [...seeds, ...referenceSeeds, firstSeed])
+  for (const _seed of [...seeds, ...referenceSeeds, firstSeed, firstSeed])
     admissions.set(use(await testKubernetes()).namespace, { active: new Set(), writes: [] });
   cleanups.defer(await startWebhook(kube, source, admissions));
   for (const namespace of [source, ...admissions.keys()]) {
@@ -226,7 +227,7 @@ async function search<Value>(
 
 const options = { timeout: searchMs + 600_000 };
 // The long run has more searches than Vitest runs at once by default.
-if (searchMs > 0) vi.setConfig({ maxConcurrency: seeds.length + 2 });
+if (searchMs > 0) vi.setConfig({ maxConcurrency: seeds.length + 3 });
 
 it.concurrent.for(seeds)('finds nothing with the seed %i', options, async (seed) => {
   const lane = required(worlds[seeds.indexOf(seed)], 'a namespace');
@@ -253,4 +254,10 @@ it.concurrent('finds nothing with several documents', options, async () => {
   const steps = fc.array(anyDocumentStep, { maxLength: 6, size: 'max' });
   const run = (value: typeof knownDocumentSteps) => runDocumentSteps(withNewName(lane), value);
   expect(await search(firstSeed, steps, run, [[knownDocumentSteps]])).toBeGreaterThan(0);
+});
+
+it.concurrent('finds nothing under a small quota', options, async () => {
+  const lane = required(worlds.at(-2), 'a namespace');
+  const run = (value: typeof knownQuotaSequence) => runQuotaSequence(withNewName(lane), value);
+  expect(await search(firstSeed, anyQuotaSequence, run, [[knownQuotaSequence]])).toBeGreaterThan(0);
 });
