@@ -56,7 +56,9 @@ describe('permissions', () => {
   });
 
   it('of the API only change Jobs, for runs, if dry runs are disabled', async () => {
-    const permissions = listPermissions(await render('api', { set: ['rbac.dryRun=false'] }));
+    const permissions = listPermissions(
+      await render('api', { set: ['rbac.dryRun=false', 'rbac.databases=true'] }),
+    );
     expect(permissions.filter((permission) => !/ (get|list) /.test(permission))).toEqual([
       'default create jobs batch',
       'default patch jobs batch',

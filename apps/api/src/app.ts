@@ -35,6 +35,7 @@ import { createRejectionAudit } from './audit/rejections.ts';
 import { createHousekeepingLoops } from './background/housekeeping.ts';
 import { type Messaging, startMessaging } from './background/messaging.ts';
 import { pingCluster } from './common/cluster/connection.ts';
+import { dryRunLimits } from './common/http/dry-run.ts';
 import { createSlots } from './common/http/slots.ts';
 import { createWaitSlots } from './common/use-cases/wait-slots.ts';
 import type { ApiSettings } from './config.ts';
@@ -46,7 +47,6 @@ import {
 } from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
 import { createRestoreTestLoop } from './databases/verify-schedule.ts';
-import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
 import { type OutageDeps, readDependants } from './deployments/outages.ts';
 import { createAdmission } from './deployments/policy.ts';
@@ -290,20 +290,23 @@ function buildRouteDeps(
     running.onCommitted('revisions', { key: identifier, namespace }, identifier);
   const reservedHosts = listReservedHosts(settings);
   const shared = { ...running, onCommitted, journal, recovery, kube, defaultNamespace };
+  const forDryRuns = {
+    dryRuns: createSlots(dryRunLimits),
+    backupSecret: settings.backupEncryptionSecret,
+  };
   return {
     deployments: {
       ...shared,
       requests,
       deadLetters,
       installation,
-      dryRuns: createSlots(dryRunLimits),
+      ...forDryRuns,
       ingressSettings: { ingressClass, certificateIssuer },
       admission: createAdmission(policy, { hasLockManager: settings.locksAddress.length > 0 }),
       policy,
       readDatabaseOwners,
       readUsedDatabases: readUsedDatabases.bind(null, databases),
       findDatabase: databases.findDatabaseBySource,
-      backupSecret: settings.backupEncryptionSecret,
       readDatabaseConnections: readConnections.bind(null, databases),
       readRestoreOptions: readRestoreOptions.bind(null, databases, kube),
       quota: {
@@ -317,6 +320,7 @@ function buildRouteDeps(
     secrets: { ...shared, secretUsers, readDatabaseOwners, reservedHosts, openRevisionsMax, nowMs },
     databases: {
       ...shared,
+      ...forDryRuns,
       onCommitted: ({ name, namespace, resourceName }) =>
         running.onCommitted(
           'databases',

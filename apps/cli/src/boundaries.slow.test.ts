@@ -211,6 +211,7 @@ describe('a full ResourceQuota', () => {
     expect(await size('1Ti')).toMatch(failure);
     expect(await size('1Gi')).toMatch(succeeds);
     expect(await size('1Ti')).toMatch(failure);
+    expect(await run('db grow big --storage 1Ti')).toMatch(failure);
     expect(await run('why big')).toContain('ResourceQuota team');
     expect(await size('2Gi')).toMatch(succeeds);
   });

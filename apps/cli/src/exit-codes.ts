@@ -1,5 +1,8 @@
 /** The one table from an error's code to the exit code. No command chooses its own. */
-import { isRejection as isOperationRejection } from '@windlass/database-model/operation-codes';
+import {
+  isRejection as isOperationRejection,
+  type OperationCode,
+} from '@windlass/database-model/operation-codes';
 import { isRejection as isRevisionRejection } from '@windlass/deployment-model/revision-codes';
 import { type ErrorEntry, ExitCode, errorRegistry } from '@windlass/errors';
 
@@ -15,6 +18,23 @@ const ownCodes: Readonly<Record<string, ExitCode>> = {
   unreachable: ExitCode.TryAgain,
   timeout: ExitCode.TryAgain,
 };
+
+/** A result that a deployment can have too is reported with the same code. */
+const deploymentCodes: Readonly<Record<string, string>> = {
+  'write-rejected': 'refused-by-kubernetes',
+  // The API's error `quota-exceeded` is about Windlass's own quotas.
+  'quota-exceeded': 'refused-by-kubernetes',
+  'resource-missing': 'object-missing',
+  'resource-replaced': 'foreign-object',
+  'dependency-failed': 'earlier-change-failed',
+  failed: 'change-failed',
+  unknown: 'change-failed',
+} satisfies Partial<Record<OperationCode, string>>;
+
+/** The error's code for the code of a database operation, or of a dry run that predicts one. */
+export function fromOperationCode(code: string): string {
+  return deploymentCodes[code] ?? code;
+}
 
 /** @param code of the API, a dry run, a revision, a database operation, or the CLI itself */
 export function toExitCode(code: string): ExitCode {

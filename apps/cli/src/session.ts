@@ -34,7 +34,7 @@ export type Session = {
   /** From --accept-risk: the query of each change of a deployment. */
   readonly risk: { readonly acceptRisk?: 'all' };
   /** Prints each warning once, although the dry run and the rollout both report it. */
-  readonly warn: (deployment: string, warnings?: readonly Warning[]) => void;
+  readonly warn: (name: string, warnings?: readonly Warning[], kind?: 'database') => void;
   /** Separate from `io.stdout`, which would strip the escape sequence. */
   readonly clearScreen: () => void;
 };
@@ -127,9 +127,9 @@ async function runTracked<Result>(
 
 function createWarn(out: Output, endpoint: Endpoint): Session['warn'] {
   const printed = new Set<string>();
-  return (deployment, warnings = []) => {
+  return (name, warnings = [], kind) => {
     for (const { message, next } of warnings) {
-      const line = `warning: deployment ${shortName(deployment)}: ${message}`;
+      const line = `warning: ${kind ?? 'deployment'} ${shortName(name)}: ${message}`;
       if (printed.has(line)) continue;
       out.note(line);
       for (const step of formatSteps(next, endpoint)) out.note(`  ${step}`);

@@ -104,7 +104,7 @@ rbac:
   # them in the worker's chart too, and those without a team in settings.NAMESPACE_ALLOW_LIST.
   namespaces: [default]
   # `?dryRun=server` previews a change in the cluster. For this, Kubernetes requires permission to make the
-  # change. Without it, dry runs fail as forbidden.
+  # change. Without it, dry runs of deployments fail as forbidden, and those of databases skip the operator's webhook.
   dryRun: true
 
 podDisruptionBudget:

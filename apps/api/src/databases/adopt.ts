@@ -24,6 +24,7 @@ import { requireAdmin } from '../tenancy/authorization/roles.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import { requireUnreservedName } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
+import { dryRunInCluster } from './dry-run.ts';
 import { toError } from './errors.ts';
 import { toRejectedDryRun } from './put.ts';
 import type { AdoptDatabaseBody } from './schemas/adoption.ts';
@@ -55,8 +56,10 @@ export async function adoptDatabase(
     const adoption = { ...context, ...(await prepare(deps, command, input)) };
     const put = await databases.transaction((tx) => createByPut(tx, adoption), { rollBack: true });
     if (!('added' in put)) throw toError(put, name);
-    const operations = [{ type: OperationType.Adopt, change: adoption.spec }];
-    return { valid: true, problems: [], operations, settings: {} };
+    // An adoption is never part of a file.
+    const { effects: _effects, ...verdict } = await dryRunInCluster(deps, command, put);
+    const operations = verdict.valid ? [{ type: OperationType.Adopt, change: adoption.spec }] : [];
+    return { ...verdict, operations, settings: {} };
   } catch (error) {
     return toRejectedDryRun(error);
   }

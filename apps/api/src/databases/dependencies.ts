@@ -3,6 +3,7 @@ import type { DatabaseRecord, DatabaseStore, OperationContext } from '@windlass/
 import type { RequestStore, SecretUserStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
+import type { Slots } from '../common/http/slots.ts';
 import type { WaitSlots } from '../common/use-cases/wait-slots.ts';
 import type { GraphReader } from '../graphs/reader.ts';
 import type { LogStreams } from '../logs/log-streams.ts';
@@ -19,6 +20,10 @@ export type DatabaseDeps = {
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;
   readonly waits: WaitSlots;
+  /** Shared with the dry runs of deployments. */
+  readonly dryRuns: Slots;
+  /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
+  readonly backupSecret: string | null;
   readonly logStreams: LogStreams;
   readonly readGraphs: GraphReader;
   /** Call after a commit. Wakes a worker, and all clients that wait for changes. */

@@ -10,7 +10,8 @@
  *
  * Step 1 comes first so that no row is locked while the cluster responds. Steps 2 to 4 are one
  * transaction, so a request is accepted completely or not at all. A dry run executes the same
- * statements and rolls them back, so it can't disagree with a real PUT.
+ * statements and rolls them back, so it can't disagree with a real PUT. Then it makes the worker's
+ * checks: see dry-run.ts.
  */
 
 import type { Result } from '@windlass/base';
@@ -35,6 +36,7 @@ import { findOffer } from './catalogue.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
+import { dryRunInCluster } from './dry-run.ts';
 import { toError, toResult } from './errors.ts';
 import {
   findMissingForChange,
@@ -75,9 +77,11 @@ export async function putDatabase(
     return completeChange(deps, command, { isAccepted: kind === 'accepted', database, operations });
   }
   try {
-    const { added, settings } = await acceptPut(deps, command, body);
-    const operations = added.map(({ type, change }) => ({ type, change }));
-    return { valid: true, problems: [], operations, settings };
+    const put = await acceptPut(deps, command, body);
+    const verdict = await dryRunInCluster(deps, command, put);
+    if (!verdict.valid) return { ...verdict, operations: [], settings: {} };
+    const operations = put.added.map(({ type, change }) => ({ type, change }));
+    return { ...verdict, operations, settings: put.settings };
   } catch (error) {
     return toRejectedDryRun(error);
   }

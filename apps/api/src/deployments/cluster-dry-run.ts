@@ -35,7 +35,6 @@ import {
   writesAssumedClaim,
 } from '@windlass/deployment-model';
 import type { RevisionCode } from '@windlass/deployment-model/revision-codes';
-import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,
   fieldManager,
@@ -48,14 +47,14 @@ import {
 import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, clusterFailure } from '../common/cluster/connection.ts';
 import type { Caller } from '../common/http/caller.ts';
-import { toClaimant } from '../common/http/claimant.ts';
+import { takeDryRunSlot } from '../common/http/dry-run.ts';
 import {
   addQuotaIncreases,
   type Earlier,
   findEffects,
   nothingEarlier,
 } from '../common/http/earlier.ts';
-import { describeLimit, type Slots } from '../common/http/slots.ts';
+import type { Slots } from '../common/http/slots.ts';
 import { assumeEarlier } from './assume-earlier.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
@@ -81,9 +80,6 @@ const refusedByKubernetes: RevisionCode = 'refused-by-kubernetes';
 /** The status changes often during a rollout, and each change causes a conflict and a retry. */
 const attemptsMax = 5;
 
-/** A dry run keeps up to three sockets while an admission webhook hangs. All users share them. */
-export const dryRunLimits = { max: 64, perUserMax: 16 } as const;
-
 /**
  * Like `dryRun`, but takes one of the caller's slots.
  *
@@ -95,10 +91,8 @@ export function limitedDryRun(
   caller: Caller,
   input: DryRunChange,
 ): Promise<ClusterDryRun> {
-  const slot = slots.take(toClaimant(caller, input.identity.namespace));
-  if (slot.ok) return dryRun(kube, input).finally(slot.value);
-  const detail = `Too many dry runs are waiting for the cluster. ${describeLimit(slot.error, dryRunLimits)}`;
-  throw new WindlassError('rate-limited', detail, { retryAfterMs: 1_000 });
+  const release = takeDryRunSlot(slots, caller, input.identity.namespace);
+  return dryRun(kube, input).finally(release);
 }
 
 /** The manifests, the problems that the cluster reports, and the diff. */

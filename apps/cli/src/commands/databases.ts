@@ -2,6 +2,7 @@
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { databaseOperationRoles, formatIdentifier, routeRoles, shortName } from '@windlass/base';
+import { fromOperationCode } from '../exit-codes.ts';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -20,18 +21,6 @@ import { awaitRestarts } from './restarts.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
-
-/** A result that a deployment can have too is reported with the same code. */
-const deploymentCodes: Partial<Record<NonNullable<Operation['code']>, string>> = {
-  'write-rejected': 'refused-by-kubernetes',
-  // The API's error `quota-exceeded` is about Windlass's own quotas.
-  'quota-exceeded': 'refused-by-kubernetes',
-  'resource-missing': 'object-missing',
-  'resource-replaced': 'foreign-object',
-  'dependency-failed': 'earlier-change-failed',
-  failed: 'change-failed',
-  unknown: 'change-failed',
-};
 
 /** @throws Failure if the operation fails or times out. Returns immediately with --no-wait. */
 export async function finishOperation(
@@ -70,7 +59,7 @@ export function toFailureCode({ status, code = 'unknown' }: Operation): string {
   if (status === 'cancelled' || status === 'superseded') return status;
   // Like a rollout that exceeds its progress deadline. The API's error `deadline` means "try again".
   if (status === 'deadline') return 'change-failed';
-  return deploymentCodes[code] ?? code;
+  return fromOperationCode(code);
 }
 
 /** Its reason, and a line for each next step. */
@@ -128,6 +117,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const data = await bodyOf(session.api.POST('/api/v1/databases/{id}/adopt', { params, body }));
   if (!('valid' in data)) return report(session, data, options);
   assertValid(session, data);
+  session.warn(id, data.warnings, 'database');
   const fields = Object.entries(data.operations[0]?.change ?? {}).filter(([, value]) => value);
   const lines = [
     `database ${formatIdentifier(id)} would be adopted, and no pod restarts`,

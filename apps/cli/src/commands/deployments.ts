@@ -2,6 +2,7 @@
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatIdentifier, routeRoles } from '@windlass/base';
+import { fromOperationCode } from '../exit-codes.ts';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -224,9 +225,10 @@ export async function adopt(session: Session, text: string, options: AdoptOption
 /** @throws Failure if the API would reject the change */
 export function assertValid(
   { endpoint }: Session,
-  { problems }: Pick<Schemas['DryRun'], 'problems'>,
+  { problems }: Pick<Schemas['DatabaseDryRun'], 'problems'>,
 ): void {
-  if (problems[0] === undefined) return;
+  const [first] = problems;
+  if (first === undefined) return;
   const errors = problems.map(({ code, field, message }) => ({
     field: code === 'unsafe-change' ? '' : (field ?? ''),
     message,
@@ -235,7 +237,8 @@ export function assertValid(
     problems.flatMap(({ next = [] }) => next),
     endpoint,
   );
-  throw new Failure(problems[0].code, 'The change would be rejected.', { errors, notes });
+  const firstCode = first.operation === undefined ? first.code : fromOperationCode(first.code);
+  throw new Failure(firstCode, 'The change would be rejected.', { errors, notes });
 }
 
 function formatBriefly(value: unknown): string | null {

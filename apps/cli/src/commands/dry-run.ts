@@ -103,6 +103,7 @@ async function dryRunDatabase(session: Session, document: Document, earlier: Ear
   const { effects, ...dryRun } = response;
   assertValid(session, dryRun);
   keepEffects(earlier, effects);
+  session.warn(name, dryRun.warnings, 'database');
   await warnIfArchiveEnds(session, name, body);
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
   if (!isNew) earlier.newDatabases.delete(name);

@@ -5,7 +5,9 @@
  *
  * Read next: advance-database.ts.
  */
+
 import { systemClock } from '@windlass/base';
+import { parseSecretReference } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
@@ -34,8 +36,7 @@ export type ConsumerDeps = {
 /** The caller stops this consumer, together with the worker's other consumers. */
 export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
   const { settings, store, queue, log } = deps;
-  const [namespace = '', name = ''] = settings.backupEncryptionSecret?.split('/') ?? [];
-  const backupSecret = name === '' ? null : { namespace, name };
+  const backupSecret = parseSecretReference(settings.backupEncryptionSecret);
   const hasOtherInstallations = settings.otherInstallations.length > 0;
   const concurrency = settings.operationWorkers;
   const bulkhead = createBulkhead({

@@ -60,15 +60,16 @@ rules:
     verbs: [get]
   {{- include "windlass.accessRules" . }}
   {{- if .Values.rbac.databases }}
+  # A dry run lets the operator's webhook check the change. It is skipped without these writes.
   - apiGroups: [kubedb.com]
     resources: [postgreses, mysqls, redises]
-    verbs: [get]
+    verbs: [get{{ if $write }}, create, patch{{ end }}]
   - apiGroups: [ops.kubedb.com]
     resources: [postgresopsrequests, mysqlopsrequests, redisopsrequests]
-    verbs: [list]
+    verbs: [list{{ if $write }}, create{{ end }}]
   - apiGroups: [postgresql.cnpg.io]
     resources: [clusters]
-    verbs: [get]
+    verbs: [get{{ if $write }}, create, patch{{ end }}]
   - apiGroups: [postgresql.cnpg.io]
     resources: [backups]
     verbs: [get, list]

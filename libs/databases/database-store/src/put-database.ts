@@ -130,8 +130,9 @@ export async function withdrawFailures(
        AND EXISTS (SELECT FROM jsonb_each(change) WHERE value <> ${wish}::jsonb -> key)`;
 }
 
+/** False if it has no row, as after a dry run. */
 export async function hasBeenCreated(tx: Queryable, { id }: DatabaseRecord): Promise<boolean> {
-  const [row] = await tx.$queryRaw<[{ readonly created: boolean }]>`
+  const [row] = await tx.$queryRaw<{ readonly created: boolean }[]>`
     SELECT ${wasCreated} AS created FROM databases d WHERE d.id = ${id}`;
-  return row.created;
+  return row?.created ?? false;
 }

@@ -1,13 +1,14 @@
 /** The parameters, the body and the responses of PUT /databases/:id. */
 import { OperationType } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
-import { dryRunProperties } from '../../common/http/dry-run.ts';
+import { dryRunProperties, problemSchema } from '../../common/http/dry-run.ts';
 import { type Earlier, earlierProperty } from '../../common/http/earlier.ts';
 import { oneOf, reference } from '../../common/http/schemas/primitives.ts';
 import { type CreateDatabaseBody, createDatabaseSchema, type Database } from './database.ts';
 import { databaseNameSchema } from './fields.ts';
 import { type Operation, operationSchema } from './operation.ts';
 import { operationWaitQuery } from './parameters.ts';
+import { warningsSchema } from './warnings.ts';
 
 export const putParams = Type.Object({ id: databaseNameSchema });
 
@@ -56,6 +57,18 @@ export const acceptedPutSchema = Type.Object(
 export const databaseDryRunSchema = Type.Object(
   {
     ...dryRunProperties,
+    problems: Type.Array(
+      Type.Object({
+        ...problemSchema.properties,
+        operation: Type.Optional(
+          oneOf(
+            'Set if the request would be accepted, and this operation would fail. `code` is then that of the operation.',
+            Object.values(OperationType),
+          ),
+        ),
+      }),
+    ),
+    warnings: warningsSchema,
     operations: Type.Array(
       Type.Object({
         type: oneOf('The kind of operation.', Object.values(OperationType)),

@@ -43,8 +43,9 @@ export type Failure = {
    *     outdated      The object has changed since it was read.
    *     unserved      The cluster doesn't have this kind.
    *     unavailable   The cluster hasn't responded, or has a transient problem.
+   *     hidden        In a dry run, the API can't read what the worker may be able to.
    */
-  readonly kind: 'denied' | 'rejected' | 'outdated' | 'unserved' | 'unavailable';
+  readonly kind: 'denied' | 'rejected' | 'outdated' | 'unserved' | 'unavailable' | 'hidden';
   readonly message: string;
 };
 

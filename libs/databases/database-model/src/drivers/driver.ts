@@ -291,6 +291,12 @@ export type BackupObjectInput = {
 /** A Secret in any namespace. */
 export type SecretReference = { readonly namespace: string; readonly name: string };
 
+/** @param text namespace/name, as in a setting */
+export function parseSecretReference(text: string | null): SecretReference | null {
+  const [namespace = '', name = ''] = text?.split('/') ?? [];
+  return name === '' ? null : { namespace, name };
+}
+
 export type BackupObjectReading = {
   readonly state: 'working' | 'ready' | 'failed';
   readonly message: string;

@@ -19,6 +19,7 @@ export type {
   RequestInput,
   SecretReference,
 } from './driver.ts';
+export { parseSecretReference } from './driver.ts';
 export { parseJson } from './fields.ts';
 export { fullDiskReasons } from './full-disk.ts';
 export { healthReasons } from './health-reasons.ts';

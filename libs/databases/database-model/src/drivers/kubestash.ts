@@ -116,7 +116,7 @@ function toRequirements(kinds: readonly ObjectKind[]): readonly BackupRequiremen
   if (kinds.length === 0) return [];
   const problem = 'Backups require KubeStash, which is not installed in the cluster.';
   const noSecret =
-    'Backups are not configured. Set BACKUP_ENCRYPTION_SECRET on the worker to the namespace/name of a Secret.';
+    'Backups are not configured. Set BACKUP_ENCRYPTION_SECRET on the worker and the API to the namespace/name of a Secret.';
   return [
     ...kinds.map((kind) => ({ needs: 'kind', kind, problem }) as const),
     { needs: 'encryption-secret', problem: noSecret },

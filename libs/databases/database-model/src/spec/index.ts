@@ -40,7 +40,7 @@ export {
   type SpecChange,
   storageBytes,
 } from './operations.ts';
-export { checkResourceQuotas } from './resource-quota.ts';
+export { checkResourceQuotas, computeQuotaChange, type Growth } from './resource-quota.ts';
 export { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
 export {
   describeCopy,

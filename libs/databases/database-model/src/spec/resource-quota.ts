@@ -14,7 +14,7 @@ import type { DatabaseSpec } from './types.ts';
 
 type Size = Pick<DatabaseSpec, 'replicas' | 'cpu' | 'memory' | 'storage' | 'halted'>;
 
-type Growth = {
+export type Growth = {
   /** Null if the database has no resource. */
   readonly before: Size | null;
   readonly after: Size;
@@ -22,19 +22,32 @@ type Growth = {
   readonly claimSizes: readonly string[];
   /** The class of its claims, which can have a quota of its own. */
   readonly storageClass?: string | null;
+  /** Windlass makes the memory limit equal to the request. An adopted resource can have any limit. */
+  readonly limitsMemory?: boolean;
 };
 
-/** The reason for the user, or null. Sidecars and quotas with scopes aren't considered. */
+/**
+ * The reason for the user, or null. Sidecars and quotas with scopes aren't considered.
+ *
+ * @param previous the size after the earlier steps of `growth`. A step only needs room for what it increases
+ */
 export function checkResourceQuotas(
   quotas: readonly ResourceQuota[],
   growth: Growth,
+  previous: Size | null = growth.before,
 ): string | null {
-  const shortage = findQuotaShortage(quotas, computeIncreases(growth));
+  const step = computeQuotaChange({ ...growth, before: previous });
+  const increases = Object.entries(computeQuotaChange(growth)).filter(
+    ([resource]) => (step[resource] ?? 0n) > 0n,
+  );
+  const shortage = findQuotaShortage(quotas, Object.fromEntries(increases));
   if (shortage === null) return null;
   return `This would exceed ${describeQuotaShortage(shortage)}. Request less, free up room in the namespace, or ask an admin to raise the quota.`;
 }
 
-function computeIncreases({ before, after, claimSizes, storageClass }: Growth): QuotaAmounts {
+/** A negative amount is one that the change frees. */
+export function computeQuotaChange(growth: Growth): QuotaAmounts {
+  const { before, after, claimSizes, storageClass, limitsMemory } = growth;
   const had = sumRequests(before);
   const needed = sumRequests(after);
   const claimed = claimSizes.reduce((sum, size) => sum + toNanos(size), 0n);
@@ -42,19 +55,23 @@ function computeIncreases({ before, after, claimSizes, storageClass }: Growth): 
   const pods = needed.pods - had.pods;
   const cpu = needed.cpu - had.cpu;
   const memory = needed.memory - had.memory;
-  const storage = needed.storage - (claimed > had.storage ? claimed : had.storage);
+  // A claim that has outlived its replica stays, so only the removal of a replica frees one.
+  const removesReplicas = after.replicas < (before?.replicas ?? 0);
+  const ofVolumes = (change: bigint) => (removesReplicas || change > 0n ? change : 0n);
+  const storage = ofVolumes(needed.storage - (claimed > had.storage ? claimed : had.storage));
   return {
     'requests.storage': storage,
     ...(storageClass && {
       [`${storageClass}.storageclass.storage.k8s.io/requests.storage`]: storage,
     }),
-    persistentvolumeclaims: BigInt(after.replicas - claims) * toNanos('1'),
+    persistentvolumeclaims: ofVolumes(BigInt(after.replicas - claims) * toNanos('1')),
     pods,
     'count/pods': pods,
     cpu,
     'requests.cpu': cpu,
     memory,
     'requests.memory': memory,
+    ...(limitsMemory && { 'limits.memory': memory }),
   };
 }
 

@@ -6156,8 +6156,25 @@ export interface components {
                 message: string;
                 /** @description What you can do next, in the recommended order. */
                 next?: components["schemas"]["NextStep"][];
+                /**
+                 * @description Set if the request would be accepted, and this operation would fail. `code` is then that of the operation.
+                 * @enum {string}
+                 */
+                operation?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "set-extensions" | "set-access" | "rotate-credentials" | "rotate-read-only-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
             }[];
             effects?: components["schemas"]["DryRunEffects"];
+            /** @description Problems that don't stop the change. */
+            warnings?: {
+                /**
+                 * @description What it is about. Later versions may add codes.
+                 *
+                 *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
+                 * @enum {string}
+                 */
+                code: "not-checked";
+                /** @description For people. Its wording can change. */
+                message: string;
+            }[];
             /** @description The operations that would be added, in order. */
             operations: {
                 /**

@@ -3,13 +3,19 @@
  * with its problem. The API makes most of them too, but it accepts operations during a cluster
  * outage, and the cluster may have changed since.
  */
-import { isManaged } from '@windlass/kube-model';
+import { assumeUsed, isManaged } from '@windlass/kube-model';
 import { resourceQuotas, volumeClaims } from '../../cluster/kinds.ts';
 import { attempt } from '../../cluster/snapshot.ts';
 import type { BackupRequirement } from '../../drivers/driver.ts';
-import { checkResourceQuotas, checkSynchronous, isCreation } from '../../spec/index.ts';
+import {
+  checkResourceQuotas,
+  checkSynchronous,
+  type Growth,
+  isCreation,
+  type SpecChange,
+} from '../../spec/index.ts';
 import type { OperationCode, Problem } from '../operation-codes.ts';
-import { getSelectors, type OperationContext } from './context.ts';
+import { type DatabaseContext, getSelectors, type OperationContext } from './context.ts';
 import { hasVolumes, wasSubmitted } from './observe.ts';
 
 /** Returns null if the write may happen. `suggestAfter` has the next steps for each code. */
@@ -70,15 +76,25 @@ export function checkQuotas(context: OperationContext): Problem | null {
 }
 
 function findExceededQuota(context: OperationContext): string | null {
-  const { cluster, driver, operation, resource, spec } = context;
-  const quotas = cluster.list(resourceQuotas);
+  const { cluster, operation, pending, quotaIncreases = {} } = context;
+  const quotas = cluster.list(resourceQuotas).map((quota) => assumeUsed(quota, quotaIncreases));
   if (quotas.length === 0) return null;
+  const growth = readGrowth(context, { ...pending, ...operation.change });
+  return checkResourceQuotas(quotas, growth, pending && readGrowth(context, pending).after);
+}
+
+/** From the live objects to the database with this change. */
+export function readGrowth(context: DatabaseContext, change: SpecChange): Growth {
+  const { cluster, database, driver, resource, spec } = context;
   const claims = cluster.list(volumeClaims, getSelectors(context).data);
-  const claimSizes = claims.map((each) => each.spec?.resources?.requests?.['storage'] ?? '');
   const before = resource === null ? null : driver.read(resource).spec;
-  const after = { ...(before ?? spec), ...operation.change };
-  const storageClass = claims[0]?.spec?.storageClassName ?? spec.storageClass;
-  return checkResourceQuotas(quotas, { before, after, claimSizes, storageClass });
+  return {
+    before,
+    after: { ...(before ?? spec), ...change },
+    claimSizes: claims.map((each) => each.spec?.resources?.requests?.['storage'] ?? ''),
+    storageClass: claims[0]?.spec?.storageClassName ?? spec.storageClass,
+    limitsMemory: !database.adopted?.isForeign,
+  };
 }
 
 /** Without the volumes, the operator would create new ones, and the database would be empty. */

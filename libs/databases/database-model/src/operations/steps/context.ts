@@ -1,4 +1,5 @@
 /** What the planner, and each step of an operation, decide from. */
+import type { QuotaAmounts } from '@windlass/kube-model';
 import type { Cluster } from '../../cluster/snapshot.ts';
 import type { Database, Operation } from '../../diagnosis/types.ts';
 import type { DriftPolicy } from '../../drift/policy.ts';
@@ -8,6 +9,7 @@ import type {
   ClusterObject,
   DatabaseIdentity,
   DatabaseSpec,
+  SpecChange,
 } from '../../spec/index.ts';
 import type { Step } from '../next-step.ts';
 
@@ -59,6 +61,10 @@ export type DatabaseContext = CheckInput & {
   readonly spec: DatabaseSpec;
   /** Null if it doesn't exist. */
   readonly resource: ClusterObject | null;
+  /** Only in a dry run: the changes of earlier operations, which the resource doesn't have yet. */
+  readonly pending?: SpecChange;
+  /** Only in a dry run: what the earlier documents of a file would add to the quotas' use. */
+  readonly quotaIncreases?: QuotaAmounts;
 };
 
 export type OperationContext = Omit<DatabaseContext, 'operation'> & {
@@ -75,7 +81,10 @@ export function toChangeInput({ operation, spec, now }: OperationContext): Chang
   return { type, change, spec, acceptedAt, now };
 }
 
-export function getSelectors({ database, driver }: OperationContext): Selectors {
+export function getSelectors({
+  database,
+  driver,
+}: Pick<DatabaseContext, 'database' | 'driver'>): Selectors {
   return driver.storage.toSelectors(database.resourceName, database.adopted?.isForeign ?? false);
 }
 

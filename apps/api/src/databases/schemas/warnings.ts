@@ -1,0 +1,18 @@
+/** What the user should know about a change of a database that is accepted. */
+import { type Static, Type } from 'typebox';
+import { codeOf } from '../../common/http/schemas/primitives.ts';
+
+const warningCodes = {
+  'not-checked': 'The cluster was unavailable during a dry run, and may still reject the change.',
+} as const;
+
+const warningSchema = Type.Object({
+  code: codeOf('What it is about. Later versions may add codes.', warningCodes),
+  message: Type.String({ description: 'For people. Its wording can change.' }),
+});
+
+export type DatabaseWarning = Static<typeof warningSchema>;
+
+export const warningsSchema = Type.Optional(
+  Type.Array(warningSchema, { description: "Problems that don't stop the change." }),
+);
