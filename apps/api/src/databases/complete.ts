@@ -15,6 +15,7 @@ import { nullIfUnavailable, type WaitSlot } from '../common/use-cases/wait-slots
 import type { DatabaseDeps } from './dependencies.ts';
 import { toError } from './errors.ts';
 import { requireOperation } from './find.ts';
+import type { DatabaseWarning } from './schemas/warnings.ts';
 
 /** `waitSteps` lead past what it waits for. */
 export type ExplainedOperation = DatabaseOperation & { readonly waitSteps?: readonly NextStep[] };
@@ -24,6 +25,7 @@ export type ChangeResult = {
   readonly isAccepted: boolean;
   readonly database: DatabaseRecord;
   readonly operations: readonly ExplainedOperation[];
+  readonly warnings?: readonly DatabaseWarning[];
 };
 
 /** Wakes a worker, and waits if requested. @throws WindlassError if the outcome is a rejection */
@@ -54,7 +56,7 @@ export async function completeChange(
   const awaited = await waitForOperations(databases, caller, slot, result.operations);
   const latest = await nullIfUnavailable(databases.getDatabase(toScope(caller), database.id));
   const operations = await explainWaits(databases, latest ?? database, awaited);
-  return { isAccepted, database: latest ?? database, operations };
+  return { ...result, database: latest ?? database, operations };
 }
 
 /** Reads an operation. With `wait`, it first waits for the operation to finish. */

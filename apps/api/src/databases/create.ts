@@ -4,11 +4,13 @@ import { randomInt } from 'node:crypto';
 import { shortName } from '@windlass/base';
 import {
   checkDatabaseVersion,
+  checkNewStorage,
   type DatabaseSpec,
   defaultSpec,
   findChangeProblems,
   findDrivers,
   findNewestVersion,
+  isSameValue,
   listUnsupportedFields,
   OperationType,
   reservedNames,
@@ -153,6 +155,9 @@ function requireValidSpec(
   const change = { ...spec, version: null };
   const before = { ...spec, config: original.config, memory: original.memory };
   const problems = [...findChangeProblems(target, before, change, null)];
+  // The copy of a database that is below the minimum may have the same size.
+  if (!isSameValue('storage', spec.storage, original.storage))
+    problems.push(...checkNewStorage(spec));
   if (version !== undefined && source?.from.archive === undefined) {
     const message = checkDatabaseVersion(
       offer?.offers ?? null,

@@ -45,6 +45,7 @@ import {
   requireInstalled,
 } from './prerequisites.ts';
 import { checkLoginUnused } from './read-only-login.ts';
+import { listRestoreWarnings } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { DatabaseDryRun } from './schemas/put.ts';
 import { type UpdateRequest, updateExisting } from './update.ts';
@@ -72,16 +73,22 @@ export async function putDatabase(
   body: CreateDatabaseBody,
 ): Promise<ChangeResult | DatabaseDryRun> {
   if (!command.isDryRun) {
-    const { kind, database, earlier, added } = await acceptPut(deps, command, body);
-    const operations = [...earlier, ...added];
-    return completeChange(deps, command, { isAccepted: kind === 'accepted', database, operations });
+    const put = await acceptPut(deps, command, body);
+    return completePut(deps, command, put);
   }
   try {
     const put = await acceptPut(deps, command, body);
     const verdict = await dryRunInCluster(deps, command, put);
     if (!verdict.valid) return { ...verdict, operations: [], settings: {} };
     const operations = put.added.map(({ type, change }) => ({ type, change }));
-    return { ...verdict, operations, settings: put.settings };
+    const ofRestore = await listRestoreWarnings(deps, command.caller, put);
+    const warnings = [...(verdict.warnings ?? []), ...ofRestore];
+    return {
+      ...verdict,
+      ...(warnings.length > 0 && { warnings }),
+      operations,
+      settings: put.settings,
+    };
   } catch (error) {
     return toRejectedDryRun(error);
   }
@@ -113,14 +120,29 @@ export async function createDatabase(
 ): Promise<ChangeResult> {
   const context = { ...toWriteContext(command, 'POST DATABASE', body), ...deps.limits };
   const put = await preparePut(deps, command, context, body);
-  const { kind, database, earlier, added } = await acceptOnce(deps, put, async (tx, existing) => {
+  const accepted = await acceptOnce(deps, put, async (tx, existing) => {
     if (existing === null) return createNew(tx, put);
     const isTaken = existing.status === DatabaseStatus.Present || body.restore !== undefined;
     if (isTaken) return { kind: 'name-taken', own: isOwn(existing, context) ? existing : null };
     return updateExisting(deps, tx, put, existing);
   });
-  const operations = [...earlier.slice(0, 1), ...added];
-  return completeChange(deps, command, { isAccepted: kind === 'accepted', database, operations });
+  return completePut(deps, command, { ...accepted, earlier: accepted.earlier.slice(0, 1) });
+}
+
+/** Step 5. */
+async function completePut(
+  deps: DatabaseDeps,
+  command: Command,
+  put: AcceptedPut,
+): Promise<ChangeResult> {
+  const { kind, database, earlier, added } = put;
+  const warnings = await listRestoreWarnings(deps, command.caller, put);
+  return completeChange(deps, command, {
+    isAccepted: kind === 'accepted',
+    database,
+    operations: [...earlier, ...added],
+    ...(warnings.length > 0 && { warnings }),
+  });
 }
 
 /** Step 1. Another request may create or delete the database before step 2 locks its name. */

@@ -27,7 +27,10 @@ const catalogue = { metadata: { name: 'main' }, spec: { images: [{ major: 16 }, 
 type Fields = Partial<CreateDatabaseBody>;
 
 /** The new database's spec, or the problem. The original runs an image that no catalogue has. */
-async function restore(fields: Fields, { backups = own, catalogues = [catalogue] } = {}) {
+async function restore(
+  fields: Fields,
+  { backups = own, catalogues = [catalogue], storage = '10Gi' } = {},
+) {
   type Kind = { readonly plural: string };
   const database = {
     id: 'id',
@@ -38,7 +41,7 @@ async function restore(fields: Fields, { backups = own, catalogues = [catalogue]
     testOf: null,
     engine: 'postgres',
     operator: 'cloudnative-pg',
-    spec: { ...defaultSpec, version: 'pg:17.2' },
+    spec: { ...defaultSpec, version: 'pg:17.2', storage },
   };
   const cluster = { metadata: {}, spec: { plugins: [toPlugin('orders-x-pg17')] } };
   const kube = {
@@ -90,6 +93,13 @@ it.each<[Fields, string, RegExp]>([
   [{ restore: stored }, 'version', /required/],
 ])('rejects %j', async (fields, field, message) => {
   expect(await restore(fields)).toEqual({ field, message: expect.stringMatching(message) });
+});
+
+it('lets the copy of a database below the minimum have the same size, but no less', async () => {
+  const original = { storage: '100Mi' };
+  expect(await restore({ restore: { database } }, original)).toMatchObject(original);
+  const smaller = await restore({ restore: { database }, storage: '1Mi' }, original);
+  expect(smaller).toMatchObject({ field: 'storage', limit: '256Mi' });
 });
 
 it("doesn't fall back to an older archive", async () => {

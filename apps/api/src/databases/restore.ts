@@ -9,6 +9,7 @@ import {
   findVersionAt,
   getDriver,
   hasVersion,
+  isLarger,
   OperationType,
   Operator,
   parseRestore,
@@ -18,19 +19,21 @@ import {
   type RestoreSource,
   resolveVersion,
 } from '@windlass/database-model';
-import type { DatabaseRecord } from '@windlass/database-store';
+import type { AcceptedPut, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { type KubeClient, logBytesMax } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
 import { clusterDeadlineMs, orUnserved, requireKube } from '../common/cluster/connection.ts';
 import { listPods } from '../common/cluster/pods.ts';
-import { type Caller, toScope } from '../common/http/caller.ts';
+import { type Caller, toReadScope, toScope } from '../common/http/caller.ts';
+import { nullIfUnavailable } from '../common/use-cases/wait-slots.ts';
 import { checkTeamRole } from '../tenancy/authorization/team-roles.ts';
 import { readBackups, requireBackup, requireBackupDriver } from './backups.ts';
 import type { EngineOffer } from './catalogue.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { requireNoCopy, requireSource } from './find.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
+import type { DatabaseWarning } from './schemas/warnings.ts';
 
 export type Restore = {
   /** Null if the user has named a store. */
@@ -84,6 +87,24 @@ export async function findRestore(
       : await findInArchive(deps, database, request);
   const original = { database: database.name, databaseId: database.id };
   return { database, operator: database.operator, from: { ...from, ...original }, version };
+}
+
+/** A smaller volume is allowed, because the data may fill a small part of the original's volumes. */
+export async function listRestoreWarnings(
+  { databases }: DatabaseDeps,
+  caller: Caller,
+  { database, earlier, added }: AcceptedPut,
+): Promise<DatabaseWarning[]> {
+  const { restoredFrom, storage } = database.spec;
+  const isRestoring = [...earlier, ...added].some(({ type }) => type === OperationType.Create);
+  if (!isRestoring || restoredFrom?.databaseId === undefined) return [];
+  // The change may already be saved, so this read must not fail the request.
+  const original = await nullIfUnavailable(
+    databases.getLastDatabase(toReadScope(caller), restoredFrom.databaseId),
+  );
+  if (original === null || !isLarger(original.spec.storage, storage)) return [];
+  const message = `Its storage of ${storage} is less than the ${original.spec.storage} of ${shortName(original.name)}, whose backup it restores. The restore fails if the data doesn't fit.`;
+  return [{ code: 'smaller-than-source', message }];
 }
 
 async function findSnapshot(

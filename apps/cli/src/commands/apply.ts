@@ -99,6 +99,7 @@ async function applyDatabase(
   const options = { ...given, wait: given.wait || isNeeded };
   await warnIfArchiveEnds(session, name, databaseBody(body));
   const put = await session.api.putDatabase(name, databaseBody(body));
+  session.warn(name, put.warnings, 'database');
   const operations: Schemas['DatabaseOperation'][] = [];
   for (const each of put.operations) {
     try {

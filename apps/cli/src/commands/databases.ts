@@ -94,7 +94,9 @@ export async function create(
       ? fields.name
       : await resolveName(session, 'database', fields.name, routeRoles.createDatabase);
   const body = { ...fields, name };
-  await report(session, await bodyOf(session.api.POST('/api/v1/databases', { body })), options);
+  const accepted = await bodyOf(session.api.POST('/api/v1/databases', { body }));
+  session.warn(name, accepted.warnings, 'database');
+  await report(session, accepted, options);
 }
 
 export type AdoptOptions = WaitOptions &

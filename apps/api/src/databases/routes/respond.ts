@@ -19,6 +19,7 @@ export function sendOperation(reply: FastifyReply, result: ChangeResult): Fastif
     .send({
       database: presentDatabase(result.database, reply.request.caller.teams),
       operation: presentOperation(operation),
+      warnings: result.warnings,
     });
 }
 
@@ -28,6 +29,7 @@ export function sendPut(reply: FastifyReply, result: ChangeResult): FastifyReply
     .send({
       database: presentDatabase(result.database, reply.request.caller.teams),
       operations: result.operations.map(presentOperation),
+      warnings: result.warnings,
     });
 }
 

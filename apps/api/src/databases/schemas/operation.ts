@@ -24,6 +24,7 @@ import { restartSchema } from '../../common/http/schemas/restart.ts';
 import type { ExplainedOperation } from '../complete.ts';
 import type { Database } from './database.ts';
 import { changeable, scheduleSchema } from './fields.ts';
+import { warningsSchema } from './warnings.ts';
 
 /** The others have their own endpoints. */
 const { Create, Delete, Adopt, Unadopt } = OperationType;
@@ -153,6 +154,7 @@ export const acceptedDatabaseSchema = Type.Object(
   {
     database: reference<Database>('Database'),
     operation: reference<Operation>('DatabaseOperation'),
+    warnings: warningsSchema,
   },
   { $id: 'AcceptedOperation', description: 'The database, and the accepted operation.' },
 );

@@ -50,6 +50,7 @@ export const acceptedPutSchema = Type.Object(
       description:
         'The operations that were already open, then the new ones. When all are `done`, the database matches the request.',
     }),
+    warnings: warningsSchema,
   },
   { $id: 'DatabaseWithOperations', description: 'The database, and its operations in order.' },
 );

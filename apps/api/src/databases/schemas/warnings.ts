@@ -4,6 +4,8 @@ import { codeOf } from '../../common/http/schemas/primitives.ts';
 
 const warningCodes = {
   'not-checked': 'The cluster was unavailable during a dry run, and may still reject the change.',
+  'smaller-than-source':
+    "The volumes of a restore are smaller than those of the backup's database.",
 } as const;
 
 const warningSchema = Type.Object({

@@ -50,6 +50,11 @@ it('lets a database keep its existing memory, even below the minimum', () => {
   ]);
 });
 
+it.each(['1Mi', '100Mi'])('lets volumes below the minimum have %s', (storage) => {
+  const spec = { ...defaultSpec, storage: '1Mi' };
+  expect(checkChange(getDriver('redis', 'kubedb'), spec, { storage })).toEqual([]);
+});
+
 it('lets a database keep its existing parameters', () => {
   const spec = { ...defaultSpec, config: { include: '/etc/extra.conf' } };
   const driver = getDriver('redis', 'kubedb');

@@ -75,6 +75,16 @@ function checkMemory(spec: DatabaseSpec, { memory }: SpecChange): readonly SpecP
   return [{ field: 'memory', message, limit: memoryMin }];
 }
 
+/** The engines' own files need about this much. Less is almost always a typo, such as `10Mi` for `10Gi`. */
+const storageMin = '256Mi';
+
+/** For a database without volumes. Existing ones can only grow, so they may stay below the minimum. */
+export function checkNewStorage({ storage }: SpecChange): readonly SpecProblem[] {
+  if (storage === undefined || !isLarger(storageMin, storage)) return [];
+  const message = `must be at least ${storageMin}, not ${storage}`;
+  return [{ field: 'storage', message, limit: storageMin }];
+}
+
 function checkLogin(spec: DatabaseSpec, change: SpecChange): readonly SpecProblem[] {
   const message = change.readOnlyLogin ? checkLoginVersion(change.version ?? spec.version) : null;
   return message === null ? [] : [{ field: 'readOnlyLogin', message }];

@@ -1,5 +1,5 @@
 /** What differs between engines and operators. Pure. Start with driver.ts, then read registry.ts. */
-export { checkChange, listUnsupportedFields } from './check-change.ts';
+export { checkChange, checkNewStorage, listUnsupportedFields } from './check-change.ts';
 export {
   archiveDelayMs,
   findRecoveryWindow,

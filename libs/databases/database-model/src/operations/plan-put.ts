@@ -4,7 +4,7 @@
  */
 
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
-import { checkChange, findDrivers } from '../drivers/index.ts';
+import { checkChange, checkNewStorage, findDrivers } from '../drivers/index.ts';
 import {
   applyChange,
   checkDatabaseVersion,
@@ -87,6 +87,7 @@ export function planPut(
   const problems = [
     ...identityProblems(target, request),
     ...findChangeProblems(target, compared, change, offers),
+    ...(isEmpty ? checkNewStorage(change) : []),
   ];
   if (problems.length > 0) return fail(problems);
   if (creation !== null && (startsOver || target.isDeleted)) {

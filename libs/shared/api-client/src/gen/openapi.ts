@@ -6075,6 +6075,19 @@ export interface components {
         AcceptedOperation: {
             database: components["schemas"]["Database"];
             operation: components["schemas"]["DatabaseOperation"];
+            /** @description Problems that don't stop the change. */
+            warnings?: {
+                /**
+                 * @description What it is about. Later versions may add codes.
+                 *
+                 *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
+                 *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
+                 * @enum {string}
+                 */
+                code: "not-checked" | "smaller-than-source";
+                /** @description For people. Its wording can change. */
+                message: string;
+            }[];
         };
         /**
          * @description The desired state of a database. Omitted fields keep their value; a new database gets the defaults.
@@ -6143,6 +6156,19 @@ export interface components {
             database: components["schemas"]["Database"];
             /** @description The operations that were already open, then the new ones. When all are `done`, the database matches the request. */
             operations: components["schemas"]["DatabaseOperation"][];
+            /** @description Problems that don't stop the change. */
+            warnings?: {
+                /**
+                 * @description What it is about. Later versions may add codes.
+                 *
+                 *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
+                 *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
+                 * @enum {string}
+                 */
+                code: "not-checked" | "smaller-than-source";
+                /** @description For people. Its wording can change. */
+                message: string;
+            }[];
         };
         /** @description The result of a dry run. Nothing was changed. */
         DatabaseDryRun: {
@@ -6169,9 +6195,10 @@ export interface components {
                  * @description What it is about. Later versions may add codes.
                  *
                  *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
+                 *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
                  * @enum {string}
                  */
-                code: "not-checked";
+                code: "not-checked" | "smaller-than-source";
                 /** @description For people. Its wording can change. */
                 message: string;
             }[];
