@@ -36,7 +36,7 @@ jobs:
         if: matrix.test == 'search'
         run: |
           npx nx run windlass:servers
-          SEARCH_MINUTES=30 npx vitest run apps/cli/src/search.slow
+          SEARCH_MINUTES=30 npx vitest run search.slow
       - name: Simulate each scenario with 1,000 seeds
         if: matrix.test == 'simulation'
         run: npm run sim -- --scenario=all --seeds=1000
