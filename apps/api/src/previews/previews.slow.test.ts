@@ -30,7 +30,7 @@ const token = 'a-token-for-prometheus';
 const everything = { userId: null };
 const firstPage = { limit: 200, after: null };
 const teams: TestTeam[] = [
-  { namespace: 'prod', team: 'shop', users: ['ada'] },
+  { namespace: 'prod', team: 'shop', users: ['ada'], roles: { pipeline: 'deployer' } },
   { namespace: 'blog', team: 'blog', users: ['blogger'] },
 ];
 let api: TestApi;
@@ -318,6 +318,72 @@ it('lets a deployer do only what a responder may in an occupied namespace', asyn
   const { body } = await asPipeline('POST dead-letters/replay', { ids });
   expect(body).toMatchObject({ replayed: 0, rejected: 1 });
   expect(await attempt(null, 'PUT deployments/new.taken-1', { image })).toBe(202);
+});
+
+it('lets a deployer delete deployments in an open preview, but no data', async () => {
+  await addPool('pruned');
+  const preview = await open('pruned/one');
+  const { name, names } = await create('pruned-1');
+  const paths = [`deployments/${name}`, `deployments/requests/${names.requests[0]}`];
+  const asPipeline = (sent: Lent | null, request: string) =>
+    attempt(sent, request, undefined, 'pipeline');
+  const ofOwners = [
+    ...paths.map((path) => `${path}?data=delete`),
+    ...names.databases.map((id) => `databases/${id}`),
+    'secrets/pruned-1/shop',
+  ];
+  for (const sent of [preview, null]) {
+    for (const path of ofOwners) expect(await asPipeline(sent, `DELETE ${path}`), path).toBe(403);
+    for (const path of paths) {
+      expect(await attempt(sent, `DELETE ${path}`, undefined, 'on-call')).toBe(403);
+      expect(await asPipeline(sent, `DELETE ${path}`)).toBe(202);
+      await finishOldestRevision(api, name, { kind: 'failure' });
+    }
+  }
+
+  // An owner's deletion of the data has failed. A deployer can only repeat it without the data.
+  await send(preview, `DELETE deployments/${name}?data=delete`);
+  await finishOldestRevision(api, name, { kind: 'failure', deadLetter: true });
+  const [{ id }] = (await send(preview, 'GET dead-letters')).body.items;
+  expect(await asPipeline(preview, `POST dead-letters/${id}/replay`)).toBe(403);
+  const several = await send(preview, 'POST dead-letters/replay', { ids: [id] }, 'pipeline');
+  expect(several.body).toMatchObject({ replayed: 0, rejected: 1 });
+  expect(await asPipeline(preview, `DELETE deployments/${name}`)).toBe(202);
+  const where = { identifier: name, status: 'OPEN' };
+  expect(await postgres.prisma.revision.findMany({ where, select: { patch: true } })).toEqual([
+    { patch: {} },
+  ]);
+});
+
+it("doesn't let a deployer delete a deployment anywhere else", async () => {
+  await addPool('fenced', 3);
+  const [own, other] = [await open('fenced/own'), await open('fenced/other')];
+  const tryToDelete = async ({ name, names }: Resources, sent: Lent | null) => {
+    const paths = [`deployments/${name}`, `deployments/requests/${names.requests[0]}`];
+    const calls = paths.map((path) => attempt(sent, `DELETE ${path}`, undefined, 'pipeline'));
+    return [...new Set(await Promise.all(calls))];
+  };
+  const inProduction = await create('prod', 'fenced');
+  const inOccupied = await create('fenced-3');
+  for (const resources of [inProduction, inOccupied]) {
+    expect(await tryToDelete(resources, null)).toEqual([403]);
+    expect(await tryToDelete(resources, own)).toEqual([404]);
+  }
+  const inOther = await create(other.namespace);
+  expect(await tryToDelete(inOther, own)).toEqual([404]);
+  // An expired preview gets the same state.
+  await close(other);
+  expect(await tryToDelete(inOther, null)).toEqual([403]);
+  expect(await tryToDelete(inOther, other)).toEqual([410]);
+
+  // A request in the preview has the ID of production's request as its key.
+  const headers = { 'x-request-id': inProduction.names.requests[0] ?? '' };
+  const decoy = `/api/v1/deployments/decoy.${own.namespace}`;
+  await api.call('pipeline', 'PUT', decoy, { body: { image }, headers });
+  expect(await tryToDelete(inProduction, null)).toEqual([403]);
+  await tryToDelete(inProduction, own);
+  const { body } = await send(null, `GET deployments/requests/${inProduction.names.requests[0]}`);
+  expect(body).toMatchObject({ namespace: 'prod', type: 'CREATE' });
 });
 
 it('leaves no history for the next preview, but keeps that from before the lending', async () => {

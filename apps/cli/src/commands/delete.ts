@@ -6,7 +6,12 @@ import type { Session } from '../session.ts';
 import { type Document, formatDocument } from '../text/documents.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { deleteDatabase, finishOperation, warnOfDependents } from './databases.ts';
-import { assertValid, type DeleteOptions, deleteDeployment } from './deployments.ts';
+import {
+  assertValid,
+  type DeleteOptions,
+  deleteDeployment,
+  getDeletionRole,
+} from './deployments.ts';
 import { checkFirst } from './dry-run.ts';
 import {
   changeDocuments,
@@ -28,7 +33,11 @@ export async function deleteAll(
   options: DeleteOptions & FileOptions,
 ): Promise<void> {
   const read = await readFiles(session, options, 'delete');
-  const documents = await resolveDocuments(session, read, routeRoles.deleteDeployment);
+  const hasDatabases = read.some(({ kind }) => kind === 'database');
+  const role = hasDatabases
+    ? routeRoles.deleteDatabase
+    : getDeletionRole(session, options.deleteData);
+  const documents = await resolveDocuments(session, read, role);
   const steps: Step[] = [];
   const plan = withPlace(session, (each) => planDeletion(session, each, options));
   for (const each of documents.toReversed()) steps.push(await plan(each));

@@ -1,7 +1,7 @@
 /** The commands that change one deployment, and those for dead letters. */
 
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, routeRoles } from '@windlass/base';
+import { formatIdentifier, previewDeletionRole, routeRoles, type TeamRole } from '@windlass/base';
 import { fromOperationCode } from '../exit-codes.ts';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
@@ -171,7 +171,12 @@ async function resolveDeletion(session: Session, text: string, { deleteData }: D
       throw new Failure('usage', detail);
     }
   }
-  return resolveName(session, 'deployment', text, routeRoles.deleteDeployment);
+  return resolveName(session, 'deployment', text, getDeletionRole(session, deleteData));
+}
+
+/** The role that the deletion of a deployment needs. */
+export function getDeletionRole({ preview }: Session, deleteData = false): TeamRole {
+  return preview === null || deleteData ? routeRoles.deleteDeployment : previewDeletionRole;
 }
 
 export async function deleteDeployment(

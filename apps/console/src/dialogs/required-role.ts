@@ -1,8 +1,13 @@
 /** The role that each dialog needs. The tables are those that the API enforces. */
-import { databaseOperationRoles, routeRoles, type TeamRole } from '@windlass/base';
+import {
+  databaseOperationRoles,
+  previewDeletionRole,
+  routeRoles,
+  type TeamRole,
+} from '@windlass/base';
 import { use } from 'react';
 import { PageNamespace } from '../components/role.tsx';
-import { findMissingRole, listWritableNamespaces } from '../data/permissions.ts';
+import { findMissingRole, isInPool, listWritableNamespaces } from '../data/permissions.ts';
 import { useSession } from '../session/session.ts';
 import type { Dialog } from './dialog.ts';
 
@@ -18,20 +23,22 @@ export type Action = {
 export function useMissingRole({ dialog, namespace, requiredRole }: Action): TeamRole | null {
   const { me } = useSession();
   const pageNamespace = use(PageNamespace);
-  const needed = requiredRole ?? getRequiredRole(dialog);
+  const target = namespace ?? pageNamespace;
+  const needed = requiredRole ?? getRequiredRole(dialog, isInPool(me, target));
   const choosesNamespace = dialog.kind === 'create-deployment' || dialog.kind === 'create-database';
   if (choosesNamespace) return listWritableNamespaces(me).length > 0 ? null : needed;
-  return findMissingRole(me, namespace ?? pageNamespace, needed);
+  return findMissingRole(me, target, needed);
 }
 
-function getRequiredRole(dialog: Dialog): TeamRole {
+function getRequiredRole(dialog: Dialog, isInPreview: boolean): TeamRole {
   switch (dialog.kind) {
     case 'deployment':
       return routeRoles[`${dialog.action}Deployment`];
     case 'create-deployment':
       return routeRoles.putDeployment;
     case 'edit-deployment':
-      return dialog.action === 'delete' ? routeRoles.deleteDeployment : routeRoles.putDeployment;
+      if (dialog.action !== 'delete') return routeRoles.putDeployment;
+      return isInPreview ? previewDeletionRole : routeRoles.deleteDeployment;
     case 'run':
       return routeRoles.startRun;
     case 'secret':

@@ -36,6 +36,7 @@ export { readBody } from './read-body.ts';
 export {
   acceptRiskRole,
   databaseOperationRoles,
+  previewDeletionRole,
 } from './required-roles.ts';
 export { fail, ok, type Result } from './result.ts';
 export { getShare } from './share.ts';

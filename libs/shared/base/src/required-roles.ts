@@ -29,3 +29,6 @@ export const databaseOperationRoles = {
 
 /** To override a refusal of the preflight check with `acceptRisk`. */
 export const acceptRiskRole = 'deployer' satisfies TeamRole;
+
+/** To delete a deployment in an open preview, without its data. */
+export const previewDeletionRole = 'deployer' satisfies TeamRole;

@@ -1,9 +1,11 @@
 /** Changes a deployment with a merge patch, or deletes it. */
 
+import { previewDeletionRole } from '@windlass/base';
 import type { FastifyRequest } from 'fastify';
 import type { ApiServer } from '../../common/http/api-server.ts';
 import { parseCommand } from '../../common/http/parse-command.ts';
 import { changeHeaders } from '../../common/http/schemas/parameters.ts';
+import type { FurtherRole } from '../../tenancy/authorization/declaration.ts';
 import { changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import {
@@ -30,6 +32,12 @@ function readMergePatchAsJson(
     request.headers['content-type'] = 'application/json';
   }
   done();
+}
+
+function needsOwnerToDeleteData(request: {
+  readonly query: { readonly data?: string };
+}): FurtherRole | null {
+  return request.query.data === 'delete' ? { role: 'owner' } : null;
 }
 
 export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps): void {
@@ -67,6 +75,8 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
     config: {
       action: 'request.delete',
       role: 'owner',
+      roleInOpenPreview: previewDeletionRole,
+      furtherRole: needsOwnerToDeleteData,
       target: { kind: 'request', name: 'path.id' },
       previews: 'allowed',
     },
@@ -93,6 +103,8 @@ export function changeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps):
     config: {
       action: 'deployment.delete',
       role: 'owner',
+      roleInOpenPreview: previewDeletionRole,
+      furtherRole: needsOwnerToDeleteData,
       target: { kind: 'deployment', name: 'path.id' },
       previews: 'allowed',
     },

@@ -50,7 +50,7 @@ export const changeQuery = Type.Object(
 );
 
 const data = oneOf(
-  'delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them.',
+  'delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them. It needs the role owner, also in a preview.',
   ['keep', 'delete'],
 );
 export const deleteQuery = Type.Object(

@@ -75,8 +75,10 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
     security: [{ userHeader: [] }, { bearer: [] }],
   },
   transform: ({ schema, url, route }) => {
-    const { role = 'none' } = route.config ?? {};
-    const description = `${schema?.description ?? ''}\n\n${describeRole(role)}`.trim();
+    const { role = 'none', roleInOpenPreview: lower } = route.config ?? {};
+    const exception =
+      lower === undefined ? '' : ` In an open preview, the role ${lower} is enough.`;
+    const description = `${schema?.description ?? ''}\n\n${describeRole(role)}${exception}`.trim();
     return { url, schema: { ...schema, description, 'x-role': role } };
   },
   // Relative to this document, for a proxy with a path prefix. The plugin only takes absolute URLs.

@@ -11,6 +11,7 @@ import {
   getResourceKind,
   type Resources,
 } from '../../testing/access-fixture.ts';
+import { lendNamespace } from '../../testing/previews.ts';
 import { openSse } from '../../testing/sse-client.ts';
 import { type Response, startTestApi, type TestApi } from '../../testing/test-api.ts';
 import {
@@ -140,6 +141,20 @@ describe('every route', () => {
       }
     },
   );
+
+  it('lowers the role in an open preview only for the deletion of a deployment', async () => {
+    const { namespace } = await lendNamespace(api, 'a-pool-1', 'lent');
+    const resources = await createResources(api, 'owner', { name: `web.${namespace}`, namespace });
+    const allowed: string[] = [];
+    for (const route of routes.filter((each) => expectVerdict('deployer', each) === 'owner')) {
+      const [id = ''] = route.includes('{id}') ? resources.names[getResourceKind(route)] : [];
+      if ((await probe('deployer', route, resources, id)) !== 'owner') allowed.push(route);
+    }
+    expect(allowed.toSorted()).toEqual([
+      'DELETE /api/v1/deployments/requests/{id}',
+      'DELETE /api/v1/deployments/{id}',
+    ]);
+  });
 });
 
 async function deploy(name: string, result?: RevisionResult, fields = {}) {

@@ -30,7 +30,7 @@ import { checkTeamRole, getRequiredRole, narrowTeams } from './team-roles.ts';
 
 /** All that the decision depends on, besides the caller. authorize.ts reads it. */
 export type Facts = {
-  readonly route: Pick<Declaration, 'role' | 'target'>;
+  readonly route: Pick<Declaration, 'role' | 'roleInOpenPreview' | 'target'>;
   readonly furtherRole: FurtherRole | null;
   readonly previewRule: PreviewRule;
   /** False for GET and HEAD. */
@@ -51,12 +51,21 @@ type Decision = Result<Caller, WindlassError>;
 export function decide(authenticated: Caller, facts: Facts): Decision {
   const entered = enterPool(authenticated, facts);
   if (!entered.ok) return entered;
-  const caller = entered.value;
-  const needed = chooseHigherRole(getRouteRole(facts.route), facts.furtherRole?.role ?? 'reader');
+  const { caller, role } = chooseRouteRole(entered.value, facts);
+  const needed = chooseHigherRole(role, facts.furtherRole?.role ?? 'reader');
   const denial = checkRole(caller, facts, needed) ?? checkPreviewRules(facts);
   if (denial !== null) return fail(denial);
   const required = getRequiredRole(caller, facts.target.namespace, needed);
   return ok({ ...caller, teams: narrowTeams(caller.teams, required, mayReachPools(facts)) });
+}
+
+/** With the lower role of a preview, the scope must lose all namespaces in which that isn't enough. */
+function chooseRouteRole(caller: Caller, { route, pool }: Facts) {
+  const preview = pool?.row;
+  if (route.roleInOpenPreview === undefined || preview?.state !== 'open')
+    return { caller, role: getRouteRole(route) };
+  const teams = confineTeams(caller.role, caller.teams, preview.namespace);
+  return { caller: { ...caller, teams }, role: route.roleInOpenPreview };
 }
 
 function checkRole(caller: Caller, facts: Facts, needed: TeamRole): WindlassError | null {

@@ -20,6 +20,8 @@ export type Declaration = {
    * - `viewer`: only global viewers and admins may call it.
    */
   readonly role: TeamRole | 'none' | 'viewer';
+  /** A lower role that is enough in an open preview. The request then reaches no other namespace. */
+  readonly roleInOpenPreview?: TeamRole;
   /** A higher role that some requests need, or else null. It gets the validated request. */
   readonly furtherRole?: (request: never) => FurtherRole | null | Promise<FurtherRole | null>;
   readonly target: TargetDeclaration;
@@ -83,11 +85,17 @@ export type RequestParts = Pick<FastifyRequest, 'params' | 'query' | 'body'>;
 
 /** @throws AssertionError if a part is missing. `checkDeclaration` rules that out at startup */
 export function getDeclaration(config: FastifyContextConfig): Declaration {
-  const { role, furtherRole, target, previews } = config;
+  const { role, roleInOpenPreview, furtherRole, target, previews } = config;
   assert(role !== undefined, 'a route must declare its role');
   assert(target !== undefined, 'a route must declare its target');
   assert(previews !== undefined, 'a route must declare whether previews allow it');
-  return { role, target, previews, ...(furtherRole && { furtherRole }) };
+  return {
+    role,
+    target,
+    previews,
+    ...(roleInOpenPreview && { roleInOpenPreview }),
+    ...(furtherRole && { furtherRole }),
+  };
 }
 
 /** Returns the schema that was added with this `$id`. */

@@ -225,7 +225,7 @@ export interface paths {
         post?: never;
         /**
          * Delete a deployment by its name
-         * @description Lowest role in a team's namespace: owner.
+         * @description Lowest role in a team's namespace: owner. In an open preview, the role deployer is enough.
          */
         delete: operations["deleteDeployment"];
         options?: never;
@@ -273,7 +273,7 @@ export interface paths {
          * Delete a deployment by its request
          * @description Adds a revision of type DELETE to the request. A retry returns the same request (200). The request succeeds when the deployment is gone from the cluster. Then the identifier is free again.
          *
-         *     Lowest role in a team's namespace: owner.
+         *     Lowest role in a team's namespace: owner. In an open preview, the role deployer is enough.
          */
         delete: operations["deleteDeploymentRequest"];
         options?: never;
@@ -8342,7 +8342,7 @@ export interface operations {
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
-                /** @description delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them. */
+                /** @description delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them. It needs the role owner, also in a preview. */
                 data?: "keep" | "delete";
             };
             header?: {
@@ -8705,7 +8705,7 @@ export interface operations {
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
-                /** @description delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them. */
+                /** @description delete: also deletes the present and earlier `volumeClaims`, if unused. This also works after a deletion that kept them. It needs the role owner, also in a preview. */
                 data?: "keep" | "delete";
             };
             header?: {
