@@ -24,6 +24,7 @@ import { changeDocuments, resolveDocuments, tryEach, withPlace } from './files.t
 import { suggestRestart } from './image.ts';
 import { withoutUnmountedClaims } from './interim-warnings.ts';
 import { fetchDatabase, fetchRequest } from './names.ts';
+import { createUpKey, planRemovals, removeObsolete } from './preview-removal.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
 import { undoChanges } from './undo.ts';
@@ -32,6 +33,8 @@ import { timedOut, type WaitOptions } from './wait.ts';
 export type ApplyOptions = SoakOptions & {
   readonly dryRun?: true;
   readonly rollbackOnFailure?: true;
+  /** Set by `preview up`. See preview-removal.ts. */
+  readonly isWholePreview?: true;
 };
 
 const READY_INTERVAL_MS = 1_000;
@@ -50,7 +53,8 @@ export async function apply(
   const { out } = session;
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
   const documents = await resolveDocuments(session, read, routeRoles.putDeployment);
-  const dryRun = createDryRun(session);
+  const removals = options.isWholePreview ? await planRemovals(session, documents) : [];
+  const dryRun = createDryRun(session, removals);
   const showDryRun = async (document: Document) => {
     const view = await dryRun(document);
     if (document.kind === 'deployment')
@@ -58,7 +62,8 @@ export async function apply(
     return view;
   };
   if (options.dryRun) return out.printEach(tryEach(documents, withPlace(session, showDryRun)));
-  await checkFirst(session, documents, options, dryRun);
+  await checkFirst(session, documents, { ...options, mustCheck: removals.length > 0 }, dryRun);
+  await removeObsolete(session, removals, options);
   await out.printEach(applyEach(session, documents, options));
 }
 
@@ -69,7 +74,11 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
     yield* changeDocuments(session, documents, 'applied', async (document) => {
       if (document.kind === 'database') return applyDatabase(session, document, options, isNeeded);
       const body = deploymentBody(document.body);
-      const change = await session.api.putDeployment(document.name, body, session.risk);
+      const key = options.isWholePreview && { idempotencyKey: createUpKey() };
+      const change = await session.api.putDeployment(document.name, body, {
+        ...session.risk,
+        ...key,
+      });
       changes.push(change);
       // The next documents may need the new schema.
       const mustWait = change.request.spec.release !== undefined && document !== documents.at(-1);

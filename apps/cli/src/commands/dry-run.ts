@@ -37,6 +37,14 @@ type Earlier = {
   /** The addresses that their deployments have now. No two documents use the same one. */
   readonly addresses: Set<string>;
   scalesDown: boolean;
+  /** The places in the quota of deployments that removals free, and that no new one has taken. */
+  freedPlaces: number;
+};
+
+/** A deployment, and what the dry run of its deletion has returned. */
+export type Removal = {
+  readonly request: Schemas['DeploymentRequest'];
+  readonly effects: Schemas['DryRunEffects'] | undefined;
 };
 
 const DRY_RUN = { dryRun: 'server' } as const;
@@ -45,7 +53,7 @@ const DRY_RUN = { dryRun: 'server' } as const;
 export async function checkFirst(
   session: Session,
   documents: readonly Document[],
-  { wait }: WaitOptions,
+  { wait, mustCheck }: WaitOptions & { readonly mustCheck?: boolean },
   dryRun: (document: Document) => Promise<unknown>,
 ): Promise<void> {
   const check = (document: Document) =>
@@ -57,6 +65,7 @@ export async function checkFirst(
     for await (const _result of tryEach(documents, withPlace(session, check)));
   } catch (error) {
     if (!(error instanceof Failure) || error.exitCode !== ExitCode.TryAgain) throw error;
+    if (mustCheck) throw error;
     // Dry runs need the cluster, but changes are accepted without it.
     if (documents.length === 1) return;
     const notes = ['Nothing was changed. To continue without checking the files, add --no-wait.'];
@@ -65,17 +74,43 @@ export async function checkFirst(
   }
 }
 
-/** Call the result once for each document, in order. */
-export function createDryRun(session: Session): (document: Document) => Promise<View> {
+/**
+ * Call the result once for each document, in order.
+ *
+ * @param removals the deletions that come before the first document
+ */
+export function createDryRun(
+  session: Session,
+  removals: readonly Removal[] = [],
+): (document: Document) => Promise<View> {
   const earlier: Earlier = {
-    effects: new Map(),
+    effects: mergeEffects(removals.flatMap(({ effects }) => effects ?? [])),
     newDatabases: new Map(),
     readOnlyLogins: new Map(),
-    addresses: new Set(),
+    addresses: new Set(removals.flatMap(({ request }) => listAddresses(request.spec.ingress))),
     scalesDown: false,
+    freedPlaces: removals.length,
   };
   return (document) =>
     (document.kind === 'database' ? dryRunDatabase : dryRunDeployment)(session, document, earlier);
+}
+
+/** The dry run of a deletion takes no `earlier`, so its effects are only its own. */
+function mergeEffects(all: readonly Schemas['DryRunEffects'][]): Earlier['effects'] {
+  const merged: Earlier['effects'] = new Map();
+  for (const [namespace, group] of Map.groupBy(all, (each) => each.namespace)) {
+    const sums = new Map<string, bigint>();
+    for (const { resource, nanos } of group.flatMap((each) => each.quotaIncreases))
+      sums.set(resource, (sums.get(resource) ?? 0n) + BigInt(nanos));
+    merged.set(namespace, {
+      namespace,
+      claims: [],
+      serviceAccounts: [],
+      claimUsers: group.flatMap((each) => each.claimUsers),
+      quotaIncreases: [...sums].map(([resource, sum]) => ({ resource, nanos: String(sum) })),
+    });
+  }
+  return merged;
 }
 
 function toRequestField({ effects, newDatabases }: Earlier): Schemas['EarlierChanges'] {
@@ -176,6 +211,7 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
   earlier.scalesDown ||= dryRun.changes.some(
     ({ field, before, after }) => countsReplicas(field) && Number(after) < Number(before),
   );
+  if (request === null) earlier.freedPlaces -= 1;
   const verb = chooseVerb(request === null, dryRun);
   return dryRunView(session, name, verb, {
     ...dryRun,
@@ -245,6 +281,7 @@ function countsReplicas(field: string | null): boolean {
 
 /** An earlier deployment can give up its address or a part of the quota. */
 function isSolved({ code, field }: Problem, body: Document['body'], earlier: Earlier): boolean {
+  if (code === 'quota-exceeded' && field === 'identifier') return earlier.freedPlaces > 0;
   if (code === 'quota-exceeded') return countsReplicas(field) && earlier.scalesDown;
   const index =
     field === 'ingress.host' ? -1 : /^ingress\.aliases\[(\d+)\]$/.exec(field ?? '')?.[1];

@@ -54,7 +54,7 @@ export async function fetchRequest(
   return request === undefined || isDeleted(request) ? null : request;
 }
 
-function isDeleted({ type, status }: Schemas['DeploymentRequest']): boolean {
+export function isDeleted({ type, status }: Schemas['DeploymentRequest']): boolean {
   return type === 'DELETE' && status === 'SUCCESS';
 }
 

@@ -27,7 +27,7 @@ async function readJson(line: string, stdin?: string) {
 }
 
 beforeAll(async () => {
-  const pod = await start();
+  const pod = await start({ QUOTA_DEPLOYMENTS_MAX: '3' });
   production = pod.namespace;
   pool = `${production}-preview`;
   url = `https://pr-481.${pool}.example.net/`;
@@ -43,6 +43,19 @@ beforeAll(async () => {
   const metadata = { name: `${pool}-1`, labels, annotations };
   const namespace = JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata });
   await kubectl(`create -f - <<'END'\n${namespace}\nEND`);
+  // A static volume, whose class has no StorageClass.
+  const volume = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: pool },
+    spec: {
+      storageClassName: pool,
+      capacity: { storage: '1Gi' },
+      accessModes: ['ReadWriteOnce'],
+      hostPath: { path: '/uploads' },
+    },
+  };
+  await kubectl(`create -f - <<'END'\n${JSON.stringify(volume)}\nEND`);
   // A copy, because Git rejects a checkout that belongs to another user.
   cpSync(join(import.meta.dirname, '../../../../examples/shop'), shop, { recursive: true });
   // Production has the plain name.
@@ -54,12 +67,36 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await kubectl(`delete namespace ${pool}-1 --wait=false`);
+  await kubectl(`delete persistentvolume ${pool} --wait=false`);
   await stop();
 });
 
 function saveGuideFile(): void {
   const file = readExamples(firstGuide, 'yaml').find((each) => each.startsWith('# windlass.yaml'));
   writeFileSync(join(shop, 'windlass.yaml'), file ?? '');
+}
+
+const toFile = (...documents: object[]) => JSON.stringify({ items: documents });
+const helper = { deployment: 'helper', image: 'a:1' };
+
+function buildSite(deployment: string, fields: object = {}) {
+  return {
+    deployment,
+    image: 'a:1',
+    // The test cluster binds no claims, so a pod would stay pending.
+    replicas: 0,
+    strategy: { type: 'Recreate' },
+    service: { ports: [{ port: 80 }] },
+    ingress: { host: `\${HOST}` },
+    volumeClaims: [{ name: 'uploads', size: '1Gi', storageClassName: pool }],
+    volumes: [{ name: 'uploads', persistentVolumeClaim: { claimName: 'uploads' } }],
+    volumeMounts: [{ name: 'uploads', mountPath: '/uploads' }],
+    ...fields,
+  };
+}
+
+async function readInCluster(kind: string, path: string): Promise<string> {
+  return (await kubectl(`-n ${pool}-1 get ${kind} -o 'jsonpath={.items[*]${path}}'`)).trim();
 }
 
 describe('a preview', { timeout: 240_000 }, () => {
@@ -152,6 +189,36 @@ describe('a preview', { timeout: 240_000 }, () => {
   it('can be the target of promote', async () => {
     const promoted = await readJson(`promote web --from ${production} --preview pr-481`);
     expect(promoted).toMatchObject({ namespace: `${pool}-1`, spec: { image: 'shop:prod' } });
+  });
+
+  it('loses the deployments that its files no longer have, once these pass their check', async () => {
+    const update = (...documents: object[]) => run('preview up pr-481 -f -', toFile(...documents));
+    const first = await update(buildSite('web'), helper);
+    expect(first).toMatchObject({ code: 0, stderr: expect.not.stringContaining('Removing') });
+    // With this one, the quota of three deployments is used up.
+    await readJson('deploy by-hand --image a:1 --create --preview pr-481');
+    const claim = await readInCluster('pvc', '.metadata.uid');
+
+    expect(await update(buildSite('site'), { ...helper, replicas: -1 })).toMatchObject({ code: 2 });
+    const tooMany = await update(buildSite('site'), helper, { ...helper, deployment: 'fourth' });
+    expect(tooMany).toMatchObject({ code: 3, stderr: expect.stringContaining('fourth') });
+    expect(await readInCluster('deployments', '.metadata.name')).toBe('by-hand helper web');
+
+    const { code, stdout, stderr } = await update(buildSite('site'), helper);
+    expect({ code, stdout, stderr }).toMatchObject({ code: 0, stdout: `${url}\n` });
+    expect(stderr.match(/^Removing deployment [\w-]+/gm)).toEqual(['Removing deployment web']);
+    expect(await readInCluster('deployments', '.metadata.name')).toBe('by-hand helper site');
+    expect(await readInCluster('ingresses', '.metadata.name')).toBe('site');
+    expect(await readInCluster('pvc', '.metadata.uid')).toBe(claim);
+  });
+
+  it('lets a deployer delete a deployment, but not its data', async () => {
+    const withData = await run('delete site --preview pr-481 --yes --delete-data');
+    expect(withData.stderr).toContain('This needs the role owner');
+    // A killed `up` leaves the same state: the deletion is accepted, and may still be open.
+    expect(await run('delete site --preview pr-481 --yes --no-wait')).toMatchObject({ code: 0 });
+    await readJson('preview up pr-481 -f -', toFile(buildSite('web')));
+    expect(await readInCluster('deployments', '.metadata.name')).toBe('by-hand web');
   });
 
   it('opens from the production file of "From Compose to a URL", with its secret', async () => {

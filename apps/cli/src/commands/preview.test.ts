@@ -96,6 +96,27 @@ it('only renews the preview that was open when `up` started', async () => {
   expect(calls.at(-1)).toMatchObject({ method: 'PUT', headers: { 'x-preview-id': preview.id } });
 });
 
+it.each(['', '--no-wait'])('removes nothing if `up %s` cannot check the files', async (option) => {
+  const old = { ...request, identifier: 'old.a-1', requestId: 'preview-up-1' };
+  const unavailable = {
+    status: 503,
+    code: 'unavailable',
+    title: '',
+    detail: 'It is down.',
+  };
+  const { env, calls } = await standIn((url) => {
+    if (url === '/api/v1/previews') return list(preview);
+    if (url.includes('/previews/')) return [200, preview];
+    if (url.includes('requests?namespace')) return list(old);
+    if (url.includes('old.a-1?dryRun')) return [200, { valid: true, problems: [] }];
+    return url.includes('dryRun') ? [503, unavailable] : list();
+  });
+  const { stderr } = await runWindlass(`preview up pr-1 -f - ${option}`.trim(), env, web);
+  expect(stderr).toContain('It is down.');
+  const deletions = calls.filter(({ method }) => method === 'DELETE');
+  expect(deletions.map(({ url }) => url)).toEqual(['/api/v1/deployments/old.a-1?dryRun=server']);
+});
+
 const logEnd = 'event: end\ndata: {"reason":"preview-closed","message":"It is closed."}\n\n';
 
 it.each<[string, StubResponse[]]>([

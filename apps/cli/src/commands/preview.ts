@@ -185,7 +185,7 @@ async function deploy(given: Session, input: Input, options: UpOptions): Promise
   const read = await readFiles(session, options, 'apply', input.texts);
   const documents = read.map((each) => addRestore(each, input.restores));
   for (const [name, values] of input.secrets) await setBeforeApply(session, name, values, options);
-  await apply(session, documents, options);
+  await apply(session, documents, { ...options, isWholePreview: true });
 }
 
 function explainFailure({ endpoint }: Session, preview: Preview, failure: Failure): Failure {
