@@ -200,6 +200,33 @@ it('evicts nothing from a full pool, lists the expiries, and still renews', asyn
   expect([...actions]).toEqual(['preview.close', 'preview.renew', 'preview.open']);
 });
 
+it('abandons a preview only if nobody else has opened it, and nothing was deployed', async () => {
+  await addPool('given-up', 5);
+  const abandon = (name: string, opener = 'first') =>
+    attempt(null, `POST previews/given-up/${name}/abandon`, { opener }, 'pipeline');
+  const unused = await open('given-up/unused?opener=first');
+  await open('given-up/unused?opener=first');
+  expect(await abandon('unused', 'second')).toBe(409);
+  expect(await abandon('unused')).toBe(204);
+  expect(await readRow(unused)).toMatchObject({ state: 'closing' });
+
+  for (const query of ['?opener=second', '']) {
+    const name = query === '' ? 'renewed' : 'shared';
+    for (const each of ['?opener=first', query, '?opener=first'])
+      await open(`given-up/${name}${each}`);
+    expect(await abandon(name)).toBe(409);
+    expect(await abandon(name, 'second')).toBe(409);
+  }
+  for (const [kind, body] of Object.entries({
+    deployments: { image },
+    databases: { engine: 'postgres' },
+  })) {
+    const used = await open(`given-up/${kind}?opener=first`);
+    expect(await attempt(used, `PUT ${kind}/web.${used.namespace}`, body)).toBe(202);
+    expect(await abandon(kind)).toBe(409);
+  }
+});
+
 it('shows other teams nothing of a pool', async () => {
   const probe = async (preview: Lent | null) => {
     const responses = [
@@ -298,7 +325,7 @@ it('rejects plain names, adoption and backups in a preview, but not in an occupi
 it('lets a deployer do only what a responder may in an occupied namespace', async () => {
   await addPool('taken');
   const resources = await createResources(api, 'ada', { name: 'kept', namespace: 'taken-1' });
-  const tried = routes.filter((route) => /\{id\}|secrets|^POST/.test(route));
+  const tried = routes.filter((route) => /\{id\}|secrets|^POST (?!.*previews)/.test(route));
   const listDenied = (user: string) =>
     findExceptions(tried, resources, { user }, [200, 202, 204, 404, 409, 503]);
   const denied = await listDenied('pipeline');

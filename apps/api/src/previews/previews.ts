@@ -33,9 +33,15 @@ export async function listPreviews(deps: PreviewDeps, caller: Caller): Promise<P
  *
  * @throws WindlassError `not-found` or `forbidden` for the pool; `quota-exceeded` if it is full
  */
-export async function openPreview(deps: PreviewDeps, caller: Caller, key: Key): Promise<Preview> {
+export async function openPreview(
+  deps: PreviewDeps,
+  caller: Caller,
+  key: Key,
+  opener?: string,
+): Promise<Preview> {
   const namespaces = requirePool(caller, key.pool);
-  const record = await deps.previews.openPreview({ ...key, createdBy: caller.userId, namespaces });
+  const input = { ...key, createdBy: caller.userId, namespaces, opener };
+  const record = await deps.previews.openPreview(input);
   if (record === null) throw toFullPoolError(key.pool, await readRecords(deps, namespaces));
   requireAccess(record, namespaces);
   if (record.state === 'closing') return presentPreview(caller, record, []);
@@ -47,13 +53,38 @@ export async function openPreview(deps: PreviewDeps, caller: Caller, key: Key): 
 
 /** Does nothing if there is no such preview. @throws WindlassError `not-found`, `forbidden` */
 export async function closePreview(deps: PreviewDeps, caller: Caller, key: Key): Promise<void> {
-  const namespaces = requirePool(caller, key.pool);
-  const records = await deps.previews.listPreviews();
-  const record = records.find(({ pool, name }) => pool === key.pool && name === key.name);
-  if (record === undefined || record.id === null) return;
-  requireAccess(record, namespaces);
+  const record = await findLent(deps, caller, key);
+  if (record === null) return;
   const hasChanged = await deps.previews.closePreview(record.id);
   if (hasChanged) await audit(deps, caller, 'preview.close', record);
+}
+
+/**
+ * Closes a preview that only this opener has opened, and in which nothing was deployed.
+ *
+ * @throws WindlassError `conflict` if it stays open; `not-found`, `forbidden`
+ */
+export async function abandonPreview(
+  deps: PreviewDeps,
+  caller: Caller,
+  key: Key,
+  opener: string,
+): Promise<void> {
+  const record = await findLent(deps, caller, key);
+  if (record === null || record.state === 'closing') return;
+  const isClosed = await deps.previews.abandonPreview(record.id, opener);
+  if (!isClosed)
+    throw new WindlassError('conflict', `The preview ${key.name} has been used, so it stays open.`);
+  await audit(deps, caller, 'preview.close', record);
+}
+
+async function findLent({ previews }: PreviewDeps, caller: Caller, key: Key) {
+  const namespaces = requirePool(caller, key.pool);
+  const records = await previews.listPreviews();
+  const record = records.find(({ pool, name }) => pool === key.pool && name === key.name);
+  if (record === undefined || record.id === null) return null;
+  requireAccess(record, namespaces);
+  return { ...record, id: record.id };
 }
 
 /** The namespaces of pools in which the caller has the role for this request. */

@@ -1,8 +1,14 @@
 /** The endpoints for previews. Read next: previews.ts. */
 import type { ApiServer } from '../common/http/api-server.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../common/http/schemas/responses.ts';
-import { closePreview, listPreviews, openPreview, type PreviewDeps } from './previews.ts';
-import { previewParams } from './schemas.ts';
+import {
+  abandonPreview,
+  closePreview,
+  listPreviews,
+  openPreview,
+  type PreviewDeps,
+} from './previews.ts';
+import { abandonBody, openQuery, previewParams } from './schemas.ts';
 
 const url = '/api/v1/previews/:pool/:name';
 
@@ -34,14 +40,15 @@ export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
       description:
         'Lends a free namespace to this name, or renews the expiry of its open preview. A full pool evicts nothing. Send the `id` in the header `X-Preview-ID` of all further requests: they then only reach this namespace, and get 410 once the preview is closed.',
       params: previewParams,
+      querystring: openQuery,
       response: {
         200: jsonResponse('The open preview.', 'Preview'),
         202: jsonResponse('The name is still opening or closing. Repeat the request.', 'Preview'),
         ...problemResponses('not-found', 'forbidden', 'quota-exceeded'),
       },
     },
-    handler: async ({ caller, params: key }, reply) => {
-      const preview = await openPreview(deps, caller, key);
+    handler: async ({ caller, params: key, query }, reply) => {
+      const preview = await openPreview(deps, caller, key, query.opener);
       return reply.code(preview.state === 'open' ? 200 : 202).send(preview);
     },
   });
@@ -64,6 +71,35 @@ export function previewRoutes(server: ApiServer, deps: PreviewDeps): void {
     },
     handler: async (request, reply) => {
       await closePreview(deps, request.caller, request.params);
+      return reply.code(204).send(null);
+    },
+  });
+  abandonRoute(server, deps);
+}
+
+/** This isn't an option of DELETE, because an older API would ignore it, and close any preview. */
+function abandonRoute(server: ApiServer, deps: PreviewDeps): void {
+  server.post(`${url}/abandon`, {
+    config: {
+      action: 'preview.abandon',
+      role: 'deployer',
+      target: { kind: 'preview', name: 'path.name', pool: 'path.pool' },
+      previews: 'while-open',
+    },
+    schema: {
+      operationId: 'abandonPreview',
+      summary: 'Close a preview that nobody has used',
+      description:
+        'Only closes it if every request to open or renew it had this `opener`, and if it never had a deployment or a database. Its secrets are deleted.',
+      params: previewParams,
+      body: abandonBody,
+      response: {
+        204: emptyResponse('The preview is closing, or there is none of this name.'),
+        ...problemResponses('not-found', 'conflict'),
+      },
+    },
+    handler: async ({ caller, params: key, body }, reply) => {
+      await abandonPreview(deps, caller, key, body.opener);
       return reply.code(204).send(null);
     },
   });

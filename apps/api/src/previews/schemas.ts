@@ -1,6 +1,7 @@
 import { previewStates } from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
 import {
+  idempotencyKey,
   label,
   nullableText,
   nullableTimestamp,
@@ -49,3 +50,12 @@ export const previewParams = Type.Object({
   pool: label('Name of the pool.'),
   name: Type.String({ ...label('Name of the preview, such as pr-481.'), maxLength: nameLengthMax }),
 });
+
+const opener = idempotencyKey(
+  'A random ID that one client sends with all its requests to open the preview, and to abandon it.',
+);
+export const openQuery = Type.Object(
+  { opener: Type.Optional(opener) },
+  { additionalProperties: false },
+);
+export const abandonBody = Type.Object({ opener }, { additionalProperties: false });

@@ -47,6 +47,7 @@ function buildBodies({ name, namespace }: Target): Readonly<Record<string, objec
     'PATCH /api/v1/databases/{id}': { deletionProtection: false },
     'POST /api/v1/databases/{id}/operations': { type: 'restart' },
     'PATCH /api/v1/secrets/{namespace}/{name}': { values: { KEY: 'value' } },
+    'POST /api/v1/previews/{pool}/{name}/abandon': { opener: 'a-client' },
     'POST /api/v1/locks/force-release': {
       scope: 'REGIONAL',
       key: `${namespace}/job`,

@@ -36,6 +36,7 @@ const withoutRows = [
   'GET /api/v1/previews',
   'PUT /api/v1/previews/{pool}/{name}',
   'DELETE /api/v1/previews/{pool}/{name}',
+  'POST /api/v1/previews/{pool}/{name}/abandon',
   // These need a cluster: see secrets/secrets.integration.test.ts.
   'GET /api/v1/secrets/{namespace}',
   'PATCH /api/v1/secrets/{namespace}/{name}',

@@ -100,6 +100,17 @@ async function readInCluster(kind: string, path: string): Promise<string> {
 }
 
 describe('a preview', { timeout: 240_000 }, () => {
+  it('frees its place if its first `up` is rejected', async () => {
+    const site = buildSite('web', { replicas: -1 });
+    writeFileSync(join(folder.path, 'rejected.json'), toFile(site));
+    const line = `preview up pr-480 -f ${folder.path}/rejected.json --secret shop=-`;
+    const { code, stderr } = await run(line, 'API_KEY=sesame');
+    expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining('closed again') });
+    await eventually(async () => (await run('get previews')).stdout.includes(' free '), {
+      deadlineMs: 90_000,
+    });
+  });
+
   it('opens as in the guide, and prints only its URL', async () => {
     expect(await runExample(opening, { cwd: folder.path, env })).toBe(`${url}\n`);
     expect(await runExample(inspecting, { cwd: folder.path, env })).toContain(url);
@@ -121,6 +132,7 @@ describe('a preview', { timeout: 240_000 }, () => {
     const file = `{deployment: api, image: "a:1", service: {ports: [{port: 80}]}, ingress: ${ingress}}`;
     const { stderr } = await run('preview up pr-481 -f -', file);
     expect(stderr).toContain(`*-\${HOST}, which are pr-481.${pool}.example.net and *-pr-481.`);
+    expect(stderr).toContain('The preview stays open');
   });
 
   it('is named when the pool is full', async () => {

@@ -1,9 +1,16 @@
 /** `preview up` checks its input, takes a namespace, sets the secrets, and runs `apply`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bodyOf } from '@windlass/api-client';
-import { formatAge, formatCount, formatNames, includesRole, routeRoles } from '@windlass/base';
+import {
+  formatAge,
+  formatCount,
+  formatNames,
+  includesRole,
+  newUuid,
+  routeRoles,
+} from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
-import { Failure, toFailure } from '../failure.ts';
+import { Failure, isProblem, toFailure } from '../failure.ts';
 import { createOutput } from '../output.ts';
 import {
   findPreview,
@@ -49,20 +56,29 @@ type Input = {
 const url = '/api/v1/previews/{pool}/{name}';
 const OPEN_INTERVAL_MS = 1_000;
 const HOUR_MS = 3_600_000;
+const ABANDONED =
+  'Nothing was deployed, so the preview was closed again, and its place is free. Correct the files or --secret, and repeat this command.';
 
 /** Prints only the URL on stdout, so that a pipeline can capture it. */
 export async function up(anywhere: Session, text: string, options: UpOptions): Promise<void> {
   // This comes first, because a pipe can be so slow that the name has a successor by its end.
   const { key, reference, current } = await choosePool(anywhere, text, options);
   const input = await readInput(anywhere, options);
-  const openIn = (session: Session) => open(session, key, options);
+  const opener = newUuid();
+  const openIn = (session: Session) => open(session, key, opener, options);
   const opened =
     current?.state === 'open'
       ? await withPreview(anywhere, selectPreview(current, reference), openIn)
       : await openIn(anywhere);
   const preview = await withPreview(anywhere, selectPreview(opened, reference), async (session) => {
-    await deploy(session, input, options).catch((error: unknown) => {
-      throw explainFailure(session, opened, toFailure(error, session.advice));
+    await deploy(session, input, options).catch(async (error: unknown) => {
+      const failure = toFailure(error, session.advice);
+      if (failure.code === 'preview-closed') throw failure;
+      const isRejected =
+        failure.exitCode === ExitCode.Usage || failure.exitCode === ExitCode.Rejected;
+      const isFirst = current?.state !== 'open';
+      const isClosed = isFirst && isRejected && (await abandon(session, key, opener));
+      throw addNote(failure, isClosed ? ABANDONED : describeOpenPreview(session, opened));
     });
     return findPreview(session, reference);
   });
@@ -156,10 +172,15 @@ function listPools(previews: readonly Preview[]): string[] {
 }
 
 /** Waits until a worker has checked the namespace, and for the cleanup of a preview of this name. */
-async function open(session: Session, key: Key, { timeout }: WaitOptions): Promise<Preview> {
+async function open(
+  session: Session,
+  key: Key,
+  opener: string,
+  { timeout }: WaitOptions,
+): Promise<Preview> {
   const deadlineAtMs = performance.now() + timeout;
   for (let lastState = ''; ; await sleep(OPEN_INTERVAL_MS)) {
-    const call = bodyOf(session.api.PUT(url, { params: { path: key } }));
+    const call = bodyOf(session.api.PUT(url, { params: { path: key, query: { opener } } }));
     const preview = await call.catch((error: unknown) => {
       const isWaiting = lastState !== '' && performance.now() < deadlineAtMs;
       if (isWaiting && toFailure(error, session.advice).exitCode === ExitCode.TryAgain) return null;
@@ -188,11 +209,25 @@ async function deploy(given: Session, input: Input, options: UpOptions): Promise
   await apply(session, documents, { ...options, isWholePreview: true });
 }
 
-function explainFailure({ endpoint }: Session, preview: Preview, failure: Failure): Failure {
-  const { code, message, errors, notes, others } = failure;
-  if (code === 'preview-closed') return failure;
+/** Whether the API has closed the preview. It knows if this `up` is the only one that has used it. */
+async function abandon({ api, out, advice }: Session, key: Key, opener: string): Promise<boolean> {
+  try {
+    await api.POST(`${url}/abandon`, { params: { path: key }, body: { opener } });
+    return true;
+  } catch (error) {
+    if (isProblem(error, 'conflict')) return false;
+    // This must not hide why the files were rejected.
+    out.note(`warning: Cannot free the preview's place. ${toFailure(error, advice).message}`);
+    return false;
+  }
+}
+
+function describeOpenPreview({ endpoint }: Session, preview: Preview): string {
   const inspect = commandLine(endpoint, 'get', 'deployments');
-  const note = `The preview stays open, and ${describeExpiry(preview)}. To inspect it, run: ${inspect}`;
+  return `The preview stays open, and ${describeExpiry(preview)}. To inspect it, run: ${inspect}`;
+}
+
+function addNote({ code, message, errors, notes, others }: Failure, note: string): Failure {
   return new Failure(code, message, { errors, others, notes: [...notes, note] });
 }
 

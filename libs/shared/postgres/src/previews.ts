@@ -43,6 +43,8 @@ type OpenInput = {
   readonly pool: string;
   readonly name: string;
   readonly createdBy: string;
+  /** The same in all requests of one client. See `abandonPreview`. */
+  readonly opener?: string | undefined;
   /** The namespaces that the caller may use. */
   readonly namespaces: readonly string[];
 };
@@ -71,6 +73,7 @@ export function createPreviewStore(postgres: Postgres) {
     findPreview,
     openPreview,
     closePreview,
+    abandonPreview,
     enterPreview,
     leavePreview,
     syncPools,
@@ -110,11 +113,13 @@ async function findPreview(
  * @returns null if the pool is full
  */
 function openPreview({ prisma }: Postgres, input: OpenInput): Promise<PreviewRecord | null> {
-  const { pool, name, namespaces } = input;
+  const { pool, name, namespaces, opener = null } = input;
   return prisma.$transaction(async (tx) => {
     await lockName(tx, `pool ${pool}`);
     await tx.$executeRaw`
-      UPDATE previews p SET expires_at = ${newExpiry}, check_at = now()
+      UPDATE previews p
+         SET expires_at = ${newExpiry}, check_at = now(),
+             sole_opener = CASE WHEN sole_opener = ${opener}::text THEN sole_opener END
         FROM team_namespaces t
        WHERE ${isInPool} AND p.pool = ${pool} AND p.name = ${name} AND p.state <> 'closing'
          AND p.namespace = ANY(${namespaces}::text[])`;
@@ -127,7 +132,7 @@ function openPreview({ prisma }: Postgres, input: OpenInput): Promise<PreviewRec
 /** Takes the one that has been free for the longest time, or else one that was never checked. */
 async function reserveNamespace(
   tx: Queryable,
-  { pool, name, createdBy, namespaces }: OpenInput,
+  { pool, name, createdBy, namespaces, opener }: OpenInput,
 ): Promise<PreviewRecord | null> {
   const [row] = await tx.$queryRaw<PreviewRecord[]>`
     WITH chosen AS MATERIALIZED (
@@ -141,7 +146,7 @@ async function reserveNamespace(
     UPDATE previews p
        SET state = 'opening', id = gen_random_uuid(), name = ${name}, created_by = ${createdBy},
            created_at = now(), expires_at = chosen.expires_at, check_at = now(),
-           earlier_ids = ${selectRecordIds(sql`p.namespace`)}
+           earlier_ids = ${selectRecordIds(sql`p.namespace`)}, sole_opener = ${opener ?? null}
       FROM chosen WHERE p.namespace = chosen.namespace
     RETURNING ${columns}`;
   return row ?? null;
@@ -151,6 +156,18 @@ async function reserveNamespace(
 async function closePreview({ prisma }: Postgres, id: string): Promise<boolean> {
   const count = await prisma.$executeRaw`
     UPDATE previews SET ${startClosing} WHERE id = ${id} AND state <> 'closing'`;
+  return count > 0;
+}
+
+/**
+ * Closes the preview if only this client has opened it, and it never had a deployment or a database.
+ * A renewal writes the same row, so it either prevents this, or finds the preview closing.
+ */
+async function abandonPreview({ prisma }: Postgres, id: string, opener: string): Promise<boolean> {
+  const count = await prisma.$executeRaw`
+    UPDATE previews p SET ${startClosing}
+     WHERE id = ${id} AND state <> 'closing' AND sole_opener = ${opener}
+       AND ${selectRecordIds(sql`p.namespace`)} <@ earlier_ids`;
   return count > 0;
 }
 

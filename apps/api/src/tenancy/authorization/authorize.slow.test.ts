@@ -84,7 +84,7 @@ describe('every route', () => {
     [/^DELETE /, 'owner'],
     // The fixture's dead letter and operation are creations.
     [/\{id\}\/(replay|retry)$/, 'deployer'],
-    [/^(PUT|PATCH) |\/(create|databases|runs|verify)$/, 'deployer'],
+    [/^(PUT|PATCH) |\/(create|databases|runs|verify|abandon)$/, 'deployer'],
     [/\/(scale|restart|pause|resume|rollback|stop|force-release|operations|cancel)$/, 'responder'],
     // It counts what it may not replay. Its effect is tested below.
     [/dead-letters\/replay$/, 'reader'],

@@ -2,6 +2,7 @@
 
 /** The lowest role that each route declares, by `operationId`. */
 export const routeRoles = {
+  abandonPreview: 'deployer',
   adoptDatabase: 'owner',
   adoptDeployment: 'owner',
   cancelOperation: 'responder',

@@ -12,6 +12,8 @@ const frozenChecksums = {
   '20270105040000_operation_codes':
     '480f687b11aac31f877f91986b2876bcd0e99a6bfd9f50c18e71fd75d8e2ca40',
   '20270105041000_health_facts': '5037a399bd1c26a5882d19b5a9118d8092b2a3c6ac2d6aa7a060591d08903f41',
+  '20270105081500_preview_opener':
+    '0680a2eaf4da55a390ed29a6dca1415eabb09adfb88231213dd60716998e3265',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {
