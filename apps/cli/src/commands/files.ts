@@ -1,7 +1,7 @@
 /** Reads the files of `apply` and `delete -f`, and finds what their documents refer to. */
 import { lstat, readdir, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { isUuid, shortName, splitIdentifier, type TeamRole } from '@windlass/base';
+import { formatNames, isUuid, shortName, splitIdentifier, type TeamRole } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, getRootMessage, throwIfAny, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -12,7 +12,7 @@ import {
   parseDocuments,
 } from '../text/documents.ts';
 import { suggestFields } from '../text/mistakes.ts';
-import { omitBackups } from '../text/preview-documents.ts';
+import { listActiveJobs, omitBackups, suspendJobs } from '../text/preview-documents.ts';
 import { readContents } from './file-contents.ts';
 import { type FileRoot, resolveInRoot } from './file-root.ts';
 import { findWorkTree } from './git.ts';
@@ -23,13 +23,15 @@ export type FileOptions = {
   readonly file: readonly string[];
   readonly filesRoot?: string;
   readonly set?: ReadonlyMap<string, string>;
+  /** Only for `preview up`. */
+  readonly runJobs?: true;
 };
 
 /** Standard input, and the shell's `<(command)`. */
 const PIPE = /^(?:-|\/dev\/stdin|\/(?:dev|proc\/\w+)\/fd\/\d+)$/;
 
 /**
- * In a preview, `${HOST}` is its host, and databases have no backups.
+ * In a preview, `${HOST}` is its host, databases have no backups, and cron jobs are suspended.
  *
  * @param command a deletion doesn't need the contents of `files`
  * @param texts a cache by file name, for a caller that parses the files twice
@@ -67,7 +69,18 @@ export async function readFiles(
     message: `is not used: no value in ${files.join(', ')} contains \${${key}}`,
   }));
   if (errors.length > 0) throw new Failure('usage', 'Nothing was changed.', { errors });
-  return session.preview === null ? read : read.map(omitBackups);
+  if (session.preview === null || command === 'delete') return read;
+  return adaptToPreview(session, read, options);
+}
+
+function adaptToPreview({ out }: Session, read: readonly Document[], { runJobs }: FileOptions) {
+  const documents = read.map(omitBackups);
+  const jobs = documents.flatMap(listActiveJobs);
+  if (runJobs || jobs.length === 0) return documents;
+  out.note(
+    `Cron jobs are suspended in a preview: ${formatNames(jobs)}. To run them on their schedule, use preview up with --run-jobs.`,
+  );
+  return documents.map(suspendJobs);
 }
 
 /** As in kubectl, a directory expands to its YAML and JSON files. */

@@ -119,6 +119,17 @@ describe('a preview', { timeout: 240_000 }, () => {
     expect((await run('whoami')).stdout).toMatch(/^pools +\S+-preview \(deployer\)$/m);
   });
 
+  it('suspends cron jobs, and says so, unless it is asked to run them', async () => {
+    const readSuspended = () => readInCluster('cronjobs', '.spec.suspend');
+    expect(await readSuspended()).toBe('true');
+    const running = await run(`${up} --set TAG=1.0 --run-jobs`, 'API_KEY=sesame');
+    expect(running).toMatchObject({ code: 0, stderr: expect.not.stringContaining('suspended') });
+    expect(await readSuspended()).toBe('false');
+    const { stderr } = await run(`apply -f ${shop}/shop.yaml --set TAG=1.0 --preview pr-481`);
+    expect(stderr).toContain('Cron jobs are suspended in a preview: worker/nightly.');
+    expect(await readSuspended()).toBe('true');
+  });
+
   it("doesn't reach production, or make its names ambiguous", async () => {
     const file = `{deployment: web.${production}, image: other}`;
     expect(await run('apply -f - --preview pr-481', file)).toMatchObject({ code: 2 });

@@ -30,13 +30,14 @@ export function addPreviews(program: Command, run: Run): void {
   const up = defineChange(
     preview,
     'up <name>',
-    `Create or update a preview, and renew its expiry\nTakes a namespace from the pool, sets the secrets, and applies the files. \${HOST} is the name under the pool's wildcard. Databases start empty, and have no backups. Only the URL is printed on stdout. A failed preview stays open for inspection.`,
+    `Create or update a preview, and renew its expiry\nTakes a namespace from the pool, sets the secrets, and applies the files. Removes the deployments of an earlier up that the files no longer have. \${HOST} is the name under the pool's wildcard. Databases start empty, and have no backups. Only the URL is printed on stdout. A failed preview stays open for inspection.`,
     'preview up pr-481 -f shop.yaml --set TAG=3f1c9a2 --secret shop=preview.env',
     'logs web --preview pr-481',
   );
   withFileOptions(up)
     .option('--secret <NAME=file>', 'set a secret from lines of KEY=value; repeatable', append)
     .option('--restore <DB=store/archive>', 'fill a new database; repeatable', parseRestore)
+    .option('--run-jobs', 'run cron jobs on their schedule, instead of suspending them')
     .option('--pool <name>', POOL)
     .addOption(riskOption())
     .action((name: string, options: UpOptions) =>
