@@ -146,6 +146,15 @@ describe('a preview', { timeout: 240_000 }, () => {
     expect(stderr).toContain('The preview stays open');
   });
 
+  it('suggests a hyphen instead of a dot before its host', async () => {
+    const ingress = { host: `\${HOST}`, aliases: [`www.\${HOST}`, `eu.api.\${HOST}`] };
+    const file = toFile({ ...helper, service: { ports: [{ port: 80 }] }, ingress });
+    const { stderr } = await run('preview up pr-481 -f -', file);
+    expect(stderr).toContain(`www-\${HOST}`);
+    expect(stderr).toContain(`eu-api-\${HOST}`);
+    expect(stderr).not.toContain('admin');
+  });
+
   it('is named when the pool is full', async () => {
     const result = await run('preview up pr-482 -f -', '{deployment: web, image: a}');
     const stderr = expect.stringContaining('pr-481 expires');

@@ -31,9 +31,23 @@ export function describeHostRejection(
     return `can only be set in a namespace of your team. Ask an admin for a namespace with the label windlass.dev/team, and with ${host} in the annotation ${annotation}`;
   }
   if (team.hosts.some((pattern) => matchesHost(pattern.toLowerCase(), host))) return null;
-  if (team.isInPool) return `must be \${HOST} or *-\${HOST}, because ${namespace} is for previews`;
+  if (team.isInPool) return describePoolRejection(host, namespace, team.hosts);
   const allowed = team.hosts.length === 0 ? 'it has none' : team.hosts.join(', ');
   return `must be one of the hosts of the namespace ${namespace} (${allowed}). Ask an admin to add ${host} to its annotation ${annotation}`;
+}
+
+/** If the host is further below the pool's wildcard, its first parts can become a prefix. */
+function describePoolRejection(
+  host: string,
+  namespace: string,
+  patterns: readonly string[],
+): string {
+  const rule = `must be \${HOST} or *-\${HOST}, because ${namespace} is for previews`;
+  const [wildcard = ''] = patterns;
+  const prefix = host.split('.').slice(0, -wildcard.split('.').length);
+  const isBelowWildcard = host.endsWith(wildcard.toLowerCase().replace('*', ''));
+  if (!isBelowWildcard || prefix.length === 0) return rule;
+  return `${rule}. Use a hyphen instead of a dot, as in ${prefix.join('-')}-\${HOST}`;
 }
 
 /**
