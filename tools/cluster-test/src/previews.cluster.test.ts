@@ -41,8 +41,8 @@ beforeAll(async () => {
 afterAll(() => folder.remove());
 
 /** The shop's API key is the name of the preview. */
-async function up(name: string): Promise<Preview> {
-  const args = ['preview', 'up', name, '-f', file, '--secret=shop=-', '--output=json'];
+async function up(name: string, path = file): Promise<Preview> {
+  const args = ['preview', 'up', name, '-f', path, '--secret=shop=-', '--output=json'];
   return JSON.parse(await deployer.pipe(`API_KEY=${name}`, ...args));
 }
 
@@ -94,6 +94,17 @@ it('serves two previews at their own URLs, each with its own data and secret', a
     'echo key=$API_KEY',
   );
   expect(output).toContain('key=pr-2');
+});
+
+it('suspends cron jobs, and keeps the URL and the data when a deployment is renamed', async () => {
+  const read = (kind: string, path: string) =>
+    kubectl('-n', second.namespace, 'get', kind, `--output=jsonpath={.items[*]${path}}`);
+  expect(await read('cronjobs', '.spec.suspend')).toBe('true');
+  const renamed = join(folder.path, 'renamed.yaml');
+  writeFileSync(renamed, readFileSync(file, 'utf8').replace('deployment: web', 'deployment: site'));
+  await up(second.name, renamed);
+  expect(await read('deployments', '.metadata.name')).toBe('site worker');
+  await expectOrders(second, 2);
 });
 
 it('evicts nothing from a full pool', async () => {
