@@ -1,4 +1,5 @@
 /** How the findings of the preflight check reach the user. Its rules have unit tests in the model. */
+import { required } from '@windlass/base';
 import {
   eventually,
   type KubeRequester,
@@ -13,6 +14,7 @@ import { exampleFile } from './testing/file-reference.ts';
 import { composeFile, foreignFields } from './testing/foreign-files.ts';
 import { startPod } from './testing/pod.ts';
 import { runWindlass } from './testing/run.ts';
+import { findSuggestions } from './testing/suggestions.ts';
 
 const cleanups = new AsyncDisposableStack();
 let kube: KubeRequester;
@@ -64,6 +66,35 @@ async function send(method: string, path: string, body?: object) {
   );
 }
 
+/** Its class has no StorageClass. */
+async function createStaticVolume(name: string, storageClassName: string) {
+  await kube.send('POST', '/api/v1/persistentvolumes', {
+    metadata: { name },
+    spec: {
+      storageClassName,
+      capacity: { storage: '1Gi' },
+      accessModes: ['ReadWriteMany'],
+      hostPath: { path: '/files' },
+    },
+  });
+  cleanups.defer(async () => void (await kube.send('DELETE', `/api/v1/persistentvolumes/${name}`)));
+}
+
+/** Waits for the claim. No controller binds claims here. */
+async function bindClaim(name: string, volumeName: string) {
+  const metadata = { annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } };
+  await eventually(async () => {
+    const patch = { metadata, spec: { volumeName } };
+    const { kind } = await send('PATCH', `/persistentvolumeclaims/${name}`, patch);
+    return kind === 'PersistentVolumeClaim';
+  });
+}
+
+function findRollback(output: string): string {
+  const suggestion = findSuggestions(output).find(({ line }) => line.startsWith('rollback '));
+  return required(suggestion, `a suggested rollback in: ${output}`).line;
+}
+
 const strategy = { type: 'Recreate' };
 const silent = /^0 (?!.*warning)/s;
 
@@ -113,20 +144,8 @@ it('refuses an outage in the dry run and in the worker, and overrides that for o
 });
 
 it('counts the volume claim of an earlier document as present, and refuses to replace a lost one', async () => {
-  // A static volume, whose class has no StorageClass.
   const storageClassName = namespace;
-  await kube.send('POST', '/api/v1/persistentvolumes', {
-    metadata: { name: namespace },
-    spec: {
-      storageClassName,
-      capacity: { storage: '1Gi' },
-      accessModes: ['ReadWriteMany'],
-      hostPath: { path: '/files' },
-    },
-  });
-  cleanups.defer(
-    async () => void (await kube.send('DELETE', `/api/v1/persistentvolumes/${namespace}`)),
-  );
+  await createStaticVolume(namespace, storageClassName);
   const volumeClaims = [
     { name: 'files', size: '1Gi', accessMode: 'ReadWriteMany', storageClassName },
   ];
@@ -164,10 +183,9 @@ it("rolls back the Service's target, but only returns to another database if ask
     },
   ];
   expect(await apply(version('first', 8080))).toMatch(silent);
-  expect(await apply(version('second', 3000))).toMatch(silent);
-  expect(await run('rollback shop')).toMatch(
-    /^3 .*from the database second to the database first/s,
-  );
+  expect(await apply(version('second', 3000), '--accept-risk')).toMatch(/^0 /);
+  const rejection = await run('rollback shop');
+  expect(rejection).toMatch(/^3 .*from the database second to the database first/s);
   const path = `deployments/shop.${namespace}/rollback?wait=applied&timeoutSeconds=120`;
   const response = await fetch(`${url}/api/v1/${path}`, {
     method: 'POST',
@@ -177,8 +195,39 @@ it("rolls back the Service's target, but only returns to another database if ask
   // The refused spec must not pass for the one that runs.
   expect(await run('db delete second')).toMatch(/^2 warning: .* use database second/);
   expect(await run('export shop')).toMatch(/name: second\n/);
-  expect(await run('rollback shop --accept-risk')).toMatch(/^0 .*warning: .*database first/s);
+  expect(findRollback(await run('why shop'))).toBe(findRollback(rejection));
+  expect(await run(findRollback(rejection))).toMatch(/^0 .*warning: .*database first/s);
+  expect(await run('export shop')).toMatch(/name: first\n/);
   expect((await send('GET', '/services/shop')).spec.ports).toMatchObject([{ targetPort: 8080 }]);
+});
+
+it('rejects a renamed claim, and suggests the rollback that returns to the old one', async () => {
+  const [storageClassName, accessMode] = [`${namespace}-renamed`, 'ReadWriteMany'];
+  const storing = (name: string) => [
+    {
+      deployment: 'album',
+      volumeClaims: [{ name, size: '1Gi', accessMode, storageClassName }],
+      volumes: [{ name, mountPath: '/data', persistentVolumeClaim: { claimName: name } }],
+    },
+  ];
+  const applyWithVolume = async (name: string, ...flags: string[]) => {
+    const volume = `${namespace}-${name}`;
+    await createStaticVolume(volume, storageClassName);
+    const [output] = await Promise.all([apply(storing(name), ...flags), bindClaim(name, volume)]);
+    return output;
+  };
+  expect(await applyWithVolume('photos')).toMatch(silent);
+  expect(await apply(storing('pictures'))).toMatch(/^3 .*new and empty.*acceptRisk=data-swap/s);
+  expect(await send('GET', '/persistentvolumeclaims/pictures')).toMatchObject({ code: 404 });
+  expect(await applyWithVolume('pictures', '--accept-risk')).toMatch(/^0 .*warning: .*empty/s);
+
+  expect(findRollback(await run('rollback album 1'))).toContain('album 1 --accept-risk');
+  const rejection = await run('rollback album');
+  expect(rejection).toMatch(/^3 .*# to return to the claim photos/s);
+  expect(await run(findRollback(rejection))).toMatch(/^0 .*is healthy/s);
+  const { volumes } = (await send('GET', '/deployments/album')).spec.template.spec;
+  expect(volumes).toMatchObject([{ persistentVolumeClaim: { claimName: 'photos' } }]);
+  expect(await apply(storing('photos'))).toMatch(silent);
 });
 
 it('reports the same code from the dry run of apply, and from the worker of deploy', async () => {

@@ -14,7 +14,7 @@ export const stepActions = {
   compare: 'Show what `revision` has changed.',
   backups: 'List its backups.',
   runbook: 'Read the page at `path`.',
-  rollback: 'Roll back to `revision`. Without one, only restore the pods.',
+  rollback: 'Roll back to `revision`. Without one, only restore the pods. Pass on `acceptRisk`.',
   restart: 'Restart it.',
   resume: 'Resume it.',
   'run-job': 'Run its cron job `id` now.',
@@ -70,6 +70,7 @@ export type NextStep = {
    */
   readonly condition?: string;
   readonly revision?: number;
+  readonly acceptRisk?: string;
   readonly previous?: boolean;
   readonly id?: string;
   readonly path?: string;

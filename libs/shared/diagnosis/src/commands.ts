@@ -102,7 +102,7 @@ function listResourceWords(step: NextStep, resource: Resource): Word[] | null {
     case 'compare':
       return ['get', 'revision', name, step.revision];
     case 'rollback':
-      return ['rollback', name, step.revision];
+      return ['rollback', name, step.revision, step.acceptRisk ? '--accept-risk' : undefined];
     case 'restart':
     case 'resume':
     case 'unadopt':

@@ -3,6 +3,7 @@
  * time of day, because the API doesn't know the reader's time zone.
  */
 import {
+  acceptRiskRole,
   databaseOperationRoles,
   formatAge,
   formatNumber,
@@ -198,7 +199,8 @@ export function restrictToAccess(
 }
 
 function markIfDenied({ requiredRole, ...step }: NextStep, role: TeamRole): NextStep {
-  const needed = requiredRole ?? stepRoles[step.action] ?? 'reader';
+  const usualRole = step.acceptRisk ? acceptRiskRole : stepRoles[step.action];
+  const needed = requiredRole ?? usualRole ?? 'reader';
   return includesRole(role, needed) ? step : { ...step, requiredRole: needed };
 }
 

@@ -29,7 +29,8 @@ export function removeDeadEnds(
   );
 }
 
-function wouldRepeat({ action, revision }: NextStep, last: Revision): boolean {
+function wouldRepeat({ action, revision, acceptRisk }: NextStep, last: Revision): boolean {
+  if (acceptRisk !== undefined) return false;
   const hasSameTarget = revision === undefined || revision === last.restoredRevision;
   return operations[action] === last.operation && hasSameTarget;
 }

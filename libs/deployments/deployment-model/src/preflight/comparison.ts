@@ -1,5 +1,4 @@
 /** All that a rule gets to see. It contains no spec, so a rule can't depend on a spelling. */
-import type { NextStep } from '@windlass/base';
 import type { Ingress } from '@windlass/kube-model';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { type DeploymentSpec, toDeployment } from '../spec/index.ts';
@@ -35,7 +34,11 @@ export type Finding = Warning & {
   readonly advice?: Advice;
 };
 
-export type Advice = { readonly text: string; readonly next?: NextStep[] };
+export type Advice = {
+  readonly text: string;
+  /** Set if the user may want a rollback for this very effect, such as `the claim uploads`. */
+  readonly returnsTo?: string;
+};
 
 export function toComparison(proposal: Proposal, surroundings: Surroundings): Comparison {
   const { change, state, calls } = proposal;

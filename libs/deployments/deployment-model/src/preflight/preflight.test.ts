@@ -2,7 +2,7 @@ import { canonicalJson } from '@windlass/base';
 import { expect, it } from 'vitest';
 import { cases } from './testing/cases.ts';
 import { formatVerdict, judge } from './testing/judge.ts';
-import { spellings } from './testing/spellings.ts';
+import { spellings, toHostVariable } from './testing/spellings.ts';
 import { risks } from './types.ts';
 
 it.each(cases)('$name: $verdict, in each spelling', ({ verdict, before, after, situation }) => {
@@ -68,6 +68,25 @@ it.each([
     expect(judge(deaf, deaf, { reported }).lasting).toHaveLength(count);
   },
 );
+
+it('suggests the rollback that returns to the earlier stores, unless it can only do harm', () => {
+  const using = (claimName: string, resource: string) => ({
+    strategy: { type: 'Recreate' } as const,
+    volumes: [{ name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName } }],
+    env: [toHostVariable(resource)],
+  });
+  const listSteps = (objects = {}, more = {}) => {
+    const earlier = { ...using('a', 'orders-aaaaa'), ...more };
+    const situation = { rollback: 'healthy now', objects } as const;
+    const { refusals } = judge(using('b', 'other-aaaaa'), earlier, situation);
+    expect(refusals).not.toEqual([]);
+    return refusals.flatMap(({ next = [] }) => next);
+  };
+  const condition = 'to return to the claim a and the database orders';
+  expect(listSteps()).toMatchObject([{ action: 'rollback', acceptRisk: 'data-swap', condition }]);
+  expect(listSteps({ 'PersistentVolumeClaim/a': null })).toEqual([]);
+  expect(listSteps({ 'Secret/a': null }, { envFrom: [{ secretRef: { name: 'a' } }] })).toEqual([]);
+});
 
 it('explains each finding', async () => {
   const lines = cases.flatMap(({ before, after, situation }) => {

@@ -7,8 +7,9 @@
  * This file turns the rules' findings into a verdict.
  */
 
-import { canonicalJson } from '@windlass/base';
+import { canonicalJson, type NextStep } from '@windlass/base';
 import { readOwnership } from '../spec/index.ts';
+import { readRestored } from '../spec/operation-change.ts';
 import { type Finding, toComparison } from './comparison.ts';
 import { rules } from './rules/rules.ts';
 import {
@@ -64,17 +65,39 @@ function refuseRisks(findings: readonly Finding[], { change }: Proposal): Refusa
 
   const found = risks.filter((risk) => findings.some((each) => each.risk === risk));
   const override = `You can accept the risk (in the API, acceptRisk=${found.join(',')}).`;
-  return withoutRepeats(findings).flatMap(({ field, message, risk, advice }) => {
-    if (risk === undefined || accepted.includes(risk)) return [];
-    const explained = `${message} ${advice?.text ?? explanations[risk]} ${override}`;
-    return {
-      code: 'unsafe-change',
-      risk,
-      field,
-      message: explained,
-      ...(advice?.next && { next: advice.next }),
-    };
-  });
+  const refused = withoutRepeats(findings).flatMap(({ risk, ...finding }) =>
+    risk === undefined || accepted.includes(risk) ? [] : { ...finding, risk },
+  );
+  const step = suggestReturn(refused, found, change);
+  return refused.map(({ field, message, risk, advice }, index) => ({
+    code: 'unsafe-change',
+    risk,
+    field,
+    message: `${message} ${advice?.text ?? explanations[risk]} ${override}`,
+    // One step accepts all risks, so only the first refusal has it.
+    ...(index === 0 && step !== null && { next: [step] }),
+  }));
+}
+
+/** The same rollback with its risks accepted. Null if one of them is nothing but harm. */
+function suggestReturn(
+  refused: readonly Finding[],
+  found: readonly Risk[],
+  { identity, patch }: Proposal['change'],
+): NextStep | null {
+  const restored = readRestored(patch);
+  const goals = refused.flatMap(({ advice }) => advice?.returnsTo ?? []);
+  if (restored === undefined || goals.length < refused.length) return null;
+  const { isNamed, revision } = restored;
+  return {
+    action: 'rollback',
+    label: 'Roll back anyway',
+    target: { kind: 'deployment', name: identity.identifier, namespace: identity.namespace },
+    condition: `to return to ${[...new Set(goals)].join(' and ')}`,
+    acceptRisk: found.join(','),
+    // With a revision, a rollback restores more than the pods.
+    ...(isNamed && revision !== undefined && { revision }),
+  };
 }
 
 function toWarnings(findings: readonly Finding[]): Warning[] {

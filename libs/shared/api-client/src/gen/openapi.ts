@@ -6697,7 +6697,7 @@ export interface components {
              *     - `compare`: Show what `revision` has changed.
              *     - `backups`: List its backups.
              *     - `runbook`: Read the page at `path`.
-             *     - `rollback`: Roll back to `revision`. Without one, only restore the pods.
+             *     - `rollback`: Roll back to `revision`. Without one, only restore the pods. Pass on `acceptRisk`.
              *     - `restart`: Restart it.
              *     - `resume`: Resume it.
              *     - `run-job`: Run its cron job `id` now.
@@ -6749,6 +6749,8 @@ export interface components {
             condition?: string;
             /** @description For `compare`, `logs` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
+            /** @description For `rollback`: the risks to accept, separated by commas. */
+            acceptRisk?: string;
             /** @description For `logs`: read the logs of the crashed container. */
             previous?: boolean;
             /** @description The operation, dead letter, run, job or installation. */

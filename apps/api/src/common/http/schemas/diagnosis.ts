@@ -45,6 +45,7 @@ const stepSchema = schemaFor<NextStep>()(
             'For `compare`, `logs` and `rollback`. A rollback without it only restores the pods.',
         }),
       ),
+      acceptRisk: optionalText('For `rollback`: the risks to accept, separated by commas.'),
       previous: Type.Optional(
         Type.Boolean({ description: 'For `logs`: read the logs of the crashed container.' }),
       ),

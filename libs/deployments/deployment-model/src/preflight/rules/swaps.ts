@@ -1,5 +1,5 @@
 /** Whether the pods keep their data: the same volume claims, and the same databases. */
-import type { Comparison, Finding } from '../comparison.ts';
+import type { Advice, Comparison, Finding } from '../comparison.ts';
 import type { Link } from '../usage/links.ts';
 import type { StoreLink, StoreState } from '../usage/stores.ts';
 import type { Usage } from '../usage/usage.ts';
@@ -40,8 +40,18 @@ function judgeSwaps(
   return swaps.map((swap) => ({
     ...toFinding(kind, swap),
     risk: leavesUsedData ? 'data-swap' : undefined,
-    advice: { text: 'To keep the current data, deploy the earlier image instead.' },
+    advice: adviseOnRollback(kind, swap),
   }));
+}
+
+/** Only the user knows which store has the right data. After a rename, it is the earlier one. */
+function adviseOnRollback(kind: Kind, { to, toState }: Swap): Advice {
+  const canHaveData = toState === 'present' || toState === 'unbound';
+  if (!canHaveData) return { text: 'To keep the current data, deploy the earlier image instead.' };
+  return {
+    text: `If the earlier ${kind} has the data that you need, roll back anyway. Otherwise, deploy the earlier image instead.`,
+    returnsTo: describe(kind, to),
+  };
 }
 
 /**
