@@ -340,6 +340,32 @@ it('replaces all hosts only if that risk is accepted, and never against the poli
   );
 });
 
+it('moves a host to another port only if that risk is accepted', async () => {
+  const [http, admin] = [
+    { name: 'http', port: 80 },
+    { name: 'admin', port: 9090 },
+  ];
+  const listing = (...ports: object[]) => [
+    { ...servedAt('desk', 'desk.file.test'), ports: [{ containerPort: 9090 }], service: { ports } },
+  ];
+  expect(await apply(listing(http))).toMatch(silent);
+  expect(await apply(listing(admin, http))).toMatch(/^3 .*port 9090.*acceptRisk=port-swap/s);
+  expect(await apply(listing(http, admin))).toMatch(silent);
+  expect(await apply(listing(admin, http), '--accept-risk')).toMatch(/^0 .*warning: .*port 9090/s);
+});
+
+it('reports a reference before its variable until the order is corrected', async () => {
+  const [address, host] = [
+    { name: 'ADDRESS', value: '$(HOST):80' },
+    { name: 'HOST', value: 'db' },
+  ];
+  const setting = (...env: object[]) => [{ deployment: 'early', env }];
+  expect(await apply(setting(address, host))).toMatch(/^0 .*warning: .*Move HOST before ADDRESS/s);
+  expect(await run('why early')).toContain('$(HOST)');
+  expect(await apply(setting(host, address))).toMatch(silent);
+  expect(await run('why early')).not.toContain('$(HOST)');
+});
+
 it('warns once about an unknown target, and keeps that in the status until it is corrected', async () => {
   const targeting = (port: number) => [{ deployment: 'deaf', service: { ports: [{ port }] } }];
   expect(await apply(targeting(81))).toMatch(/^0 .*warning: .*port 81/s);

@@ -7,6 +7,7 @@ import type { DeploymentState } from '@windlass/deployment-cluster';
 import {
   databaseNames,
   dependentRows,
+  listEarlyReferences,
   listReferences,
   operationProperties,
   type Warning,
@@ -50,5 +51,6 @@ function mayHaveWarnings({ change: { spec, applied }, state, lasting }: Planned)
   const live = state.deployment;
   const hasReferences = live !== null && listReferences(spec, live).length > 0;
   const usedDatabases = applied !== null && databaseNames(applied.spec).length > 0;
-  return lasting.length > 0 || hasReferences || usedDatabases;
+  const hadEarlyReferences = live !== null && listEarlyReferences(live).length > 0;
+  return lasting.length > 0 || hasReferences || hadEarlyReferences || usedDatabases;
 }

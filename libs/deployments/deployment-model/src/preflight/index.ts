@@ -14,6 +14,7 @@ export { listUnknownTargets } from './rules/ports.ts';
 export { checkRunQuota } from './rules/quotas.ts';
 export * from './types.ts';
 export { hasAmpleRoom, needsRoom, toDemand, toRemovalIncreases } from './usage/demand.ts';
+export { listEarlyReferences } from './usage/expansion.ts';
 export { listReferences } from './usage/references.ts';
 export type { Usage } from './usage/usage.ts';
 export { toClaimUsers } from './usage/volumes.ts';

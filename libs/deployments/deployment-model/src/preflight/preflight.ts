@@ -33,6 +33,8 @@ const explanations: Readonly<Record<Risk, string>> = {
     'To keep the data, keep using the old one, or fill the new one before you switch to it.',
   'host-swap':
     'If this is another application, give its deployment another name. To keep a host, list it in ingress.aliases.',
+  'port-swap':
+    'The Ingress always uses the first item of service.ports. To keep the public port, list it first, and keep its target.',
 };
 
 /** Judges a change that applies a spec. The same inputs always give the same verdict. */

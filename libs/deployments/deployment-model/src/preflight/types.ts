@@ -82,7 +82,7 @@ export type Surroundings = {
 };
 
 /** The kinds of harm that a user can accept. docs/reference/deployments.md explains them. */
-export const risks = ['outage', 'data-loss', 'data-swap', 'host-swap'] as const;
+export const risks = ['outage', 'data-loss', 'data-swap', 'host-swap', 'port-swap'] as const;
 export type Risk = (typeof risks)[number];
 
 /** Stored and public, so never rename one. The meanings are part of the OpenAPI document. */
@@ -103,6 +103,10 @@ export const warningCodes = {
   'storage-class-missing': 'The storage class of the `claim` does not exist.',
   'target-port-unknown': 'The Service sends requests to a `port` that the pods do not declare.',
   'routes-dropped': 'The deployment no longer serves some of its addresses.',
+  'routes-moved':
+    'The `hosts` move `from` one port of the pods `to` another, and the old one stays.',
+  'variable-unexpanded':
+    'A `variable` of a `container` keeps the text `$(NAME)`, because that `reference` is not defined before it.',
   'edit-undone': 'The change undoes an edit or a deletion that was made with another tool.',
   'jobs-continue': 'The cron jobs keep running while the deployment is stopped or paused.',
   'quota-too-small': 'A ResourceQuota has no room for some of the pods.',
@@ -124,6 +128,9 @@ type WarningParameters = {
   readonly to?: string | null;
   readonly claim?: string;
   readonly port?: string;
+  readonly container?: string;
+  readonly variable?: string;
+  readonly reference?: string;
 };
 
 /** The code, the field and the parameters identify a warning. */

@@ -1,8 +1,9 @@
-/** Whether the deployment keeps its addresses, and may have its new ones. */
+/** Whether the deployment keeps its addresses and the port behind them, and may have its new ones. */
 import { formatNames } from '@windlass/base';
 import { describeHostRejection } from '../../policy/hosts.ts';
 import type { Comparison, Finding } from '../comparison.ts';
 import type { Rejection } from '../types.ts';
+import type { Ports, Target } from '../usage/ports.ts';
 import type { Route } from '../usage/routes.ts';
 
 /**
@@ -37,6 +38,44 @@ export function findDroppedRoutes({ before, after, isRollback }: Comparison): Fi
 
   const message = `${loss} It serves ${formatRoutes(after.routes)} instead.`;
   return [{ ...subject, message, risk: isRollback ? undefined : 'host-swap' }];
+}
+
+/** If the old port is still there, the site probably is too, and a private port becomes public. */
+export function findMovedRoutes({ before, after, isRollback }: Comparison): Finding[] {
+  const hosts = listOwnHosts(after.routes).filter((host) =>
+    listOwnHosts(before.routes).includes(host),
+  );
+  const [old] = before.ports.targets;
+  const [next] = after.ports.targets;
+  if (hosts.length === 0 || old === undefined || next === undefined) return [];
+  // No request has reached a port with an undefined name.
+  if (old.isUndefinedName || old.port === next.port) return [];
+  const remaining = findRemainingPort(old, after.ports);
+  if (remaining === undefined || remaining === next.port) return [];
+
+  const state = remaining === old.port ? 'still exists' : `has become port ${remaining}`;
+  return [
+    {
+      code: 'routes-moved',
+      field: 'service.ports[0]',
+      parameters: { hosts, from: old.port, to: next.port },
+      message: `After this change, requests for ${formatNames(hosts)} go to port ${next.port} of the pods, although port ${old.port} ${state}.`,
+      risk: isRollback ? undefined : 'port-swap',
+    },
+  ];
+}
+
+function listOwnHosts(routes: readonly Route[]): string[] {
+  return routes.filter(({ field }) => field !== null).map(({ host }) => host);
+}
+
+/** The port itself. If the application has left it: the new target of the same port of the Service. */
+function findRemainingPort(old: Target, { known, targets }: Ports): string | undefined {
+  const exists = known.includes(old.port) || targets.some(({ port }) => port === old.port);
+  if (exists) return old.port;
+  const byName = targets.find(({ source }) => source.name === old.source.name);
+  const byNumber = targets.find(({ source }) => source.port === old.source.port);
+  return (byName ?? byNumber)?.port;
 }
 
 /** A route also serves all paths below its own. */

@@ -1,7 +1,7 @@
 /** Step 2: all rules. To add one, list it here, and add its cases to ../testing/cases.ts. */
 import { findBadCertificates, rejectMissingCertificate } from './certificates.ts';
 import { findUndoneEdits } from './edits.ts';
-import { findDroppedRoutes, rejectForbiddenHosts } from './hosts.ts';
+import { findDroppedRoutes, findMovedRoutes, rejectForbiddenHosts } from './hosts.ts';
 import { findContinuingJobs } from './jobs.ts';
 import { findNewUnknownTargets, recallUnknownTargets } from './ports.ts';
 import {
@@ -18,6 +18,7 @@ import {
   findMissingObjects,
 } from './references.ts';
 import { findClaimSwaps, findDatabaseSwaps } from './swaps.ts';
+import { findUnexpandedVariables } from './variables.ts';
 import {
   findContestedClaims,
   findLostClaims,
@@ -42,6 +43,7 @@ export const rules = {
     findClaimSwaps,
     findDatabaseSwaps,
     findDroppedRoutes,
+    findMovedRoutes,
     findUndoneEdits,
     findContinuingJobs,
     findPodsWithoutRoom,
@@ -59,6 +61,7 @@ export const rules = {
     findUnmountedClaims,
     findContestedClaims,
     findNewUnknownTargets,
+    findUnexpandedVariables,
   ],
   /** Only the deployment's status shows these. */
   reminders: [recallUnknownTargets],

@@ -3,10 +3,10 @@ import { identity, live } from '../../changes/testing/plan.ts';
 import { toDeployment } from '../../spec/index.ts';
 import type { DatabaseState } from '../types.ts';
 import { toClaimUsers } from '../usage/volumes.ts';
-import type { Fields, Situation } from './judge.ts';
+import { expansions } from './expansion-cases.ts';
+import type { Case, Fields, Situation } from './judge.ts';
+import { publicPorts } from './public-port-cases.ts';
 import { toHostVariable } from './spellings.ts';
-
-type Case = [name: string, verdict: string, before: Fields, after: Fields, situation?: Situation];
 
 const recreate = { strategy: { type: 'Recreate' } } as const;
 const rollback = { rollback: 'healthy now' } as const;
@@ -373,11 +373,13 @@ export const cases = [
   secrets,
   ports,
   hosts,
+  publicPorts,
   certificates,
   claims,
   swaps,
   renames,
   data,
+  expansions,
   repairs,
   jobs,
 ]

@@ -22,6 +22,14 @@ export type Situation = Partial<Omit<Surroundings, 'objects' | 'healthySpec'>> &
   readonly patch?: Fields;
 };
 
+export type Case = [
+  name: string,
+  verdict: string,
+  before: Fields,
+  after: Fields,
+  situation?: Situation,
+];
+
 export function judge(running: Fields, desired: Fields, situation: Situation = {}): Preflight {
   const { objects = {}, acceptedRisk = null } = situation;
   const before = { image: 'shop:1', replicas: 1, ...running };

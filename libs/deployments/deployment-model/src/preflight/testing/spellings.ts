@@ -43,7 +43,7 @@ export const spellings: Readonly<Record<string, Spelling>> = {
   'reversed lists': (fields) => ({
     ...fields,
     ...change(fields, 'ports', (ports) => ports.toReversed()),
-    ...change(fields, 'env', (env) => env.toReversed()),
+    ...change(fields, 'env', (env) => (env.some(hasReference) ? env : env.toReversed())),
     ...change(fields, 'ingress', (ingress) => {
       const [host = '', ...aliases] = [ingress.host, ...(ingress.aliases ?? [])].toReversed();
       return { ...ingress, host, aliases };
@@ -91,6 +91,10 @@ export const spellings: Readonly<Record<string, Spelling>> = {
     return { name, database: { ...database, key: 'url' }, secretKeyRef };
   }),
 };
+
+function hasReference({ value = '' }: EnvironmentVariable): boolean {
+  return value.includes('$(');
+}
 
 function changeVariables(
   respell: (variable: EnvironmentVariable) => EnvironmentVariable,

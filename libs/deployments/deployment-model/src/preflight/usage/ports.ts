@@ -10,6 +10,8 @@ type Port = string;
 export type Target = {
   /** Where the spec sets it. */
   readonly field: string;
+  /** The Service's own port. */
+  readonly source: { readonly name: string | undefined; readonly port: Port };
   readonly port: Port;
   /** The port is a name that no container defines. Other names are replaced by their numbers. */
   readonly isUndefinedName: boolean;
@@ -22,6 +24,7 @@ export type Ports = {
   readonly known: readonly Port[];
   /** False if the main container has no known port. It may then listen on any. */
   readonly describesMainContainer: boolean;
+  /** In the order of the spec. The Ingress uses the first one. */
   readonly targets: readonly Target[];
 };
 
@@ -62,13 +65,14 @@ function listProbed({ readinessProbe, livenessProbe, startupProbe }: Container):
 function listTargets({ spec }: Version, containers: readonly Container[]): Target[] {
   const declared = containers.flatMap(({ ports = [] }) => ports);
   const servicePorts = spec.service?.ports ?? [];
-  return servicePorts.map(({ port, targetPort = port, protocol = 'TCP' }, index) => {
+  return servicePorts.map(({ name, port, targetPort = port, protocol = 'TCP' }, index) => {
     const named = declared.find(
       (each) => each.name === targetPort && (each.protocol ?? 'TCP') === protocol,
     );
     const resolved = named?.containerPort ?? targetPort;
     return {
       field: `service.ports[${index}].targetPort`,
+      source: { name, port: formatPort(port, protocol) },
       port: formatPort(resolved, protocol),
       isUndefinedName: typeof resolved === 'string',
     };

@@ -6,6 +6,7 @@ import { compareText } from '@windlass/base';
 import { type CertificateFacts, listCertificateUses } from '../../certificates/index.ts';
 import type { Surroundings } from '../types.ts';
 import { type Database, listDatabases } from './databases.ts';
+import { type EarlyReference, listEarlyReferences } from './expansion.ts';
 import { listMountLinks, listVariableLinks } from './links.ts';
 import { type Ports, toPorts } from './ports.ts';
 import { listUsedObjects, type UsedObject } from './references.ts';
@@ -24,6 +25,7 @@ export type Usage = {
   readonly volumeRequests: readonly VolumeRequest[];
   readonly mounts: readonly StoreLink[];
   readonly variables: readonly StoreLink[];
+  readonly earlyReferences: readonly EarlyReference[];
   /** How many pods can exist at the same time, also during a rollout. */
   readonly podsAtOnce: 'none' | 'one' | 'several';
   readonly isPaused: boolean;
@@ -41,6 +43,7 @@ export const noUsage: Usage = {
   volumeRequests: [],
   mounts: [],
   variables: [],
+  earlyReferences: [],
   podsAtOnce: 'none',
   isPaused: false,
   activeJobs: [],
@@ -61,6 +64,7 @@ export function toUsage(version: Version, surroundings: Surroundings): Usage {
     variables: listVariableLinks(version).map((link) =>
       addDatabaseState(link, databases, surroundings),
     ),
+    earlyReferences: listEarlyReferences(version.deployment, surroundings.objects),
     podsAtOnce: countPodsAtOnce(version),
     isPaused: version.deployment.spec?.paused === true,
     activeJobs: listActiveJobs(version),
