@@ -43,13 +43,13 @@ export async function change(
       ? runAfterDryRun(world, { line: text, stdin }, before, accepted)
       : windlass(world, text, stdin);
 
-  let result = await run(line, []);
+  let result = await run(line, line.includes('--accept-risk') ? ['all'] : []);
   const refused = isRefusal(result) ? listRisks(result.stderr) : [];
   if (isRefusal(result)) {
     const { workload } = await readSnapshot(world);
     if (!isCollecting)
       expect(workload, 'check 11: a refusal changes nothing').toEqual(before.workload);
-    result = await run(`${line} --accept-risk`, refused);
+    result = await run(takeSuggestedOverride(world) ?? `${line} --accept-risk`, refused);
     expect(isRefusal(result) && result.stderr, 'check 11: the override works').toBe(false);
   }
   if (result.code !== 0) return result;
@@ -60,6 +60,12 @@ export async function change(
   if (refused.length > 0)
     expect(listWarnings(result), 'check 11: an accepted risk is a warning').not.toEqual([]);
   return result;
+}
+
+/** Check 16. A rejected rollback names the command that returns to the earlier data. */
+function takeSuggestedOverride({ advice }: World): string | undefined {
+  const index = advice.findLastIndex(({ suggestion }) => suggestion.line.includes('--accept-risk'));
+  return index === -1 ? undefined : advice.splice(index, 1)[0]?.suggestion.line;
 }
 
 async function readSide(world: World): Promise<Side> {

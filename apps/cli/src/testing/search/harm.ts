@@ -61,6 +61,33 @@ function hasEmptiedClaim(effect: Effect): boolean {
   return isKept && listNewClaims(effect).includes(claim);
 }
 
+/** The pods mount a claim that this change has created. */
+function mountsNewClaim(effect: Effect): boolean {
+  const { before, after } = effect;
+  const isCreation = before.workload.template === undefined;
+  return !isCreation && after.claim !== undefined && listNewClaims(effect).includes(after.claim);
+}
+
+/** Unhealthy pods don't show which claim the last healthy ones had. */
+function mayLeaveClaim(effect: Effect): boolean {
+  const { claim, isReady, missing } = effect.before;
+  const isKnownToHaveNone = claim === undefined && isReady && missing.length === 0;
+  return !isKnownToHaveNone && mountsNewClaim(effect);
+}
+
+function hasRenamedClaim(effect: Effect): boolean {
+  const { claim, isReady, missing } = effect.before;
+  const wasInUse = claim !== undefined && isReady && missing.length === 0;
+  return effect.command === 'apply' && wasInUse && mountsNewClaim(effect);
+}
+
+function hasMovedHost({ before, after }: Effect): boolean {
+  const keepsHost = before.hosts.some((host) => after.hosts.includes(host));
+  const old = before.ports.public;
+  const isMoved = typeof old === 'number' && old !== after.ports.public;
+  return keepsHost && isMoved && after.ports.existing.includes(old);
+}
+
 /** What needs a warning. */
 function listHarm(effect: Effect): Fault[] {
   const { before, after } = effect;
@@ -68,6 +95,8 @@ function listHarm(effect: Effect): Fault[] {
     ...after.faults,
     ...listSwaps(effect),
     ...unless(!hasEmptiedClaim(effect), 'claim', 'the claim is a new one'),
+    ...unless(!hasRenamedClaim(effect), 'claim', 'a new claim replaces the one in use'),
+    ...unless(!hasMovedHost(effect), 'port', 'the hosts lead to another port'),
     ...listNewClaims(effect).flatMap((name) =>
       unless(name === after.claim, 'claim', `nothing mounts ${name}`),
     ),
@@ -96,6 +125,7 @@ function listDoubts(effect: Effect, { hasLostClaim }: Known): Fault[] {
     ...unless(!after.listsOtherPort, 'port', 'the target of an exported port is unknown'),
     ...unless(mountsAll, 'claim', 'nothing mounts a claim'),
     ...unless(!gainsClaim, 'claim', 'the pods return to an earlier claim'),
+    ...unless(!mayLeaveClaim(effect), 'claim', 'the pods may leave a claim for a new one'),
     ...unless(!hasLostClaim, 'claim', 'a claim was lost'),
   ];
 }
@@ -136,15 +166,24 @@ export function expectTrueRisks(effect: Effect, known: Known, refused: readonly 
   const swapsHosts = hasHosts && !keepsHost && !isRollback;
   const mayHaveLostClaim = Boolean(known.isDamaged) || Boolean(known.hasLostClaim);
   const swapsData = before.claim !== after.claim || before.database !== after.database;
+  const swapsPort = hasMovedHost(effect) && !isRollback;
   const risks = {
     outage: { must: cannotStart && replacesPods && before.isReady, may: cannotStart },
     'host-swap': { must: swapsHosts, may: swapsHosts },
+    // If others have edited the Service or the Ingress, their former ports say nothing.
+    'port-swap': {
+      must: swapsPort && !known.isDamaged,
+      may: swapsPort || Boolean(known.isDamaged),
+    },
     'data-loss': {
       must: hasEmptiedClaim(effect),
       may: mayHaveLostClaim && listNewClaims(effect).length > 0,
     },
-    // It depends on whether the deployment has been healthy with the current data.
-    'data-swap': { must: false, may: isRollback && swapsData },
+    // In a rollback, it depends on whether the deployment has been healthy with the current data.
+    'data-swap': {
+      must: hasRenamedClaim(effect),
+      may: isRollback ? swapsData : mayLeaveClaim(effect),
+    },
   };
   for (const [risk, { must, may }] of Object.entries(risks)) {
     if (refused.includes(risk)) expect(may, `check 11: ${risk} is refused for a cause`).toBe(true);

@@ -17,6 +17,10 @@ export type File = {
   readonly ports: readonly number[];
   readonly probe: number;
   readonly target: number;
+  /** The place of a second port in the Service. */
+  readonly admin: 'first' | 'last' | null;
+  /** The place of a variable that refers to another one. */
+  readonly reference: 'first' | 'last' | null;
   readonly hosts: readonly string[];
   readonly certificate: string | null;
   /** Some of `spellings`. */
@@ -35,6 +39,8 @@ export const goodFile: File = {
   ports: [8080],
   probe: 8080,
   target: 8080,
+  admin: null,
+  reference: null,
   hosts: ['shop', 'www'],
   certificate: 'tls',
   spellings: [],
@@ -54,6 +60,10 @@ export const edits: readonly Partial<File>[] = [
   { ports: [] },
   { probe: 9090 },
   { target: 80 },
+  { ports: [8080, 9090], admin: 'first' },
+  { ports: [8080, 9090], admin: 'last' },
+  { reference: 'first' },
+  { reference: 'last' },
   { database: 'restored' },
   { databaseKey: 'host' },
   { databaseKey: 'password' },
@@ -96,6 +106,11 @@ function toIngress({ hosts, certificate }: File, name: string): Spec['ingress'] 
   return { host, aliases, ...(certificate !== null && { tlsSecret: `${name}-${certificate}` }) };
 }
 
+function insert<Item>(items: Item[], item: Item, place: 'first' | 'last' | null): Item[] {
+  if (place === null) return items;
+  return place === 'first' ? [item, ...items] : [...items, item];
+}
+
 export function toSpec(file: File, image: string, world: World): Spec {
   const { name } = world;
   const secretKeyRef = {
@@ -106,16 +121,18 @@ export function toSpec(file: File, image: string, world: World): Spec {
   const ports = file.ports.map((port) => ({ name: `web-${port}`, containerPort: port }));
   const volumeClaims = toVolumeClaims(file, name);
   const ingress = toIngress(file, name);
+  const env: NonNullable<Spec['env']> = [
+    { name: 'TOKEN', secretKeyRef },
+    { name: 'DATABASE', database: { name: file.database, key: file.databaseKey } },
+  ];
+  const http = { name: 'http', port: 80, targetPort: file.target };
   const spec = {
     image,
     labels: { volumes: 'simulated' }, // See admission.ts.
     readinessProbe: { tcpSocket: { port: file.probe } },
     envFrom: [{ secretRef: { name: `${name}-settings` } }],
-    env: [
-      { name: 'TOKEN', secretKeyRef },
-      { name: 'DATABASE', database: { name: file.database, key: file.databaseKey } },
-    ],
-    service: { ports: [{ name: 'http', port: 80, targetPort: file.target }] },
+    env: insert(env, { name: 'HEADER', value: 'Bearer $(TOKEN)' }, file.reference),
+    service: { ports: insert([http], { name: 'admin', port: 90, targetPort: 9090 }, file.admin) },
     ...(file.strategy && { strategy: file.strategy }),
     ...(ports.length > 0 && { ports }),
     ...(volumeClaims.length > 0 && { volumeClaims }),

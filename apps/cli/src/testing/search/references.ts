@@ -313,6 +313,8 @@ export const knownSequences = [
     apply({ ports: [], target: 80, hosts: ['blog'], hasSpareClaim: true }),
     apply({ ...recreating, claim: 'classless' }),
     apply(goodFile),
+    apply({ ports: [8080, 9090], admin: 'first', claim: 'second', reference: 'first' }),
+    rollback,
     deleteKey,
     scale,
   ],

@@ -12,6 +12,7 @@ export const topics = {
   port: /\bports?\b|targetPort/i,
   certificate: /certificate|tlsSecret|HTTPS/i,
   jobs: /cron jobs/,
+  variable: /\$\(\w+\)/,
   host: /\.example\.com/,
 };
 export type Fault = { readonly topic: keyof typeof topics; readonly text: string };
@@ -39,7 +40,7 @@ export async function readSnapshot(target: Target) {
     (each) => each.persistentVolumeClaim?.claimName ?? [],
   );
   const missing = [...checkSecrets(container, secrets), ...checkClaim(claim, claims)];
-  const ports = toPorts(container, service);
+  const ports = toPorts(container, service, ingress);
   const unresolved = ports.targets.flatMap((port) =>
     unless(typeof port === 'number', 'port', `no port has the name ${port}`),
   );
@@ -57,7 +58,12 @@ export async function readSnapshot(target: Target) {
     path: ingress?.spec?.rules?.[0]?.http?.paths[0]?.path ?? '/',
     /** What keeps a real pod from starting. */
     missing,
-    faults: [...missing, ...unresolved, ...checkCertificates(ingress, secrets)],
+    faults: [
+      ...missing,
+      ...unresolved,
+      ...checkVariables(container),
+      ...checkCertificates(ingress, secrets),
+    ],
     additions,
   };
 }
@@ -83,6 +89,14 @@ function checkSecrets(container: kube.Container | undefined, secrets: Secrets): 
       ),
     ...unless(hasDatabase, 'secret', `the database ${database} is missing`),
   ];
+}
+
+function checkVariables(container: kube.Container | undefined): Fault[] {
+  const { env = [] } = container ?? {};
+  return env.flatMap(({ name }, index) => {
+    const isUsedEarlier = env.slice(0, index).some(({ value }) => value?.includes(`$(${name})`));
+    return unless(!isUsedEarlier, 'variable', `$(${name}) is not expanded`);
+  });
 }
 
 function checkClaim(name: string | undefined, claims: kube.PersistentVolumeClaim[]): Fault[] {
@@ -113,12 +127,24 @@ function coversHost(base64Pem: string, host: string): boolean {
 }
 
 /** As numbers, except for a name that no port has. */
-function toPorts(container: kube.Container | undefined, service: kube.Service | undefined) {
+function toPorts(
+  container: kube.Container | undefined,
+  service: kube.Service | undefined,
+  ingress: kube.Ingress | undefined,
+) {
   const { ports = [], readinessProbe } = container ?? {};
   const resolve = (port: number | string | undefined) =>
     ports.find(({ name }) => name === port)?.containerPort ?? port;
   const declared = ports.map(({ containerPort }) => resolve(containerPort));
   const known = new Set([...declared, resolve(readinessProbe?.tcpSocket?.port)]);
   const targets = (service?.spec?.ports ?? []).map(({ targetPort }) => resolve(targetPort));
-  return { declared, targets, unknown: targets.filter((port) => !known.has(port)) };
+  const backend = ingress?.spec?.rules?.[0]?.http?.paths[0]?.backend.service?.port?.number;
+  const published = service?.spec?.ports?.find(({ port }) => port === backend);
+  return {
+    declared,
+    targets,
+    unknown: targets.filter((port) => !known.has(port)),
+    existing: [...known, ...targets],
+    public: resolve(published?.targetPort),
+  };
 }

@@ -73,7 +73,7 @@ const respellings = {
     return { readinessProbe: { ...spec.readinessProbe, tcpSocket } };
   },
   'reversed lists': ({ env, ports, volumeClaims, jobs }) => ({
-    env: env?.toReversed(),
+    env: env?.some(({ value }) => value?.includes('$(')) ? env : env?.toReversed(),
     ports: ports?.toReversed(),
     volumeClaims: volumeClaims?.toReversed(),
     jobs: jobs?.toReversed(),

@@ -108,7 +108,8 @@ const patch = ([field, fields]: [(typeof patched)[number], Fields]) =>
     );
     const { requestId } = await readReported(world);
     const snapshot = await readSnapshot(world);
-    const response = await callApi(world, `requests/${requestId}?wait=rollout`, body);
+    const path = `requests/${requestId}?wait=rollout&acceptRisk=port-swap`;
+    const response = await callApi(world, path, body);
     const warnings = JSON.stringify(response.waited?.warnings);
     if (!model.hasExported) expectAdditions(snapshot, await readSnapshot(world), warnings);
     const result = {
