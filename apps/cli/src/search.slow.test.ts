@@ -6,7 +6,8 @@
  * 2. The same file gives the same objects, whatever came before, except for what others have added.
  * 3. A second apply writes nothing.
  * 4. Nothing fails without a cause. Once it is gone, the last good file can be applied.
- * 5. A deployment isn't healthy for long while one of its objects is missing or changed.
+ * 5. A deployment isn't healthy for long while one of its objects is missing or changed, even during
+ *    a migration.
  * 6. A revision that was reported as healthy is also healthy in the history.
  * 7. A deployment that had ready pods, should have some, and has none for long is never without an issue.
  * 8. A diagnosis names only causes that Windlass has seen.
@@ -51,6 +52,7 @@ import {
   runDocumentSteps,
 } from './testing/search/documents.ts';
 import { anyFields, type Fields, storageClassName } from './testing/search/files.ts';
+import { migrationSteps } from './testing/search/migrations.ts';
 import { outageSteps } from './testing/search/nodes.ts';
 import { readComparable, toPath } from './testing/search/objects.ts';
 import { otherSteps, setQuota, templateSteps } from './testing/search/others.ts';
@@ -74,8 +76,15 @@ const seeds = (searchMs > 0 ? [0, 1, 2, 3] : [0, 1]).map((offset) => firstSeed +
 const referenceSeeds = knownSequences.map((_sequence, offset) => firstSeed + offset);
 /** Damage makes the target of a rollback uncertain, so some searches leave it out (swarm testing). */
 const mixes = [
-  [...userSteps, ...versionSteps, ...templateSteps, ...otherSteps, ...outageSteps],
-  [...userSteps, ...otherSteps],
+  [
+    ...userSteps,
+    ...versionSteps,
+    ...templateSteps,
+    ...otherSteps,
+    ...outageSteps,
+    ...migrationSteps,
+  ],
+  [...userSteps, ...otherSteps, ...migrationSteps],
   [...userSteps, ...versionSteps, ...versionSteps, ...templateSteps],
   [...versionSteps, ...templateSteps, ...outageSteps],
 ];

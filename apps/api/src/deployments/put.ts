@@ -6,6 +6,7 @@
 import { readDeploymentState, toIdentity } from '@windlass/deployment-cluster';
 import {
   isDeleted,
+  isRepairable,
   needsRepair,
   Operation,
   planPut,
@@ -185,7 +186,7 @@ async function checkDrift(
   if (status !== RequestStatus.Success) return false;
   const seen = await requests.getDeployment({ userId: null }, identifier);
   const knownDrift = seen?.drift ?? [];
-  if (knownDrift.some(({ reason }) => reason !== 'AutoscalerInactive')) return true;
+  if (knownDrift.some(isRepairable)) return true;
   if (kube === null) return false;
   const [adopted, installation] = await Promise.all([
     requests.getAdopted(identifier),

@@ -38,9 +38,9 @@ export async function recordFindings(
   }
 }
 
-/** Only the dependent objects of an existing deployment, such as its Service, can have drifted. */
+/** An existing deployment has drift if a change has stopped halfway, or in its dependent objects. */
 function mayHaveDrift({ change: { spec, applied }, state }: Planned): boolean {
-  if (applied === null) return false;
+  if (applied === null) return state.deployment !== null;
   // The unexpected revision may have had other dependent objects.
   if (state.unexpectedSpec !== undefined) return true;
   return dependentRows.some(({ field }) => Boolean(spec[field] ?? applied.spec[field]));

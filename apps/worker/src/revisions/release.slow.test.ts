@@ -9,6 +9,7 @@ import {
   jobs,
   type KubeClient,
   KubeError,
+  podDisruptionBudgets,
   pods,
 } from '@windlass/kube';
 import type { Job, KubeObject } from '@windlass/kube-model';
@@ -220,6 +221,35 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
     await fixture.wakeRevision('replayed');
     expect((await fixture.finished(request)).status).toBe('SUCCESS');
     expect(countJobs('replayed')).toBe(1);
+  });
+
+  it('or any other open revision hides no drift, and causes none', async ({ expect }) => {
+    const { kube, namespace, requests } = fixture;
+    const key = { namespace, name: 'halfway' };
+    const expectDrift = (expected: readonly string[]) =>
+      eventually(async () => {
+        const { drift = [] } = (await requests.getDeployment(actor, key.name)) ?? {};
+        expect(drift.map(({ kind, reason }) => `${kind} ${reason}`)).toEqual(expected);
+      }, wait);
+    const fields = { service: { ports: [{ port: 80 }] }, disruptionBudget: { maxUnavailable: 1 } };
+    await fixture.finished(await fixture.create(key.name, fields));
+    await eventually(async () => (await requests.getDeployment(actor, key.name)) !== null, wait);
+
+    // The revision changes the Service, and then can't create its CronJob.
+    beforeCreate.set('CronJob/halfway', () => {
+      const error = { operation: 'test', status: 503, reason: '', message: 'unavailable' };
+      throw new KubeError({ ...error, retryAfterMs: 2_000 });
+    });
+    const request = await update(key.name, {
+      service: { ports: [{ port: 81 }] },
+      jobs: [{ name: 'report', schedule: '0 3 * * *', command: ['report'] }],
+    });
+    await eventually(async () => (await getRevision(request)).error !== null, wait);
+    await kube.delete(podDisruptionBudgets, key);
+    await expectDrift(['PodDisruptionBudget ObjectMissing']);
+    expect((await getRevision(request)).status).toBe('OPEN');
+    beforeCreate.delete('CronJob/halfway');
+    expect((await fixture.finished(request)).status).toBe('SUCCESS');
   });
 
   it('leaves nothing when its creation is deleted', async ({ expect }) => {

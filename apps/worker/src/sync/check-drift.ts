@@ -15,11 +15,16 @@ import {
 } from '@windlass/deployment-cluster';
 import {
   type ClusterState,
+  type DeploymentSpec,
   type Drift,
   findAutoscalerProblem,
   findDrift,
+  findDriftBetween,
   findPartialChange,
+  findUndelivered,
+  isRepairable,
   type Referenced,
+  readOwnership,
   type Warning,
 } from '@windlass/deployment-model';
 import type { DriftCandidate, LeasedRevision } from '@windlass/deployment-store';
@@ -44,10 +49,17 @@ type LiveObjects = Pick<ClusterState, 'deployment' | 'dependents'>;
 /** A deployment with the spec that was applied last. */
 type AppliedDeployment = Parameters<typeof toIdentity>[0] &
   Pick<LeasedRevision, 'spec' | 'uid'> & {
+    /** The spec of an open revision, if the cluster already has a part of it. */
+    readonly nextSpec?: DeploymentSpec;
     /** The stored result of the last check, if the caller has read it. */
     readonly drift?: unknown;
     readonly warnings?: unknown;
   };
+
+type Candidate = DriftCandidate & { readonly spec: DeploymentSpec };
+
+/** Until its first revision has succeeded, nothing that a deployment declares is expected to exist. */
+const emptySpec: DeploymentSpec = { image: '', replicas: 0 };
 
 /**
  * The cache also keeps outdated versions, so it is emptied at this size. It has room for 10,000
@@ -70,8 +82,9 @@ export async function checkDrift(deps: CheckDriftDeps, namespace: string): Promi
 
 /** Lists each kind of object once for the whole namespace, then checks each deployment. */
 async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<void> {
-  const candidates = await deps.store.listDriftCandidates(namespace);
-  if (candidates.length === 0) return;
+  const listed = await deps.store.listDriftCandidates(namespace);
+  if (listed.length === 0) return;
+  const candidates = listed.map((each) => ({ ...each, spec: each.spec ?? emptySpec }));
 
   const scope = { namespace, signal: deps.signal };
   const specs = candidates.map(({ spec }) => spec);
@@ -86,9 +99,15 @@ async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<
     // The sync reports a Deployment that was deleted or replaced.
     const isSameDeployment = objects.deployment?.metadata.uid === candidate.uid;
     if (!isSameDeployment) continue;
-    const warnings = await findWarnings(preflight, candidate, objects);
-    await saveDrift(deps, candidate, objects, warnings);
-    await checkCronJobs(deps, candidate, objects, runsByRequest?.get(candidate.request));
+    const { open } = candidate;
+    const liveRevision = readOwnership(objects.deployment?.metadata ?? {}).revision;
+    if (open?.revision === liveRevision) {
+      // The pods and cron jobs may belong to either spec, so their earlier results stay.
+      await saveDrift(deps, { ...candidate, nextSpec: open.spec }, objects, candidate.warnings);
+    } else {
+      await saveDrift(deps, candidate, objects, await findWarnings(preflight, candidate, objects));
+      await checkCronJobs(deps, candidate, objects, runsByRequest?.get(candidate.request));
+    }
     // Yields to the event loop, so that thousands of comparisons don't delay the renewal of leases.
     await setImmediate();
   }
@@ -98,7 +117,7 @@ async function checkNamespace(deps: CheckDriftDeps, namespace: string): Promise<
 /** The warnings that apply to the deployment as it is, such as a Secret that is missing. */
 async function findWarnings(
   preflight: ReturnType<typeof createPreflight>,
-  candidate: DriftCandidate,
+  candidate: Candidate,
   objects: LiveObjects,
 ): Promise<readonly Warning[]> {
   const identity = toIdentity(candidate);
@@ -127,10 +146,13 @@ export async function saveDrift(
   allWarnings: readonly Warning[],
 ): Promise<void> {
   const applied = { ...deployment, identity: toIdentity(deployment) };
+  const { nextSpec } = deployment;
+  const nowMs = Date.now();
   const drift = [
-    ...findDrift(applied, objects),
+    ...(nextSpec ? findDriftBetween(applied, nextSpec, objects) : findDrift(applied, objects)),
     ...findPartialChange(applied, objects),
-    ...findAutoscalerProblem(applied, objects, Date.now(), ignoreMissingMetrics),
+    ...findAutoscalerProblem(applied, objects, nowMs, ignoreMissingMetrics),
+    ...findUndelivered(applied, objects, nowMs),
   ];
   const warnings = allWarnings.filter((warning) => !isReportedAsDrift(warning, drift));
 
@@ -143,5 +165,5 @@ export async function saveDrift(
 
 /** Whether the drift already names the object that the warning is about. */
 function isReportedAsDrift(warning: Warning, drift: readonly Drift[]): boolean {
-  return drift.some(({ kind, name }) => warning.field === `${kind}/${name}`);
+  return drift.filter(isRepairable).some(({ kind, name }) => warning.field === `${kind}/${name}`);
 }

@@ -5,6 +5,7 @@ import {
   assessCronJob,
   type ClusterState,
   createdFor,
+  type DeploymentSpec,
   jobLabelNames,
   toEndPatch,
 } from '@windlass/deployment-model';
@@ -33,7 +34,7 @@ export async function listRuns(
 /** Makes no request unless a run is newer than the stored result, or may still be active. */
 export async function checkCronJobs(
   { kube, store, signal }: Deps,
-  due: DriftCandidate,
+  due: DriftCandidate & { readonly spec: DeploymentSpec },
   { deployment, dependents }: Pick<ClusterState, 'deployment' | 'dependents'>,
   listedRuns: readonly KubeObject[] = [],
 ): Promise<void> {

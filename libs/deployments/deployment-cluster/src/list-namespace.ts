@@ -26,17 +26,19 @@ type FindObjects = (
   spec: DeploymentSpec,
 ) => { readonly deployment: Deployment | null; readonly dependents: Dependents };
 
-/** Lists the Deployments, and each kind that one of the specs uses. */
+/**
+ * Lists each kind that one of the specs uses, and then the Deployments. A revision writes its
+ * Deployment before it changes or deletes another object. So if a listed object has a part of a
+ * revision, the listed Deployment has that revision too.
+ */
 export async function listNamespace(
   kube: Lister,
   specs: readonly DeploymentSpec[],
   scope: NamespaceScope,
 ): Promise<FindObjects> {
   const rows = dependentRows.filter((row) => specs.some((spec) => usesKind(spec, row)));
-  const [deploymentList, kindLists] = await Promise.all([
-    kube.listAll(deployments, scope),
-    Promise.all(rows.map((row) => listKind(kube, row, scope))),
-  ]);
+  const kindLists = await Promise.all(rows.map((row) => listKind(kube, row, scope)));
+  const deploymentList = await kube.listAll(deployments, scope);
   const deploymentsByName = indexByName(deploymentList.items);
   return (identity, spec) => {
     const deployment = deploymentsByName.get(objectName(identity)) ?? null;
@@ -50,7 +52,9 @@ export async function listNamespace(
 }
 
 async function listKind(kube: Lister, row: DependentRow, scope: NamespaceScope): Promise<KindList> {
-  const objects = isInput(row)
+  // The status of a volume claim shows whether its volume has the requested size.
+  const needsOnlyMetadata = isInput(row) && row.role !== 'storage';
+  const objects = needsOnlyMetadata
     ? await listInputs(kube, row, scope)
     : (await kube.listAll(resources[row.kind], scope)).items;
   return { row, objects: indexByName(objects) };

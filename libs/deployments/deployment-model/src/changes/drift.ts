@@ -17,6 +17,7 @@ import { listLostFields } from './lost-fields.ts';
 import type { ClusterState, DesiredChange } from './objects.ts';
 import { canWriteDependent, isShared } from './ownership.ts';
 import { type Dependent, listDependents } from './plan-dependents.ts';
+import { hasLostSize } from './volume-claim-row.ts';
 
 /** Stored and public, so never rename one. The meanings are part of the OpenAPI document. */
 export const driftReasons = {
@@ -26,7 +27,16 @@ export const driftReasons = {
   ObjectChanged: 'Its `fields` were changed outside of Windlass.',
   PartlyApplied: 'A revision failed after a part of it was applied.',
   AutoscalerInactive: 'The autoscaler cannot scale.',
+  VolumeNotExpanded: 'The volume is still smaller than its claim requests.',
+  LoadBalancerPending: 'The Service has not got an external address.',
 } as const;
+
+/** The object already matches the spec, so applying the spec again changes nothing. */
+const unrepairableReasons: ReadonlySet<Drift['reason']> = new Set([
+  'AutoscalerInactive',
+  'VolumeNotExpanded',
+  'LoadBalancerPending',
+]);
 
 /** An object that is missing, was changed by others, or doesn't work. */
 export type Drift = {
@@ -47,6 +57,10 @@ type Objects = Pick<ClusterState, 'deployment' | 'dependents'>;
 /** The first metrics of a new pod take about a minute. */
 const metricsDelayMs = 90_000;
 
+export function isRepairable({ reason }: Drift): boolean {
+  return !unrepairableReasons.has(reason);
+}
+
 /** The dependent objects that are missing or changed, critical ones first. */
 export function findDrift({ identity, spec, uid }: Applied, state: Objects): readonly Drift[] {
   const { deployment } = state;
@@ -56,6 +70,21 @@ export function findDrift({ identity, spec, uid }: Applied, state: Objects): rea
     .filter(({ row }) => row.role !== 'pods' || !deployment.spec?.paused)
     .flatMap((dependent) => assess(dependent, applied, deployment) ?? [])
     .toSorted((left, right) => Number(right.isCritical) - Number(left.isCritical));
+}
+
+/**
+ * The drift while the cluster has a part of an open revision. Each object may then have either
+ * spec, so it has only drifted if it matches neither.
+ */
+export function findDriftBetween(
+  applied: Applied,
+  nextSpec: Applied['spec'],
+  state: Objects,
+): readonly Drift[] {
+  const fromNext = findDrift({ ...applied, spec: nextSpec }, state);
+  return findDrift(applied, state).filter(({ kind, name }) =>
+    fromNext.some((other) => other.kind === kind && other.name === name),
+  );
 }
 
 function assess(
@@ -75,6 +104,11 @@ function assess(
   });
   if (live === null) return toDrift('ObjectMissing', 'was deleted outside of Windlass');
   if (live.metadata.deletionTimestamp) return toDrift('ObjectDeleting', 'is being deleted');
+  if (row.role === 'storage' && hasLostSize(desired, live)) {
+    const field = 'spec.resources.requests.storage';
+    const text = `was changed outside of Windlass: ${field}`;
+    return { ...toDrift('ObjectChanged', text, false), fields: [field] };
+  }
   if (isShared(row)) return null;
   // A ConfigMap is immutable, so one with other contents isn't ours.
   const hasOtherData = listLostFields({ data: getMember(desired, 'data') }, live).length > 0;

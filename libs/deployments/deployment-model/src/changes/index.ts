@@ -8,7 +8,9 @@ export {
   driftReasons,
   findAutoscalerProblem,
   findDrift,
+  findDriftBetween,
   findPartialChange,
+  isRepairable,
   needsRepair,
 } from './drift.ts';
 export { formerTemplate } from './former-template.ts';
@@ -35,5 +37,6 @@ export {
   isOverwritten,
   isScaling,
 } from './superseded.ts';
+export { findUndelivered } from './undelivered.ts';
 export { listedByLabel, volumeClaimLabel } from './volume-claim-row.ts';
 export { listVolumeClaimUsers } from './volume-claim-users.ts';

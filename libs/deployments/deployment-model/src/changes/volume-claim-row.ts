@@ -6,6 +6,7 @@ import { toSizeNanos } from '../spec/checks/volume-claims.ts';
 import { isEquivalent } from '../spec/index.ts';
 import type { DeploymentSpec, VolumeClaim } from '../spec/types.ts';
 import { toDeleteCall, toPatchCall } from './calls.ts';
+import { listLostFields } from './lost-fields.ts';
 import type { ClusterState, DependentRow, DesiredChange, PlannedCall } from './objects.ts';
 
 /** Windlass only changes and deletes claims that have this label, with the value `true`. */
@@ -36,6 +37,14 @@ export const volumeClaimRow: DependentRow<PersistentVolumeClaim> = {
 const getSize = ({ spec }: PersistentVolumeClaim) => spec?.resources?.requests?.['storage'];
 const isOurs = ({ metadata }: PersistentVolumeClaim) =>
   metadata.labels?.[volumeClaimLabel] === 'true';
+
+/** Whether others have lowered the claim's request, or replaced the claim with a smaller one. */
+export function hasLostSize(desired: PersistentVolumeClaim, live: PersistentVolumeClaim): boolean {
+  const sizes = [getSize(live), live.status?.capacity?.['storage']];
+  const isTooSmall = sizes.every((size) => toSizeNanos(size) < toSizeNanos(getSize(desired)));
+  const declared = { spec: { resources: desired.spec?.resources } };
+  return isTooSmall && listLostFields(declared, live).length > 0;
+}
 
 /** Other changes, such as a restart or a rollback, don't write to claims. */
 export function setsVolumeClaims({ applied, patch }: DesiredChange): boolean {

@@ -75,7 +75,7 @@ function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
   const jobs = listCronJobProblems(details).map((each) => explainCronJobProblem(each, nowMs));
   const [main = change ?? health, ...others] = [
     health,
-    listDriftProblems(details).map(explainDrift),
+    listDriftProblems(details).map((each) => explainDrift(each, details)),
     change ?? [],
     jobs,
     listWarnings(details).map(explainWarning),
@@ -165,9 +165,12 @@ function explainWarning({ field, message, certificate, severity, since }: Lastin
   };
 }
 
-function explainDrift({ drift, ...problem }: DriftProblem): Finding {
+function explainDrift({ drift, ...problem }: DriftProblem, details: DeploymentDetails): Finding {
   const { reason, kind, name, message: summary } = drift;
-  const repair = "To repair it, apply the deployment's file again";
+  // While a revision is open, the same file only waits for that revision.
+  const open = details.revisions.find(({ status }) => status === 'OPEN');
+  const wait = open === undefined ? '' : `wait until revision ${open.revision} has finished, then `;
+  const repair = `To repair it, ${wait}apply the deployment's file again`;
   const [symptom, advice] = (
     {
       ObjectMissing: [
@@ -194,6 +197,14 @@ function explainDrift({ drift, ...problem }: DriftProblem): Finding {
       AutoscalerInactive: [
         'is inactive',
         'Check that the cluster has a metrics server, and that every container has a CPU request',
+      ],
+      VolumeNotExpanded: [
+        'has not grown',
+        "Ask an admin to check the claim's events and its storage driver. Some drivers only expand a volume while no pod uses it",
+      ],
+      LoadBalancerPending: [
+        'has no external address',
+        "Ask an admin to check the Service's events, and whether the cluster provides load balancers",
       ],
     } as const
   )[reason];

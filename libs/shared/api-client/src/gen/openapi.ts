@@ -3454,9 +3454,11 @@ export interface components {
                  *     - `ObjectChanged`: Its `fields` were changed outside of Windlass.
                  *     - `PartlyApplied`: A revision failed after a part of it was applied.
                  *     - `AutoscalerInactive`: The autoscaler cannot scale.
+                 *     - `VolumeNotExpanded`: The volume is still smaller than its claim requests.
+                 *     - `LoadBalancerPending`: The Service has not got an external address.
                  * @enum {string}
                  */
-                reason: "ObjectMissing" | "ObjectDeleting" | "ObjectReplaced" | "ObjectChanged" | "PartlyApplied" | "AutoscalerInactive";
+                reason: "ObjectMissing" | "ObjectDeleting" | "ObjectReplaced" | "ObjectChanged" | "PartlyApplied" | "AutoscalerInactive" | "VolumeNotExpanded" | "LoadBalancerPending";
                 kind: string;
                 name: string;
                 fields?: string[];
