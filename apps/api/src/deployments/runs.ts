@@ -231,7 +231,7 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
     type: 'run',
     main,
     selector,
-    ...(declared && { declared }),
+    declared: declared && toPod(declared, main).spec,
   } as const;
   const owner = { name: live.metadata.name ?? '', uid: live.metadata.uid ?? '' };
   const metadata = {

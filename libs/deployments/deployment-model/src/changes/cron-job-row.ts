@@ -4,6 +4,7 @@ import { compareText, shortName, toShortHash } from '@windlass/base';
 import { type CronJob, type Deployment, labelNames } from '@windlass/kube-model';
 import { jobLabelNames, timeoutSecondsDefault, toJobLabels, toJobSpec } from '../jobs/index.ts';
 import { compact, type Fields } from '../pod/fields.ts';
+import { toPod } from '../pod/index.ts';
 import {
   annotationNames,
   containerName,
@@ -27,10 +28,14 @@ export const cronJobRow: DependentRow<CronJob> = {
     names: jobs.map(({ name }) => toName(identity.identifier, name)),
     labels: toCronJobLabels(identity),
   }),
-  render: ({ jobs = [], labels: userLabels, ...declared }, identity, { spec }) =>
-    jobs.map((job) => {
+  render: (fields, identity, { spec }) => {
+    const { jobs = [], labels: userLabels } = fields;
+    if (jobs.length === 0) return [];
+    const main = containerName(identity);
+    const declared = toPod(fields, main).spec;
+    return jobs.map((job) => {
       const { identifier, namespace, requestId } = identity;
-      const options = { ...job, requestId, type: 'job', main: containerName(identity) } as const;
+      const options = { ...job, requestId, type: 'job', main } as const;
       const labels = toJobLabels(options);
       return {
         apiVersion: 'batch/v1',
@@ -63,7 +68,8 @@ export const cronJobRow: DependentRow<CronJob> = {
           },
         },
       };
-    }),
+    });
+  },
   keep: (manifest, { spec }, isPaused) =>
     isPaused && manifest.spec && spec
       ? { ...manifest, spec: { ...manifest.spec, jobTemplate: spec.jobTemplate } }

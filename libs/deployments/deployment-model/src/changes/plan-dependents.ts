@@ -86,29 +86,46 @@ export function planDependents(
     row.role === 'input' && (!input.state.deployment || (live && !live.metadata.ownerReferences));
   return [
     ...early
-      .map((each) => planWrite(each, input))
+      .map((each) => planWrite(each, null, input))
       .map((call) => call && { ...call, isEarly: true }),
     deploymentCall,
     ...early
       .filter(isOrphan)
       .map(({ row: { kind }, name }) => ({ kind, name, verb: 'own' as const })),
-    ...dependents.filter(({ row }) => !isInput(row)).map((each) => planWrite(each, input)),
+    ...dependentRows
+      .filter((row) => !isInput(row))
+      .flatMap((row) => planKind(row, dependents, input)),
     ...dependents.map((each) => planRemoval(each, input)),
   ];
 }
 
-function planWrite({ row, name, desired, live }: Dependent, input: PlanInput): PlannedCall | null {
+/** Renders the earlier objects once for the whole kind, because each CronJob has a copy of the pod. */
+function planKind(row: DependentRow, dependents: readonly Dependent[], input: PlanInput) {
+  const ofKind = dependents.filter((each) => each.row === row);
+  const { identity } = input.change;
+  const { before } = input.baseline;
+  const hasLive = ofKind.some(({ live }) => live !== null);
+  const earlier = hasLive
+    ? row.render(before, identity, input.state.deployment ?? toDeployment(before, identity))
+    : [];
+  return ofKind.map((each) => planWrite(each, findByName(earlier, each.name), input));
+}
+
+/** @param old the object according to the spec that was applied last */
+function planWrite(
+  { row, name, desired, live }: Dependent,
+  old: KubeObject | null,
+  input: PlanInput,
+): PlannedCall | null {
   const { kind, field, keep = (manifest) => manifest } = row;
   if (desired === null) return null;
   if (live === null)
     return staysMissing(row, name, input) ? null : { kind, name, verb: 'create', object: desired };
   if (isInput(row))
     return row.role === 'storage' ? planVolumeClaim(input.change, desired, live) : null;
-  const { change, state, baseline, isPaused } = input;
-  const { before, named } = baseline;
+  const { change, baseline, isPaused } = input;
+  const { named } = baseline;
   const { identity } = change;
-  const deployment = state.deployment ?? toDeployment(before, identity);
-  const old = findByName(row.render(before, identity, deployment), name);
   const { labels, annotations } = named[field] ? desired.metadata : {};
   // cert-manager would overwrite the user's Secret.
   const issuer = kind === 'Ingress' &&

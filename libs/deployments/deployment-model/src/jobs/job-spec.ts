@@ -2,7 +2,6 @@
 
 import type { Container, JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-model';
 import { compact } from '../pod/fields.ts';
-import { type PodFields, toPod } from '../pod/index.ts';
 import type { JobCommand } from '../spec/types.ts';
 
 export const jobTypes = ['release', 'run', 'job'] as const;
@@ -34,7 +33,7 @@ export type JobOptions = JobCommand &
     /** The Deployment's selector. */
     readonly selector: LabelSelector | undefined;
     /** Its containers get their resources from here: a limit that others gave a server could kill a job. */
-    readonly declared?: PodFields;
+    readonly declared?: PodTemplate['spec'] | undefined;
   };
 
 /** The labels of a Job, a CronJob and their pods. */
@@ -56,9 +55,8 @@ export function formatJobSelector(requestId: string, type?: JobType): string {
 export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions): JobSpec {
   const { type, command, args, resources, timeoutSeconds = timeoutSecondsDefault[type] } = options;
   const { containers: live = [], initContainers: liveInit = [], affinity, ...pod } = spec ?? {};
-  const declared = options.declared && toPod(options.declared, options.main).spec;
-  const containers = withResources(live, declared?.containers);
-  const initContainers = withResources(liveInit, declared?.initContainers);
+  const containers = withResources(live, options.declared?.containers);
+  const initContainers = withResources(liveInit, options.declared?.initContainers);
   const main = containers.find(({ name }) => name === options.main) ?? containers[0];
   const kept =
     main && omit(main, ['command', 'args', ...restartFields, ...servingFields, ...messageFields]);

@@ -4,6 +4,7 @@ import type { Job } from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
 import { toJobLabels, toJobSpec } from '../jobs/index.ts';
+import { toPod } from '../pod/index.ts';
 import { operationProperties } from '../requests/index.ts';
 import { listVariables, toDatabaseId, toDatabaseSource } from '../spec/database-variables.ts';
 import {
@@ -73,7 +74,7 @@ export function toReleaseCommandRecord(
 
 /** The Job, with the pod that the Deployment will have after these calls. It is suspended: see next-step.ts. */
 export function planReleaseCommand(
-  { identity, spec: { release, ...declared } }: DesiredChange,
+  { identity, spec: { release, ...fields } }: DesiredChange,
   { deployment: live }: Pick<ClusterState, 'deployment'>,
   calls: readonly PlannedCall[],
   name: string,
@@ -84,7 +85,8 @@ export function planReleaseCommand(
     return fail({ code: 'release-paused', message });
   }
   const marks = { requestId: identity.requestId, type: 'release' } as const;
-  const options = { ...release, ...marks, main: containerName(identity), selector, declared };
+  const main = containerName(identity);
+  const options = { ...release, ...marks, main, selector, declared: toPod(fields, main).spec };
   const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: live?.metadata.name ?? '' };
   const metadata = {
     name,

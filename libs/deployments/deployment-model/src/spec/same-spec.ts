@@ -6,7 +6,7 @@ import { canonicalJson, isObject } from '@windlass/base';
 import { parseQuantityNanos } from '@windlass/kube-model';
 import { timeoutSecondsDefault } from '../jobs/job-spec.ts';
 import { withoutDefaults } from '../pod/defaults.ts';
-import { getMember } from '../pod/fields.ts';
+import { type Fields, getMember } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import { specDefaults } from './deployment-manifest.ts';
 import { sortFiles } from './files.ts';
@@ -71,19 +71,59 @@ export function hasSamePodFields(left: DeploymentSpec, right: DeploymentSpec): b
 export function isEquivalent(left: unknown, right: unknown, name: string): boolean {
   // Most values that are compared are identical, and that is much cheaper to see.
   if (isSameJson(left, right)) return true;
-  return isSameJson(toNormalValue(left, name), toNormalValue(right, name));
+  const [first, second] = withoutCommonItems(left, right);
+  return isSameJson(toNormalValue(first, name), toNormalValue(second, name));
+}
+
+/**
+ * Removes the list items that are identical in both values, at any depth. They can't make a
+ * difference, and a change of a pod's image then doesn't normalize hundreds of variables.
+ */
+function withoutCommonItems(left: unknown, right: unknown): readonly [unknown, unknown] {
+  if (Array.isArray(left) && left === right) return [[], []];
+  if (Array.isArray(left) && Array.isArray(right) && left.length === right.length) {
+    const pairs = [];
+    for (const [at, item] of left.entries()) {
+      if (!isSameJson(item, right[at])) pairs.push(withoutCommonItems(item, right[at]));
+    }
+    return [pairs.map(([first]) => first), pairs.map(([, second]) => second)];
+  }
+  if (!isObject(left) || !isObject(right)) return [left, right];
+  const [first, second] = [{ ...left }, { ...right }];
+  for (const name of Object.keys(left).filter((each) => Object.hasOwn(right, each)))
+    [first[name], second[name]] = withoutCommonItems(left[name], right[name]);
+  return [first, second];
 }
 
 /** Ignores the order of members, and those that are undefined. */
 export function isSameJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;
-  if (Array.isArray(left) && Array.isArray(right))
-    return left.length === right.length && left.every((item, at) => isSameJson(item, right[at]));
-  if (!isObject(left) || !isObject(right)) return false;
-  return (
-    Object.keys(left).every((name) => isSameJson(left[name], getMember(right, name))) &&
-    Object.keys(right).every((name) => right[name] === undefined || Object.hasOwn(left, name))
-  );
+  if (Array.isArray(left) && Array.isArray(right)) return haveSameItems(left, right);
+  return isObject(left) && isObject(right) && haveSameMembers(left, right);
+}
+
+function haveSameItems(left: readonly unknown[], right: readonly unknown[]): boolean {
+  if (left.length !== right.length) return false;
+  for (let at = 0; at < left.length; at += 1) {
+    if (!isSameJson(left[at], right[at])) return false;
+  }
+  return true;
+}
+
+/** Counts the members first, because a live object usually has defaults beside its large values. */
+function haveSameMembers(left: Fields, right: Fields): boolean {
+  if (countMembers(left) !== countMembers(right)) return false;
+  for (const name in left) {
+    const member = left[name];
+    if (member !== undefined && !isSameJson(member, getMember(right, name))) return false;
+  }
+  return true;
+}
+
+function countMembers(fields: Fields): number {
+  let count = 0;
+  for (const name in fields) if (fields[name] !== undefined) count += 1;
+  return count;
 }
 
 /** Serializes a value so that equivalent values give the same text. */

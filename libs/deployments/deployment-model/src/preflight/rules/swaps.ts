@@ -1,4 +1,5 @@
 /** Whether the pods keep their data: the same volume claims, and the same databases. */
+import { indexItems } from '../../pod/fields.ts';
 import type { Advice, Comparison, Finding } from '../comparison.ts';
 import type { Link } from '../usage/links.ts';
 import type { StoreLink, StoreState } from '../usage/stores.ts';
@@ -84,8 +85,9 @@ function toFinding(kind: Kind, { from, to, toState }: Swap): Finding {
 
 /** Without its mount, the application writes to the container's own disk. That is a swap too. */
 function listClaimSwaps({ mounts: before }: Usage, { mounts: after }: Usage): Swap[] {
+  const afterByPlace = indexItems(after, 'place');
   return before.flatMap((old) => {
-    const next = findSuccessor(old, before, after);
+    const next = afterByPlace.get(old.place) ?? findMoved(old, before, after);
     const { dataId = null, store = null } = next ?? {};
     if (dataId === old.dataId) return [];
     const isExplicit = store !== null && store !== old.store;
@@ -94,8 +96,9 @@ function listClaimSwaps({ mounts: before }: Usage, { mounts: after }: Usage): Sw
 }
 
 function listDatabaseSwaps({ variables: before }: Usage, { variables: after }: Usage): Swap[] {
+  const afterByPlace = indexItems(after, 'place');
   return before.flatMap((old) => {
-    const next = findSuccessor(old, before, after);
+    const next = afterByPlace.get(old.place) ?? findMoved(old, before, after);
     if (next === undefined || next.dataId === old.dataId) return [];
 
     // A plain value may be built from other variables, such as a URL from `$(DB_HOST)`.
@@ -112,14 +115,13 @@ function toStates(old: StoreLink, next: StoreLink | undefined) {
   return { fromState: old.store ? old.state : null, toState: next?.store ? next.state : null };
 }
 
-/** The link in the same place. If the place is gone: one to the same data, or else to new data. */
-function findSuccessor(
+/** The successor of a link whose place is gone: one to the same data, or else to new data. */
+function findMoved(
   old: Link,
   before: readonly Link[],
   after: readonly StoreLink[],
 ): StoreLink | undefined {
-  const inSamePlace = after.find(({ place }) => place === old.place);
-  if (inSamePlace !== undefined || old.store === null) return inSamePlace;
+  if (old.store === null) return undefined;
   const moved = after.find(({ dataId }) => dataId === old.dataId);
   return moved ?? after.find((link) => isAbsent(link, before));
 }
