@@ -3318,6 +3318,8 @@ export interface components {
              *     - `storage-class-missing`: The storage class of the `claim` does not exist.
              *     - `target-port-unknown`: The Service sends requests to a `port` that the pods do not declare.
              *     - `routes-dropped`: The deployment no longer serves some of its addresses.
+             *     - `routes-moved`: The `hosts` move `from` one port of the pods `to` another, and the old one stays.
+             *     - `variable-unexpanded`: A `variable` of a `container` keeps the text `$(NAME)`, because that `reference` is not defined before it.
              *     - `edit-undone`: The change undoes an edit or a deletion that was made with another tool.
              *     - `jobs-continue`: The cron jobs keep running while the deployment is stopped or paused.
              *     - `quota-too-small`: A ResourceQuota has no room for some of the pods.
@@ -3328,7 +3330,7 @@ export interface components {
              *     - `unknown`: An earlier version of Windlass has stored the warning.
              * @enum {string}
              */
-            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "edit-undone" | "jobs-continue" | "quota-too-small" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
+            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "routes-moved" | "variable-unexpanded" | "edit-undone" | "jobs-continue" | "quota-too-small" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
             /** @description A path in the spec, or an object such as `Secret/shop`. */
             field: string;
             /** @description The meaning of each code names its parameters. */
@@ -3337,13 +3339,17 @@ export interface components {
                 /** @description Such as `expired` or `expiring`. */
                 state?: string;
                 hosts?: string[];
-                /** @description The claim or database before the change. */
+                /** @description The claim, database or port before the change. */
                 from?: string | null;
-                /** @description The claim or database after the change. */
+                /** @description The claim, database or port after the change. */
                 to?: string | null;
                 claim?: string;
                 /** @description Such as `8080`, `53/UDP` or `http`. */
                 port?: string;
+                container?: string;
+                variable?: string;
+                /** @description The NAME in `$(NAME)`. */
+                reference?: string;
             };
             /** @description For people. Its wording can change. */
             message: string;
@@ -3903,7 +3909,7 @@ export interface components {
                  * @description Only with the code `unsafe-change`: what `acceptRisk` must list.
                  * @enum {string}
                  */
-                risk?: "outage" | "data-loss" | "data-swap" | "host-swap";
+                risk?: "outage" | "data-loss" | "data-swap" | "host-swap" | "port-swap";
             }[];
             effects?: components["schemas"]["DryRunEffects"];
             /** @description What would change in the spec. */
@@ -7943,7 +7949,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8191,7 +8197,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8364,7 +8370,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8727,7 +8733,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -8896,7 +8902,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -9798,7 +9804,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -9977,7 +9983,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10148,7 +10154,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10319,7 +10325,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10490,7 +10496,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10669,7 +10675,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
@@ -10829,7 +10835,7 @@ export interface operations {
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
-                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. In a team, it needs the role deployer. */
+                /** @description For this revision only, turns refusals with the code `unsafe-change` into warnings: `all`, or risks separated by commas. outage: all ready pods stop for ones that cannot start. data-loss: an empty claim replaces a lost one. data-swap: a new, empty database or claim replaces one in use, or a rollback returns to another one. host-swap: other hosts replace all that are served. port-swap: a host moves to another port, although the old one still exists. In a team, it needs the role deployer. */
                 acceptRisk?: string;
                 /** @description server: checks everything, including a dry run in the cluster, but changes nothing. */
                 dryRun?: "server";
