@@ -83,6 +83,7 @@ it("warns once about a copy that is smaller than the backup's source", async () 
   expect(await run('apply --dry-run -f -', copy('10240Mi'))).toMatch(silent);
   expect(await run('apply --dry-run -f -', copy('1Gi'))).toMatch(warnsOnce);
   const applied = await run('apply -f -', copy('1Gi'));
+  expect(applied).toMatch(warnsOnce);
   expect(applied.match(/warning/g)).toHaveLength(1);
   // The data has fitted.
   expect(await run('apply -f -', copy('1Gi'))).toMatch(silent);

@@ -44,9 +44,9 @@ function withoutWarnings(
   session: Session,
   isInterim: (warning: Warning, deployment: string) => boolean,
 ): Session {
-  const warn: Session['warn'] = (deployment, warnings = []) => {
-    const lasting = warnings.filter((each) => !isInterim(each, deployment));
-    session.warn(deployment, lasting);
+  const warn: Session['warn'] = (name, warnings = [], kind) => {
+    const lasting = warnings.filter((each) => !isInterim(each, name));
+    session.warn(name, lasting, kind);
   };
   return { ...session, warn };
 }
