@@ -7,7 +7,7 @@ const introduction = `# CLI reference
 This is the help of each command. [The guide](../getting-started/cli.md) explains how to install \`windlass\`. For contexts, namespaces and exit codes, see [Command line and console](clients.md).
 
 \`--timeout\` is how long a command waits for its change, by default 15m. With \`--no-wait\`, it returns as soon as the change is accepted.
-\`--accept-risk\` continues even if the change [would cause an outage, swap or empty data, or replace all hosts](deployments.md#pass-the-preflight-check).
+\`--accept-risk\` continues even if the change [would cause an outage, swap or empty data, replace all hosts, or move them to another port](deployments.md#pass-the-preflight-check).
 
 This page is generated. After a change, run \`npx vitest run --project unit apps/cli -u\`.
 `;
@@ -32,7 +32,7 @@ function sections(command: Command, title: string): string[] {
   const own = help
     .replaceAll(/Common options:\n(?: .*\n)+\n?|^.*display help for command\n/gm, '')
     .replaceAll(/Options:\n(?! )\n?| +return as soon as the change is accepted$/gm, '')
-    .replace(/(?<=--accept-risk) {2}.*/, '')
+    .replace(/(?<=--accept-risk) {2}.*(?:\n {8,}.*)*/, '')
     .replace(/^Commands:\n(?: .*\n)+/m, '')
     .replace(/ +how long to wait for the change \(default: 15m\)$/m, '');
   const text = command.parent === null ? help : own;
