@@ -75,7 +75,7 @@ beforeAll(async () => {
   ({ url } = cleanups.adopt(await startPod(database, nats, settings), ({ stop }) => stop()));
   await eventually(async () => {
     const { stderr } = await dryRun(new Map([['probe', { replicas: 4, storage: '1Gi' }]]));
-    expect(stderr).toContain('not four');
+    return stderr.includes('not four');
   });
 });
 
@@ -175,10 +175,12 @@ async function runFiles(files: readonly File[]): Promise<void> {
       expect(stderr, 'an ordinary change gets no warning').not.toContain('warning');
       for (const [name, each] of documents) {
         if (!names.includes(name)) names.push(name);
-        const message = `the dry run of ${JSON.stringify(each)} agrees with the change\n${stderr}`;
         await waitForQuota();
         const hasSucceeded = await change(name, each);
-        expect(stdout.includes(name), message).toBe(hasSucceeded);
+        expect(
+          stdout.includes(name),
+          `the dry run of ${JSON.stringify(each)} agrees with the change\n${stderr}`,
+        ).toBe(hasSucceeded);
       }
     }
   } finally {

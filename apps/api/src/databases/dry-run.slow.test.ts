@@ -46,7 +46,7 @@ const dryRun = async (name: string, fields: object) => (await put(name, fields))
 
 async function create(path: string, object: object) {
   const { status, text } = await admin.send('POST', path, object);
-  expect(status, text).toBe(201);
+  expect({ status, text }).toMatchObject({ status: 201 });
   return JSON.parse(text);
 }
 

@@ -17,6 +17,7 @@ import { race } from '../testing/race.ts';
 import type { TestTeam } from '../testing/teams.ts';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 import {
+  confirmPreviewsDuring,
   finishOldestOperation,
   finishOldestRevision,
   hideDeployment,
@@ -76,22 +77,8 @@ async function put(path: string): Promise<Response> {
   return response.status === 202 ? put(path) : response;
 }
 
-async function confirmDuring<Value>(work: Promise<Value>): Promise<Value> {
-  let isDone = false;
-  const confirming = eventually(async () => {
-    for (const row of await api.previews.listPreviews())
-      if (row.id !== null && !row.isConfirmed)
-        await api.previews.confirmPreview(row, row.expiresAt);
-    return isDone;
-  });
-  const working = work.finally(() => {
-    isDone = true;
-  });
-  return (await Promise.all([working, confirming]))[0];
-}
-
 async function open(path: string): Promise<Lent> {
-  const { status, body } = await confirmDuring(put(path));
+  const { status, body } = await confirmPreviewsDuring(api, put(path));
   expect({ status, body }).toMatchObject({ status: 200, body: { state: 'open' } });
   return body;
 }
@@ -148,7 +135,10 @@ const hasId = (route: string) => route.includes('{id}');
 it('fills ten namespaces from fifty concurrent requests for twenty names, and shares none', async () => {
   await addPool('race', 10);
   const toName = (index: number) => `pr-${index % 20}`;
-  const responses = await confirmDuring(race((index) => put(`race/${toName(index)}`)));
+  const responses = await confirmPreviewsDuring(
+    api,
+    race((index) => put(`race/${toName(index)}`)),
+  );
   const { items } = (await send(null, 'GET previews')).body;
   const lent: Lent[] = items.filter(({ pool }: Lent) => pool === 'race');
   expect(new Set(lent.map(({ name }) => name)).size).toBe(10);
@@ -360,7 +350,8 @@ it('lets a deployer delete deployments in an open preview, but no data', async (
     'secrets/pruned-1/shop',
   ];
   for (const sent of [preview, null]) {
-    for (const path of ofOwners) expect(await asPipeline(sent, `DELETE ${path}`), path).toBe(403);
+    for (const path of ofOwners)
+      expect(await asPipeline(sent, `DELETE ${path}`), `${path} needs an owner`).toBe(403);
     for (const path of paths) {
       expect(await attempt(sent, `DELETE ${path}`, undefined, 'on-call')).toBe(403);
       expect(await asPipeline(sent, `DELETE ${path}`)).toBe(202);

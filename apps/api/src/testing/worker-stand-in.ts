@@ -5,6 +5,8 @@ import { Operator } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import { readPod } from '@windlass/deployment-model';
 import type { DeploymentStores, ObservedDeployment } from '@windlass/deployment-store';
+import { eventually } from '@windlass/testkit';
+import type { TestApi } from './test-api.ts';
 
 const leaseDefaults = {
   workerId: 'test',
@@ -118,4 +120,22 @@ export async function hideDeployment(
 ): Promise<void> {
   resourceVersion += 1;
   await stores.observed.recordAbsent(namespace, identifier, String(resourceVersion));
+}
+
+/** Confirms each preview that is opened or renewed, until the work has ended. */
+export async function confirmPreviewsDuring<Value>(
+  api: TestApi,
+  work: Promise<Value>,
+): Promise<Value> {
+  let isDone = false;
+  const confirming = eventually(async () => {
+    for (const row of await api.previews.listPreviews())
+      if (row.id !== null && !row.isConfirmed)
+        await api.previews.confirmPreview(row, row.expiresAt);
+    return isDone;
+  });
+  const working = work.finally(() => {
+    isDone = true;
+  });
+  return (await Promise.all([working, confirming]))[0];
 }

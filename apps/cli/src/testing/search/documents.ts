@@ -105,8 +105,10 @@ async function expectPredictedWarnings(world: World, name: string, dryRun: Resul
   const untrue = predicted.filter(
     (text) => !isAboutNewStore(text) && !real.some((each) => text.includes(each)),
   );
-  const check = `check 17: the dry run has the warnings of ${name}\n${dryRun.stderr}`;
-  expect({ unexpected, untrue }, check).toEqual({ unexpected: [], untrue: [] });
+  expect(
+    { unexpected, untrue },
+    `check 17: the dry run has the warnings of ${name}\n${dryRun.stderr}`,
+  ).toEqual({ unexpected: [], untrue: [] });
 }
 
 /** Applies the documents one by one, until one is rejected. */
@@ -131,8 +133,9 @@ const applyFile = (apps: readonly App[]): Step => ({
     let dryRun = await run(world, `${line} --dry-run`, ...items);
     if (dryRun.code !== 0) {
       const { code } = await run(world, line, ...items);
-      const check = 'check 17: a rejected file changes nothing';
-      expect([code, await readCluster(world)], check).toEqual([dryRun.code, before]);
+      expect([code, await readCluster(world)], 'check 17: a rejected file changes nothing').toEqual(
+        [dryRun.code, before],
+      );
     }
     if (isRefusal(dryRun)) {
       line += ' --accept-risk';
@@ -162,8 +165,9 @@ const deleteFile = (chosen: readonly string[]): Step => ({
     expect(`${code} ${stderr}`, 'check 4: no failure without a cause').toMatch(/^0 /);
     const claims = await eventually(() => listSettledClaims(world), soon);
     const kept = [...stderr.matchAll(/claim (\S+) was not deleted/g)].map(([, name]) => name);
-    const check = `check 17: a claim that was not deleted exists\n${stderr}`;
-    expect(claims, check).toEqual(expect.arrayContaining(kept));
+    expect(claims, `check 17: a claim that was not deleted exists\n${stderr}`).toEqual(
+      expect.arrayContaining(kept),
+    );
   },
 });
 

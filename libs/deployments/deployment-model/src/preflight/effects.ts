@@ -16,7 +16,7 @@ import { objectName, type VolumeClaim } from '../spec/index.ts';
 import type { ClaimUser, ClaimUsers, Proposal, Surroundings } from './types.ts';
 import { listMountedClaims } from './usage/volumes.ts';
 
-export type Effects = {
+type Effects = {
   /** The volume claims that they create or change. */
   readonly claims: (VolumeClaim & { readonly isNew: boolean })[];
   /** The service accounts that they create. */

@@ -5,7 +5,6 @@ export {
   addEffects,
   assumeState,
   assumeSurroundings,
-  type Effects,
   writesAssumedClaim,
 } from './effects.ts';
 export { preflight } from './preflight.ts';
