@@ -31,6 +31,7 @@ import {
 import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { Transaction } from '@windlass/postgres';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
+import { addUsageChange } from '../common/http/earlier.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../common/use-cases/command.ts';
 import { findOffer } from './catalogue.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
@@ -84,7 +85,7 @@ export async function putDatabase(
     const ofRestore = await listRestoreWarnings(deps, command.caller, put);
     const warnings = [...(verdict.warnings ?? []), ...ofRestore];
     return {
-      ...verdict,
+      ...addUsageChange(verdict, put.usage),
       ...(warnings.length > 0 && { warnings }),
       operations,
       settings: put.settings,

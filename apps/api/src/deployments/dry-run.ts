@@ -13,10 +13,11 @@ import {
 } from '@windlass/deployment-model';
 import { listExceededQuotas, type RequestRecord } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
-import { type Transaction, toQuotaHolder } from '@windlass/postgres';
+import { type QuotaHolder, type Transaction, toQuotaHolder } from '@windlass/postgres';
 import { requireKube } from '../common/cluster/connection.ts';
 import { type Caller, toScope } from '../common/http/caller.ts';
 import { toDryRunProblems } from '../common/http/dry-run.ts';
+import { addUsageChange, type Earlier, listUsageChanges } from '../common/http/earlier.ts';
 import type { Command } from '../common/use-cases/command.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -53,7 +54,7 @@ export async function dryRunChange(
   if (outcome.kind !== 'planned' && !isUnchanged) return noChange;
   const present = { input: null, change: { spec: request.spec, patch: {} }, applied: request };
   const { input, change, applied } = outcome.kind === 'planned' ? outcome : present;
-  const shortages = outcome.kind === 'planned' ? outcome.shortages : [];
+  const { shortages = [], usage = undefined } = outcome.kind === 'planned' ? outcome : {};
   const { identifier, namespace, userId, id: requestId, revision } = request;
   const [installation, seen, adopted] = await Promise.all([
     deps.installation(),
@@ -90,7 +91,8 @@ export async function dryRunChange(
   const rollbackTarget = await findRollbackTarget(deps, request, change);
   const problems = [...shortages.map(toError).flatMap(toDryRunProblems), ...result.problems];
   const valid = problems.length === 0;
-  return { ...result, changes, valid, problems, ...(rollbackTarget && { rollbackTarget }) };
+  const counted = addUsageChange(result, usage);
+  return { ...counted, changes, valid, problems, ...(rollbackTarget && { rollbackTarget }) };
 }
 
 /** Like the worker, the check sees all databases. It only reports on those that the spec has. */
@@ -135,10 +137,11 @@ export async function dryRunCreation(
   const managing = await requests.findManaging(scope, namespace, { identifier, adopted });
   if (managing !== null && managing.identifier !== identifier)
     return toRejectedDryRun(objectTaken(managing));
+  const quotaHolder = toQuotaHolder({ teamNamespaces: caller.teams.all }, { namespace, userId });
   const [holders, usedAddress, overQuota, installation] = await Promise.all([
     requests.listRequests({ userId: null }, { identifier }, { limit: 1, after: null }),
     requests.checkAddresses(scope, requestId, spec),
-    ownerId === undefined ? listQuotaProblems(deps, caller, namespace, spec) : [],
+    ownerId === undefined ? listQuotaProblems(deps, quotaHolder, spec, earlier) : [],
     deps.installation(),
   ]);
   const [holder] = holders.items;
@@ -165,7 +168,8 @@ export async function dryRunCreation(
     ...result.problems,
   ];
   const changes = adopted === null ? [...diffSpecs(null, spec)] : [];
-  return { ...result, changes, valid: problems.length === 0, problems };
+  const usage = { holder: quotaHolder.id, ...countNewUsage(spec) };
+  return { ...addUsageChange(result, usage), changes, valid: problems.length === 0, problems };
 }
 
 export function toRejectedDryRun(error: WindlassError): DryRun {
@@ -184,13 +188,16 @@ const noChange: DryRun = {
 
 async function listQuotaProblems(
   { quota, requests }: DeploymentDeps,
-  { userId, teams }: Caller,
-  namespace: string,
+  holder: QuotaHolder,
   spec: DeploymentSpec,
+  earlier: Earlier | undefined,
 ): Promise<readonly DryRunProblem[]> {
-  const holder = toQuotaHolder({ teamNamespaces: teams.all }, { namespace, userId });
   const used = await requests.countUsage(holder.id);
-  const more = { deployments: 1, replicas: countReplicasMax(spec) };
-  const exceeded = listExceededQuotas(holder, quota, used, more);
+  const context = { quota, assumedUsage: listUsageChanges(earlier) };
+  const exceeded = listExceededQuotas(holder, context, used, countNewUsage(spec));
   return exceeded.flatMap((each) => toDryRunProblems(quotaExceeded(each, spec)));
+}
+
+function countNewUsage(spec: DeploymentSpec) {
+  return { deployments: 1, replicas: countReplicasMax(spec) };
 }

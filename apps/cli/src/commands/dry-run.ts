@@ -36,9 +36,6 @@ type Earlier = {
   readonly readOnlyLogins: Map<string, boolean>;
   /** The addresses that their deployments have now. No two documents use the same one. */
   readonly addresses: Set<string>;
-  scalesDown: boolean;
-  /** The places in the quota of deployments that removals free, and that no new one has taken. */
-  freedPlaces: number;
 };
 
 /** A deployment, and what the dry run of its deletion has returned. */
@@ -88,8 +85,6 @@ export function createDryRun(
     newDatabases: new Map(),
     readOnlyLogins: new Map(),
     addresses: new Set(removals.flatMap(({ request }) => listAddresses(request.spec.ingress))),
-    scalesDown: false,
-    freedPlaces: removals.length,
   };
   return (document) =>
     (document.kind === 'database' ? dryRunDatabase : dryRunDeployment)(session, document, earlier);
@@ -108,6 +103,7 @@ function mergeEffects(all: readonly Schemas['DryRunEffects'][]): Earlier['effect
       serviceAccounts: [],
       claimUsers: group.flatMap((each) => each.claimUsers),
       quotaIncreases: [...sums].map(([resource, sum]) => ({ resource, nanos: String(sum) })),
+      usageChanges: group.flatMap((each) => each.usageChanges),
     });
   }
   return merged;
@@ -208,10 +204,6 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
   if (problems.length === 0)
     session.warn(name, [...warnings, ...suggestProbe(deploymentBody(body))]);
   for (const address of listAddresses(request?.spec.ingress)) earlier.addresses.add(address);
-  earlier.scalesDown ||= dryRun.changes.some(
-    ({ field, before, after }) => countsReplicas(field) && Number(after) < Number(before),
-  );
-  if (request === null) earlier.freedPlaces -= 1;
   const verb = chooseVerb(request === null, dryRun);
   return dryRunView(session, name, verb, {
     ...dryRun,
@@ -275,14 +267,8 @@ function suggestProbe(spec: Schemas['PutDeploymentRequest']) {
   return [{ message }];
 }
 
-function countsReplicas(field: string | null): boolean {
-  return field === 'replicas' || field === 'autoscale.max';
-}
-
-/** An earlier deployment can give up its address or a part of the quota. */
+/** An earlier deployment can give up its address. */
 function isSolved({ code, field }: Problem, body: Document['body'], earlier: Earlier): boolean {
-  if (code === 'quota-exceeded' && field === 'identifier') return earlier.freedPlaces > 0;
-  if (code === 'quota-exceeded') return countsReplicas(field) && earlier.scalesDown;
   const index =
     field === 'ingress.host' ? -1 : /^ingress\.aliases\[(\d+)\]$/.exec(field ?? '')?.[1];
   const address = listAddresses(body['ingress'])[Number(index) + 1] ?? '';

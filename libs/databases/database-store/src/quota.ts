@@ -1,5 +1,5 @@
 /** Checks the quotas for databases. They are exact even for concurrent calls. */
-import { toQuotaHolder } from '@windlass/postgres';
+import { addAssumedUsage, toQuotaHolder } from '@windlass/postgres';
 import { lockUsers, type Queryable } from '@windlass/postgres/sql';
 import type { AcceptContext, DatabaseRecord, QuotaExceeded } from './contract.ts';
 
@@ -14,7 +14,8 @@ export async function findExceededQuota(
   more: { readonly databases: number; readonly storageBytes: number },
 ): Promise<QuotaExceeded | null> {
   const { quota, teamNamespaces = [] } = context;
-  const { id, namespace } = toQuotaHolder(context, database);
+  const holder = toQuotaHolder(context, database);
+  const { id, namespace } = holder;
   await lockUsers(client, [id]);
   const { databasesMax } = quota;
   // A team's volumes are limited by its ResourceQuota instead.
@@ -28,11 +29,13 @@ export async function findExceededQuota(
     _count: true,
     _sum: { storageBytes: true },
   });
-  const databases = used._count + more.databases;
+  const databases = addAssumedUsage(context, holder, 'databases', used._count) + more.databases;
   if (databasesMax > 0 && more.databases > 0 && databases > databasesMax) {
     return { kind: 'quota-exceeded', quota: 'databasesMax', limit: databasesMax, ...team };
   }
-  const storageBytes = Number(used._sum.storageBytes ?? 0) + more.storageBytes;
+  const usedBytes = Number(used._sum.storageBytes ?? 0);
+  const storageBytes =
+    addAssumedUsage(context, holder, 'storageBytes', usedBytes) + more.storageBytes;
   return storageBytesMax > 0 && more.storageBytes > 0 && storageBytes > storageBytesMax
     ? { kind: 'quota-exceeded', quota: 'storageBytesMax', limit: storageBytesMax }
     : null;

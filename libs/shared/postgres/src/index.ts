@@ -13,7 +13,7 @@ export {
   previewStates,
 } from './previews.ts';
 export type { Queryable as Transaction } from './query.ts';
-export { type QuotaHolder, toQuotaHolder } from './quota-holder.ts';
+export { addAssumedUsage, type QuotaHolder, toQuotaHolder } from './quota-holder.ts';
 export {
   createRecoveryStore,
   type RecoveryStore,

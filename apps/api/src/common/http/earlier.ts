@@ -4,6 +4,7 @@
  * run, so they needn't be trusted. See ADR 0108.
  */
 import type { QuotaAmounts } from '@windlass/kube-model';
+import type { UsageChange } from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
 import { label, oneOf, qualifiedName, reference, subdomain, text } from './schemas/primitives.ts';
 
@@ -48,6 +49,26 @@ const quotaIncreaseSchema = Type.Object(
   closed,
 );
 
+const amount = (description: string) =>
+  Type.Optional(
+    Type.Integer({
+      description,
+      minimum: Number.MIN_SAFE_INTEGER,
+      maximum: Number.MAX_SAFE_INTEGER,
+    }),
+  );
+
+const usageChangeSchema = Type.Object(
+  {
+    holder: text("Whose quota it is: a user's ID, or `@` and a team's namespace.", 320, 1),
+    deployments: amount('Negative for a deletion.'),
+    replicas: amount('Negative for scaling down.'),
+    databases: amount('New databases.'),
+    storageBytes: amount('The volumes of databases.'),
+  },
+  closed,
+);
+
 const effectsSchema = Type.Object(
   {
     namespace: label('The namespace.'),
@@ -55,6 +76,7 @@ const effectsSchema = Type.Object(
     serviceAccounts: Type.Array(subdomain('A name.'), list('The accounts that would be created.')),
     claimUsers: Type.Array(claimUserSchema, list('The changed Deployments with claims.')),
     quotaIncreases: Type.Array(quotaIncreaseSchema, list('The use of the ResourceQuotas.')),
+    usageChanges: Type.Array(usageChangeSchema, list("The use of Windlass's own quotas.")),
   },
   { ...closed, $id: 'DryRunEffects', description: 'What changes would leave in one namespace.' },
 );
@@ -94,8 +116,36 @@ export const earlierSchemas = [effectsSchema, earlierSchema];
 export const nothingEarlier: Earlier = { effects: [], newDatabases: [] };
 
 export function findEffects({ effects }: Earlier, namespace: string): NamespaceEffects {
-  const none = { namespace, claims: [], serviceAccounts: [], claimUsers: [], quotaIncreases: [] };
+  const objects = { claims: [], serviceAccounts: [], claimUsers: [] };
+  const none = { namespace, ...objects, quotaIncreases: [], usageChanges: [] };
   return effects.find((each) => each.namespace === namespace) ?? none;
+}
+
+/** Those of all namespaces, because a user's quota spans the shared ones. */
+export function listUsageChanges(earlier: Earlier | undefined): readonly UsageChange[] | undefined {
+  return earlier?.effects.flatMap(({ usageChanges }) => usageChanges);
+}
+
+export function addUsageChange<Result extends { readonly effects?: NamespaceEffects }>(
+  result: Result,
+  change: UsageChange | undefined,
+): Result {
+  const { effects } = result;
+  if (effects === undefined || change === undefined) return result;
+  // One entry for each holder, so that the requests of a long file stay small.
+  const { holder } = change;
+  const own = [...effects.usageChanges.filter((each) => each.holder === holder), change];
+  const others = effects.usageChanges.filter((each) => each.holder !== holder);
+  const sum = (quota: Exclude<keyof UsageChange, 'holder'>) =>
+    own.reduce((total, each) => total + (each[quota] ?? 0), 0);
+  const total = {
+    holder,
+    deployments: sum('deployments'),
+    replicas: sum('replicas'),
+    databases: sum('databases'),
+    storageBytes: sum('storageBytes'),
+  };
+  return { ...result, effects: { ...effects, usageChanges: [...others, total] } };
 }
 
 export function readQuotaIncreases({ quotaIncreases }: NamespaceEffects): QuotaAmounts {

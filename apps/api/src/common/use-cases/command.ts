@@ -5,7 +5,7 @@ import { WindlassError } from '@windlass/errors';
 import type { WriteContext } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
-import type { Earlier } from '../http/earlier.ts';
+import { type Earlier, listUsageChanges } from '../http/earlier.ts';
 
 export type Command = {
   readonly caller: Caller;
@@ -72,13 +72,14 @@ export function checkPrecondition(
  * @param body as the client sent it. The order of its members doesn't affect the hash
  */
 export function toWriteContext(
-  { caller, idempotencyKey }: Command,
+  { caller, idempotencyKey, earlier }: Command,
   action: string,
   body: unknown,
 ): WriteContext {
   return {
     scope: toScope(caller),
     teamNamespaces: caller.teams.all,
+    assumedUsage: listUsageChanges(earlier),
     actor: toActor(caller),
     key: idempotencyKey,
     payloadHash: hash('sha256', `${action}\n${canonicalJson(body)}`, 'hex'),

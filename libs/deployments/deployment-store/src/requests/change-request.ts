@@ -186,7 +186,8 @@ export async function addRevision(
   const shortages = isDeletion ? [] : await listShortages(tx, locked, holder, input, change.spec);
   if (input.isDryRun) {
     const applied = await findApplied(tx, record);
-    return { kind: 'planned', request: current, input, change, applied, shortages };
+    const usage = { holder: holder.id, ...countIncrease(locked, isDeletion ? null : change.spec) };
+    return { kind: 'planned', request: current, input, change, applied, shortages, usage };
   }
   if (shortages[0] !== undefined) return shortages[0];
   if (holderId !== null && holderId !== holder.id)
@@ -224,21 +225,27 @@ async function listShortages(
 /** A change that doesn't increase usage is always allowed, even if the holder is over quota. */
 async function checkQuota(
   tx: Queryable,
-  { counted }: LockedRequest,
+  locked: LockedRequest,
   holder: QuotaHolder,
   input: ChangeInput,
   spec: DeploymentSpec,
 ): Promise<Shortage | null> {
   const quota = selectLimits(input.quota, holder);
-  const replicas = countReplicasMax(spec) - counted.replicas;
-  const more = { deployments: 1 - counted.deployments, replicas };
+  const more = countIncrease(locked, spec);
   const isLimited =
     (quota.replicasMax > 0 && more.replicas > 0) ||
     (quota.deploymentsMax > 0 && more.deployments > 0);
   if (!isLimited) return null;
   await lockUsers(tx, [holder.id]);
-  const exceeded = await findExceededQuota(tx, holder, quota, more);
+  const exceeded = await findExceededQuota(tx, holder, input, more);
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec };
+}
+
+/** @param spec null for a deletion */
+function countIncrease({ counted }: LockedRequest, spec: DeploymentSpec | null) {
+  if (spec === null) return { deployments: -counted.deployments, replicas: -counted.replicas };
+  const replicas = countReplicasMax(spec) - counted.replicas;
+  return { deployments: 1 - counted.deployments, replicas };
 }
 
 async function findApplied(

@@ -41,7 +41,7 @@ export async function explainRejection(
   }
   const taken = await checkAddresses(target, input.scope, input.id, input.spec);
   if (taken !== null) return taken;
-  const exceeded = await findExceededQuota(target, getHolder(input), input.quota, {
+  const exceeded = await findExceededQuota(target, getHolder(input), input, {
     deployments: 1,
     replicas: countReplicasMax(input.spec),
   });

@@ -4,7 +4,12 @@
  * lock the row, then read it.
  */
 
-import type { Postgres, QuotaHolder } from '@windlass/postgres';
+import {
+  addAssumedUsage,
+  type Postgres,
+  type QuotaHolder,
+  type WriteContext,
+} from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import { lockUsers, sql } from '@windlass/postgres/sql';
 import type { ExceededQuota, Quota } from './requests.ts';
@@ -27,6 +32,7 @@ export const quotaWithin = sql`counted AS (
 )`;
 
 type Usage = { readonly deployments: number; readonly replicas: number };
+type QuotaContext = Pick<WriteContext, 'assumedUsage'> & { readonly quota: Quota };
 
 /** The limits of this holder. A team's pods are limited by its ResourceQuota instead. */
 export function selectLimits(quota: Quota, holder: QuotaHolder): Quota {
@@ -47,27 +53,30 @@ async function readUsage(target: Queryable, holderId: string): Promise<Usage> {
 export async function findExceededQuota(
   target: Queryable,
   holder: QuotaHolder,
-  quota: Quota,
+  context: QuotaContext,
   more: Usage,
 ): Promise<ExceededQuota | null> {
+  const { quota } = context;
   if (quota.deploymentsMax === 0 && quota.replicasMax === 0) return null;
   const used = await readUsage(target, holder.id);
-  return listExceededQuotas(holder, quota, used, more)[0] ?? null;
+  return listExceededQuotas(holder, context, used, more)[0] ?? null;
 }
 
 /** The quotas that this increase would exceed. Pure. */
 export function listExceededQuotas(
   holder: QuotaHolder,
-  quota: Quota,
+  context: QuotaContext,
   used: Usage,
   more: Usage,
 ): readonly ExceededQuota[] {
-  const { deploymentsMax, replicasMax } = selectLimits(quota, holder);
+  const { deploymentsMax, replicasMax } = selectLimits(context.quota, holder);
+  const deployments = addAssumedUsage(context, holder, 'deployments', used.deployments);
+  const replicas = addAssumedUsage(context, holder, 'replicas', used.replicas);
   const team = holder.namespace !== null && { namespace: holder.namespace };
   const exceeded: ExceededQuota[] = [];
-  if (isOver(deploymentsMax, used.deployments, more.deployments))
+  if (isOver(deploymentsMax, deployments, more.deployments))
     exceeded.push({ quota: 'deploymentsMax', limit: deploymentsMax, ...team });
-  if (isOver(replicasMax, used.replicas, more.replicas))
+  if (isOver(replicasMax, replicas, more.replicas))
     exceeded.push({ quota: 'replicasMax', limit: replicasMax, ...team });
   return exceeded;
 }

@@ -3880,6 +3880,19 @@ export interface components {
                 /** @description In billionths of its unit. Negative if room would be freed. */
                 nanos: string;
             }[];
+            /** @description The use of Windlass's own quotas. */
+            usageChanges: {
+                /** @description Whose quota it is: a user's ID, or `@` and a team's namespace. */
+                holder: string;
+                /** @description Negative for a deletion. */
+                deployments?: number;
+                /** @description Negative for scaling down. */
+                replicas?: number;
+                /** @description New databases. */
+                databases?: number;
+                /** @description The volumes of databases. */
+                storageBytes?: number;
+            }[];
         };
         /** @description Only with dryRun: the changes that would be made before this one. The dry run assumes that they have been made. */
         EarlierChanges: {
