@@ -38,10 +38,11 @@ export type ApplyOptions = SoakOptions & {
 };
 
 const READY_INTERVAL_MS = 1_000;
+const neededRoles = { deployment: routeRoles.putDeployment, database: routeRoles.createDatabase };
 
 /** Changes nothing. @throws Failure if the user's role doesn't allow `apply` for all documents */
 export async function checkApply(session: Session, read: readonly Document[]): Promise<void> {
-  await resolveDocuments(session, read, routeRoles.putDeployment);
+  await resolveDocuments(session, read, neededRoles);
 }
 
 export async function apply(
@@ -52,7 +53,7 @@ export async function apply(
   const session = withoutUnmountedClaims(given, read);
   const { out } = session;
   for (const { name, body } of read) session.warn(name, findPlaceholders(body));
-  const documents = await resolveDocuments(session, read, routeRoles.putDeployment);
+  const documents = await resolveDocuments(session, read, neededRoles);
   const removals = options.isWholePreview ? await planRemovals(session, documents) : [];
   const dryRun = createDryRun(session, removals);
   const showDryRun = async (document: Document) => {

@@ -33,11 +33,10 @@ export async function deleteAll(
   options: DeleteOptions & FileOptions,
 ): Promise<void> {
   const read = await readFiles(session, options, 'delete');
-  const hasDatabases = read.some(({ kind }) => kind === 'database');
-  const role = hasDatabases
-    ? routeRoles.deleteDatabase
-    : getDeletionRole(session, options.deleteData);
-  const documents = await resolveDocuments(session, read, role);
+  const documents = await resolveDocuments(session, read, {
+    database: routeRoles.deleteDatabase,
+    deployment: getDeletionRole(session, options.deleteData),
+  });
   const steps: Step[] = [];
   const plan = withPlace(session, (each) => planDeletion(session, each, options));
   for (const each of documents.toReversed()) steps.push(await plan(each));

@@ -116,10 +116,10 @@ async function checkLinks(file: string, root: FileRoot): Promise<void> {
 export async function resolveDocuments(
   session: Session,
   documents: readonly Document[],
-  needed: TeamRole,
+  needed: Readonly<Record<Document['kind'], TeamRole>>,
 ): Promise<Document[]> {
   const resolve = async (each: Document) => {
-    const name = await resolveDocument(session, each, needed);
+    const name = await resolveDocument(session, each, needed[each.kind]);
     const namespace = splitIdentifier(each.name).namespace ?? session.namespace;
     // A plain identifier doesn't tell the API which namespace is meant.
     const isPlain = namespace !== null && !name.includes('.');

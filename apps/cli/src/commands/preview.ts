@@ -89,7 +89,7 @@ export async function up(anywhere: Session, text: string, options: UpOptions): P
     data: preview,
     names: [`${key.pool}/${key.name}`],
     lines: preview.url === null ? [] : [preview.url],
-    note: preview.url === null ? 'It has no URL until a deployment has an ingress.' : null,
+    note: preview.url === null ? describeMissingUrl(anywhere, options) : null,
   });
 }
 
@@ -225,6 +225,12 @@ async function abandon({ api, out, advice }: Session, key: Key, opener: string):
 function describeOpenPreview({ endpoint }: Session, preview: Preview): string {
   const inspect = commandLine(endpoint, 'get', 'deployments');
   return `The preview stays open, and ${describeExpiry(preview)}. To inspect it, run: ${inspect}`;
+}
+
+function describeMissingUrl({ endpoint }: Session, { wait }: WaitOptions): string {
+  if (wait) return 'It has no URL until a deployment has an ingress.';
+  const command = commandLine(endpoint, 'get', 'previews');
+  return `Once a deployment with an ingress is applied, this shows its URL: ${command}`;
 }
 
 function addNote({ code, message, errors, notes, others }: Failure, note: string): Failure {

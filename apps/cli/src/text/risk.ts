@@ -5,5 +5,5 @@ export function adviseOnRisk(code: string | undefined, hasOption = false): strin
   if (code !== 'unsafe-change') return [];
   return hasOption
     ? ['To continue anyway, add --accept-risk.']
-    : ['To continue anyway, deploy or restart it with --accept-risk.'];
+    : ['To continue anyway, repeat that apply, deploy or restart with --accept-risk.'];
 }

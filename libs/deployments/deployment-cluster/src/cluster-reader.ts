@@ -1,5 +1,4 @@
 /** The reads of the preflight check. Each is made once, and gives undefined without the permission. */
-import { compareText } from '@windlass/base';
 import {
   type ClaimUsers,
   type ObjectName,
@@ -20,7 +19,13 @@ import {
   resourceQuotas,
   storageClasses,
 } from '@windlass/kube';
-import type { KubeObject, LabelSelector, Pod, ResourceQuota } from '@windlass/kube-model';
+import {
+  findDefaultStorageClass,
+  type KubeObject,
+  type LabelSelector,
+  type Pod,
+  type ResourceQuota,
+} from '@windlass/kube-model';
 import { createIssuanceReader, type IssuanceReader } from './read-issuance.ts';
 import { createReferenceReader, type ReferenceCache } from './read-references.ts';
 import type { NamespaceScope } from './resources.ts';
@@ -102,20 +107,7 @@ function ignoreDenial(error: unknown): undefined {
   if (!isDenied(error)) throw error;
 }
 
-const defaultClassAnnotations = [
-  'storageclass.kubernetes.io/is-default-class',
-  'storageclass.beta.kubernetes.io/is-default-class',
-];
-
-/** If several classes are marked as the default, Kubernetes uses the newest. */
 function toStorageClasses(objects: readonly KubeObject[]): StorageClasses {
-  const oldestFirst = objects
-    .map(({ metadata }) => metadata)
-    .toSorted((left, right) =>
-      compareText(left.creationTimestamp ?? '', right.creationTimestamp ?? ''),
-    );
-  const defaultClass = oldestFirst.findLast(({ annotations }) =>
-    defaultClassAnnotations.some((key) => annotations?.[key] === 'true'),
-  );
-  return { names: oldestFirst.map(({ name = '' }) => name), defaultName: defaultClass?.name ?? '' };
+  const names = objects.map(({ metadata }) => metadata.name ?? '');
+  return { names, defaultName: findDefaultStorageClass(objects) ?? '' };
 }

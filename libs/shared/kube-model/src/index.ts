@@ -24,9 +24,19 @@ export {
   describeQuotaShortage,
   findQuotaShortage,
   formatQuotaAmount,
+  limitUsed,
   parseQuotaProblem,
   type QuotaAmounts,
   type QuotaProblem,
   type QuotaShortage,
 } from './quota.ts';
+export {
+  maxAmounts,
+  multiplyAmounts,
+  subtractAmounts,
+  sumAmounts,
+  toClaimAmounts,
+  toPodAmounts,
+} from './quota-amounts.ts';
 export { secretBytesMax, secretKeyForm, secretKeyPattern, secretLabel } from './secrets.ts';
+export { findDefaultStorageClass } from './storage-classes.ts';

@@ -70,6 +70,17 @@ export function assumeUsed(quota: ResourceQuota, increases: QuotaAmounts): Resou
   return { ...quota, status: { ...quota.status, used } };
 }
 
+/** The quota with at most these amounts in use. */
+export function limitUsed(quota: ResourceQuota, amounts: QuotaAmounts): ResourceQuota {
+  const decreases = Object.entries(amounts)
+    .map(
+      ([resource, amount]) =>
+        [resource, amount - toNanos(quota.status?.used?.[resource] ?? '0')] as const,
+    )
+    .filter(([, change]) => change < 0n);
+  return assumeUsed(quota, Object.fromEntries(decreases));
+}
+
 /** With the largest usual unit that needs no rounding. */
 function toExactQuantity(resource: string, nanos: bigint): string {
   const units = /(?:memory|storage)$/.test(resource) ? ['Gi', 'Mi', ''] : ['', 'm'];

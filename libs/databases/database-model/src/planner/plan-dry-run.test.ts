@@ -16,11 +16,19 @@ type Options = {
   readonly open?: SpecChange;
   readonly quotaIncreases?: Readonly<Record<string, bigint>>;
   readonly claims?: readonly object[];
+  /** By default, one pod that uses 3Gi. */
+  readonly pods?: readonly object[];
   readonly isHidden?: (read: Read) => boolean;
 };
 
 const live = { ...spec, replicas: 3, extensions: ['vector'] };
 const catalogue = { metadata: { name: 'pg' }, spec: { images: [{ major: 18, image: 'pg:18.1' }] } };
+
+const defaultClass = { 'storageclass.kubernetes.io/is-default-class': 'true' };
+
+function toPod(memory: string, podMetadata: object = {}) {
+  return { metadata: podMetadata, spec: { containers: [{ resources: { limits: { memory } } }] } };
+}
 
 /** The dry run of a PUT for a database with three replicas. */
 function dryRun(change: SpecChange, options: Options = {}) {
@@ -48,6 +56,9 @@ function dryRun(change: SpecChange, options: Options = {}) {
     resourcequotas: [{ metadata: { name: 'team' }, spec: { hard }, status: { used } }],
     persistentvolumeclaims: [...(options.claims ?? [])],
     clusterimagecatalogs: [catalogue],
+    pods: [...(options.pods ?? [toPod('3Gi')])],
+    deployments: [{ metadata: { name: 'web' } }],
+    storageclasses: [{ metadata: { name: 'fast', annotations: defaultClass } }],
   };
   function answer(read: Read): Result<unknown, Failure> {
     if (isHidden?.(read)) return fail({ kind: 'hidden', message: '' });
@@ -101,6 +112,26 @@ describe('the quota', () => {
       );
     expect(scale('4Gi', gibibyte).rejection?.code).toBe('quota-exceeded');
     expect(scale('3Gi', -gibibyte).rejection).toBeNull();
+  });
+
+  const ownedBy = (deployment: string) => ({
+    labels: { 'pod-template-hash': 'x7k2p' },
+    ownerReferences: [{ kind: 'ReplicaSet', name: `${deployment}-x7k2p` }],
+  });
+
+  it.each([
+    ['runs', [toPod('1Gi', ownedBy('web'))], 'quota-exceeded'],
+    ['has lost its Deployment', [toPod('1Gi', ownedBy('old'))], undefined],
+    ['is terminating', [toPod('1Gi', { deletionTimestamp: '2030-01-01T00:00:00Z' })], undefined],
+    ['is gone, but still counted', [], undefined],
+  ])('has room unless the other pod stays: it %s', (_state, others, code) => {
+    const options = { ...toQuota('3Gi'), pods: [toPod('2Gi'), ...others] };
+    expect(dryRun({ replicas: 4 }, options).rejection?.code).toBe(code);
+  });
+
+  it('includes that of the default storage class', () => {
+    const hard = { 'fast.storageclass.storage.k8s.io/requests.storage': '5Gi' };
+    expect(dryRun({ replicas: 4 }, { hard }).rejection?.code).toBe('quota-exceeded');
   });
 
   it("isn't freed of claims that have outlived their replicas", () => {

@@ -17,13 +17,14 @@ import {
 import type { ClusterWrite, PatchOperation } from '../cluster/writes.ts';
 import { describeRejectedWrite } from '../drivers/index.ts';
 import type { Problem } from '../operations/operation-codes.ts';
-import { checkBackupRequirements, readGrowth, toWriteProblem } from '../operations/steps/checks.ts';
+import { checkBackupRequirements, toWriteProblem } from '../operations/steps/checks.ts';
 import type {
   CheckInput,
   DatabaseContext,
   LeasedOperation,
   OperationContext,
 } from '../operations/steps/context.ts';
+import { readGrowth } from '../operations/steps/quotas.ts';
 import { operationRules } from '../operations/types/index.ts';
 import {
   applyChange,

@@ -3,19 +3,12 @@
  * with its problem. The API makes most of them too, but it accepts operations during a cluster
  * outage, and the cluster may have changed since.
  */
-import { assumeUsed, isManaged } from '@windlass/kube-model';
-import { resourceQuotas, volumeClaims } from '../../cluster/kinds.ts';
+import { isManaged } from '@windlass/kube-model';
 import { attempt } from '../../cluster/snapshot.ts';
 import type { BackupRequirement } from '../../drivers/driver.ts';
-import {
-  checkResourceQuotas,
-  checkSynchronous,
-  type Growth,
-  isCreation,
-  type SpecChange,
-} from '../../spec/index.ts';
+import { checkSynchronous, isCreation } from '../../spec/index.ts';
 import type { OperationCode, Problem } from '../operation-codes.ts';
-import { type DatabaseContext, getSelectors, type OperationContext } from './context.ts';
+import type { OperationContext } from './context.ts';
 import { hasVolumes, wasSubmitted } from './observe.ts';
 
 /** Returns null if the write may happen. `suggestAfter` has the next steps for each code. */
@@ -64,37 +57,6 @@ export function checkCombination({ operation, spec }: OperationContext): Problem
   if (problem === undefined) return null;
   const reason = `It needs an earlier operation that has not taken effect: ${problem.field} ${problem.message}.`;
   return { code: 'precondition-failed', reason };
-}
-
-/** Compares with the live objects, so a second attempt doesn't count what the first one has added. */
-export function checkQuotas(context: OperationContext): Problem | null {
-  // A repair goes ahead, because some of its pods are better than none.
-  if (context.operation.origin !== 'user') return null;
-  const checked = attempt(() => findExceededQuota(context), ['denied']);
-  // Without the permission to read a quota, Kubernetes still enforces it.
-  return checked.ok ? toProblem('quota-exceeded', checked.value) : null;
-}
-
-function findExceededQuota(context: OperationContext): string | null {
-  const { cluster, operation, pending, quotaIncreases = {} } = context;
-  const quotas = cluster.list(resourceQuotas).map((quota) => assumeUsed(quota, quotaIncreases));
-  if (quotas.length === 0) return null;
-  const growth = readGrowth(context, { ...pending, ...operation.change });
-  return checkResourceQuotas(quotas, growth, pending && readGrowth(context, pending).after);
-}
-
-/** From the live objects to the database with this change. */
-export function readGrowth(context: DatabaseContext, change: SpecChange): Growth {
-  const { cluster, database, driver, resource, spec } = context;
-  const claims = cluster.list(volumeClaims, getSelectors(context).data);
-  const before = resource === null ? null : driver.read(resource).spec;
-  return {
-    before,
-    after: { ...(before ?? spec), ...change },
-    claimSizes: claims.map((each) => each.spec?.resources?.requests?.['storage'] ?? ''),
-    storageClass: claims[0]?.spec?.storageClassName ?? spec.storageClass,
-    limitsMemory: !database.adopted?.isForeign,
-  };
 }
 
 /** Without the volumes, the operator would create new ones, and the database would be empty. */

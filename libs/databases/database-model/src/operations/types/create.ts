@@ -8,16 +8,11 @@ import type { Database } from '../../diagnosis/types.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
 import type { Problem } from '../operation-codes.ts';
 import { type Action, type Completion, toProgressing } from '../steps/action.ts';
-import {
-  checkCombination,
-  checkQuotas,
-  checkSameResource,
-  checkVolumes,
-  toProblem,
-} from '../steps/checks.ts';
+import { checkCombination, checkSameResource, checkVolumes, toProblem } from '../steps/checks.ts';
 import { type OperationContext, toIdentity } from '../steps/context.ts';
 import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
 import { observeProgress, type Progress } from '../steps/observe.ts';
+import { checkQuotas } from '../steps/quotas.ts';
 import { checkRestoreTarget, followRestore, hasAbandonedRestore } from '../steps/restore.ts';
 import { planBackupObjects } from '../steps/submit.ts';
 import { checkOffered, completeVersion, withVersion } from '../steps/version.ts';

@@ -26,9 +26,10 @@ import { describeExpansion, diskFullReason, walVolumeFullReason } from '../../dr
 import { isLarger } from '../../spec/index.ts';
 import type { Problem } from '../operation-codes.ts';
 import { type Action, type Completion, toFailure } from '../steps/action.ts';
-import { checkQuotas, toWriteProblem } from '../steps/checks.ts';
+import { toWriteProblem } from '../steps/checks.ts';
 import { getSelectors, type OperationContext } from '../steps/context.ts';
 import { findRequest, observeProgress, type Progress } from '../steps/observe.ts';
+import { checkQuotas } from '../steps/quotas.ts';
 import { submitChange } from '../steps/submit.ts';
 import { creation, resumption } from './dependencies.ts';
 import { type OperationRules, usual, type Waiting, whenDeleted, whenHalted } from './rules.ts';

@@ -1,8 +1,9 @@
 /** The operations that stop a database's pods while its data is kept, and that start them again. */
 import { toAdvice } from '../../diagnosis/advice.ts';
 import type { Completion } from '../steps/action.ts';
-import { checkQuotas, checkVolumes } from '../steps/checks.ts';
+import { checkVolumes } from '../steps/checks.ts';
 import type { OperationContext } from '../steps/context.ts';
+import { checkQuotas } from '../steps/quotas.ts';
 import { creation } from './dependencies.ts';
 import { type OperationRules, type RowChange, usual, whenDeleted } from './rules.ts';
 

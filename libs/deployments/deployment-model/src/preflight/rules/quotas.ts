@@ -6,21 +6,19 @@ import {
   describeQuotaShortage,
   findQuotaShortage,
   formatQuotaAmount,
+  maxAmounts,
+  multiplyAmounts,
   type PodSpec,
   type QuotaAmounts,
   type QuotaShortage,
   type ResourceQuota,
+  subtractAmounts,
+  sumAmounts,
+  toPodAmounts,
 } from '@windlass/kube-model';
 import type { Comparison, Finding } from '../comparison.ts';
 import type { Rejection } from '../types.ts';
 import type { Demand } from '../usage/demand.ts';
-import {
-  maxAmounts,
-  multiplyAmounts,
-  subtractAmounts,
-  sumAmounts,
-  toPodAmounts,
-} from '../usage/quota-amounts.ts';
 
 const code = 'refused-by-kubernetes';
 const advice = 'Request less, free up room in the namespace, or ask an admin to raise the quota';

@@ -3,9 +3,15 @@ import {
   type CronJob,
   type Deployment,
   findQuotaShortage,
+  maxAmounts,
+  multiplyAmounts,
   type PersistentVolumeClaim,
   type QuotaAmounts,
   type ResourceQuota,
+  subtractAmounts,
+  sumAmounts,
+  toClaimAmounts,
+  toPodAmounts,
 } from '@windlass/kube-model';
 import type { PlannedCall } from '../../changes/objects.ts';
 import { toMergedDeployment } from '../../changes/plan-dependents.ts';
@@ -16,14 +22,6 @@ import { readRestored } from '../../spec/operation-change.ts';
 import { applyCall } from '../apply-call.ts';
 import { countSurgeMax, hasOldPods, replacesPods } from '../stops-all-pods.ts';
 import type { Proposal, Surroundings } from '../types.ts';
-import {
-  maxAmounts,
-  multiplyAmounts,
-  subtractAmounts,
-  sumAmounts,
-  toClaimAmounts,
-  toPodAmounts,
-} from './quota-amounts.ts';
 
 /** `name` is that of the CronJob, and `job` the one in the spec. */
 type JobPod = { readonly name: string; readonly job: string; readonly pod: QuotaAmounts };

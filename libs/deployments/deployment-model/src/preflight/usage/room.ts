@@ -2,12 +2,14 @@
 import {
   assumeUsed,
   isTerminated,
+  multiplyAmounts,
   type Pod,
   type QuotaAmounts,
   type ResourceQuota,
+  sumAmounts,
+  toPodAmounts,
 } from '@windlass/kube-model';
 import type { Surroundings } from '../types.ts';
-import { multiplyAmounts, sumAmounts, toPodAmounts } from './quota-amounts.ts';
 
 export type Room = {
   /** Empty if they are unknown. */

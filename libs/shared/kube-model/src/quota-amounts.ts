@@ -2,19 +2,18 @@
  * What pods and claims count towards a ResourceQuota. Admission can add to a pod, for example the
  * defaults of a LimitRange. So the amounts of a template are a lower bound.
  */
-import {
-  type Container,
-  type PersistentVolumeClaim,
-  type PodSpec,
-  parseQuantityNanos,
-  type QuotaAmounts,
-} from '@windlass/kube-model';
+import type { Container, PersistentVolumeClaim, PodSpec } from './objects.ts';
+import { parseQuantityNanos } from './quantity.ts';
+import type { QuotaAmounts } from './quota.ts';
+
+type Resources = NonNullable<Container['resources']>;
+type Quantities = Readonly<Record<string, string>>;
 
 const oneObject = 10n ** 9n;
 
 /** https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#resource-sharing-within-containers */
 export function toPodAmounts(pod: PodSpec | undefined): QuotaAmounts {
-  const { containers = [], initContainers = [], volumes = [] } = pod ?? {};
+  const { containers = [], initContainers = [], volumes = [], resources = {} } = pod ?? {};
   let sidecars: QuotaAmounts = {};
   let startup: QuotaAmounts = {};
   for (const container of initContainers) {
@@ -23,18 +22,30 @@ export function toPodAmounts(pod: PodSpec | undefined): QuotaAmounts {
     if (container.restartPolicy === 'Always') sidecars = withSidecars;
   }
   const running = sumAmounts([sidecars, ...containers.map(toContainerAmounts)]);
+  const ofContainers = maxAmounts([startup, running]);
   const claims = volumes.flatMap(({ ephemeral }) => ephemeral?.volumeClaimTemplate?.spec ?? []);
   return sumAmounts([
-    maxAmounts([startup, running]),
+    { ...ofContainers, ...toPodLevelAmounts(resources, ofContainers) },
     { pods: oneObject, 'count/pods': oneObject },
     ...claims.map((claim) => toClaimAmounts(claim)),
   ]);
 }
 
+/** A missing request defaults to what the containers request, and otherwise to the limit. */
+function toPodLevelAmounts(resources: Resources, ofContainers: QuotaAmounts): QuotaAmounts {
+  const { requests, limits = {} } = resources;
+  const unrequested = Object.entries(limits).filter(([name]) => !(name in ofContainers));
+  return toAmounts({ ...Object.fromEntries(unrequested), ...requests }, limits);
+}
+
+/** A missing request defaults to the limit. */
 function toContainerAmounts({ resources: { requests, limits = {} } = {} }: Container) {
+  return toAmounts({ ...limits, ...requests }, limits);
+}
+
+function toAmounts(requests: Quantities, limits: Quantities): QuotaAmounts {
   const amounts: Record<string, bigint> = {};
-  // A missing request defaults to the limit.
-  for (const [name, quantity] of Object.entries({ ...limits, ...requests })) {
+  for (const [name, quantity] of Object.entries(requests)) {
     amounts[`requests.${name}`] = toNanos(quantity);
     amounts[name] = toNanos(quantity);
   }
