@@ -354,6 +354,25 @@ it('moves a host to another port only if that risk is accepted', async () => {
   expect(await apply(listing(admin, http), '--accept-risk')).toMatch(/^0 .*warning: .*port 9090/s);
 });
 
+it('says if a rollback leaves a host on the port that came with the new image', async () => {
+  const [http, admin] = [
+    { name: 'http', port: 80 },
+    { name: 'admin', port: 9090 },
+  ];
+  const version = (image: string, ...ports: object[]) => [
+    {
+      ...servedAt('till', 'till.file.test'),
+      image,
+      ports: [{ containerPort: 9090 }],
+      service: { ports },
+    },
+  ];
+  await apply(version('shop:1', http));
+  await apply(version('shop:2', admin, http), '--accept-risk');
+  expect(await run('rollback till')).toMatch(/^0 .*stays on port 9090.*rollback till 1/s);
+  expect(await run('rollback till 1')).toMatch(/^0 (?!.*stays on)/s);
+});
+
 it('reports a reference before its variable until the order is corrected', async () => {
   const [address, host] = [
     { name: 'ADDRESS', value: '$(HOST):80' },

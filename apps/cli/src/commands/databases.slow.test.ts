@@ -58,10 +58,16 @@ it("doesn't count a rejected database against the later ones", async () => {
   expect(output).toMatch(/^3 database fine .*would be created/);
 });
 
+it('leaves the name free if `db create` exceeds the quota', async () => {
+  expect(await run('db create big --engine mysql --storage 1Ti')).toMatch(/^3 .*ResourceQuota/s);
+  expect(await run('db create big --engine mysql --storage 1Gi')).toMatch(silent);
+});
+
 it('rejects a tiny volume, also after a failed creation', async () => {
   expect(await run('db create tiny --engine mysql --storage 1Mi')).toMatch(tooSmall);
   expect(await run('apply -f -', mysql('tiny', '1Mi'))).toMatch(tooSmall);
-  expect(await run('db create tiny --engine mysql --storage 1Ti')).toMatch(/^3 .*ResourceQuota/s);
+  await run('db create tiny --engine mysql --storage 1Ti --no-wait');
+  await eventually(async () => expect(await run('why tiny')).toContain('ResourceQuota'));
   expect(await run('apply -f -', mysql('tiny', '1Mi'))).toMatch(tooSmall);
   expect(await run('apply -f -', mysql('tiny', '256Mi'))).toMatch(silent);
 });

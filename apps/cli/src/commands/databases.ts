@@ -94,9 +94,25 @@ export async function create(
       ? fields.name
       : await resolveName(session, 'database', fields.name, routeRoles.createDatabase);
   const body = { ...fields, name };
+  if (options.wait) await checkCreation(session, body);
   const accepted = await bodyOf(session.api.POST('/api/v1/databases', { body }));
   session.warn(name, accepted.warnings, 'database');
   await report(session, accepted, options);
+}
+
+/**
+ * A creation that the worker rejects leaves a database without a resource, which keeps the name.
+ * The real request reports all other errors.
+ *
+ * @throws Failure if the worker would reject it
+ */
+async function checkCreation(session: Session, { name, ...body }: Schemas['CreateDatabase']) {
+  const params = { path: { id: name }, query: { dryRun: 'server' } } as const;
+  const call = session.api.PUT('/api/v1/databases/{id}', { params, body });
+  const dryRun = await bodyOf(call).catch(() => null);
+  if (dryRun === null || !('valid' in dryRun)) return;
+  const problems = dryRun.problems.filter(({ operation }) => operation === 'create');
+  assertValid(session, { problems });
 }
 
 export type AdoptOptions = WaitOptions &

@@ -46,14 +46,16 @@ it.for([
   ['storage', [mysql('one', '6Gi'), mysql('last', '6Gi')]],
 ] as const)('changes nothing if the %s only fit one at a time', async ([, file]) => {
   expect(await run('ada', 'apply --dry-run -f -', ...file.slice(1))).toMatch(/^0 /);
-  expect(await run('ada', 'apply -f -', ...file)).toMatch(/^3 .* last.*quota/s);
+  expect(await run('ada', 'apply -f -', ...file)).toMatch(/^3 .* last.*your limit/s);
   expect(await run('ada', 'get deployments -o name')).not.toContain('one');
   expect(await run('ada', 'get databases -o name')).not.toContain('one');
 });
 
 it('lets a document use the replicas that an earlier one frees, but no more', async () => {
   expect(await run('bob', 'apply -f -', app('old', 4), app('new', 1))).toMatch(/^0 /);
-  expect(await run('bob', 'apply -f -', app('old', 3), app('new', 3))).toMatch(/^3 .*new.*quota/s);
+  expect(await run('bob', 'apply -f -', app('old', 3), app('new', 3))).toMatch(
+    /^3 .*new.*your limit/s,
+  );
   expect(await run('bob', 'apply --dry-run -f -', app('old', 4))).toContain('unchanged');
   expect(await run('bob', 'apply -f -', app('old', 2), app('new', 3))).toMatch(/^0 /);
 });
@@ -63,5 +65,5 @@ it('counts the growth of an earlier database', async () => {
   const dryRun = (size: string) =>
     run('eve', 'apply --dry-run -f -', mysql('grown', '6Gi'), mysql('added', size));
   expect(await dryRun('4Gi')).toMatch(/^0 /);
-  expect(await dryRun('5Gi')).toMatch(/^3 .*added.*quota/s);
+  expect(await dryRun('5Gi')).toMatch(/^3 .*added.*your limit/s);
 });

@@ -36,10 +36,10 @@ export async function rollback(
     if (!('valid' in result)) throw new Error('the API ignored the dry run');
     return result;
   };
-  if (options.dryRun) return showDryRun(session, id, await dryRun(null));
+  if (options.dryRun) return showDryRun(session, id, revision, await dryRun(null));
   // The real request reports the errors, and has the warning too.
   const planned = await dryRun(AbortSignal.timeout(CHECK_DEADLINE_MS)).catch(() => null);
-  if (planned !== null) await checkPlan(session, id, planned);
+  if (planned !== null) await checkPlan(session, id, revision, planned);
   // Scripts continue, because a rollback that stops to ask would prolong an outage.
   if (planned?.dataWarning && planned.changes.length > 0 && io.prompt !== null)
     await confirm(session, `roll back deployment ${formatIdentifier(id)} anyway`, options.yes);
@@ -59,8 +59,13 @@ export async function rollback(
   await report(session, response, options);
 }
 
-async function showDryRun(session: Session, id: string, planned: DryRun): Promise<void> {
-  await checkPlan(session, id, planned);
+async function showDryRun(
+  session: Session,
+  id: string,
+  revision: number | undefined,
+  planned: DryRun,
+): Promise<void> {
+  await checkPlan(session, id, revision, planned);
   const view = dryRunView(session, id, 'rolled back', planned);
   if (planned.changes.length === 0) {
     const current = await findRevision(session.api, id, ({ status }) => status !== 'FAILURE');
@@ -71,7 +76,12 @@ async function showDryRun(session: Session, id: string, planned: DryRun): Promis
 }
 
 /** Prints the warnings. @throws Failure if the rollback is unsafe, or would change nothing */
-async function checkPlan(session: Session, id: string, planned: DryRun): Promise<void> {
+async function checkPlan(
+  session: Session,
+  id: string,
+  revision: number | undefined,
+  planned: DryRun,
+): Promise<void> {
   await rejectIfEmpty(session, id, planned);
   const warning = planned.rollbackTarget?.warning;
   if (warning) session.out.note(`warning: ${warning}`);
@@ -80,6 +90,8 @@ async function checkPlan(session: Session, id: string, planned: DryRun): Promise
   if (refusals.length > 0) await warnIfRiskNeedsRole(session, id);
   assertValid(session, { problems: refusals });
   session.warn(id, planned.warnings);
+  if (revision === undefined && planned.rollbackTarget)
+    await warnIfPublicPortStays(session, id, planned.rollbackTarget.revision);
 }
 
 /** Only the dry run can tell: the API's records may lack an edit that kubectl has just made. */
@@ -92,6 +104,24 @@ async function rejectIfEmpty(session: Session, id: string, planned: DryRun): Pro
   const text = `Nothing was rolled back: deployment ${formatIdentifier(id)} already runs that version, with ${request.spec.image}. To return to another version, specify its revision.`;
   const next = commandLine(session.endpoint, 'get', 'revisions', { name: id });
   throw new Failure('conflict', text, { notes: [`next: ${next}`] });
+}
+
+/** Without a revision, a rollback keeps the order of the ports, and the Ingress uses the first. */
+async function warnIfPublicPortStays(
+  session: Session,
+  id: string,
+  revision: number,
+): Promise<void> {
+  const { ingress, service } = (await fetchRequest(session, id))?.spec ?? {};
+  const [current, ...others] = service?.ports.map(({ port }) => port) ?? [];
+  if (ingress === undefined || others.length === 0) return;
+  const target = await findRevision(session.api, id, (each) => each.revision === revision);
+  const former = target?.spec.service?.ports[0]?.port;
+  if (former === undefined || former === current || !others.includes(former)) return;
+  const command = commandLine(session.endpoint, 'rollback', { name: id }, revision);
+  session.out.note(
+    `warning: The Ingress stays on port ${current}. In revision ${revision}, it used port ${former}. To restore that too, run: ${command}`,
+  );
 }
 
 function warnOfSameSpec({ out }: Session, { spec }: Schemas['Revision']): void {
