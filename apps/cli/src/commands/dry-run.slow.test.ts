@@ -193,7 +193,8 @@ describe('under a ResourceQuota', () => {
 
   beforeAll(async () => {
     await run('apply', app('large', needs('600Mi')), app('little', needs('100Mi')));
-    const hard = { 'requests.memory': '1Gi', 'requests.storage': '100Gi' };
+    const services = JSON.parse((await send('GET', '/services')).text).items.length + 1;
+    const hard = { 'requests.memory': '1Gi', 'requests.storage': '100Gi', services };
     await send('POST', '/resourcequotas', { metadata: { name: 'small' }, spec: { hard } });
     await waitUntilUsed('700Mi');
   });
@@ -222,6 +223,15 @@ describe('under a ResourceQuota', () => {
       /^3 .*deployment right.*ResourceQuota small.*60Gi more of requests.storage/s,
     );
     expect(await hasClaim('left')).toBe(false);
+  });
+
+  it('rejects Services that only fit alone', async () => {
+    const served = (name: string) =>
+      app(name, needs('1Mi'), { service: { ports: [{ port: 80 }] } });
+    expect(await run('apply --dry-run', served('right'))).toMatch(/^0 /);
+    expect(await run('apply', served('left'), served('right'))).toMatch(
+      /^3 .*deployment right.*ResourceQuota small.*1 more of services/s,
+    );
   });
 
   it('counts nothing for a rejected document', async () => {

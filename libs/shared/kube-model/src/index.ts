@@ -37,6 +37,7 @@ export {
   sumAmounts,
   toClaimAmounts,
   toPodAmounts,
+  toServiceAmounts,
 } from './quota-amounts.ts';
 export { secretBytesMax, secretKeyForm, secretKeyPattern, secretLabel } from './secrets.ts';
 export { findDefaultStorageClass } from './storage-classes.ts';

@@ -1,8 +1,8 @@
 /**
- * What pods and claims count towards a ResourceQuota. Admission can add to a pod, for example the
+ * What pods, claims and Services count towards a ResourceQuota. Admission can add to a pod, for example the
  * defaults of a LimitRange. So the amounts of a template are a lower bound.
  */
-import type { Container, PersistentVolumeClaim, PodSpec } from './objects.ts';
+import type { Container, PersistentVolumeClaim, PodSpec, Service } from './objects.ts';
 import { parseQuantityNanos } from './quantity.ts';
 import type { QuotaAmounts } from './quota.ts';
 
@@ -69,6 +69,24 @@ export function toClaimAmounts(
       [`${storageClass}.storageclass.storage.k8s.io/requests.storage`]: size,
       [`${storageClass}.storageclass.storage.k8s.io/persistentvolumeclaims`]: oneObject,
     }),
+  };
+}
+
+/** A load balancer uses a node port for each of its ports too. */
+export function toServiceAmounts(service: Service | null): QuotaAmounts {
+  if (service === null) return {};
+  const {
+    type = 'ClusterIP',
+    ports = [],
+    allocateLoadBalancerNodePorts = true,
+  } = service.spec ?? {};
+  const isBalancer = type === 'LoadBalancer';
+  const hasNodePorts = type === 'NodePort' || (isBalancer && allocateLoadBalancerNodePorts);
+  return {
+    services: oneObject,
+    'count/services': oneObject,
+    ...(isBalancer && { 'services.loadbalancers': oneObject }),
+    ...(hasNodePorts && { 'services.nodeports': BigInt(ports.length) * oneObject }),
   };
 }
 

@@ -57,6 +57,9 @@ const stopping = {
   metadata: { deletionTimestamp: '2030-01-01T00:00:00Z' },
   spec: toPodSpec(medium),
 };
+const served = (type: 'ClusterIP' | 'NodePort' | 'LoadBalancer'): Fields => ({
+  service: { type, ports: [{ name: 'http', port: 80 }] },
+});
 const unfinished = { edits: { Deployment: { status: { updatedReplicas: 0 } } } };
 
 // biome-ignore format: one case on each line
@@ -114,6 +117,11 @@ const cases: Case[] = [
   ['each claim only fits alone', `${refused} volumeClaims`, {}, claims('5Gi', '5Gi'), storage],
   ['a claim grows within the quota', 'ok', claims('2Gi'), claims('10Gi'), storage],
   ['the default class has a quota', `${refused} volumeClaims`, {}, claims('1Gi', '1Gi'), limiting('standard.storageclass.storage.k8s.io/persistentvolumeclaims', '0', '1')],
+
+  ['the Service has no room', `${refused} service`, {}, served('ClusterIP'), limiting('services', '1', '1')],
+  ['it becomes a load balancer', `${refused} service`, served('ClusterIP'), served('LoadBalancer'), limiting('services.loadbalancers', '1', '1')],
+  ['it needs a node port', `${refused} service`, served('ClusterIP'), served('NodePort'), limiting('services.nodeports', '0', '0')],
+  ['it has been counted', 'ok', served('NodePort'), served('LoadBalancer'), limiting('services.nodeports', '1', '1')],
 ];
 
 it.each(cases)('if %s: %s', (_name, verdict, before, after, situation) => {

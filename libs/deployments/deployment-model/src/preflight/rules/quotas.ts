@@ -1,5 +1,5 @@
 /**
- * Whether the pods and claims fit the namespace's ResourceQuotas. Kubernetes accepts a Deployment or
+ * Whether the pods, claims and Service fit the namespace's ResourceQuotas. Kubernetes accepts a Deployment or
  * a Job in any case, and only rejects its pods.
  */
 import {
@@ -49,12 +49,15 @@ export function checkRunQuota(
   return excess === null ? null : `The run ${describeExcess(excess, 'its pod needs')}.`;
 }
 
-/** Kubernetes admits one claim at a time, so it would only reject the last ones. */
-export function rejectOversizedClaims({ demand, quotas, isRollback }: Comparison): Rejection[] {
-  const shortage = findQuotaShortage(quotas, demand?.claims ?? {});
-  if (shortage === null || isRollback) return [];
-  const message = `would exceed ${describeQuotaShortage(shortage)}. ${advice}`;
-  return [{ code, field: 'volumeClaims', message }];
+/** Kubernetes admits one object at a time, so it would only reject the last ones of a file. */
+export function rejectObjectsWithoutRoom({ demand, quotas, isRollback }: Comparison): Rejection[] {
+  if (demand === null || isRollback) return [];
+  const byField = { volumeClaims: demand.claims, service: demand.service };
+  return Object.entries(byField).flatMap(([field, amounts]) => {
+    const shortage = findQuotaShortage(quotas, amounts);
+    if (shortage === null) return [];
+    return { code, field, message: `would exceed ${describeQuotaShortage(shortage)}. ${advice}` };
+  });
 }
 
 /** Reports only the worst of these shortages, because each implies the next. */

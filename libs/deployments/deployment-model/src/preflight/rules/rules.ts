@@ -7,7 +7,7 @@ import { findNewUnknownTargets, recallUnknownTargets } from './ports.ts';
 import {
   findJobsWithoutRoom,
   findPodsWithoutRoom,
-  rejectOversizedClaims,
+  rejectObjectsWithoutRoom,
   rejectOversizedPods,
   rejectOversizedRelease,
 } from './quotas.ts';
@@ -34,7 +34,7 @@ export const rules = {
     rejectMissingCertificate,
     rejectOversizedPods,
     rejectOversizedRelease,
-    rejectOversizedClaims,
+    rejectObjectsWithoutRoom,
   ],
   /** What the change does. This is reported once. */
   ofChange: [

@@ -93,7 +93,7 @@ function toState(spec: DeploymentSpec, { edits = {} }: Situation) {
 /** Kubernetes fills in the targets of a Service. */
 function withTargets(spec: DeploymentSpec): DeploymentSpec {
   const ports = spec.service?.ports.map((each) => ({ targetPort: each.port, ...each }));
-  return ports ? { ...spec, service: { ports } } : spec;
+  return ports ? { ...spec, service: { ...spec.service, ports } } : spec;
 }
 
 /** Such as `outage Secret/a` for a refusal, `warning ingress`, or `ok`. */

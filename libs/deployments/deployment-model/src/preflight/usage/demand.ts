@@ -3,6 +3,7 @@ import {
   type CronJob,
   type Deployment,
   findQuotaShortage,
+  type KubeObject,
   maxAmounts,
   multiplyAmounts,
   type PersistentVolumeClaim,
@@ -12,6 +13,7 @@ import {
   sumAmounts,
   toClaimAmounts,
   toPodAmounts,
+  toServiceAmounts,
 } from '@windlass/kube-model';
 import type { PlannedCall } from '../../changes/objects.ts';
 import { toMergedDeployment } from '../../changes/plan-dependents.ts';
@@ -44,6 +46,8 @@ export type Demand = {
   readonly jobPods: readonly JobPod[];
   /** What the new and the grown claims add. */
   readonly claims: QuotaAmounts;
+  /** What a new, changed or removed Service adds. */
+  readonly service: QuotaAmounts;
 };
 
 /** Null without calls, so that the drift check has no work with it. */
@@ -70,6 +74,7 @@ export function toDemand(proposal: Proposal, surroundings: Surroundings): Demand
     releasePod: toReleasePod(proposal),
     jobPods: listJobPods(proposal),
     claims: sumClaimGrowth(proposal, surroundings),
+    service: toServiceGrowth(proposal),
   };
 }
 
@@ -112,22 +117,32 @@ function sumClaimGrowth({ state, calls }: Proposal, { storageClasses }: Surround
   return sumAmounts(growths);
 }
 
-function findNamed<Item extends CronJob | PersistentVolumeClaim>(
+function toServiceGrowth({ state, calls }: Proposal): QuotaAmounts {
+  const call = calls.find(({ kind }) => kind === 'Service');
+  if (call === undefined) return {};
+  const live = findNamed(state.dependents.Service, call);
+  return subtractAmounts(toServiceAmounts(applyCall(live, call)), toServiceAmounts(live));
+}
+
+function findNamed<Item extends KubeObject>(
   objects: readonly Item[] | undefined,
   { name }: PlannedCall,
 ): Item | null {
   return objects?.find(({ metadata }) => metadata.name === name) ?? null;
 }
 
-/** What the pods and claims use more than before, once the change is complete. */
-export function toQuotaIncreases({ pod, replicas, podsBefore, claims }: Demand): QuotaAmounts {
-  return sumAmounts([subtractAmounts(multiplyAmounts(pod, replicas), podsBefore), claims]);
+/** What the deployment uses more than before, once the change is complete. */
+export function toQuotaIncreases(demand: Demand): QuotaAmounts {
+  const { pod, replicas, podsBefore, claims, service } = demand;
+  return sumAmounts([subtractAmounts(multiplyAmounts(pod, replicas), podsBefore), claims, service]);
 }
 
 /** Negative amounts for a deletion. Other removals leave the pods running. */
 export function toRemovalIncreases({ state, calls }: Proposal): QuotaAmounts {
   const deletesPods = calls.some(({ kind, verb }) => kind === 'Deployment' && verb === 'delete');
-  return deletesPods ? multiplyAmounts(toReplicasAmounts(state.deployment), -1) : {};
+  if (!deletesPods) return {};
+  const service = toServiceAmounts(state.dependents.Service?.[0] ?? null);
+  return multiplyAmounts(sumAmounts([toReplicasAmounts(state.deployment), service]), -1);
 }
 
 /** If not, the quotas needn't be read. */
