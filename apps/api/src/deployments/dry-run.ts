@@ -54,7 +54,7 @@ export async function dryRunChange(
   if (outcome.kind !== 'planned' && !isUnchanged) return noChange;
   const present = { input: null, change: { spec: request.spec, patch: {} }, applied: request };
   const { input, change, applied } = outcome.kind === 'planned' ? outcome : present;
-  const { shortages = [], usage = undefined } = outcome.kind === 'planned' ? outcome : {};
+  const { shortages = [], usage } = outcome.kind === 'planned' ? outcome : {};
   const { identifier, namespace, userId, id: requestId, revision } = request;
   const [installation, seen, adopted] = await Promise.all([
     deps.installation(),
