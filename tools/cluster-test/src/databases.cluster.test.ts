@@ -34,6 +34,20 @@ it('creates databases as soon as the operator is installed', async () => {
   expect(await onEachServer('orders', 'SELECT 1')).toEqual(['1']);
 });
 
+it("reports in a dry run what the operator's webhook would reject", async () => {
+  const dryRun = (database: string, memory: string) => {
+    const config = { shared_buffers: '512MB' };
+    return windlass.apply({ database, engine: 'postgres', memory, config }, '--dry-run');
+  };
+  const rejected = { exitCode: 3, stderr: expect.stringMatching(/webhook.*shared_buffers/s) };
+  for (const name of ['orders', 'planned']) {
+    expect(await dryRun(name, '256Mi')).toMatchObject(rejected);
+    expect(await dryRun(name, '1Gi')).toMatchObject({ exitCode: 0 });
+  }
+  const clusters = await kubectl('get', 'clusters.postgresql.cnpg.io', '-A', '--output=yaml');
+  expect(clusters).not.toMatch(/planned|512MB/);
+});
+
 describe('one replica', { concurrent: true }, () => {
   const inOrder = { concurrent: false };
 
