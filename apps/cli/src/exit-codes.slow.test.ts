@@ -146,7 +146,13 @@ const wrappers = ['run', 'exec', 'lock run', 'db shell'];
 
 /** Has the fields of all resources, so that it can respond to every request before the change. */
 function createResource() {
-  const revision = { ...request, namespace: 'shop', spec: { image: 'a:1' }, status: 'FAILURE' };
+  const revision = {
+    ...request,
+    requestId: 'key',
+    namespace: 'shop',
+    spec: { image: 'a:1' },
+    status: 'FAILURE',
+  };
   const deployment = { health: 'Healthy', image: 'a:2', warnings: [], changes: [{}] };
   const database = { name: 'orders', engine: 'postgres', usedBy: [], change: {} };
   const preview = { pool: 'a', name: 'pr-1', state: 'open', host: 'a.test', installation: 'lost' };

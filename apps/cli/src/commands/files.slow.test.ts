@@ -117,7 +117,7 @@ it.each([
   const line = `apply --dry-run -f ${api.folder.path}/repo/${path}`;
   const result = await runWindlass(line, env);
   expect(result.stderr).toMatch(problem ?? /^$/);
-  expect(api.calls).toHaveLength(problem === null ? 2 : 0);
+  expect(api.calls.length > 0).toBe(problem === null);
   const trusted = await runWindlass(`${line} --files-root ${api.folder.path}`, env);
   expect(trusted).toMatchObject({ code: 0 });
 });

@@ -65,7 +65,9 @@ function toComparable(writes: readonly Write[], { objects, ...seenByUser }: Stat
     ...seenByUser,
     // Only the log of a real sidecar has a mark.
     database: { ...seenByUser.database, archiveMark: null },
-    writes: labels.filter((label, index) => label !== labels[index - 1]),
+    firstWrite: labels[0] ?? null,
+    // The order of the later ones depends on how soon the operator finishes.
+    writes: [...new Set(labels)].toSorted(),
     names: Object.keys(objects).toSorted(),
     objects: Object.fromEntries(counted),
   };

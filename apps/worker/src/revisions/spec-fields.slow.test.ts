@@ -203,6 +203,8 @@ it('uses no new kind for a spec without the fields of a whole application', asyn
   calls.delete('listAll ingresses');
   // Any deployment can have one-off commands. This request may be denied.
   calls.delete('listMetadata jobs');
+  // The preflight check continues without this permission too.
+  calls.delete('listAll resourcequotas');
   const old = / (?:deployments|services|replicasets|pods|events|namespaces)$/;
   expect([...calls].filter((call) => !old.test(call))).toEqual([
     'listAll horizontalpodautoscalers',
