@@ -45,7 +45,7 @@ it("reports in a dry run what the operator's webhook would reject", async () => 
     expect(await dryRun(name, '1Gi')).toMatchObject({ exitCode: 0 });
   }
   const clusters = await kubectl('get', 'clusters.postgresql.cnpg.io', '-A', '--output=yaml');
-  expect(clusters).not.toMatch(/planned|512MB/);
+  expect(clusters).not.toMatch(/planned|shared_buffers/);
 });
 
 describe('one replica', { concurrent: true }, () => {
