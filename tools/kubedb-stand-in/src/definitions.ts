@@ -7,6 +7,7 @@ import { pause } from '@windlass/base';
 import { kubeStashKinds, type ObjectKind } from '@windlass/database-model';
 import {
   classifyKubeError,
+  findObject,
   type KubeClient,
   KubeError,
   type KubeInput,
@@ -71,6 +72,9 @@ export async function ensure(
   resource: Resource,
   object: KubeInput,
 ): Promise<void> {
+  // A ResourceQuota counts, or rejects, a creation before Kubernetes notices that the object exists.
+  const { namespace, name = '' } = object.metadata;
+  if (namespace && (await findObject(kube, resource, { namespace, name })) !== null) return;
   try {
     await kube.create(resource, object, { fieldManager });
   } catch (error) {
