@@ -36,7 +36,9 @@ async function settle(
   // After the loss of a claim. The steps for PATCH and `secret set` don't override a refusal.
   const isRefused =
     model.isDamaged && model.file?.hasVolumeClaim && isRefusal({ code, stdout, stderr });
-  if (isRefused || (code !== 0 && model.hasQuota && stderr.includes('exceeded quota'))) {
+  const isOverQuota =
+    model.hasQuota && /exceeded quota|would exceed the ResourceQuota/.test(stderr);
+  if (isRefused || (code !== 0 && isOverQuota)) {
     model.previous = null;
     // A quota admits each of two new jobs in its dry run, so the change can fail halfway.
     model.isDamaged ||= stderr.includes('cronjobs') && (file.jobs?.length ?? 0) > 1;
