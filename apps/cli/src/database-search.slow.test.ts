@@ -18,6 +18,7 @@ import {
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startPod } from './testing/pod.ts';
+import { recountQuota } from './testing/quota.ts';
 import { runWindlass } from './testing/run.ts';
 
 type Size = Omit<Schemas['PutDatabase'], 'engine'>;
@@ -139,21 +140,16 @@ async function change(name: string, size: Size): Promise<boolean> {
   }
 }
 
-/**
- * The property only holds while the quota's status is true. Kubernetes frees room with a delay, and
- * can count too much until its next recount, which a change of any limit triggers.
- */
+/** The property only holds while the quota's status is true. */
 function waitForQuota() {
   const read = async (path: string) => JSON.parse((await kube.send('GET', path)).text);
   return eventually(async () => {
-    const spec = { hard: { 'count/podtemplates': String(randomInt(2 ** 30)) } };
-    await kube.send('PATCH', toPath('/resourcequotas/team'), { spec });
     const resources = await read(`/apis/kubedb.com/v1/namespaces/${namespace}/mysqls`);
     const claims = await read(toPath('/persistentvolumeclaims'));
     let pods = 0;
     for (const { spec } of resources.items) pods += spec.replicas;
     if (pods === 0) expect(claims.items).toEqual([]);
-    expect((await read(toPath('/resourcequotas/team'))).status.used).toMatchObject({
+    expect(await recountQuota(kube, namespace, 'team')).toMatchObject({
       pods: String(pods),
       persistentvolumeclaims: String(claims.items.length),
     });

@@ -9,6 +9,7 @@ import {
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startPod } from '../testing/pod.ts';
+import { recountQuota } from '../testing/quota.ts';
 import { runWindlass } from '../testing/run.ts';
 import { startWebhook } from '../testing/search/admission.ts';
 
@@ -186,8 +187,8 @@ describe('under a ResourceQuota', () => {
 
   async function waitUntilUsed(memory: string) {
     await eventually(async () => {
-      const { status } = JSON.parse((await send('GET', '/resourcequotas/small')).text);
-      expect(status.used['requests.memory']).toBe(memory);
+      const used = await recountQuota(kube, namespace, 'small');
+      expect(used['requests.memory']).toBe(memory);
     });
   }
 

@@ -2,10 +2,11 @@
  * Check 13 under a small ResourceQuota, for deployments and runs. Kubernetes is the judge: a change
  * without a warning must get all its pods, and only what can't fit may be rejected.
  */
-import type { Deployment, Pod, ResourceQuota } from '@windlass/kube-model';
+import type { Deployment, Pod } from '@windlass/kube-model';
 import { eventually } from '@windlass/testkit';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
+import { recountQuota } from '../quota.ts';
 import { soon, type World, windlass } from './checks.ts';
 import { list, listAll, toPath } from './objects.ts';
 import { remove } from './users.ts';
@@ -118,8 +119,8 @@ async function expectAllPods({ size, otherMi }: State, world: World) {
     });
     const pods = await listAll<Pod>(world, 'pods');
     expect(pods.filter(({ metadata }) => metadata.deletionTimestamp)).toEqual([]);
-    const [quota] = await listAll<ResourceQuota>(world, 'resourcequotas');
-    expect(quota?.status?.used?.['memory']).toBe(usedMi === 1_024 ? '1Gi' : `${usedMi}Mi`);
+    const used = await recountQuota(world.kube, world.namespace, 'small');
+    expect(used['memory']).toBe(usedMi === 1_024 ? '1Gi' : `${usedMi}Mi`);
   }, soon);
 }
 
