@@ -80,6 +80,20 @@ it('in jwt mode, the API gets its issuers as JSON, and no hosts, which it would 
   expect(getEnvironment(container)['JWT_ISSUERS']).toBe('[{"audience":"a","url":"kubernetes"}]');
 });
 
+it.each(['api', 'worker', 'single-pod'] as const)(
+  '%s waits for databases with its own image, unless that needs a pull secret',
+  async (chart) => {
+    const read = async (...set: string[]) => {
+      const container = getContainer(only(await render(chart, { set }), 'Deployment'));
+      const image = getEnvironment(container)['DATABASE_WAIT_IMAGE'];
+      return image === container.image ? 'own' : image;
+    };
+    expect(await read()).toBe('own');
+    expect(await read('global.imagePullSecrets={login}')).toBeUndefined();
+    expect(await read('settings.DATABASE_WAIT_IMAGE=bash:5')).toBe('bash:5');
+  },
+);
+
 it('the API and the single pod know their own namespace', async () => {
   const file = join(repositoryDir, 'deploy/kubernetes/kubedb-dbaas.yaml');
   const installations = [

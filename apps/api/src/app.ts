@@ -283,7 +283,7 @@ function buildRouteDeps(
   const { settings, requests, secretUsers, deadLetters, installation } = deps;
   const { databases, journal, recovery, kube } = deps;
   const policy = toSafetyPolicy(settings);
-  const { defaultNamespace, ingressClass, certificateIssuer } = settings;
+  const { defaultNamespace, ingressClass, certificateIssuer, databaseWaitImage } = settings;
   const { openRevisionsMax } = deps.limits ?? apiLimits;
   const readDatabaseOwners = readObjectOwners.bind(null, databases);
   const onCommitted: DeploymentDeps['onCommitted'] = ({ identifier, namespace }) =>
@@ -301,7 +301,7 @@ function buildRouteDeps(
       deadLetters,
       installation,
       ...forDryRuns,
-      ingressSettings: { ingressClass, certificateIssuer },
+      manifestSettings: { ingressClass, certificateIssuer, databaseWaitImage },
       admission: createAdmission(policy, { hasLockManager: settings.locksAddress.length > 0 }),
       policy,
       readDatabaseOwners,

@@ -40,11 +40,34 @@ proxies may forward requests for the hosts of the Ingress, and no team may use t
 {{- range $settings.JWT_ISSUERS -}}
 {{- $_ := set . "audience" (default (include "windlass.audience" $) .audience) -}}
 {{- end -}}
+{{- $settings = merge $settings (include "windlass.databaseWait" . | fromJson) -}}
 {{- $values := deepCopy .Values | merge (dict "settings" $settings "extraEnv" (prepend .Values.extraEnv $own)) -}}
 {{- if .Values.serviceMonitor.enabled -}}
 {{- $_ := set $values.secrets "METRICS_TOKEN" (include "windlass.metricsToken" . | fromJson) -}}
 {{- end -}}
 {{- include "windlass.deployment" (dict "Values" $values "Chart" .Chart "Release" .Release "Capabilities" .Capabilities) -}}
+{{- end -}}
+
+{{/*
+The default of DATABASE_WAIT_IMAGE, as settings in JSON. Users' pods start this image, so there is none if it needs a
+pull secret, which their namespaces lack.
+*/}}
+{{- define "windlass.databaseWait" -}}
+{{- $isSet := hasKey (include "windlass.podValues" . | fromJson).settings "DATABASE_WAIT_IMAGE" -}}
+{{- if or $isSet (include "windlass.imagePullSecrets" .) -}}
+{}
+{{- else -}}
+{{- dict "DATABASE_WAIT_IMAGE" (include "windlass.image" .) | toJson -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "windlass.databaseWaitNotes" -}}
+{{- $isSet := hasKey (include "windlass.podValues" . | fromJson).settings "DATABASE_WAIT_IMAGE" -}}
+{{- if and (not $isSet) (include "windlass.imagePullSecrets" .) }}
+
+# WARNING: Releases, jobs and runs don't wait for their databases, because the image of {{ .Chart.Name }} needs a pull secret.
+# Set settings.DATABASE_WAIT_IMAGE of this chart to an image with Bash that all namespaces can pull, such as debian:12-slim.
+{{- end }}
 {{- end -}}
 
 {{/* The default for the cluster's tokens. With a fixed one, a login for one installation would work at all others. */}}

@@ -124,7 +124,7 @@ async function attemptDryRun(
   const live = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
   const state = assumeState(live, change, effects);
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
-  const settings = state.dependents.Ingress?.length ? undefined : change.ingressSettings;
+  const settings = state.dependents.Ingress?.length ? undefined : change.settings;
   const manifests = {
     manifest: appliesSpec ? toDeployment(spec, identity, selector) : null,
     service: appliesSpec ? toService(spec, identity, selector) : null,

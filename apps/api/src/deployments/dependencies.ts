@@ -4,7 +4,7 @@ import type {
   DatabaseConnections,
   DeploymentNames,
   DeploymentSpec,
-  IngressSettings,
+  ManifestSettings,
   PolicyContext,
   SafetyPolicy,
 } from '@windlass/deployment-model';
@@ -30,7 +30,7 @@ export type DeploymentDeps = {
   readonly kube: KubeClient | null;
   readonly waits: WaitSlots;
   readonly dryRuns: Slots;
-  readonly ingressSettings: IngressSettings;
+  readonly manifestSettings: ManifestSettings;
   readonly logStreams: LogStreams;
   readonly readGraphs: GraphReader;
   /** Call after a commit. Wakes a worker, and all clients that wait for changes. */

@@ -80,7 +80,7 @@ export async function dryRunChange(
     earlier,
     isUnchanged,
     isAddressTaken: shortages.some(({ kind }) => kind === 'address-taken'),
-    ingressSettings: deps.ingressSettings,
+    settings: deps.manifestSettings,
     isTeam: caller.teams.findTeam(namespace) !== null,
   });
   if (input === null)
@@ -158,7 +158,7 @@ export async function dryRunCreation(
     sources: toSources(deps, caller),
     earlier,
     isAddressTaken: usedAddress !== null,
-    ingressSettings: deps.ingressSettings,
+    settings: deps.manifestSettings,
     operation: adopted === null ? Operation.Create : Operation.Adopt,
   });
   const problems = [

@@ -22,6 +22,7 @@ import {
   keepRunResult,
   listPodOrigins,
   type ObservedJob,
+  planDatabaseWait,
   readJobResult,
   readOwnership,
   readPod,
@@ -232,6 +233,7 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
     main,
     selector,
     declared: declared && toPod(declared, main).spec,
+    wait: planDatabaseWait(declared, namespace, deps.manifestSettings.databaseWaitImage),
   } as const;
   const owner = { name: live.metadata.name ?? '', uid: live.metadata.uid ?? '' };
   const metadata = {

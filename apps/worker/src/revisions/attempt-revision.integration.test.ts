@@ -185,7 +185,7 @@ function attemptAs(
     saveDrift: async () => undefined,
     log: { warn: () => undefined },
     lockSettings,
-    ingressSettings: { ingressClass: null, certificateIssuer: null },
+    manifestSettings: { ingressClass: null, certificateIssuer: null },
     backupSecret: `${lease.namespace}/backups`,
     databases: fixture.databases,
     revisions: fixture.revisions,

@@ -67,7 +67,7 @@ function toAttemptDeps(
   isLeased: () => boolean,
 ): AttemptDeps {
   const { settings, kube, signal, revisions, databases, teams, recovery } = context;
-  const { ingressClass, certificateIssuer, ignoreMissingMetrics } = settings;
+  const { ingressClass, certificateIssuer, databaseWaitImage, ignoreMissingMetrics } = settings;
   const sync = { ...context.syncDeps, signal };
   let evidenceKept: Promise<void> | undefined;
   return {
@@ -79,7 +79,7 @@ function toAttemptDeps(
     teams,
     log: context.log,
     lockSettings: settings,
-    ingressSettings: { ingressClass, certificateIssuer },
+    manifestSettings: { ingressClass, certificateIssuer, databaseWaitImage },
     holdsLease: async () => isLeased() || revisions.renewLease(lease, settings.leaseMs),
     findSpec: revisions.findSpec,
     recordFound: (object) => recordFound(sync, lease, object),

@@ -10,7 +10,7 @@ import {
   type DesiredChange,
   dependentRows,
   findUnexpectedRevision,
-  type IngressSettings,
+  type ManifestSettings,
 } from '@windlass/deployment-model';
 import type { LeasedRevision } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
@@ -21,7 +21,7 @@ export type ReadDeps = {
   readonly signal: AbortSignal;
   readonly teams: Pick<TeamStore, 'findNamespace'>;
   readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
-  readonly ingressSettings: IngressSettings;
+  readonly manifestSettings: ManifestSettings;
 };
 
 const emptyState: DeploymentState = {
@@ -33,13 +33,13 @@ const emptyState: DeploymentState = {
 };
 
 export async function readChange(
-  { teams, ingressSettings }: ReadDeps,
+  { teams, manifestSettings }: ReadDeps,
   lease: LeasedRevision,
 ): Promise<DesiredChange> {
   // Only the plan of a rollback uses `isTeam`, so other operations save the query.
   const found = lease.operation === 'ROLLBACK' ? await teams.findNamespace(lease.namespace) : null;
   const isTeam = found !== null && found.team !== null;
-  return { ...lease, identity: toIdentity(lease), isTeam, ingressSettings };
+  return { ...lease, identity: toIdentity(lease), isTeam, settings: manifestSettings };
 }
 
 /**

@@ -176,8 +176,8 @@ export const kubeSettings = {
 
 const objectName = { maxLength: 253, pattern: /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/ };
 
-/** The worker applies them, and the API needs the same values for dry runs. */
-export const ingressSettings = {
+/** The worker applies them, and the API needs the same values for dry runs and one-off commands. */
+export const manifestSettings = {
   ingressClass: setting.string({
     env: 'INGRESS_CLASS',
     optional: true,
@@ -192,6 +192,15 @@ export const ingressSettings = {
     form: 'name of a ClusterIssuer',
     description:
       "cert-manager's issuer for new Ingresses. Unset: they use the controller's default certificate.",
+  }),
+  databaseWaitImage: setting.string({
+    env: 'DATABASE_WAIT_IMAGE',
+    default: 'none',
+    maxLength: 512,
+    pattern: /^\S+$/,
+    form: 'name of an image',
+    description:
+      "An image with Bash and `timeout` that all namespaces can pull. With it, releases, jobs and runs wait for their databases. The charts set it to the app's own image, unless that needs a pull secret. `none`: they don't wait.",
   }),
 };
 

@@ -117,7 +117,7 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
     },
     handler: async ({ caller, target }) => {
       const record = await requireDeployment(deps.requests, toScope(caller), target.name);
-      return readIngressStatus(deps.kube, record, deps.ingressSettings.certificateIssuer);
+      return readIngressStatus(deps.kube, record, deps.manifestSettings.certificateIssuer);
     },
   });
 

@@ -2,7 +2,13 @@
 
 import { compareText, shortName, toShortHash } from '@windlass/base';
 import { type CronJob, type Deployment, labelNames } from '@windlass/kube-model';
-import { jobLabelNames, timeoutSecondsDefault, toJobLabels, toJobSpec } from '../jobs/index.ts';
+import {
+  jobLabelNames,
+  planDatabaseWait,
+  timeoutSecondsDefault,
+  toJobLabels,
+  toJobSpec,
+} from '../jobs/index.ts';
 import { compact, type Fields } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import {
@@ -28,11 +34,12 @@ export const cronJobRow: DependentRow<CronJob> = {
     names: jobs.map(({ name }) => toName(identity.identifier, name)),
     labels: toCronJobLabels(identity),
   }),
-  render: (fields, identity, { spec }) => {
+  render: (fields, identity, { spec }, settings) => {
     const { jobs = [], labels: userLabels } = fields;
     if (jobs.length === 0) return [];
     const main = containerName(identity);
     const declared = toPod(fields, main).spec;
+    const wait = planDatabaseWait(fields, identity.namespace, settings?.databaseWaitImage);
     return jobs.map((job) => {
       const { identifier, namespace, requestId } = identity;
       const options = { ...job, requestId, type: 'job', main } as const;
@@ -63,6 +70,7 @@ export const cronJobRow: DependentRow<CronJob> = {
             spec: toJobSpec(spec?.template ?? {}, {
               ...options,
               declared,
+              wait,
               selector: spec?.selector,
             }),
           },

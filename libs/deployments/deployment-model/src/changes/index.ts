@@ -19,6 +19,7 @@ export type {
   ClusterState,
   DependentRow,
   DesiredChange,
+  ManifestSettings,
   PlannedCall,
   PlannedKind,
 } from './objects.ts';

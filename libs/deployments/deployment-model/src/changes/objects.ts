@@ -5,6 +5,9 @@ import type { Fields } from '../pod/fields.ts';
 import type { Operation } from '../requests/index.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSettings } from '../spec/index.ts';
 
+/** The admin's settings that shape objects. An object that has older values has not drifted. */
+export type ManifestSettings = IngressSettings & { readonly databaseWaitImage?: string };
+
 export type DesiredChange = {
   readonly identity: DeploymentIdentity;
   readonly operation: Operation;
@@ -19,7 +22,7 @@ export type DesiredChange = {
   readonly isTeam?: boolean;
   /** The risks for which the preflight check only warns, separated by commas, or `all`. */
   readonly acceptedRisk?: string | null;
-  readonly ingressSettings?: IngressSettings;
+  readonly settings?: ManifestSettings;
   /** UID of the Deployment when it was last seen; null if there was none. */
   readonly uid: string | null;
   /** The revision that was applied last; null if there is none. */
@@ -79,12 +82,12 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   readonly isAuxiliary?: true;
   /** The names and labels by which its objects are found. By default, the deployment's short name. */
   select?(spec: Partial<DeploymentSpec>, identity: DeploymentIdentity): Selection;
-  /** @param deployment as it will be after the change @param settings only for a new object */
+  /** @param deployment as it will be after the change @param settings not for comparisons */
   render(
     spec: DeploymentSpec,
     identity: DeploymentIdentity,
     deployment: Deployment,
-    settings?: IngressSettings,
+    settings?: ManifestSettings,
   ): Kind[];
   /** Adds live fields that the merge would drop, because it replaces lists. `old` is the last manifest. */
   keep?(this: void, manifest: Kind, live: Kind, isPaused: boolean, old: Kind | null): Kind;

@@ -23,7 +23,7 @@ export type Dependent = {
 
 /** @param deployment the Deployment after the change; null only lists the live objects */
 export function listDependents(
-  { spec, identity, ingressSettings, applied }: Omit<DesiredChange, 'operation' | 'patch'>,
+  { spec, identity, settings, applied }: Omit<DesiredChange, 'operation' | 'patch'>,
   { dependents }: Pick<ClusterState, 'dependents'>,
   deployment: Deployment | null,
 ): readonly Dependent[] {
@@ -31,10 +31,10 @@ export function listDependents(
     const live = dependents[row.kind] ?? [];
     // Another class or certificate could take an existing Ingress offline, unless it loses its own certificate.
     const certificateIssuer =
-      (applied?.spec.ingress?.tlsSecret && ingressSettings?.certificateIssuer) || null;
-    const settings =
-      live.length === 0 ? ingressSettings : { ingressClass: null, certificateIssuer };
-    const desired = deployment === null ? [] : row.render(spec, identity, deployment, settings);
+      (applied?.spec.ingress?.tlsSecret && settings?.certificateIssuer) || null;
+    const used =
+      live.length === 0 ? settings : { ...settings, ingressClass: null, certificateIssuer };
+    const desired = deployment === null ? [] : row.render(spec, identity, deployment, used);
     const names = new Set([...desired, ...live].map(({ metadata }) => metadata.name ?? ''));
     return [...names].map((name) => ({
       row,

@@ -56,10 +56,10 @@ describe('the Ingress', () => {
   });
 
   it('only gets the class and the issuer when it is created', () => {
-    const ingressSettings = { ingressClass: 'public', certificateIssuer: 'acme' };
+    const settings = { ingressClass: 'public', certificateIssuer: 'acme' };
     const patch = { service, ingress: { host: 'a.test', aliases: ['b.test'] } };
     const findIngressCall = (ingress: KubeObject | null) => {
-      const result = plan({ patch, ingressSettings }, { ingress });
+      const result = plan({ patch, settings }, { ingress });
       return result.kind === 'calls' && result.calls.at(-1);
     };
     expect(findIngressCall(null)).toMatchObject({

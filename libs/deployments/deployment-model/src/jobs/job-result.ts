@@ -12,6 +12,7 @@ import {
 import { findNewestWarning } from '../health/events.ts';
 import { findPodProblem, hasKubeletReport } from '../health/pod-problem.ts';
 import { getGracePeriodEndMs, type PodProblem } from '../health/problem.ts';
+import { describeUnreachable } from './database-wait.ts';
 
 export const jobStates = ['pending', 'running', 'succeeded', 'failed'] as const;
 
@@ -47,6 +48,9 @@ type Cause = Pick<JobResult, 'reason' | 'message' | 'missingSecret'>;
 
 /** A stopped Job has `FailureTarget` before its pod is deleted, and `Failed` only afterwards. */
 const endConditions = ['Complete', 'Failed', 'FailureTarget'];
+
+/** How a command fails if it can't connect to its database. */
+const connectionReasons = new Set<string | null>(['Error', 'DeadlineExceeded']);
 
 const stoppedAnnotation = 'windlass.dev/stopped';
 const exitCodeAnnotation = 'windlass.dev/exit-code';
@@ -197,9 +201,12 @@ function readExit(job: Job, pod: Pod, exit: ContainerStateTerminated): JobResult
   const hasRun = !['StartError', 'ContainerCannotRun', 'ContainerStatusUnknown'].includes(reason);
   const message = `could not run: ${pod.status?.message ?? exit.message ?? reason}`;
   const cause = findInterruption(job, pod, exit) ?? (hasRun ? null : { reason, message });
+  const outcome = cause ? { ...cause, state: 'failed' as const } : toOutcome(exitCode, reason);
+  const mayNeedConnection = outcome.state === 'failed' && connectionReasons.has(outcome.reason);
   return {
     ...pending,
-    ...(cause ? { ...cause, state: 'failed' } : toOutcome(exitCode, reason)),
+    ...outcome,
+    ...(mayNeedConnection && { message: `${outcome.message}${describeUnreachable(pod)}` }),
     active: false,
     exitCode,
     startedAt: hasRun ? startedAt : null,

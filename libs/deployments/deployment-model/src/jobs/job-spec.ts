@@ -3,6 +3,7 @@
 import type { Container, JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-model';
 import { compact } from '../pod/fields.ts';
 import type { JobCommand } from '../spec/types.ts';
+import { type DatabaseWait, toWaitContainer } from './database-wait.ts';
 
 export const jobTypes = ['release', 'run', 'job'] as const;
 export type JobType = (typeof jobTypes)[number];
@@ -34,6 +35,7 @@ export type JobOptions = JobCommand &
     readonly selector: LabelSelector | undefined;
     /** Its containers get their resources from here: a limit that others gave a server could kill a job. */
     readonly declared?: PodTemplate['spec'] | undefined;
+    readonly wait?: DatabaseWait | undefined;
   };
 
 /** The labels of a Job, a CronJob and their pods. */
@@ -63,7 +65,13 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
   const sidecars = containers
     .filter((container) => container !== main)
     .map((container) => ({ ...omit(container, restartFields), restartPolicy: 'Always' }));
-  const before = [...initContainers.map((init) => omit(init, ['resizePolicy'])), ...sidecars];
+  const runner = kept && { ...kept, ...compact({ command, args, resources }) };
+  const before = [
+    // It comes first, because the user's init containers may need the databases too.
+    ...(options.wait && runner ? [toWaitContainer(options.wait, runner, timeoutSeconds)] : []),
+    ...initContainers.map((init) => omit(init, ['resizePolicy'])),
+    ...sidecars,
+  ];
   // With one replica on each node, no node would be left for the job.
   const attraction = {
     ...(spec?.volumes?.some((each) => each.persistentVolumeClaim) &&
@@ -82,7 +90,7 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
       ...pod,
       ...(Object.keys(attraction).length > 0 && { affinity: attraction }),
       ...(before.length > 0 && { initContainers: before }),
-      containers: kept ? [{ ...kept, ...compact({ command, args, resources }) }] : [],
+      containers: runner ? [runner] : [],
       restartPolicy: 'Never',
       // Unlike the Job's deadline, the pod's keeps the pod and its log.
       activeDeadlineSeconds: timeoutSeconds,

@@ -3,10 +3,10 @@ import { compareText, fail, ok, type Result, shortName } from '@windlass/base';
 import type { Job } from '@windlass/kube-model';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
-import { toJobLabels, toJobSpec } from '../jobs/index.ts';
+import { planDatabaseWait, toJobLabels, toJobSpec } from '../jobs/index.ts';
 import { toPod } from '../pod/index.ts';
 import { operationProperties } from '../requests/index.ts';
-import { listVariables, toDatabaseId, toDatabaseSource } from '../spec/database-variables.ts';
+import { listUsedDatabases } from '../spec/database-variables.ts';
 import {
   containerName,
   type DeploymentIdentity,
@@ -33,18 +33,8 @@ export function needsReleaseCommand(
 }
 
 function toKey(spec: DeploymentSpec, namespace: string) {
-  return toNormalForm(
-    [spec.image, spec.release ?? null, listDatabaseIds(spec, namespace)],
-    'release',
-  );
-}
-
-function listDatabaseIds(spec: DeploymentSpec, namespace: string): readonly string[] {
-  const ids = listVariables(spec)
-    .filter(({ variable }) => variable.database !== undefined)
-    .flatMap(({ variable }) => toDatabaseSource(variable) ?? [])
-    .map((source) => toDatabaseId(source, namespace));
-  return [...new Set(ids)].toSorted(compareText);
+  const databaseIds = [...listUsedDatabases(spec, namespace).keys()].toSorted(compareText);
+  return toNormalForm([spec.image, spec.release ?? null, databaseIds], 'release');
 }
 
 /** At most 63 characters, because pods have it as a label. @param suffix 8 characters */
@@ -74,7 +64,7 @@ export function toReleaseCommandRecord(
 
 /** The Job, with the pod that the Deployment will have after these calls. It is suspended: see next-step.ts. */
 export function planReleaseCommand(
-  { identity, spec: { release, ...fields } }: DesiredChange,
+  { identity, settings, spec: { release, ...fields } }: DesiredChange,
   { deployment: live }: Pick<ClusterState, 'deployment'>,
   calls: readonly PlannedCall[],
   name: string,
@@ -86,7 +76,9 @@ export function planReleaseCommand(
   }
   const marks = { requestId: identity.requestId, type: 'release' } as const;
   const main = containerName(identity);
-  const options = { ...release, ...marks, main, selector, declared: toPod(fields, main).spec };
+  const declared = toPod(fields, main).spec;
+  const wait = planDatabaseWait(fields, identity.namespace, settings?.databaseWaitImage);
+  const options = { ...release, ...marks, main, selector, declared, wait };
   const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: live?.metadata.name ?? '' };
   const metadata = {
     name,

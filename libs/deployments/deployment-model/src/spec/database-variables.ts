@@ -77,6 +77,20 @@ export function toDatabaseId(source: string, namespace: string): string {
   return `${resource.replace(/(?:-rw)+$/, '')}.${hostNamespace ?? namespace}`;
 }
 
+/** Maps the ID of each database that the pods connect to, from `toDatabaseId`, to its name. */
+export function listUsedDatabases(
+  spec: VariableUser,
+  namespace: string,
+): ReadonlyMap<string, string> {
+  return new Map(
+    listVariables(spec).flatMap(({ variable }) => {
+      const source = toDatabaseSource(variable);
+      if (variable.database === undefined || source === undefined) return [];
+      return [[toDatabaseId(source, namespace), variable.database.name]];
+    }),
+  );
+}
+
 /** Maps the URL Secrets that the worker writes to the names of their databases. Only those have the key `url`. */
 export function listUrlSecrets(spec: VariableUser): ReadonlyMap<string, string> {
   return new Map(
