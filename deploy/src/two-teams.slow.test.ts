@@ -16,6 +16,7 @@ import { parse } from 'yaml';
 import { chartDir, parseManifests, repositoryDir } from './testing/charts.ts';
 import { createKubectl } from './testing/kubectl.ts';
 import { getContainer, getEnvironment, type Manifest } from './testing/manifest.ts';
+import { defineObjectStores } from './testing/object-stores.ts';
 
 const valuesFile = await readGuideFile('values.yaml');
 
@@ -48,6 +49,7 @@ it("creates the teams' namespaces with their members", { timeout: 400_000 }, asy
   onTestFinished(cluster.drop);
   const { kubeconfigPath } = cluster.current();
   const kubectl = createKubectl(kubeconfigPath);
+  await defineObjectStores(kubectl);
   await runHelm('install', `--kubeconfig=${kubeconfigPath}`, '--create-namespace', '--no-hooks');
 
   const list = await kubectl(['get', 'namespaces', '-l=windlass.dev/team', '-o=json']);

@@ -69,7 +69,7 @@ beforeAll(async () => {
     createBucket([shopKey, blogKey, readOnlyKey]),
   ]);
   for (const key of [shopKey, blogKey])
-    await createStore('docs/databases/backups.md', key.folder, key);
+    await createStore('docs/reference/databases.md', key.folder, key);
   [shop, blog] = await Promise.all([connectMember('shop-prod'), connectMember('blog-prod')]);
 });
 

@@ -57,12 +57,23 @@ export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
   await kubectl('-n', namespace, 'wait', 'pod/bucket', '--for=condition=Ready', podTimeout);
 }
 
+export function getEndpoint({ id }: BucketKey): string {
+  return `http://${id}.${namespace}.svc`;
+}
+
+/** Runs the guide's command that gives the store of a team's entry its key. */
+export async function saveKey(target: string, { id }: BucketKey): Promise<void> {
+  const replace = { '-n shop': `-n ${target}`, YOUR_KEY_ID: id, YOUR_SECRET_KEY: `${id}-secret` };
+  await runDocumented('docs/databases/backups.md', 'create secret', { replace });
+}
+
 /** Runs the example of a document that creates a store with this key. */
-export async function createStore(document: string, target: string, { id }: BucketKey) {
+export async function createStore(document: string, target: string, key: BucketKey) {
+  const { id } = key;
   const replace = {
     'namespace=shop-prod': `namespace=${target}`,
     'namespace=shop\n': `namespace=${target}\n`,
-    'https://s3.example.com': `http://${id}.${namespace}.svc`,
+    'https://s3.example.com': getEndpoint(key),
     YOUR_KEY_ID: id,
     YOUR_SECRET_KEY: `${id}-secret`,
   };

@@ -1,6 +1,6 @@
 /** The platform chart with CloudNativePG and one team, which has all its default boundaries. */
 import { afterAll, beforeAll } from 'vitest';
-import { createBucket, createStore } from './bucket.ts';
+import { createBucket, getEndpoint, saveKey } from './bucket.ts';
 import { installOperator, installPlugin } from './cloudnative-pg.ts';
 import { installPlatform } from './install.ts';
 import { settings } from './settings.ts';
@@ -21,11 +21,12 @@ export function installDatabaseTeam(namespace: string, { hasBackups = false } = 
   beforeAll(async () => {
     removeOperator = await installOperator();
     const worker = { settings: { IGNORE_MISSING_METRICS: true } };
-    await installPlatform({ worker, teams: { [namespace]: team } });
-    if (!hasBackups) return;
     const key = { id: namespace, folder: namespace };
-    [removePlugin] = await Promise.all([installPlugin(), createBucket([key])]);
-    await createStore('docs/databases/backups.md', namespace, key);
+    if (hasBackups) [removePlugin] = await Promise.all([installPlugin(), createBucket([key])]);
+    const backups = { bucket: 's3://backups', endpointURL: getEndpoint(key) };
+    const entry = { ...team, ...(hasBackups && { backups }) };
+    await installPlatform({ worker, teams: { [namespace]: entry } });
+    if (hasBackups) await saveKey(namespace, key);
   });
   afterAll(async () => {
     if (settings.keep) return;

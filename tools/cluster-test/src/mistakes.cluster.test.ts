@@ -29,7 +29,7 @@ installForTeams(
 
 beforeAll(async () => {
   [removePlugin] = await Promise.all([installPlugin(), createBucket([key])]);
-  await createStore('docs/databases/backups.md', namespace, key);
+  await createStore('docs/reference/databases.md', namespace, key);
   shop = await connectMember(namespace);
 });
 

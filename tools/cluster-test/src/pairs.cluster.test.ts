@@ -32,7 +32,7 @@ afterAll(async () => {
 installForTeams([namespace]);
 beforeAll(async () => {
   [removePlugin] = await Promise.all([installPlugin(), createBucket([key])]);
-  await createStore('docs/databases/backups.md', namespace, key);
+  await createStore('docs/reference/databases.md', namespace, key);
   windlass = await connectMember(namespace);
 });
 

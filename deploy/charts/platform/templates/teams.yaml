@@ -16,6 +16,9 @@ metadata:
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     windlass.dev/hosts: {{ default list $entry.hosts | toJson | quote }}
     windlass.dev/waived-boundaries: {{ join "," $waived | quote }}
+    {{- if $entry.backups }}
+    windlass.dev/backup-store: windlass-backups
+    {{- end }}
     {{- with $entry.previews }}
     windlass.dev/preview-hours: {{ default 72 .hours | quote }}
     {{- end }}
