@@ -47,6 +47,20 @@ beforeAll(async () => {
 
 afterAll(() => ada.pipe(readShop(), 'delete', '-f', '-', '--delete-data', '--yes', ...inNamespace));
 
+// Without the wait, this only fails where NetworkPolicies are enforced late, as by kube-router.
+it('lets a release connect at its first attempt', async () => {
+  const connect =
+    'new (require("pg").Client)(process.env.URL).connect().then(() => process.exit())';
+  const applyVersion = (version: number) => {
+    const env = [{ name: 'URL', database: { name: 'orders', key: 'url' } }];
+    const release = { command: ['node', '-e', connect, String(version)] };
+    const fields = { image: shopImage, command: ['sleep', 'infinity'], env, release };
+    return apply(JSON.stringify({ deployment: 'forge', replicas: 0, ...fields }));
+  };
+  for (const version of [1, 2, 3, 4]) await applyVersion(version);
+  await ada.succeed('delete', 'forge', '--yes', ...inNamespace);
+});
+
 it('names the halted database, and who has halted it', async () => {
   await ada.succeed('db', 'halt', 'orders', ...inNamespace);
   await expect
@@ -66,6 +80,7 @@ it('explains a job that has failed during the halt', async () => {
   await expect
     .poll(readStatus, slowly)
     .toContain('The job nightly failed, and its database orders has been down');
+  expect(await why('worker')).toContain('waited in vain for a connection to the database orders');
 });
 
 it('keeps the version despite --rollback-on-failure, because the database is at fault', async () => {
