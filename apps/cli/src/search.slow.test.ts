@@ -134,6 +134,7 @@ beforeAll(async () => {
     queryOnce(
       database.url,
       `UPDATE deployments SET health_since = health_since - interval '${minutes} minutes',
+                              rollout_since = rollout_since - interval '${minutes} minutes',
                               down_since = down_since - interval '${minutes} minutes'
         WHERE identifier = '${name}.${namespace}'`,
     );

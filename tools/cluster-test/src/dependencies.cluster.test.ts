@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { installApplicationTeam, shopImage } from './application-team.test-support.ts';
+import { kubectl } from './cluster.ts';
 import { root } from './settings.ts';
 import { connectAccount, type Windlass } from './windlass.ts';
 
@@ -61,8 +62,25 @@ it('lets a release connect at its first attempt', async () => {
   await ada.succeed('delete', 'forge', '--yes', ...inNamespace);
 });
 
-it('names the halted database, and who has halted it', async () => {
+it('reports web within 30 s after a halt has cost it all its ready pods', async () => {
+  await expect.poll(() => why('web'), slowly).toContain('Healthy for');
   await ada.succeed('db', 'halt', 'orders', ...inNamespace);
+  const readReadyReplicas = () =>
+    kubectl(
+      ...inNamespace,
+      'get',
+      'deployment',
+      'web',
+      '--output=jsonpath={.status.readyReplicas}',
+    );
+  await expect.poll(readReadyReplicas, { ...slowly, interval: 1_000 }).toBe('');
+  await expect
+    .poll(readStatus, { timeout: 30_000, interval: 2_000 })
+    .toMatch(/!! deployment web\b/);
+  expect(await readStatus()).not.toContain('rolling out');
+});
+
+it('names the halted database, and who has halted it', async () => {
   await expect
     .poll(() => why('web'), slowly)
     .toMatch(

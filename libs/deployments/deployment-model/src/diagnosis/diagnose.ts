@@ -100,6 +100,13 @@ function countFirstRevisions(candidates: readonly DeploymentFacts[], nowMs: numb
   return { total: all.length, failed, releasing, pending: all.length - failed - releasing };
 }
 
+/** Whether some of its pods are not ready, or have just restarted, although nothing has changed. */
+function isUnstable({ deployment }: DeploymentFacts): boolean {
+  return (
+    deployment?.rolloutSince === null && getShownHealth(deployment) === ShownHealth.Progressing
+  );
+}
+
 /** The summary line and the tile for deployments in the overview. */
 export function summarizeDeployments(
   byHealth: Readonly<Partial<Record<ShownHealth, number>>>,
@@ -109,11 +116,15 @@ export function summarizeDeployments(
   const releasing = candidates.filter((each) => isReleasing(each, nowMs));
   const first = countFirstRevisions(candidates, nowMs);
   const total = Object.values(byHealth).reduce((sum, count) => sum + count, first.total);
+  const progressing = byHealth.Progressing ?? 0;
+  // The candidates also include deployments whose health is shown as Unknown.
+  const unstable = Math.min(progressing, candidates.filter(isUnstable).length);
   const counts = {
     degraded: (byHealth.Degraded ?? 0) + first.failed,
     missing: byHealth.Missing ?? 0,
+    unstable,
     releasing: releasing.length,
-    rolling: (byHealth.Progressing ?? 0) + first.pending,
+    rolling: progressing - unstable + first.pending,
     paused: byHealth.Suspended ?? 0,
     deleting: byHealth.Deleting ?? 0,
     stopped: byHealth.Stopped ?? 0,
@@ -129,6 +140,7 @@ export function summarizeDeployments(
       [byHealth.Healthy ?? 0, 'healthy', 'healthy'],
       [counts.degraded, 'critical', 'degraded'],
       [counts.missing, 'critical', 'missing'],
+      [counts.unstable, 'progress', 'unstable'],
       [counts.rolling + first.releasing, 'progress', 'rolling out'],
       [counts.deleting, 'progress', 'deleting'],
       [counts.paused, 'quiet', 'paused'],
@@ -298,7 +310,8 @@ function explainLastKnownHealth(
 
 function explainFailure(observed: Observed, context: Context): Explanation {
   const { revisions, exitCode, nowMs } = context;
-  const { health, healthSince, healthReason, healthMessage, readyReplicas, downSince } = observed;
+  const { healthSince, healthReason, healthMessage, readyReplicas, downSince } = observed;
+  const health = getShownHealth(observed);
   const { next, hasWorked = false, ...cause } = findCause(observed, revisions, nowMs);
   const [age, downAge] = [healthSince, downSince ?? healthSince].map((at) =>
     formatSince(at, nowMs),

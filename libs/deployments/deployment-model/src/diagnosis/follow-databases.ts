@@ -109,7 +109,7 @@ function findPodFailure(found: Diagnosis, details: DeploymentDetails): Failure |
   const { deployment, unhealthySince } = details;
   if (deployment === null || deployment.unreadSince !== null) return null;
   const { health, healthReason, healthFacts, healthSince, downSince } = deployment;
-  // Lost pods only count as a problem after a while, but their owner asks sooner.
+  // During a rollout, lost pods only count as a problem after a while, but their owner asks sooner.
   const hasLostPods = downSince !== null && !normalProgressReasons.has(healthReason);
   if (health === 'Healthy' || (found.severity === 'none' && !hasLostPods)) return null;
   const hasCrashed = isCrash(healthReason) && healthReason !== 'OOMKilled';

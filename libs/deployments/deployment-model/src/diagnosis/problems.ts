@@ -30,6 +30,8 @@ export type DeploymentFacts = {
     readonly healthSince: Date;
     /** Since when it has no ready pod, although it should. Null during its first rollout. */
     readonly downSince: Date | null;
+    /** When the first change since it was last healthy was observed. Ignore it while it is healthy. */
+    readonly rolloutSince: Date | null;
     readonly replicas: number;
     readonly readyReplicas: number;
     readonly jobs: readonly CronJobStatus[];
@@ -99,14 +101,16 @@ export function getHealthSeverity(facts: DeploymentFacts, nowMs: number): Severi
 
 /**
  * Whatever the reason, a deployment that has lost all its pods is down. A rollout may cause that for
- * a short time, but it doesn't end an outage that began under another health.
+ * a short time, but it doesn't end an outage that began before it, or under another health.
  */
 function isOutage(
-  { downSince, healthSince }: NonNullable<DeploymentFacts['deployment']>,
+  { downSince, rolloutSince, healthSince }: NonNullable<DeploymentFacts['deployment']>,
   nowMs: number,
 ): boolean {
   if (downSince === null) return false;
-  return downSince < healthSince || nowMs - downSince.getTime() >= problemThresholds.pendingMs;
+  const beganInRollout =
+    rolloutSince !== null && downSince >= rolloutSince && downSince >= healthSince;
+  return !beganInRollout || nowMs - downSince.getTime() >= problemThresholds.pendingMs;
 }
 
 type ChangeProblem = {

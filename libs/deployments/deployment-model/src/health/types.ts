@@ -75,16 +75,25 @@ export const healthReasons = {
 
 export const stoppedMessage = 'Scaled to 0 replicas, so the rollout was not verified';
 
-/** Healthy pods aren't enough if another object has drifted. And no pods prove nothing. */
+/**
+ * Healthy pods aren't enough if another object has drifted. And no pods prove nothing. Only a
+ * rollout gets a grace period after it has lost all its ready pods.
+ */
 export function getShownHealth({
   health,
   replicas,
   drift = [],
+  downSince = null,
+  rolloutSince = null,
 }: {
   readonly health: Health;
   readonly replicas: number;
   readonly drift?: readonly unknown[];
+  readonly downSince?: Date | null;
+  readonly rolloutSince?: Date | null;
 }): ShownHealth {
+  const isDownWithoutChange = downSince !== null && rolloutSince === null;
+  if (health === Health.Progressing && isDownWithoutChange) return Health.Degraded;
   if (health !== Health.Healthy) return health;
   if (drift.length > 0) return Health.Degraded;
   return replicas === 0 ? ShownHealth.Stopped : health;

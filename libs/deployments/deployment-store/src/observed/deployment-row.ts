@@ -2,6 +2,7 @@
  * The columns of the `deployments` table, and the SQL that records an observed or absent object.
  */
 import { raw, type Sql, sql } from '@windlass/postgres/sql';
+import { isDownWithoutChange } from '../requests/deployment-record.ts';
 
 /** The columns that users see. If none of them changes, there is no activity to report. */
 const shownColumns = [
@@ -51,6 +52,9 @@ export const listReadingColumns = (prefix: '' | 'i.' | 'excluded.' = ''): Sql =>
  */
 export const holderColumns = sql`user_id, first_revision, tombstone, shown_txid, recheck_at, last_node`;
 
+/** Kubernetes raises the generation for every change: by a revision, kubectl or an autoscaler. */
+const hasChanged = sql`(d.uid, d.generation) <> (excluded.uid, excluded.generation)`;
+
 /**
  * The conflict clause of INSERT INTO deployments AS d (readingColumns, holderColumns).
  *
@@ -59,6 +63,7 @@ export const holderColumns = sql`user_id, first_revision, tombstone, shown_txid,
  * revision's first observation once a later one differs. An unsettled health can change over time,
  * so it is updated even without a newer resource version. `down_since` starts when the last ready pod
  * is lost, when it is scaled up from 0, or if an adopted deployment has none after a complete rollout.
+ * `rollout_since` starts with the first change after the deployment was healthy.
  */
 export const writeNewer = sql`
   ON CONFLICT (identifier) DO UPDATE
@@ -80,6 +85,9 @@ export const writeNewer = sql`
            WHEN excluded.ready_replicas > 0 OR excluded.replicas = 0 OR d.request_id <> excluded.request_id THEN NULL
            WHEN d.ready_replicas > 0 OR d.replicas = 0 OR d.conditions @> '[{"reason": "NewReplicaSetAvailable"}]'
            THEN coalesce(d.down_since, now()) ELSE d.down_since END,
+         rollout_since = CASE
+           WHEN d.health = 'Healthy' THEN CASE WHEN ${hasChanged} THEN now() END
+           WHEN ${hasChanged} THEN coalesce(d.rollout_since, now()) ELSE d.rollout_since END,
          shown_txid = CASE
            WHEN d.tombstone AND excluded.tombstone THEN d.shown_txid
            WHEN d.tombstone <> excluded.tombstone
@@ -100,6 +108,6 @@ const hasOnlyDrifted = sql`w.health = 'Healthy' AND w.drift <> '[]'`;
 
 /** SQL: the data of the event `deployment.changed`, for the row `w`. */
 export const changedData = sql`jsonb_build_object(
-  'health', CASE WHEN ${hasOnlyDrifted} THEN 'Degraded' ELSE w.health END,
+  'health', CASE WHEN ${hasOnlyDrifted} OR ${isDownWithoutChange('w')} THEN 'Degraded' ELSE w.health END,
   'reason', CASE WHEN ${hasOnlyDrifted} THEN w.drift -> 0 ->> 'reason' ELSE w.health_reason END,
   'revision', w.revision, 'replicas', w.replicas, 'readyReplicas', w.ready_replicas)`;

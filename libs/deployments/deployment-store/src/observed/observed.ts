@@ -10,6 +10,7 @@ export type ObservedDeployment = Omit<
   | 'drift'
   | 'scaledAt'
   | 'downSince'
+  | 'rolloutSince'
   | 'failedRevision'
   | 'healthSince'
   | 'jobs'

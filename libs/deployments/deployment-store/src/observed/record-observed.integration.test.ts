@@ -1,8 +1,10 @@
 import { required, seededRandom } from '@windlass/base';
+import type { Health } from '@windlass/deployment-model';
 import { readInstallation } from '@windlass/postgres';
 import { bob, everything } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DeploymentRecord } from '../requests/requests.ts';
+import { createDeploymentStores } from '../stores.ts';
 import {
   accept,
   change,
@@ -58,6 +60,7 @@ describe('recordObserved', () => {
       failedRevision: null,
       scaledAt: time,
       downSince: null,
+      rolloutSince: time,
       healthFacts: {},
       drift: [],
       warnings: [],
@@ -84,6 +87,43 @@ describe('recordObserved', () => {
     expect((await record({ replicas: 0 })).downSince).toBeNull();
     expect((await record({})).downSince).not.toBeNull();
     expect((await record({ readyReplicas: 1 })).downSince).toBeNull();
+  });
+
+  it('tells a rollout from pods that are lost without a change', async () => {
+    await created('unready');
+    const { status } = createDeploymentStores(db.postgres);
+    let version = 0;
+    const record = async (health: Health, generation: number) => {
+      const readyReplicas = health === 'Healthy' ? 1 : 0;
+      await db.store.recordObserved(
+        observing('unready', ++version, { health, generation, readyReplicas }),
+      );
+      return required(await db.store.getDeployment(everything, 'unready'), 'the deployment');
+    };
+    const countDegraded = async () =>
+      (await status.countDeployments(everything)).byHealth.Degraded ?? 0;
+    const isRollingOut = async () => {
+      const revisions = await status.listRecentRevisions(everything, 600_000, 100);
+      return revisions.find(({ identifier }) => identifier === 'unready')?.isRollingOut;
+    };
+    const others = await countDegraded();
+    await record('Progressing', 1);
+    expect(await isRollingOut()).toBe(true);
+    await record('Healthy', 1);
+
+    expect((await record('Progressing', 1)).rolloutSince).toBeNull();
+    expect(await isRollingOut()).toBe(false);
+    expect(await countDegraded()).toBe(others + 1);
+    expect((await listActivity('unready')).at(-1)).toMatchObject({ data: { health: 'Degraded' } });
+
+    expect((await record('Progressing', 2)).rolloutSince).not.toBeNull();
+    await db.rows(`UPDATE deployments SET rollout_since = 'epoch' WHERE identifier = 'unready'`);
+    expect((await record('Progressing', 3)).rolloutSince).toEqual(new Date(0));
+
+    await record('Healthy', 3);
+    const recreated = await record('Progressing', 4);
+    expect(recreated.rolloutSince).toEqual(required(recreated.downSince, 'the outage'));
+    expect(await countDegraded()).toBe(others);
   });
 
   it('keeps the health timestamp until the health changes or the name is reused', async () => {

@@ -153,6 +153,7 @@ WITH input AS MATERIALIZED (
   ${writeNewer}
   RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.ready_replicas, d.health, d.health_reason,
             d.revision, d.image, d.running, d.pod_hash, (d.running_before_edits <> d.running) IS TRUE AS edited,
+            d.down_since, d.rollout_since,
             d.drift, d.running_before_edits, d.outside_changes, d.shown_txid = pg_current_xact_id() AS shown
 ), ${recordWorkingSpecs}, announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)

@@ -15,6 +15,7 @@ import {
   fromJson,
   type Model,
   oneOf,
+  raw,
   type Sql,
   sql,
 } from '@windlass/postgres/sql';
@@ -70,15 +71,22 @@ export const deploymentColumns = sql`
   d.health_facts AS "healthFacts",
   d.health_version::text AS "healthVersion", d.conditions, d.labels, d.drift, d.scaled_at AS "scaledAt",
   d.outside_changes AS "outsideChanges", d.created_at AS "createdAt", d.synced_at AS "syncedAt",
-  d.down_since AS "downSince", d.last_node AS "lastNode", d.warnings,
+  d.down_since AS "downSince", d.rollout_since AS "rolloutSince", d.last_node AS "lastNode", d.warnings,
   d.health_since AS "healthSince", ${deploymentsUnreadSince} AS "unreadSince",
   ${selectLive(sql`created_by`)} AS "changedBy", ${selectLive(sql`created_at`)} AS "changedAt",
   CASE WHEN newest.status = 'FAILURE' THEN newest.revision::int END AS "failedRevision",
   ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.cron_job_results AS "cronJobResults"`;
 
+/** SQL on a row of deployments: it has lost all its ready pods, and no rollout explains that. */
+export const isDownWithoutChange = (row: 'd' | 'w'): Sql =>
+  raw(
+    `(${row}.health = 'Progressing' AND ${row}.down_since IS NOT NULL AND ${row}.rollout_since IS NULL)`,
+  );
+
 /** SQL on deployments as d: the health that users see, as in `getShownHealth`. */
 export const shownHealth = sql`
   CASE WHEN ${deploymentsUnreadSince} IS NOT NULL THEN 'Unknown'
+       WHEN ${isDownWithoutChange('d')} THEN 'Degraded'
        WHEN d.health = 'Healthy' AND d.drift <> '[]' THEN 'Degraded'
        WHEN d.health = 'Healthy' AND d.replicas = 0 THEN 'Stopped'
        ELSE d.health END`;

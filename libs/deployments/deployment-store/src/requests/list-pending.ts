@@ -117,6 +117,7 @@ function toRecord(row: Omit<Row, 'position'>): DeploymentRecord {
     ...known,
     ...explainHealth(row),
     failedRevision: row.health === 'Degraded' ? revision : null,
+    rolloutSince: row.createdAt,
     scaledAt: row.createdAt,
     syncedAt: row.healthSince,
   };

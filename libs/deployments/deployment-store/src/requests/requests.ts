@@ -88,6 +88,8 @@ export type DeploymentRecord = {
   readonly scaledAt: Date;
   /** Since when it has no ready pod, although it should. Null during its first rollout. */
   readonly downSince: Date | null;
+  /** When the first change since it was last healthy was observed. Ignore it while it is healthy. */
+  readonly rolloutSince: Date | null;
   /** Problems of its other objects, as they were last checked. */
   readonly drift: readonly Drift[];
   readonly warnings: readonly Warning[];

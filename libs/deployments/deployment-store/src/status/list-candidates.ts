@@ -43,7 +43,7 @@ export async function listCandidates(
            q.identifier, q.namespace, q.type, q.status, q.dead_lettered AS "deadLettered",
            q.updated_at AS "updatedAt",
            d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
-           d.down_since AS "downSince",
+           d.down_since AS "downSince", d.rollout_since AS "rolloutSince",
            d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
            o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
            coalesce(d.cron_job_results, '[]') AS jobs, d.drift, d.warnings, l.id AS "deadLetter"

@@ -112,7 +112,8 @@ export async function listRecentRevisions(
     SELECT ${listedRevisionColumns},
            EXISTS (SELECT FROM deployments d
                     WHERE d.identifier = r.identifier AND d.revision = r.revision
-                      AND d.health = 'Progressing' AND NOT d.tombstone) AS rolling_out
+                      AND d.health = 'Progressing' AND d.rollout_since IS NOT NULL
+                      AND NOT d.tombstone) AS rolling_out
       FROM (SELECT r.* FROM ${recent} ORDER BY r.created_at DESC LIMIT (SELECT ${limit}::int)) r
      ORDER BY r.created_at DESC, r.revision DESC`;
   const rows = dropOverflow<Row>(await hotPath.$queryRaw<Row[]>(limitBytes(newest)));

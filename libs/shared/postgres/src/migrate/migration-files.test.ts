@@ -14,6 +14,8 @@ const frozenChecksums = {
   '20270105041000_health_facts': '5037a399bd1c26a5882d19b5a9118d8092b2a3c6ac2d6aa7a060591d08903f41',
   '20270105081500_preview_opener':
     '0680a2eaf4da55a390ed29a6dca1415eabb09adfb88231213dd60716998e3265',
+  '20270105130100_rollout_since':
+    '4fd775e8555a827adf806a6092c0634939c4a680d988eacf3e43aca1a605ede4',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {
