@@ -67,6 +67,18 @@ describe.concurrent('windlass', () => {
     expect(await failing('run tool ls -n x')).toMatch(/^125 .*put -- before/);
     expect(await failing('run tool -- exit 3 -n x')).toMatch(/^3 KWOK.*exited with code 3/s);
     expect(await windlass('get runs tool')).toMatch(/tool-run-\w+ +run +failed +admin/);
+
+    const startContainer = async (line: string) => {
+      const name = (await windlass(`run tool -o name ${line}`)).trim();
+      const container = await kubectl(`get job ${name} -o jsonpath={..containers[0]}`);
+      const { command, args } = JSON.parse(container);
+      return { command, args };
+    };
+    expect(await startContainer('-- a b')).toEqual({ args: ['a', 'b'] });
+    expect(await startContainer('--entrypoint=a -- b')).toEqual({ command: ['a'], args: ['b'] });
+    expect(await startContainer('--entrypoint=a')).toEqual({ command: ['a'] });
+    expect(await startContainer('--entrypoint= -- a b')).toEqual({ command: ['a', 'b'] });
+    expect(await failing('run tool --entrypoint=')).toMatch(/^125 .*specify either/);
   });
 
   // A crash loop takes 30 s to count as degraded. The other tests run in the meantime.

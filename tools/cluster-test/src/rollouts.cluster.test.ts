@@ -140,6 +140,10 @@ it.concurrent("pulls with a secret, and runs the image's ENTRYPOINT with args", 
     release: { args: ['migrate'] },
   });
   expect(output).toMatch(/^0 .*entrypoint migrate/s);
+
+  const run = (...args: string[]) => windlass.succeed('run', 'private', ...inShop, ...args);
+  expect(await run('--', 'report')).toBe('entrypoint report\n');
+  expect(await run('--entrypoint=/bin/echo', '--', 'report')).toBe('report\n');
 });
 
 it.concurrent('keeps a file through a deployment, a rollback and a deletion', async () => {

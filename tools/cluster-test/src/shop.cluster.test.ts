@@ -127,7 +127,7 @@ it('returns the log and the exit code of a command', async () => {
   expect(failed).toMatchObject({ exitCode: 42, stdout: 'one\n' });
   const file = await shop.succeed('run', 'web', ...staging, '--', 'cat', '/etc/shop.toml');
   expect(file).toBe(readFileSync(join(folder.path, 'shop.toml'), 'utf8'));
-  const missing = await shop.run('run', 'web', ...staging, '--', 'bin/missing');
+  const missing = await shop.run('run', 'web', ...staging, '--entrypoint=bin/missing');
   expect(missing.exitCode).not.toBe(0);
   expect(missing.stderr).toContain('bin/missing');
 });

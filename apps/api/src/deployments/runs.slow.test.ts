@@ -58,6 +58,30 @@ describe('one-off commands', () => {
     expect((await other.call('POST', `/runs/${name}/stop`)).status).toBe(404);
   });
 
+  it("pass args to the image's entrypoint, and not to the deployment's command", async () => {
+    const app = { name: 'app', image: 'shop:1', command: ['serve'], args: ['--port=80'] };
+    const { key, start } = await prepare('entered', [app]);
+    const run = async (body: object) => {
+      const { name } = (await start(body)).body;
+      const job = await api.kube().get(jobs, { ...key, name });
+      const { command, args } = job.spec?.template?.spec?.containers[0] ?? {};
+      const { items } = (await api.call('root', 'GET', '/api/v1/audit?target=entered')).body;
+      const entry = items.find(({ detail }: { detail: string | null }) => detail?.includes(name));
+      return { command, args, audited: entry.detail.split(' as ')[0] };
+    };
+    expect(await run({ args: ['gitea', '$HOME'] })).toEqual({
+      args: ['gitea', '$$HOME'],
+      audited: 'Started gitea',
+    });
+    expect(await run({ command: ['mysql'], args: ['shop'] })).toEqual({
+      command: ['mysql'],
+      args: ['shop'],
+      audited: 'Started mysql',
+    });
+    expect(await run({ args: ['-phunter2'] })).toMatchObject({ audited: 'Started a command' });
+    expect((await start({ args: ['a'], job: 'nightly' })).status).toBe(400);
+  });
+
   it('are limited to five at once, and can be stopped', async () => {
     const { call, start } = await prepare('busy');
     const body = { command: ['sleep', '600'] };
@@ -92,6 +116,7 @@ describe('one-off commands', () => {
     ]);
     expect((await guarded.start(body)).status).toBe(202);
     const exposed = await prepare('exposed', [{ ...app, securityContext }]);
-    expect((await exposed.start(body)).body).toMatchObject({ code: 'policy-violation' });
+    for (const each of [body, { args: ['sh'] }])
+      expect((await exposed.start(each)).body).toMatchObject({ code: 'policy-violation' });
   });
 });

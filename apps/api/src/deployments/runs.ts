@@ -125,7 +125,7 @@ export async function startRun(
   await requireRoom(context, object.spec.template);
   await removeOldRuns(context, existing);
   const kube = requireKube(deps.kube);
-  const started = body.job ? `job ${body.job}` : describeProgram(body.command);
+  const started = body.job ? `job ${body.job}` : describeProgram(body.command ?? body.args);
   const detail = `Started ${started} as ${name}; ${describePodUse(object.spec.template)}`;
   const entry = { ...toEntry(context, 'run.start', detail), data: { name, job: body.job ?? null } };
   try {
@@ -148,9 +148,9 @@ export async function startRun(
   }
 }
 
-/** Only the program is audited. Arguments can contain passwords, as can a quoted command line. */
+/** Only the program is audited. Options and other arguments can contain passwords, as can a quoted command line. */
 export function describeProgram(command?: readonly string[]): string {
-  return /^[\w./-]{1,100}$/.exec(command?.[0] ?? '')?.[0] ?? 'a command';
+  return /^[\w./][\w./-]{0,99}$/.exec(command?.[0] ?? '')?.[0] ?? 'a command';
 }
 
 /**
@@ -223,7 +223,8 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   const main = containerName(names);
   // Judged as the same change of the Deployment's pod, so a run grants no more than a PATCH.
   const resources = chosen.resources && { resources: chosen.resources };
-  const fields = { ...readPod(template, main), command: chosen.command, ...resources };
+  const { command, args } = chosen;
+  const fields = { ...readPod(template, main), command, args, ...resources };
   const origins = listPodOrigins(template, live, main, declared?.image);
   await admitPod(deps, { caller, namespace, main }, toPod(fields, main), origins, template);
   const job = {
@@ -247,19 +248,31 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
 }
 
 function findCommand(spec: DeploymentSpec | undefined, body: RunBody) {
-  const { job, command, ...overrides } = body;
-  if ((job === undefined) === (command === undefined)) {
-    const message = job ? "can't be set together with job" : 'is required, unless job is set';
-    const fields = [{ field: 'command', message }];
+  const { job, command, args, ...overrides } = body;
+  const hasCommand = command !== undefined || args !== undefined;
+  if (hasCommand === (job !== undefined)) {
+    const message = job
+      ? "can't be set together with job"
+      : 'is required, unless args or job is set';
+    const fields = [{ field: args && !command ? 'args' : 'command', message }];
     throw new WindlassError('validation-failed', 'Set either a command or a job.', { fields });
   }
-  // Kubernetes would replace `$$` with `$`, and `$(NAME)` with a variable.
-  if (command)
-    return { command: command.map((word) => word.replaceAll('$', '$$$$')), ...overrides };
+  if (hasCommand) {
+    return {
+      ...(command && { command: command.map(escapeVariables) }),
+      ...(args && { args: args.map(escapeVariables) }),
+      ...overrides,
+    };
+  }
   const found = spec?.jobs?.find(({ name }) => name === job);
   if (found !== undefined) return { ...found, ...overrides };
   const names = spec?.jobs?.map(({ name }) => name).join(', ') || 'none';
   throw new WindlassError('not-found', `There is no job ${job}. The deployment's jobs: ${names}.`);
+}
+
+/** Kubernetes would replace `$$` with `$`, and `$(NAME)` with a variable. */
+function escapeVariables(word: string): string {
+  return word.replaceAll('$', '$$$$');
 }
 
 /** Lets Kubernetes delete the oldest runs. Injected sidecars only stay in the newest, for their logs. */

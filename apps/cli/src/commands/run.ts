@@ -12,6 +12,7 @@ import { defined, resolveName, withId } from './names.ts';
 
 /** `timeout` is in milliseconds. */
 export type RunOptions = {
+  readonly entrypoint?: string;
   readonly job?: string;
   readonly timeout?: number;
   readonly stop?: string;
@@ -33,8 +34,11 @@ export async function run(
   };
   if (options.stop !== undefined) return out.note(await stop(options.stop));
   const timeoutSeconds = options.timeout && Math.ceil(options.timeout / 1_000);
-  const command = words.length > 0 ? words : undefined;
-  const body = defined({ command, job: options.job, timeoutSeconds });
+  const body = defined({
+    ...toCommand(words, options.entrypoint),
+    job: options.job,
+    timeoutSeconds,
+  });
   const started = bodyOf(api.POST('/api/v1/deployments/{id}/runs', { ...withId(id), body }));
   const forget = io.onInterrupt(() =>
     started
@@ -64,6 +68,13 @@ export async function run(
   } finally {
     forget();
   }
+}
+
+/** As in `docker compose run`, an empty entrypoint removes that of the image. */
+function toCommand(words: string[], entrypoint: string | undefined) {
+  const args = words.length > 0 ? words : undefined;
+  if (entrypoint === undefined) return { args };
+  return entrypoint === '' ? { command: args } : { command: [entrypoint], args };
 }
 
 /** A command that has timed out, or was stopped or evicted, may have any exit code, even 0. */

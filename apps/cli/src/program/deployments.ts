@@ -217,10 +217,17 @@ function addRun(program: Command, run: Run): void {
   define(
     program,
     'run <name> [command...]',
-    "Run a one-off command in a new pod of a deployment\nPrints the command's log, and exits with its exit code. The command has no stdin. Ctrl+C and SIGTERM stop it. Exits with 125 if the command can't start or times out, and after any other error of Windlass.",
+    "Run a one-off command in a new pod of a deployment\nThe words after -- are passed to the image's entrypoint, if it has one. Prints the command's log, and exits with its exit code. The command has no stdin. Ctrl+C and SIGTERM stop it. Exits with 125 if the command can't start or times out, and after any other error of Windlass.",
     'run checkout -- bin/console clear-cache --all',
+    'run checkout --entrypoint sh -- -c env',
     'run worker --job nightly',
   )
+    .addOption(
+      new Option(
+        '--entrypoint <program>',
+        "replace the image's entrypoint; '' removes it",
+      ).conflicts(['job', 'stop']),
+    )
     .option('--job <name>', 'run one of the scheduled jobs now')
     .option(
       '--timeout <duration>',
@@ -229,7 +236,8 @@ function addRun(program: Command, run: Run): void {
     )
     .option('--stop <run>', 'stop this run instead of starting one')
     .action((name: string, words: string[], options: RunOptions, command: Command) => {
-      if ([words[0], options.job, options.stop].filter((each) => each !== undefined).length !== 1)
+      const firstWord = options.entrypoint || words[0];
+      if ([firstWord, options.job, options.stop].filter((each) => each !== undefined).length !== 1)
         command.error('error: specify either -- COMMAND, --job or --stop');
       // Otherwise, the command's own -n and -o would be parsed as ours.
       if (words.length > 0 && !program.args.slice(0, -words.length).includes('--'))

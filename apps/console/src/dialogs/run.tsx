@@ -17,22 +17,25 @@ export function RunDialog({ name, job: preset = '' }: DialogProps<'run'>) {
   const seen = useOnce(['run', name], (signal) => readRequest(api, name, signal));
   const [job, setJob] = useState(preset);
   const [typed, setTyped] = useState('');
+  const [typedEntrypoint, setTypedEntrypoint] = useState('');
+  const entrypoint = job ? '' : typedEntrypoint.trim();
   const jobs = seen.data?.body.spec.jobs ?? [];
   const typedWords = splitWords(typed);
   const entry = jobs.find((each) => each.name === job);
   const words = (job ? [entry?.command ?? [], entry?.args ?? []].flat() : typedWords) ?? [];
   const start = async (idempotencyKey: string) => {
     const params = { path: { id: name }, header: { 'X-Request-ID': idempotencyKey } };
-    const body = job ? { job } : { command: words };
+    const body = job ? { job } : { ...(entrypoint && { command: [entrypoint] }), args: words };
     const run = await bodyOf(api.POST('/api/v1/deployments/{id}/runs', { params, body }));
     return { text: `Started ${run.name}`, path: `/deployments/${name}?tab=logs&run=${run.name}` };
   };
   const what = job ? ['--job', job] : ['--', ...(words.length > 0 ? words : ['COMMAND'])];
+  const options = entrypoint ? ['--entrypoint', entrypoint] : [];
   return (
     <Confirm
       question={`run ${job ? `the job ${job}` : 'a command'} in ${shortName(name)}`}
       verb="Run"
-      command={['run', ...toNameArguments(name).split(' '), ...what]}
+      command={['run', ...toNameArguments(name).split(' '), ...options, ...what]}
       change={seen.data && words.length > 0 ? start : null}
     >
       {jobs.length > 0 && (
@@ -58,10 +61,21 @@ export function RunDialog({ name, job: preset = '' }: DialogProps<'run'>) {
           onChange={({ target }) => setTyped(target.value)}
         />
       )}
+      {!job && (
+        <TextInput
+          label="Entrypoint"
+          description="Optional. The program that gets these words, instead of the image's entrypoint."
+          autoCapitalize="none"
+          spellCheck={false}
+          value={typedEntrypoint}
+          onChange={({ target }) => setTypedEntrypoint(target.value)}
+        />
+      )}
       <Loaded once result={seen}>
         {({ body: { namespace } }) => (
           <PreviewBox>
             <Group gap="xs">
+              {entrypoint && <Chip>{entrypoint}</Chip>}
               {[...words.entries()].map(([place, word]) => (
                 <Chip key={place}>{word || "''"}</Chip>
               ))}

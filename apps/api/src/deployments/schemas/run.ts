@@ -14,9 +14,9 @@ import { jobCommand } from './spec.ts';
 
 export const runNameSchema = label('Name of a release, a run or a run of a job.');
 
-const { command, args: _args, ...overrides } = jobCommand('one hour', 86_400);
+const { command, args, ...overrides } = jobCommand('one hour', 86_400);
 export const runBody = Type.Object(
-  { command, job: Type.Optional(label('One of `jobs`.')), ...overrides },
+  { command, args, job: Type.Optional(label('One of `jobs`.')), ...overrides },
   { additionalProperties: false, examples: [{ command: ['bin/report', '--all'] }] },
 );
 

@@ -11206,6 +11206,8 @@ export interface operations {
                 "application/json": {
                     /** @description Replaces the main container's command and arguments. */
                     command?: string[];
+                    /** @description Arguments for `command`, or without it, for the image's ENTRYPOINT. */
+                    args?: string[];
                     /** @description One of `jobs`. */
                     job?: string;
                     resources?: components["schemas"]["KubeResourceRequirements"];
