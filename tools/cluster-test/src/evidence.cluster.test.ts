@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  const names = ['web', 'quick', 'hungry', 'first', 'written', 'copied', 'migrated'];
+  const names = ['web', 'quick', 'hungry', 'deaf', 'first', 'written', 'copied', 'migrated'];
   await Promise.all(names.map((name) => ada.run('delete', name, '--yes', ...inTeam)));
 });
 
@@ -105,6 +105,21 @@ describe('the evidence', { concurrent: true, timeout: 400_000 }, () => {
 
     expect(await read('why', 'hungry')).toMatch(/container cache .*exit code 137/);
     expect(await read('logs', 'hungry', '-p')).toBe('filling\n');
+  });
+
+  it('explains pods that never listen, after an early rollback', async ({ expect }) => {
+    expect(await apply('deaf', {})).toMatchObject({ exitCode: 0 });
+    const readinessProbe = { tcpSocket: { port: 8080 }, periodSeconds: 1 };
+    const deaf = { ...shell('echo waiting for nothing; exec sleep 3600'), readinessProbe };
+    await apply('deaf', deaf, '--no-wait');
+    await expect.poll(() => read('why', 'deaf'), slowly).toContain('connection refused');
+    await ken.succeed('rollback', 'deaf', '--yes', ...inTeam);
+    await expect.poll(() => listPods('deaf'), slowly).toHaveLength(1);
+
+    const why = await read('why', 'deaf');
+    expect(why).toMatch(/was degraded.*running but not ready.*connection refused/s);
+    const revision = /--revision (\d+)/.exec(why)?.[1] ?? '';
+    expect(await read('logs', 'deaf', '--revision', revision)).toBe('waiting for nothing\n');
   });
 
   // The shell computes the message, so that it isn't in the spec.

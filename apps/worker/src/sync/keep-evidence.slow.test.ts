@@ -62,3 +62,17 @@ it('saves a crash before its pods go, and only the cause once logs are turned of
   await eventually(async () => (await fixture.requests.findCrashLog(scope, 'kept')) === null);
   expect(await crashAndStop('off')).toMatchObject({ exitCode: 1, hasLog: false });
 });
+
+it('saves why pods were not ready before a rollback, even in their grace period', async () => {
+  startWorker(readPatiently);
+  await fixture.finished(await fixture.create('early'));
+  await waitForRow('early', ({ health }) => health === 'Healthy');
+  const nodeSelector = { disk: 'none' };
+  await fixture.finished(
+    await fixture.change('early', 'UPDATE', (spec) => ({ ...spec, nodeSelector })),
+  );
+  await waitForRow('early', ({ healthReason }) => healthReason === 'Unschedulable');
+  await fixture.finished(await fixture.change('early', 'ROLLBACK'));
+  const { items } = await fixture.requests.listRevisions(scope, 'early', { limit: 2, after: null });
+  expect(items[1]?.degraded).toMatchObject({ reason: 'Unschedulable', hasLog: false });
+});

@@ -82,14 +82,15 @@ function mayRemoveFailingPods({ operation, spec, applied }: LeasedRevision, live
 
 async function saveOutgoing(
   deps: Deps,
-  target: Target,
+  lease: LeasedRevision,
   live: Deployment,
   signal: AbortSignal,
 ): Promise<void> {
   const { input } = await readRollout(deps.kube, live, signal);
-  const evidence = findEvidence(input, assessOutgoingPods(input, Date.now()));
+  const isRollback = lease.operation === 'ROLLBACK';
+  const evidence = findEvidence(input, assessOutgoingPods(input, Date.now(), { isRollback }));
   if (evidence === null) return;
-  const due = await saveCause(deps, target, evidence);
+  const due = await saveCause(deps, lease, evidence);
   if (due !== null) await saveLog(deps, due);
 }
 

@@ -27,8 +27,9 @@ function createRollout(pods: string, state = ''): RolloutInput {
   };
 }
 
-const find = (input: RolloutInput, assess = assessRollout) =>
-  findEvidence(input, assess(input, nowMs));
+const find = (input: RolloutInput) => findEvidence(input, assessRollout(input, nowMs));
+const findOutgoing = (input: RolloutInput, { isRollback = false, atMs = nowMs } = {}) =>
+  findEvidence(input, assessOutgoingPods(input, atMs, { isRollback }));
 
 it.each([
   [`web ${crashLoop}`, 3, { container: 'web', previous: true }],
@@ -43,13 +44,43 @@ it.each([
 
 it("doesn't blame a rollout for the crashes of old pods", () => {
   const input = createRollout(`pod a of=old\ncontainer a web ${crashLoop}\npod b of=new`);
-  expect([find(input), find(input, assessOutgoingPods)]).toEqual([null, null]);
+  expect([find(input), findOutgoing(input)]).toEqual([null, null]);
 });
 
 it.each(['', 'paused', 'generation=2'])('counts a first exit once the pods go: %j', (state) => {
   const input = createRollout('pod a of=new created=55\ncontainer a web terminated=Error/1', state);
   expect(find(input)).toBeNull();
-  expect(find(input, assessOutgoingPods)).toMatchObject({ revision: 2, cause: { exitCode: 1 } });
+  expect(findOutgoing(input)).toMatchObject({ revision: 2, cause: { exitCode: 1 } });
+});
+
+const neverListens = `pod a of=new
+container a web running started=50
+event a Unhealthy at=55 :: Readiness probe failed: connection refused`;
+
+it.each([
+  ['a rollback', { isRollback: true }, 'Starting'],
+  ['any change after a minute', { atMs: nowMs + 60_000 }, 'NotReady'],
+])('has the cause and the log of a pod that never listens, before %s', (_name, options, reason) => {
+  expect(findOutgoing(createRollout(neverListens), options)).toMatchObject({
+    revision: 2,
+    cause: { reason, message: expect.stringContaining('connection refused'), exitCode: null },
+    run: { pod: 'a', container: 'web', previous: false, exit: null },
+  });
+});
+
+it("doesn't blame a starting pod that a quick second change replaces", () => {
+  expect(findOutgoing(createRollout(neverListens))).toBeNull();
+});
+
+it.each([
+  ['pod a of=new created=55\ncontainer a web waiting=ErrImagePull', 'ErrImagePull'],
+  ['pod a of=new phase=Failed reason=Evicted', undefined],
+  [
+    'pod a of=new\npod-condition a Ready=True\ncontainer a web running ready started=58 probes=liveness',
+    undefined,
+  ],
+])('before a rollback, only blames pods that are still trying to get ready: %j', (pods, reason) => {
+  expect(findOutgoing(createRollout(pods), { isRollback: true })?.cause.reason).toBe(reason);
 });
 
 it('keeps the termination message out of the health', () => {

@@ -27,6 +27,7 @@
 import { formatCount } from '@windlass/base';
 import {
   type Deployment,
+  findPodCondition,
   isTerminated,
   type KubeEvent,
   type ObjectCondition,
@@ -74,15 +75,25 @@ export function assessRollout(input: RolloutInput, nowMs: number): RolloutHealth
 }
 
 /**
- * The last health of pods that are about to be replaced. They get no further chance, so a crash
- * counts as Degraded even in its grace period, or while the rollout is paused.
+ * The last health of pods that are about to be replaced. They get no further chance, so a failure
+ * counts as Degraded even in its grace period, or while the rollout is paused. A pod that is still
+ * starting has only failed if it is rolled back, because other changes can follow each other quickly.
  */
-export function assessOutgoingPods(input: RolloutInput, nowMs: number): RolloutHealth {
+export function assessOutgoingPods(
+  input: RolloutInput,
+  nowMs: number,
+  { isRollback }: { readonly isRollback: boolean },
+): RolloutHealth {
   if (input.deployment === null) return missing;
   const { pods } = findNewestPods(input.deployment, input);
-  const problem = findWorstPodProblem(pods, input.events, nowMs);
-  const hasCrashed = problem !== null && isCrash(problem.reason);
-  return hasCrashed ? toHealth(problem, true, nowMs) : assessRollout(input, nowMs);
+  const worst = findWorstPodProblem(pods, input.events, nowMs);
+  if (worst !== null && isCrash(worst.reason)) return toHealth(worst, true, nowMs);
+  const unready = pods.filter(
+    (pod) => !isTerminated(pod) && findPodCondition(pod, 'Ready')?.status !== 'True',
+  );
+  const problem = findWorstPodProblem(unready, input.events, nowMs);
+  const hasFailed = problem !== null && (isRollback || problem.reason === 'NotReady');
+  return hasFailed ? toHealth(problem, true, nowMs) : assessRollout(input, nowMs);
 }
 
 /** The health of a Deployment whose replicas are not all new and available. */
