@@ -40,6 +40,7 @@ import { createSlots } from './common/http/slots.ts';
 import { createWaitSlots } from './common/use-cases/wait-slots.ts';
 import type { ApiSettings } from './config.ts';
 import {
+  readLockWaits,
   readObjectOwners,
   readOutages,
   readRestoreOptions,
@@ -367,6 +368,7 @@ function buildOverviewReader(
       requests,
       kube,
       readRestoreOptions: readRestoreOptions.bind(null, databases, kube),
+      readLockWaits: (scope, references) => readLockWaits(databases, scope, references, nowMs()),
     }),
     databases: createDatabaseReports(databases, kube, nowMs, readDependants.bind(null, outages)),
     recovery: { ...recovery, installation },

@@ -5,6 +5,7 @@ import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { installApplicationTeam, shopImage } from './application-team.test-support.ts';
 import { kubectl } from './cluster.ts';
+import { query } from './database-objects.ts';
 import { root } from './settings.ts';
 import { connectAccount, type Windlass } from './windlass.ts';
 
@@ -60,6 +61,27 @@ it('lets a release connect at its first attempt', async () => {
   };
   for (const version of [1, 2, 3, 4]) await applyVersion(version);
   await ada.succeed('delete', 'forge', '--yes', ...inNamespace);
+});
+
+it("mentions the waits for a table's lock, until it is released", async () => {
+  const orders = `orders.${namespace}`;
+  // One session holds the lock, and the other waits for it.
+  const hold = () => query(orders, 'LOCK TABLE reports; SELECT pg_sleep(600)').catch(String);
+  const sessions = [hold(), hold()];
+  try {
+    await expect
+      .poll(() => why('web'), slowly)
+      .toMatch(
+        /Healthy for.*Its database orders had queries waiting for locks.*why database\/orders/s,
+      );
+  } finally {
+    await query(
+      orders,
+      "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE 'LOCK TABLE%'",
+    );
+    await Promise.all(sessions);
+  }
+  await expect.poll(() => why('web'), slowly).not.toContain('waiting for locks');
 });
 
 it('reports web within 30 s after a halt has cost it all its ready pods', async () => {

@@ -7,10 +7,10 @@ import {
   Operator,
   possibleResourceNames,
 } from '@windlass/database-model';
-import { findOutage } from '@windlass/database-model/diagnosis';
+import { findLockWaits, findOutage } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import type { RestoreOptions } from '@windlass/deployment-model/diagnosis';
-import { type Outage, problemThresholds } from '@windlass/diagnosis';
+import { type LockWaits, type Outage, problemThresholds } from '@windlass/diagnosis';
 import type { KubeClient } from '@windlass/kube';
 import type { Scope, Transaction } from '@windlass/postgres';
 import { readDetail } from '../common/use-cases/reports.ts';
@@ -69,6 +69,19 @@ export async function readOutages(
     for (const reference of found.references) outages.set(reference, outage);
   }
   return outages;
+}
+
+/** Like `readOutages`, but lists the databases in which queries wait for locks. */
+export async function readLockWaits(
+  databases: Pick<DatabaseStore, 'readByResources'>,
+  scope: Scope,
+  references: readonly string[],
+  nowMs: number,
+): Promise<readonly LockWaits[]> {
+  const found = await readReferenced(databases, scope, references);
+  return found
+    .filter((each) => each.references.length > 0)
+    .flatMap(({ database }) => findLockWaits(database, nowMs) ?? []);
 }
 
 /** Like `readOutages`, but returns the databases. All references to one share the same object. */

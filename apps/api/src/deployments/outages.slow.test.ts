@@ -111,6 +111,27 @@ it('remembers an outage that has ended', async () => {
   expect(await why('ada', 'orders')).not.toHaveProperty('dependants');
 });
 
+it("mentions a database's waits for locks to those who see it, and only for its users", async () => {
+  const readAt = new Date().toISOString();
+  const sessions = { connections: 5, connectionsMax: 100, oldestTransactionSeconds: 90 };
+  const usage = {
+    checkedAt: readAt,
+    validMs: 3_600_000,
+    storage: '10Gi',
+    disk: null,
+    activity: { readAt, ...sessions, hasLockWaits: true },
+    exhaustedAt: null,
+    problem: null,
+  };
+  await sql(`UPDATE databases SET usage = '${JSON.stringify(usage)}'`);
+  const mentions = async (user: string, name: string) =>
+    (await why(user, name)).causes.some((cause) => cause.includes('waiting for locks'));
+  expect(await mentions('ada', 'worker')).toBe(true);
+  expect(await mentions('ada', 'unrelated')).toBe(false);
+  expect(await mentions('viewer', 'feed')).toBe(true);
+  expect(await mentions('bob', 'feed')).toBe(false);
+});
+
 it('tells a deleted database from a new one with its name', async () => {
   await sql(`UPDATE databases SET status = 'gone'`);
   await createDatabase();

@@ -4,11 +4,12 @@ import {
   adviseOnVolume,
   diagnoseDeployment,
   getSeverity,
+  listDatabaseReferences,
   selectUnhealthy,
   summarizeDeployments,
 } from '@windlass/deployment-model/diagnosis';
 import type { DeploymentRecord } from '@windlass/deployment-store';
-import { problemsShownMax } from '@windlass/diagnosis';
+import { type LockWaits, problemsShownMax } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { Pod } from '../common/cluster/schemas.ts';
 import { type Problem, readDetail, type SystemReports } from '../common/use-cases/reports.ts';
@@ -17,7 +18,13 @@ import { readDeniedMount, type Subject } from './denied-mount.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { type OutageDeps, readCauses, readWithOutages } from './outages.ts';
 
-type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions'> & OutageDeps;
+type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions'> &
+  OutageDeps & {
+    readonly readLockWaits: (
+      scope: Scope,
+      references: readonly string[],
+    ) => Promise<readonly LockWaits[]>;
+  };
 
 const changeStates = { OPEN: 'pending', SUCCESS: 'applied', FAILURE: 'failed' } as const;
 
@@ -30,11 +37,12 @@ export function createDeploymentReports(deps: Deps): SystemReports {
       const found = await findByName(deps, scope, name);
       if (found === null) return [];
       const names = found.revisions.flatMap(({ release }) => release?.databases ?? []);
-      const [{ pods, deniedMount }, restoreOptions] = await Promise.all([
+      const [{ pods, deniedMount }, restoreOptions, lockWaits] = await Promise.all([
         tryReadPods(deps, found, waitMs / 2),
         deps.readRestoreOptions(scope, names, found.request.namespace),
+        deps.readLockWaits(scope, listDatabaseReferences(found)),
       ]);
-      const diagnosis = diagnoseDeployment({ ...found, pods, restoreOptions }, nowMs());
+      const diagnosis = diagnoseDeployment({ ...found, pods, restoreOptions, lockWaits }, nowMs());
       return [adviseOnVolume(diagnosis, deniedMount)];
     },
     changes: async (scope, ageMs, limit) =>

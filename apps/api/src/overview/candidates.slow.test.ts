@@ -178,6 +178,7 @@ it('misses no deployment with a problem', async () => {
   const listed = await createDeploymentReports({
     ...deps,
     readOutages: async () => new Map(),
+    readLockWaits: async () => [],
     nowMs: () => nowMs,
   }).listProblems(scope);
   const diagnoses = all

@@ -17,6 +17,12 @@ export type Outage = Resource & {
   readonly text: string;
 };
 
+/** Blocked queries are no outage, but they can explain why a healthy deployment hangs. */
+export type LockWaits = Resource & {
+  /** Follows the database's name, such as `had queries waiting for locks 20 s ago`. */
+  readonly text: string;
+};
+
 export type Dependants = {
   readonly deployments: readonly Dependant[];
   /** False if more deployments may use the database. */

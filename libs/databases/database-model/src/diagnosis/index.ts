@@ -14,7 +14,7 @@ export {
 export { archivingGraceMs } from './backup-findings.ts';
 export { describeOperation, summarizeOperation } from './describe-operation.ts';
 export { describeLastRestore, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';
-export { type Downtime, findOutage } from './outage.ts';
+export { type Downtime, findLockWaits, findOutage } from './outage.ts';
 export { findRestoreWarning, hasScheduledTests } from './restore-findings.ts';
 export type { DatabaseFacts, Operation } from './types.ts';
 export { addUsage } from './usage-findings.ts';

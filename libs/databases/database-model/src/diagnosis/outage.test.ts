@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { walVolumeFullReason } from '../drivers/full-disk.ts';
 import { read, toUsage, unread } from '../usage/readings.test-support.ts';
 import { ago, nowMs, operation, toDatabase } from './facts.test-support.ts';
-import { type Downtime, findOutage } from './outage.ts';
+import { type Downtime, findLockWaits, findOutage } from './outage.ts';
 import type { Database, Operation } from './types.ts';
 
 const down = { health: 'unhealthy', downSince: ago(3) } as const;
@@ -48,4 +48,17 @@ it.for<[string | null, Partial<Database & Downtime>, Operation?]>([
   const database = { downSince: null, downUntil: null, ...toDatabase(fields) };
   const outage = findOutage({ database, operations: last ? [last] : [] }, nowMs);
   expect(outage && `${outage.state}: ${outage.text}`).toBe(expected);
+});
+
+it('only reports waits for locks from a current reading', () => {
+  const blocked = toUsage(nowMs, [read(1)]);
+  const activity = blocked.activity && { ...blocked.activity, hasLockWaits: false };
+  const find = (reading: Database['usage'], atMs: number) =>
+    findLockWaits(toDatabase({ usage: reading }), atMs)?.text ?? null;
+  expect(find(blocked, nowMs + 20_000)).toBe(
+    'had queries waiting for locks 20 s ago (oldest transaction: 14 min)',
+  );
+  expect(find(blocked, nowMs + blocked.validMs)).toBeNull();
+  expect(find({ ...blocked, activity }, nowMs)).toBeNull();
+  expect(find(null, nowMs)).toBeNull();
 });

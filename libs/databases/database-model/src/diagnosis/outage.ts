@@ -1,6 +1,6 @@
 /** How a database looks to its clients. Unlike a problem, an outage can be intended, as a halt is. */
 import { formatAge, shortenUserName } from '@windlass/base';
-import { formatSince, type Outage } from '@windlass/diagnosis';
+import { formatSince, type LockWaits, type Outage } from '@windlass/diagnosis';
 import { isDiskFull } from '../drivers/full-disk.ts';
 import { noStandbyReason } from '../drivers/instances.ts';
 import { operationRules } from '../operations/types/index.ts';
@@ -34,6 +34,16 @@ export function findOutage(facts: Facts, nowMs: number): Outage | null {
   const { name, namespace, resourceName } = facts.database;
   const period = findPeriod(facts, nowMs);
   return period && { name, namespace, resourceName, ...period };
+}
+
+/** Null unless a current reading shows queries that wait for locks. */
+export function findLockWaits(database: Database, nowMs: number): LockWaits | null {
+  const { activity } = getCurrentUsage(database, nowMs);
+  if (!activity?.hasLockWaits) return null;
+  const age = formatSince(new Date(activity.readAt), nowMs);
+  const oldest = formatAge(activity.oldestTransactionSeconds * 1_000);
+  const text = `had queries waiting for locks ${age} ago (oldest transaction: ${oldest})`;
+  return { name: database.name, namespace: database.namespace, text };
 }
 
 function findPeriod(facts: Facts, nowMs: number): Period | null {

@@ -32,7 +32,7 @@ import {
   showChanges,
   toSuspect,
 } from './find-cause.ts';
-import { followDatabases } from './follow-databases.ts';
+import { followDatabases, mentionLockWaits } from './follow-databases.ts';
 import { describeJob, explainCronJobProblem } from './jobs.ts';
 import {
   type DeploymentFacts,
@@ -54,7 +54,9 @@ type Explanation = Omit<Finding, 'severity' | 'state' | 'since'>;
 
 export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): Diagnosis {
   const own = removeDeadEnds(explainState(details, nowMs), details);
-  return addDataWarning(followDatabases(own, details, nowMs), details, nowMs);
+  const withOutages = followDatabases(own, details, nowMs);
+  const withLockWaits = (details.lockWaits ?? []).reduce(mentionLockWaits, withOutages);
+  return addDataWarning(withLockWaits, details, nowMs);
 }
 
 function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {

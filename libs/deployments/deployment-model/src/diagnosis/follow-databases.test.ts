@@ -215,3 +215,17 @@ it.each<[Partial<DeploymentSpec>, string[]]>([
   const details = createDetails([revision(1, 1, { spec: { ...good, ...fields } })]);
   expect(listDatabaseReferences(details)).toEqual(references);
 });
+
+it.each([
+  ['healthy pods', createDetails([worked], healthy)],
+  ['pods whose database is already the suspect', failing(10, { outage: exhausted })],
+])('mentions waits for locks, and leads to the database once: %s', (_name, details) => {
+  const lockWaits = [{ name: 'orders.shop', namespace: 'shop', text: 'had waits' }];
+  const without = diagnoseDeployment(details, nowMs);
+  const found = diagnoseDeployment({ ...details, lockWaits }, nowMs);
+  expect(found).toMatchObject({ severity: without.severity, title: without.title });
+  expect(found.causes).toEqual([...without.causes, 'Its database orders had waits']);
+  expect(found.next.filter(({ action }) => action === 'why')).toMatchObject([
+    { target: { kind: 'database', name: 'orders.shop' } },
+  ]);
+});

@@ -9,6 +9,7 @@ import {
   type Dependant,
   type Diagnosis,
   formatResource,
+  type LockWaits,
   type Outage,
 } from '@windlass/diagnosis';
 import { isCrash } from '../health/index.ts';
@@ -66,6 +67,15 @@ export function followDatabases(
   const cause = current.find(isCause) ?? outages.find(isCause);
   const explained = cause === undefined ? found : blameDatabase(cause, context);
   return current.filter((each) => each !== cause).reduce(mention, explained);
+}
+
+/** Windlass can't tell whose queries wait, so this changes neither the severity nor the suspect. */
+export function mentionLockWaits(found: Diagnosis, database: LockWaits): Diagnosis {
+  const hasStep = found.next.some(
+    ({ action, target }) => action === 'why' && target?.name === database.name,
+  );
+  const next = hasStep ? found.next : [...found.next, showDatabase(database)];
+  return addCause({ ...found, next }, `Its ${describeDatabase(database, found)}`);
 }
 
 /** Null unless the deployment uses this database. */
@@ -192,7 +202,7 @@ function hadWorkedBefore(outage: Outage, context: Context): boolean {
 function blameDatabase(outage: Outage, context: Context): Diagnosis {
   const { found, failure } = context;
   const isChangeCleared = hadWorkedBefore(outage, context);
-  const observation = `${failure.text}, and its ${describeOutage(outage, found)}`;
+  const observation = `${failure.text}, and its ${describeDatabase(outage, found)}`;
   const text =
     failure.of === 'pods'
       ? `${observation}. ${adviseOnPods(outage, shortName(found.name), isChangeCleared)}.`
@@ -228,18 +238,22 @@ function removeSuspect({ suspect, ...found }: Diagnosis): Diagnosis {
   };
 }
 
-function suggestDatabase({ name, namespace, state }: Outage): NextStep[] {
-  if (state === 'gone' || state === 'recovered') return [];
-  const target = { kind: 'database', name, namespace } as const;
-  return [{ action: 'why', label: `View database ${shortName(name)}`, target, primary: true }];
+function suggestDatabase(outage: Outage): NextStep[] {
+  if (outage.state === 'gone' || outage.state === 'recovered') return [];
+  return [{ ...showDatabase(outage), primary: true }];
 }
 
-function describeOutage(outage: Outage, { namespace }: Diagnosis): string {
-  return `database ${formatResource(outage, namespace)} ${outage.text}`;
+function showDatabase({ name, namespace }: Outage | LockWaits): NextStep {
+  const target = { kind: 'database', name, namespace } as const;
+  return { action: 'why', label: `View database ${shortName(name)}`, target };
+}
+
+function describeDatabase(database: Outage | LockWaits, { namespace }: Diagnosis): string {
+  return `database ${formatResource(database, namespace)} ${database.text}`;
 }
 
 function describeOther(outage: Outage, found: Diagnosis, failure: Failure | null): string {
-  const text = `Its ${describeOutage(outage, found)}`;
+  const text = `Its ${describeDatabase(outage, found)}`;
   if (failure === null || outage.state === 'unknown' || failure.since >= outage.since) return text;
   return failure.of === 'pods'
     ? `${text}, but ${shortName(found.name)} was not healthy before that either`

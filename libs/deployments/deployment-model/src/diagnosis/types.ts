@@ -1,4 +1,4 @@
-import type { Outage } from '@windlass/diagnosis';
+import type { LockWaits, Outage } from '@windlass/diagnosis';
 import type { DegradedCause, HealthFacts } from '../health/index.ts';
 import type { RevisionError } from '../requests/index.ts';
 import type { Adopted, DeploymentSpec, RestartCause } from '../spec/index.ts';
@@ -64,6 +64,8 @@ export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
   readonly restoreOptions?: RestoreOptions;
   /** Of the databases that the caller may see, by the keys of `listDatabaseReferences`. */
   readonly outages?: ReadonlyMap<string, Outage>;
+  /** Of the databases that it uses, and that the caller may see. Only read for `why`. */
+  readonly lockWaits?: readonly LockWaits[];
   /** When it last stopped being healthy. Only valid while it isn't. */
   readonly unhealthySince?: Date;
   /** Null if Windlass has created the Deployment. */
