@@ -110,6 +110,10 @@ rules:
   - apiGroups: [storage.kubestash.com]
     resources: [snapshots]
     verbs: [get, list]
+  # To reserve the Secrets that a store names.
+  - apiGroups: [storage.kubestash.com]
+    resources: [backupstorages]
+    verbs: [list]
   # For the credentials of databases, and for /secrets.
   - apiGroups: [""]
     resources: [secrets]

@@ -19,6 +19,7 @@ describe('an entry', () => {
       quota: { 'requests.cpu': 0.5, secrets: 10_000_000, 'services.loadbalancers': 0 },
       allowFrom: ['123', '192.0.2.0/24'],
       reservedSecrets: ['wildcard-*'],
+      unreservedSecrets: ['web-windlass-tls'],
     },
     123: { deployers: { accounts: ['ken'] }, allowFrom: ['pr'] },
     pr: { previews: { count: 2 }, hosts: ['*.pr.shop.example.com'], deployers: { users: ['ci'] } },
@@ -56,6 +57,7 @@ describe('an entry', () => {
         'windlass.dev/users': '["ada"]',
         'windlass.dev/hosts': '["*.shop.example.com"]',
         'windlass.dev/reserved-secrets': '["wildcard-*"]',
+        'windlass.dev/unreserved-secrets': '["web-windlass-tls"]',
         'windlass.dev/waived-boundaries': '',
       },
     });

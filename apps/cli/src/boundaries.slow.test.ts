@@ -93,6 +93,7 @@ describe('reserved Secrets and accounts', () => {
     });
     const labels = { 'app.kubernetes.io/managed-by': 'cloudnative-pg' };
     await send('POST', '/serviceaccounts', { metadata: { name: 'postgres', labels } });
+    await send('POST', '/secrets', { metadata: { name: 'handmade-ca', labels } });
     const annotations = { 'kubernetes.io/service-account.name': 'postgres' };
     const type = 'kubernetes.io/service-account-token';
     await send('POST', '/secrets', { metadata: { name: 'token', annotations }, type });
@@ -111,6 +112,9 @@ describe('reserved Secrets and accounts', () => {
       job: { ...reading(name), jobs: [{ name: 'a', schedule: '@daily', command: ['env'] }] },
       'future-secret': reading('wildcard-next'),
       'bucket-key': reading('windlass-backups'),
+      'helm-release': reading('sh.helm.release.v1.shop.v1'),
+      'issued-key': reading('shop-windlass-tls'),
+      'operator-key': reading('handmade-ca'),
       'future-account': { serviceAccountName: 'ci', createServiceAccount: true },
       'operator-account': { serviceAccountName: 'postgres' },
       token: reading('token'),
@@ -124,7 +128,10 @@ describe('reserved Secrets and accounts', () => {
   });
 
   it('can only be set or deleted by an admin', async () => {
-    for (const line of ['set wildcard A', 'set wildcard-next A', 'delete wildcard --yes'])
+    const writes = ['wildcard', 'wildcard-next', 'shop-windlass-tls'].map(
+      (each) => `set ${each} A`,
+    );
+    for (const line of [...writes, 'delete wildcard --yes'])
       expect(await run(`secret ${line}`, 'a')).toContain('only an admin');
     expect(await run('secret set wildcard A', 'a', 'admin')).toMatch(succeeds);
   });

@@ -22,9 +22,9 @@ global:
   streams: false
 
 # One entry for each namespace of a team, with the name of the namespace as its key. Its fields are team, readers,
-# responders, deployers, owners, hosts, backups, labels, quota, allowFrom, networkPolicy, podSecurity, reservedSecrets and
-# reservedServiceAccounts. See docs/operations/teams.md. With `previews: {count: 10, hours: 72}`, an entry is a pool
-# of namespaces for previews. See docs/operations/preview-pools.md.
+# responders, deployers, owners, hosts, backups, labels, quota, allowFrom, networkPolicy, podSecurity, reservedSecrets,
+# unreservedSecrets and reservedServiceAccounts. See docs/operations/teams.md. With `previews: {count: 10, hours: 72}`,
+# an entry is a pool of namespaces for previews. See docs/operations/preview-pools.md.
 teams: {}
 # The ResourceQuota of each namespace in `teams`. An entry's `quota` replaces single amounts, or adds others.
 teamQuota:

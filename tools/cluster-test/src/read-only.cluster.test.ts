@@ -97,6 +97,24 @@ it('neither falls back to the owner, nor takes over a foreign Secret', async () 
   await inTeam('delete', 'secret', `${resourceName}-reader`);
 });
 
+it("gives a deployer the login and ca.crt, but none of the operator's keys", async () => {
+  const mount = (suffix: string, items?: object[]) => {
+    const secret = { secretName: `${resourceName}-${suffix}`, items };
+    const volumes = [{ name: 'tls', mountPath: '/tls', secret }];
+    return applyFile([{ ...toDeployment('verified', false), volumes }]);
+  };
+  for (const suffix of ['replication', 'ca', 'server'])
+    await expect(mount(suffix)).rejects.toThrow("is reserved for a database's operator");
+  await mount('ca', [{ key: 'ca.crt', path: 'ca.crt' }]);
+  const verified = 'PGSSLMODE=verify-ca PGSSLROOTCERT=/tls/ca.crt';
+  const script = `ls /tls && ${verified} psql "$URL" -Atc "SELECT current_user"`;
+  await eventually(async () => {
+    const output = await inTeam('exec', 'deployment/verified', '--', 'sh', '-c', script);
+    expect(output.trim()).toBe('ca.crt\napp');
+  }, patiently);
+  await deployer.succeed('delete', `verified.${namespace}`, '--yes');
+});
+
 it('turns it on and uses it in one file, and keeps other roles', async () => {
   const cluster = `clusters.postgresql.cnpg.io/${resourceName}`;
   await inTeam(

@@ -47,6 +47,15 @@ describe('a database', () => {
     expect((await api.call('alice', 'GET', location ?? '')).body.type).toBe('create');
   });
 
+  // Otherwise, a pod could name the operator's Secrets before they are reserved.
+  it('is found by the login of any operator until one is chosen', async () => {
+    const { resourceName, namespace } = (await create('pat', { name: 'pending' })).body.database;
+    for (const login of [`${resourceName}-app`, `${resourceName}-auth`]) {
+      const found = await api.databases.findDatabaseBySource(login, namespace);
+      expect(found).toMatchObject({ name: 'pending', operator: null });
+    }
+  });
+
   it('is created once per request ID, and rejected with another payload', async () => {
     const headers = { 'x-request-id': 'same' };
     const first = await create('carol', { name: 'once' }, headers);

@@ -5,8 +5,13 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { formatNames, required, shortName } from '@windlass/base';
-import { parseCertificate, readReservations, toReferenced } from '@windlass/deployment-cluster';
-import { coversHost, isReservedSecret, type Warning } from '@windlass/deployment-model';
+import {
+  createClusterReader,
+  isReservedSecret,
+  parseCertificate,
+  toReferenced,
+} from '@windlass/deployment-cluster';
+import { coversHost, type Warning } from '@windlass/deployment-model';
 import type { SecretUserRestart, SecretUserStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import {
@@ -138,11 +143,11 @@ async function writeSecret(
   patch: Patch,
 ): Promise<{ readonly secret: Secret; readonly changedKeys: string[] }> {
   const kube = connect(deps, caller, key.namespace);
-  await rejectIfReserved(kube, caller, key);
   /** A further attempt is only audited if it changes other keys. */
   let auditedKeys: readonly string[] | null = null;
   for (let attempt = 1; ; attempt += 1) {
     const live = await readOwnSecret(deps, kube, key);
+    await rejectIfReserved(kube, caller, key);
     const write = await prepareWrite(deps, caller, key, live, patch);
     const { changedKeys } = write;
     // Also audited if nothing changes, because the response confirms a guessed value.
@@ -238,8 +243,8 @@ async function checkCertificate(
 /** @throws `not-found`; `conflict` while a deployment needs it */
 export async function deleteSecret(deps: SecretDeps, caller: Caller, key: Key): Promise<void> {
   const kube = connect(deps, caller, key.namespace);
-  await rejectIfReserved(kube, caller, key);
   const live = await readOwnSecret(deps, kube, key);
+  await rejectIfReserved(kube, caller, key);
   if (live === null) throw notFound(key);
   await rejectIfUsed(deps, key, null);
   const options = { preconditions: { uid: live.metadata.uid ?? '' }, deadlineMs };
@@ -258,8 +263,8 @@ function connect({ kube }: SecretDeps, { role, teams }: Caller, namespace: strin
 /** Also if the Secret doesn't exist yet: a member must not choose what an admin's tools will read. */
 async function rejectIfReserved(kube: KubeClient, caller: Caller, { namespace, name }: Key) {
   if (caller.role === 'admin') return;
-  const reservations = await fromCluster(readReservations(kube, { namespace, deadlineMs }));
-  if (!isReservedSecret(reservations, name)) return;
+  const cluster = createClusterReader(kube, { namespace, deadlineMs });
+  if (!(await fromCluster(isReservedSecret(cluster, name)))) return;
   const detail = `The Secret ${name} is reserved, so only an admin can change or delete it.`;
   throw new WindlassError('forbidden', detail);
 }

@@ -75,7 +75,7 @@ rules:
     verbs: [get, list]
   - apiGroups: [barmancloud.cnpg.io]
     resources: [objectstores]
-    verbs: [get]
+    verbs: [get, list]
   # To adopt a database with its schedule.
   - apiGroups: [postgresql.cnpg.io]
     resources: [scheduledbackups]
@@ -86,6 +86,10 @@ rules:
   - apiGroups: [storage.kubestash.com]
     resources: [snapshots]
     verbs: [get, list]
+  # To reserve the Secrets that a store names.
+  - apiGroups: [storage.kubestash.com]
+    resources: [backupstorages]
+    verbs: [list]
   # Only for /credentials. The audit trail records each read.
   - apiGroups: [""]
     resources: [secrets]

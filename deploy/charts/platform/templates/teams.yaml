@@ -25,6 +25,9 @@ metadata:
     {{- with $entry.reservedSecrets }}
     windlass.dev/reserved-secrets: {{ toJson . | quote }}
     {{- end }}
+    {{- with $entry.unreservedSecrets }}
+    windlass.dev/unreserved-secrets: {{ toJson . | quote }}
+    {{- end }}
     {{- with $entry.reservedServiceAccounts }}
     windlass.dev/reserved-service-accounts: {{ toJson . | quote }}
     {{- end }}

@@ -92,6 +92,10 @@ rules:
   - apiGroups: [storage.kubestash.com]
     resources: [snapshots]
     verbs: [get, list]
+  # To reserve the Secrets that a store names.
+  - apiGroups: [storage.kubestash.com]
+    resources: [backupstorages]
+    verbs: [list]
   # The API shows credentials to their owner. The worker deletes them with the data of a database.
   - apiGroups: [""]
     resources: [secrets]

@@ -85,6 +85,10 @@ rules:
   - apiGroups: [core.kubestash.com]
     resources: [backupsessions]
     verbs: [get, create, delete]
+  # To reserve the Secrets that a store names.
+  - apiGroups: [storage.kubestash.com]
+    resources: [backupstorages]
+    verbs: [list]
   # To delete the data of a database or deployment, if its owner requests that.
   - apiGroups: [""]
     resources: [persistentvolumeclaims, secrets]

@@ -1,7 +1,7 @@
 /** Reads databases and operations. Rows outside the scope are never found. */
 
 import { isUuid, qualifyName, required, splitIdentifier } from '@windlass/base';
-import { getDriver, possibleResourceNames } from '@windlass/database-model';
+import { findDrivers, possibleResourceNames } from '@windlass/database-model';
 import {
   isInScope,
   type Page,
@@ -110,12 +110,13 @@ export async function findDatabaseBySource(
      WHERE d.resource_name = ANY(${possibleResourceNames(objectName)}::text[]) AND d.namespace = ${namespace}`;
   const candidates = rows.map((row) => toDatabaseRecord(row));
   for (const database of candidates) {
-    if (database.operator === null) continue;
-    const driver = getDriver(database.engine, database.operator);
-    const { host, secret, urlSecret } = driver.connection(database);
-    if ([host, secret.name, urlSecret.name].includes(source)) return database;
-    if (source === driver.readOnlyLogin?.getSecrets(database.resourceName).secret.name)
-      return { ...database, isLoginOff: !database.spec.readOnlyLogin };
+    // Until the worker has chosen the operator, the names of each one count.
+    for (const driver of findDrivers(database.engine, database.operator)) {
+      const { host, secret, urlSecret } = driver.connection(database);
+      if ([host, secret.name, urlSecret.name].includes(source)) return database;
+      if (source === driver.readOnlyLogin?.getSecrets(database.resourceName).secret.name)
+        return { ...database, isLoginOff: !database.spec.readOnlyLogin };
+    }
   }
   return null;
 }

@@ -1,6 +1,7 @@
 /** The reads of the preflight check. Each is made once, and gives undefined without the permission. */
 import {
   type ClaimUsers,
+  listStoreSecrets,
   type ObjectName,
   parseReservations,
   type Referenced,
@@ -13,9 +14,11 @@ import {
   formatSelector,
   isDenied,
   type KubeClient,
+  KubeError,
   namespaces,
   persistentVolumes,
   pods,
+  type Resource,
   resourceQuotas,
   storageClasses,
 } from '@windlass/kube';
@@ -33,10 +36,31 @@ import type { NamespaceScope } from './resources.ts';
 /** By `KIND/NAME`. Null: it doesn't exist. */
 type Objects = Map<string, Referenced | null | undefined>;
 
+type BackupStore = KubeObject & { readonly spec?: unknown };
+
+const backupStores: readonly Resource<BackupStore>[] = [
+  {
+    group: 'barmancloud.cnpg.io',
+    version: 'v1',
+    plural: 'objectstores',
+    kind: 'ObjectStore',
+    namespaced: true,
+  },
+  {
+    group: 'storage.kubestash.com',
+    version: 'v1alpha1',
+    plural: 'backupstorages',
+    kind: 'BackupStorage',
+    namespaced: true,
+  },
+];
+
 export type ClusterReader = {
   readonly readObjects: (names: readonly ObjectName[]) => Promise<Objects>;
   /** Unlike the others, this throws without the permission, so that nothing reserved gets through. */
   readonly readReservations: () => Promise<Reservations>;
+  /** The Secrets that the namespace's backup stores name. */
+  readonly listStoreSecrets: () => Promise<readonly string[] | undefined>;
   readonly readIssuance: IssuanceReader;
   readonly readClaimUsers: () => Promise<ClaimUsers | undefined>;
   readonly readStorageClasses: () => Promise<StorageClasses | undefined>;
@@ -65,6 +89,11 @@ export function createClusterReader(
       }
       return objects;
     },
+    listStoreSecrets: readOnce(async () => {
+      const lists = backupStores.map((kind) => kube.listAll(kind, scope).catch(ignoreUnusedKind));
+      const stores = (await Promise.all(lists)).flatMap((list) => list?.items ?? []);
+      return stores.flatMap(({ spec }) => listStoreSecrets(spec));
+    }),
     readIssuance: createIssuanceReader(kube, scope, cache ? 'namespace' : 'deployment'),
     readClaimUsers: readOnce(async () =>
       toClaimUsers((await kube.listAll(deployments, scope)).items),
@@ -85,7 +114,7 @@ export function createClusterReader(
 }
 
 /** Windlass may list namespaces, but not get them. @throws KubeError */
-export async function readReservations(
+async function readReservations(
   kube: Pick<KubeClient, 'listMetadata'>,
   scope: NamespaceScope,
 ): Promise<Reservations> {
@@ -105,6 +134,12 @@ function readOnce<Value>(read: () => Promise<Value>): () => Promise<Value | unde
 /** Without the permission, the check continues. Other errors end the attempt, which is then repeated. */
 function ignoreDenial(error: unknown): undefined {
   if (!isDenied(error)) throw error;
+}
+
+/** A cluster may lack an operator, and Windlass may have no permission for it. */
+function ignoreUnusedKind(error: unknown): undefined {
+  const isMissing = error instanceof KubeError && error.status === 404;
+  if (!isMissing) ignoreDenial(error);
 }
 
 function toStorageClasses(objects: readonly KubeObject[]): StorageClasses {

@@ -1,5 +1,10 @@
 /** Reads the objects that a spec refers to, such as Secrets, for the preflight check. */
-import { isOperatorAccount, type ObjectName, type Referenced } from '@windlass/deployment-model';
+import {
+  findHolder,
+  isOperatorAccount,
+  type ObjectName,
+  type Referenced,
+} from '@windlass/deployment-model';
 import { findObject, isDenied, type KubeClient } from '@windlass/kube';
 import type { ConfigMap, KubeObject, PersistentVolumeClaim } from '@windlass/kube-model';
 import { parseKeyPair } from './certificates.ts';
@@ -67,6 +72,7 @@ export function toReferenced(object: ConfigMap & PersistentVolumeClaim): Referen
     keys: Object.keys({ ...data, ...binaryData }),
     isDeleting: metadata.deletionTimestamp !== undefined,
     belongsToOperator: isOperatorAccount(metadata),
+    holder: findHolder(object),
     tokenAccount: metadata.annotations?.['kubernetes.io/service-account.name'],
     claimSpec: spec,
     certificate: parseKeyPair(decode(data['tls.crt']), decode(data['tls.key'])),

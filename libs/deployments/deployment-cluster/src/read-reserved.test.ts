@@ -1,10 +1,10 @@
-/** What happens if the cluster can't be read. The command line's boundaries.slow.test.ts has the attacks. */
+/** What is reserved, also if the cluster can't be read. The command line's boundaries.slow.test.ts has more attacks. */
 import { type Operation, toDeployment } from '@windlass/deployment-model';
 import { KubeError } from '@windlass/kube';
-import { expect, it } from 'vitest';
-import type { ClusterReader } from './cluster-reader.ts';
+import { describe, expect, it } from 'vitest';
+import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
 import { createPreflight, type PreflightSources } from './preflight.ts';
-import { readReservedUses } from './read-reserved.ts';
+import { isReservedSecret, readReservedUses } from './read-reserved.ts';
 
 const identity = {
   identifier: 'web',
@@ -23,15 +23,21 @@ const spec = {
   envFrom: [{ secretRef: { name: 'keys' } }],
 };
 
+function toError(status: number) {
+  const message = status === 403 ? 'it is forbidden: User "windlass" cannot read it' : 'failed';
+  const reason = status === 404 ? 'NotFound' : 'Forbidden';
+  return new KubeError({ operation: 'get', status, reason, about: 'object', message });
+}
+
 /** The refused objects. @param denied the kind that Windlass may not read */
 async function listRefused(operation: Operation, denied: string, annotations = {}) {
   const read = async ({ plural }: { plural: string }) => {
-    if (plural !== denied) return { metadata: { annotations } };
-    const message = `${plural} is forbidden: User "windlass" cannot read them`;
-    throw new KubeError({ operation: 'get', status: 403, reason: 'Forbidden', message });
+    if (plural === denied) throw toError(403);
+    return { metadata: { annotations } };
   };
   const listMetadata = async (kind: { plural: string }) => [await read(kind)];
-  const sources = { kube: { get: read, listAll: read, listMetadata }, backupSecret: null };
+  const listAll = async (kind: { plural: string }) => ({ items: await listMetadata(kind) });
+  const sources = { kube: { get: read, listAll, listMetadata }, backupSecret: null };
   const check = createPreflight(sources as unknown as PreflightSources, { namespace: 'shop' });
   const applied = { revision: 1, spec };
   const { refusals } = await check({
@@ -74,4 +80,138 @@ it.each([
   const pod = { spec: { containers: [{ name: 'web', env }] } };
   const findDatabase = async () => ({ status: 'present', isLoginOff });
   expect(await readReservedUses(cluster, pod, findDatabase)).toHaveLength(count);
+});
+
+describe("without an admin's list", () => {
+  const ownedBy = (apiVersion: string) => ({ ownerReferences: [{ apiVersion }] });
+  const managedBy = (name: string) => ({ labels: { 'app.kubernetes.io/managed-by': name } });
+  /** Windlass only has a record of `orders` and `cache`, whose Secrets don't exist yet. */
+  const secrets: Record<string, { metadata: object; type?: string }> = {
+    'handmade-replication': { metadata: ownedBy('postgresql.cnpg.io/v1') },
+    'handmade-app': { metadata: ownedBy('postgresql.cnpg.io/v1') },
+    'kept-config': { metadata: managedBy('kubedb.com') },
+    record: { metadata: {}, type: 'helm.sh/release.v1' },
+    'from-chart': { metadata: managedBy('Helm') },
+    'own-tls': { metadata: ownedBy('cert-manager.io/v1') },
+    'django-superuser': { metadata: {} },
+  };
+  const stores: Record<string, object> = {
+    objectstores: {
+      configuration: { s3Credentials: { accessKeyId: { name: 'bucket', key: 'id' } } },
+      instanceSidecarConfiguration: {
+        env: [
+          { name: 'a', valueFrom: { secretKeyRef: { name: 'proxy', key: 'url' } } },
+          { name: 'b', valueFrom: { configMapKeyRef: { name: 'region', key: 'name' } } },
+        ],
+      },
+    },
+    backupstorages: { storage: { s3: { secretName: 'stash' } } },
+  };
+  const byName = [
+    'orders-replication',
+    'orders-ca',
+    'orders-server',
+    'orders-superuser',
+    'cache-client-cert',
+    'sh.helm.release.v1.shop.v7',
+    'web-windlass-tls',
+    'web-windlass-tls-x7k2p',
+    'windlass-backups',
+  ];
+  const byOwner = ['handmade-replication', 'kept-config', 'record'];
+  const byStore = ['bucket', 'proxy', 'stash'];
+  const free = [
+    'orders-app',
+    'handmade-app',
+    'from-chart',
+    'own-tls',
+    'django-superuser',
+    'corp-ca',
+    'region',
+  ];
+  const all = [...byName, ...byOwner, ...byStore, ...free];
+
+  /** @param failures the status with which each kind responds */
+  function connect(failures: Record<string, number> = {}, annotations = {}) {
+    const kube = {
+      listMetadata: async () => [{ metadata: { annotations } }],
+      get: async (_kind: unknown, { name }: { name: string }) => {
+        const found = secrets[name];
+        if (failures['secrets'] || !found) throw toError(failures['secrets'] ?? 404);
+        return { ...found, metadata: { ...found.metadata, name } };
+      },
+      listAll: async ({ plural }: { plural: string }) => {
+        if (failures[plural]) throw toError(failures[plural]);
+        return { items: [{ spec: stores[plural] }] };
+      },
+    };
+    return createClusterReader(kube as unknown as PreflightSources['kube'], { namespace: 'shop' });
+  }
+
+  async function isRejected(cluster: ClusterReader, container: object, ...volumes: object[]) {
+    const pod = { spec: { containers: [{ name: 'web', ...container }], volumes } } as never;
+    const findDatabase = async (login: string) =>
+      ['orders-app', 'cache-auth'].includes(login) ? { status: 'present' } : null;
+    return (await readReservedUses(cluster, pod, findDatabase)).length > 0;
+  }
+
+  async function listReserved(cluster: ClusterReader) {
+    const reserved = [];
+    for (const secretName of all) {
+      if (await isRejected(cluster, {}, { secret: { secretName } })) reserved.push(secretName);
+    }
+    return reserved;
+  }
+
+  it('reserves the Secrets of operators, backup stores, Helm and cert-manager', async () => {
+    expect(await listReserved(connect())).toEqual([...byName, ...byOwner, ...byStore]);
+  });
+
+  it('reserves their names without permissions, and nothing else', async () => {
+    const denied = { secrets: 403, objectstores: 403, backupstorages: 403 };
+    expect(await listReserved(connect(denied))).toEqual(byName);
+  });
+
+  it('needs only one kind of store, but fails if a store is unavailable', async () => {
+    expect(await listReserved(connect({ backupstorages: 404 }))).toContain('bucket');
+    await expect(listReserved(connect({ objectstores: 503 }))).rejects.toThrow('failed');
+  });
+
+  it("lets an admin lift these reservations, but not those of the admin's list", async () => {
+    const annotations = {
+      'windlass.dev/unreserved-secrets': '*',
+      'windlass.dev/reserved-secrets': 'orders-ca',
+    };
+    expect(await listReserved(connect({}, annotations))).toEqual(['orders-ca']);
+  });
+
+  it('keeps members from writing them', async () => {
+    for (const name of ['web-windlass-tls', 'bucket'])
+      expect(await isReservedSecret(connect(), name)).toBe(true);
+    expect(await isReservedSecret(connect(), 'corp-ca')).toBe(false);
+  });
+
+  const name = 'orders-ca';
+  const toVariable = (key: string) => ({ env: [{ valueFrom: { secretKeyRef: { name, key } } }] });
+  const toItems = (...keys: string[]) => keys.map((key) => ({ key, path: 'ca.crt' }));
+  const certificate = { secret: { secretName: name, items: toItems('ca.crt') } };
+
+  it.each([
+    [toVariable('ca.crt'), {}],
+    [{}, certificate],
+    [{}, { projected: { sources: [{ secret: { name, items: toItems('ca.crt') } }] } }],
+  ])('allows the key ca.crt: %j %j', async (container, volume) => {
+    expect(await isRejected(connect(), container, volume)).toBe(false);
+  });
+
+  it.each([
+    [toVariable('ca.key'), certificate],
+    [{ envFrom: [{ secretRef: { name, key: 'ca.crt' } }] }, {}],
+    [{}, { secret: { secretName: name, items: toItems('ca.crt', 'ca.key') } }],
+    [{}, { secret: { secretName: name, items: [] } }],
+    [{}, { projected: { sources: [{ secret: { name, items: toItems('ca.key') } }] } }],
+    [toVariable('ca.crt'), { csi: { nodePublishSecretRef: { name } } }],
+  ])('rejects any other key: %j %j', async (container, volume) => {
+    expect(await isRejected(connect(), container, volume)).toBe(true);
+  });
 });

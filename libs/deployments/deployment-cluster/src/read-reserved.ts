@@ -1,7 +1,21 @@
 /** Finds the reserved Secrets and service accounts of a pod. The rules are in deployment-model. */
-import { explainReservation, listCredentials, type ReservedUse } from '@windlass/deployment-model';
+import {
+  describeHolder,
+  explainReservation,
+  findHolderByName,
+  listCredentials,
+  matchesAny,
+  type ReservedUse,
+  type SecretHolder,
+  toLoginName,
+} from '@windlass/deployment-model';
 import type { PodTemplate } from '@windlass/kube-model';
 import type { ClusterReader } from './cluster-reader.ts';
+
+/** Returns the database whose login is in this Secret, or null. */
+type FindDatabase = (
+  secret: string,
+) => Promise<{ readonly status: string; readonly isLoginOff?: boolean } | null>;
 
 /** A pod can have hundreds of references, and the result is stored with its revision. */
 const usesMax = 10;
@@ -9,19 +23,20 @@ const usesMax = 10;
 /**
  * Reads nothing for a pod that has no Secrets, and the default account.
  *
- * @param findDatabase returns the database whose login is in this Secret, or null
  * @throws KubeError if the cluster is unavailable, or Windlass may not list namespaces
  */
 export async function readReservedUses(
   cluster: ClusterReader,
   pod: PodTemplate,
-  findDatabase: (
-    secret: string,
-  ) => Promise<{ readonly status: string; readonly isLoginOff?: boolean } | null>,
+  findDatabase: FindDatabase,
 ): Promise<readonly ReservedUse[]> {
   const uses: ReservedUse[] = [];
-  for (const { kind, name, isVariable } of listCredentials(pod)) {
-    const reason = await findReason(cluster, { kind, name });
+  for (const { kind, name, isVariable, isCaOnly } of listCredentials(pod)) {
+    let reason = await findReason(cluster, { kind, name });
+    if (reason === null && kind === 'Secret' && !isCaOnly) {
+      const holder = await readHolder(cluster, name, findDatabase);
+      if (holder !== undefined) reason = describeHolder(holder);
+    }
     if (reason === null) continue;
     // This is what `env.database` fills in. A name with a dot could match a database's host.
     const mayBeLogin = isVariable && !name.includes('.');
@@ -31,6 +46,36 @@ export async function readReservedUses(
     if (uses.length === usesMax) break;
   }
   return uses;
+}
+
+/**
+ * Whether only an admin may write this Secret. Doesn't check for the names of databases, which
+ * nobody may write.
+ *
+ * @throws KubeError
+ */
+export async function isReservedSecret(cluster: ClusterReader, name: string): Promise<boolean> {
+  const { secrets } = await cluster.readReservations();
+  return (
+    matchesAny(secrets, name) || (await readHolder(cluster, name, async () => null)) !== undefined
+  );
+}
+
+/** Undefined unless the Secret is reserved without an admin's list. The cheapest rules come first. */
+async function readHolder(
+  cluster: ClusterReader,
+  name: string,
+  findDatabase: FindDatabase,
+): Promise<SecretHolder | undefined> {
+  const { unreservedSecrets } = await cluster.readReservations();
+  if (matchesAny(unreservedSecrets, name)) return undefined;
+  const found = (await cluster.readObjects([{ kind: 'Secret', name }])).get(`Secret/${name}`);
+  const holder = findHolderByName(name) ?? found?.holder;
+  if (holder !== undefined) return holder;
+  const login = toLoginName(name);
+  if (login !== null && (await findDatabase(login)) !== null) return 'operator';
+  const storeSecrets = await cluster.listStoreSecrets();
+  return storeSecrets?.includes(name) ? 'backups' : undefined;
 }
 
 async function findReason(

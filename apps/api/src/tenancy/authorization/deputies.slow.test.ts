@@ -71,7 +71,7 @@ it.each([
   const values = await issue(...names);
   expect(await setSecret('opaque', { 'tls.key': values['tls.key'] })).toMatch(/^200/);
   expect(await setSecret('opaque', { 'tls.crt': values['tls.crt'] })).toContain('Only an admin');
-  expect(await setSecret('web-windlass-tls', values)).toContain('Only an admin');
+  expect(await setSecret('web-windlass-tls', values)).toContain('only an admin');
 });
 
 it("she can attach an admin's wildcard, but not her certificate for a host that she has lost", async () => {

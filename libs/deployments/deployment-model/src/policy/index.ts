@@ -19,9 +19,16 @@ export {
   describeReservedUse,
   explainReservation,
   isOperatorAccount,
-  isReservedSecret,
   listCredentials,
   parseReservations,
   type Reservations,
   type ReservedUse,
 } from './reserved-objects.ts';
+export {
+  describeHolder,
+  findHolder,
+  findHolderByName,
+  listStoreSecrets,
+  type SecretHolder,
+  toLoginName,
+} from './reserved-secrets.ts';

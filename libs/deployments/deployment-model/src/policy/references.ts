@@ -110,7 +110,8 @@ function mentionsSecret({ value }: Found): boolean {
 
 function listReadableKeys(reference: Found): readonly string[] {
   const { key, items } = toFields(reference.value);
-  if (reference.path[1] !== 'volumes') return [typeof key === 'string' ? key : ''];
+  const isOneKey = getName(reference) === 'secretKeyRef' && typeof key === 'string';
+  if (reference.path[1] !== 'volumes') return [isOneKey ? key : ''];
   if (getName(reference) !== 'secret') return [];
   const keys = toItems(items).map((item) => String(item['key']));
   return keys.length === 0 ? [''] : keys;

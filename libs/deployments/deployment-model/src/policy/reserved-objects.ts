@@ -1,7 +1,7 @@
 /**
  * The Secrets and service accounts that no deployment may use, although they are in its namespace.
  * Unlike the rest of the policy, this depends on the cluster, and a deployment doesn't keep what it
- * has. See ADR 0089. Read next: read-reserved.ts of deployment-cluster.
+ * has. See ADR 0089. Read next: reserved-secrets.ts, and read-reserved.ts of deployment-cluster.
  */
 import { isManaged, labelNames, type ObjectMeta, type PodTemplate } from '@windlass/kube-model';
 import { find } from './paths.ts';
@@ -13,6 +13,8 @@ import { matchesAny } from './wildcard.ts';
 export type Reservations = {
   readonly secrets: readonly string[];
   readonly accounts: readonly string[];
+  /** Exempt from the rules of reserved-secrets.ts, but not from `secrets`. */
+  readonly unreservedSecrets: readonly string[];
 };
 
 type Credential = {
@@ -23,39 +25,43 @@ type Credential = {
 /** `reason` continues the object's name, as in `is reserved by an admin`. */
 export type ReservedUse = Credential & { readonly reason: string };
 
-/** The key of the backups' bucket, as docs/databases/backups.md names it. */
-const bucketSecret = 'windlass-backups';
+type CredentialUse = Credential & {
+  /** It is only used for single variables. */
+  readonly isVariable: boolean;
+  /** The pod only gets the key `ca.crt`, which is public. */
+  readonly isCaOnly: boolean;
+};
 
 /** Any separator works, so that a mistake in a JSON list doesn't end a reservation. */
 export function parseReservations({ annotations = {} }: ObjectMeta): Reservations {
   const parse = (key: string) => annotations[key]?.toLowerCase().match(/[a-z0-9*.-]+/g) ?? [];
   return {
-    secrets: [bucketSecret, ...parse('windlass.dev/reserved-secrets')],
+    secrets: parse('windlass.dev/reserved-secrets'),
     accounts: parse('windlass.dev/reserved-service-accounts'),
+    unreservedSecrets: parse('windlass.dev/unreserved-secrets'),
   };
-}
-
-export function isReservedSecret({ secrets }: Reservations, name: string): boolean {
-  return matchesAny(secrets, name);
 }
 
 /**
  * The pod's account, and its Secrets, including optional ones. Pull secrets are left out, because
- * only the kubelet reads them. `isVariable`: it is only used for single variables.
+ * only the kubelet reads them.
  */
-export function listCredentials(
-  template: PodTemplate,
-): readonly (Credential & { readonly isVariable: boolean })[] {
+export function listCredentials(template: PodTemplate): readonly CredentialUse[] {
   const pod = parsePod(template, '');
   const references = listSecrets(pod).filter(({ path }) => path[1] !== 'imagePullSecrets');
   const secrets = [...Map.groupBy(references, ({ name }) => name)].map(([name, uses]) => {
     const isVariable = uses.every(({ path }) => path.at(-2) === 'secretKeyRef');
-    return { kind: 'Secret', name, isVariable } as const;
+    // A volume's driver has no `keys`, but gets all of them.
+    const isCaOnly = uses.every(
+      ({ keys }) => keys.length > 0 && keys.every((key) => key === 'ca.crt'),
+    );
+    return { kind: 'Secret', name, isVariable, isCaOnly } as const;
   });
   // Kubernetes falls back to the deprecated field.
   const [account] = find({ path: [], value: template.spec }, 'serviceAccountName|serviceAccount');
   if (account === undefined || account.value === 'default') return secrets;
-  return [...secrets, { kind: 'ServiceAccount', name: String(account.value), isVariable: false }];
+  const name = String(account.value);
+  return [...secrets, { kind: 'ServiceAccount', name, isVariable: false, isCaOnly: false }];
 }
 
 /** The API groups of the operators that we document. They own the accounts that they create. */

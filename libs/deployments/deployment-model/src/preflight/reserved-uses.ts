@@ -17,8 +17,8 @@ export function keepsPods(proposal: Proposal): boolean {
   const setsOnlyReplicas = Object.keys(patch ?? {}).join() === 'replicas';
   if (!setsOnlyReplicas && !['SCALE', 'PAUSE', 'RESUME'].includes(operation)) return false;
   const had = listCredentials(live);
-  return listCredentials(toPodAfter(proposal)).every(({ kind, name }) =>
-    had.some((each) => each.kind === kind && each.name === name),
+  return listCredentials(toPodAfter(proposal)).every(({ kind, name, isCaOnly }) =>
+    had.some((each) => each.kind === kind && each.name === name && (isCaOnly || !each.isCaOnly)),
   );
 }
 

@@ -3,6 +3,7 @@ import type { NextStep } from '@windlass/base';
 import type { PersistentVolumeClaim, Pod, QuotaAmounts, ResourceQuota } from '@windlass/kube-model';
 import type { CertificateVerdict, Issuance, TlsSecret } from '../certificates/index.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
+import type { SecretHolder } from '../policy/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 
 /** A planned change. With the applied spec and no calls, it describes the present state. */
@@ -24,6 +25,8 @@ export type Referenced = TlsSecret & {
   readonly isDeleting?: boolean;
   /** Only meaningful for a service account. */
   readonly belongsToOperator?: boolean;
+  /** Only meaningful for a Secret. */
+  readonly holder?: SecretHolder | undefined;
   /** For a Secret: the service account whose token it holds. */
   readonly tokenAccount?: string | undefined;
   readonly claimSpec?: PersistentVolumeClaim['spec'];

@@ -48,7 +48,7 @@ export function listUsedObjects(
 /** Only its Secrets show whether an unmanaged database still exists, so those are checked. */
 function listProvidedSecrets({ spec, identity }: Version, databases: readonly Database[]) {
   const managed = databases.filter(({ state }) => state !== 'unmanaged');
-  // cert-manager creates it for the Ingress, and the pods may mount it too.
+  // cert-manager creates it for the Ingress, and the pods may mount it if an admin allows that.
   const issued = spec.ingress ? [`${shortName(identity.identifier)}-windlass-tls`] : [];
   return [...managed.flatMap(({ sources }) => sources), ...issued];
 }
