@@ -29,8 +29,8 @@ function toError(status: number) {
   return new KubeError({ operation: 'get', status, reason, about: 'object', message });
 }
 
-/** The refused objects. @param denied the kind that Windlass may not read */
-async function listRefused(operation: Operation, denied: string, annotations = {}) {
+/** @param denied the kind that Windlass may not read */
+function runCheck(operation: Operation, denied: string, annotations = {}) {
   const read = async ({ plural }: { plural: string }) => {
     if (plural === denied) throw toError(403);
     return { metadata: { annotations } };
@@ -40,11 +40,15 @@ async function listRefused(operation: Operation, denied: string, annotations = {
   const sources = { kube: { get: read, listAll, listMetadata }, backupSecret: null };
   const check = createPreflight(sources as unknown as PreflightSources, { namespace: 'shop' });
   const applied = { revision: 1, spec };
-  const { refusals } = await check({
+  return check({
     change: { identity, operation, spec, patch: {}, applied, uid: null },
     state: { deployment: toDeployment(spec, identity), dependents: {} },
     calls: [],
   });
+}
+
+async function listRefused(operation: Operation, denied: string, annotations = {}) {
+  const { refusals } = await runCheck(operation, denied, annotations);
   return refusals.map(({ field }) => field);
 }
 
@@ -65,6 +69,13 @@ it('needs no permission for Secrets unless an account is reserved', async () => 
 it.each(['SCALE', 'PAUSE', 'RESUME', 'DELETE'] as const)('%s always works', async (operation) => {
   for (const denied of ['namespaces', 'serviceaccounts'])
     expect(await listRefused(operation, denied)).toEqual([]);
+});
+
+it('warns that pods still have access to a Secret that was reserved later', async () => {
+  const annotations = { 'windlass.dev/reserved-secrets': 'keys' };
+  const { warnings } = await runCheck('SCALE', 'secrets', annotations);
+  const warning = warnings.find(({ code }) => code === 'object-reserved');
+  expect(warning?.message).toMatch(/still have access.*scaling to 0.*replace its credentials/);
 });
 
 it.each([

@@ -22,7 +22,10 @@ export function keepsPods(proposal: Proposal): boolean {
   );
 }
 
-/** Any other change could run new code with these credentials, so it must remove them. */
+const consequences =
+  'The pods still have access to it, and a deployer can still affect what they run, for example by changing another Secret and scaling to 0 and back. Remove it from the deployment, and then replace its credentials. Until then, you can only scale, pause, resume or delete the deployment.';
+
+/** A change that doesn't keep the pods must remove these credentials. */
 export function addReservedUses(
   verdict: Preflight,
   proposal: Proposal,
@@ -32,7 +35,7 @@ export function addReservedUses(
   const warnings = uses.map<Warning>(({ kind, name, reason }) => ({
     code: 'object-reserved',
     field: `${kind}/${name}`,
-    message: `The ${kind} ${name} ${reason}. Until you remove it from the deployment, you can't change its pods, run commands or open shells.`,
+    message: `The ${kind} ${name} ${reason}. ${consequences}`,
   }));
   const lasting = [...warnings, ...verdict.lasting];
   if (keepsPods(proposal))
