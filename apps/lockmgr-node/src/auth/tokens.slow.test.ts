@@ -86,6 +86,9 @@ it("accepts a service account's token with the audience lockmgr, for its namespa
   });
   await expect(get(token)).rejects.toMatchObject({ code: status.PERMISSION_DENIED });
   await expect(get(forApiServer, key)).rejects.toMatchObject(rejected('"aud"'));
+  await get(await createToken('--audience=lockmgr', '--duration=24h'), key);
+  const tooLong = await createToken('--audience=lockmgr', '--duration=25h');
+  await expect(get(tooLong, key)).rejects.toMatchObject(rejected('at most 24'));
 
   const [header, payload = '', signature] = token.split('.');
   const changed = Buffer.from(payload, 'base64url').toString().replaceAll(namespace, 'shop');

@@ -9,7 +9,14 @@ import { status } from '@grpc/grpc-js';
 import { isObject } from '@windlass/base';
 import { GrpcError } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
-import { describeClaim, InvalidToken, readClaims, unknownIssuer } from '@windlass/oidc';
+import {
+  clusterTokenHoursMax,
+  describeClaim,
+  findExcessiveHours,
+  InvalidToken,
+  readClaims,
+  unknownIssuer,
+} from '@windlass/oidc';
 import type { JWTPayload } from 'jose';
 import { tenantPattern } from '../base/client-auth-settings.ts';
 import type { LockmgrDeps } from '../base/deps.ts';
@@ -60,6 +67,11 @@ export async function openTokens(deps: LockmgrDeps): Promise<Tokens> {
     if (typeof tenant !== 'string' || !tenantPattern.test(tenant)) {
       const claim = isOidc ? oidcTenantClaim : 'kubernetes.io.namespace';
       throw new InvalidToken(describeClaim(claim, tenant, 'the name of a tenant'), claim);
+    }
+    const hours = findExcessiveHours(payload);
+    if (hours !== null) {
+      const message = `it lasts ${hours} hours, but a Kubernetes token can last at most ${clusterTokenHoursMax}. Lower its expirationSeconds or --duration`;
+      throw new InvalidToken(message, 'exp');
     }
     // With the prefix, the other issuer can't imitate the name of a service account.
     const subject = `${isOidc ? 'oidc:' : ''}${payload.sub}`.replaceAll(/\p{Cc}/gu, ' ');

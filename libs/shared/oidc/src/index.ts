@@ -10,6 +10,7 @@ import type { Log } from '@windlass/telemetry';
 import { createLocalJWKSet, errors, type JWTVerifyResult, jwtVerify } from 'jose';
 import { readClaims, toInvalidToken, unknownIssuer } from './invalid-token.ts';
 
+export { clusterTokenHoursMax, findExcessiveHours } from './cluster-token.ts';
 export {
   describeClaim,
   formatAllowed,

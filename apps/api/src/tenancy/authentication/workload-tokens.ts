@@ -3,11 +3,10 @@
  * subject doesn't control. They are recognized by their claims, because any URL can issue them.
  */
 import { isObject } from '@windlass/base';
+import { clusterTokenHoursMax, findExcessiveHours } from '@windlass/oidc';
 import type { JWTPayload } from 'jose';
 import type { TrustedIssuer } from './issuers.ts';
 
-/** Only the signature is checked, so a token outlives its ServiceAccount by up to this time. */
-const clusterTokenHoursMax = 24;
 /** The events of GitHub Actions that need write access to the repository. */
 const trustedEvents = ['push', 'workflow_dispatch', 'repository_dispatch', 'schedule', 'release'];
 /** The claims of GitHub, and those of GitLab. */
@@ -19,13 +18,14 @@ const pipelineClaims = {
 
 /** Why a ServiceAccount's token doesn't prove who sent it. Null if it does, and for other tokens. */
 export async function findClusterTokenProblem(
-  { 'kubernetes.io': cluster, sub = '', iat = 0, exp = 0 }: JWTPayload,
+  payload: JWTPayload,
   { podAccounts = [] }: TrustedIssuer,
   canDeployTo: (namespace: string) => Promise<boolean>,
 ): Promise<string | null> {
+  const { 'kubernetes.io': cluster, sub = '' } = payload;
   if (!isObject(cluster)) return null;
-  const hours = Math.ceil((exp - iat) / 3_600);
-  if (hours > clusterTokenHoursMax)
+  const hours = findExcessiveHours(payload);
+  if (hours !== null)
     return `A Kubernetes token can be valid for at most ${clusterTokenHoursMax} hours, not ${hours}. Create one with a shorter --duration.`;
   const namespace = String(cluster['namespace']);
   if (!cluster['pod'] || podAccounts.includes(sub) || !(await canDeployTo(namespace))) return null;
