@@ -211,7 +211,7 @@ The worker needs none, because it only passes the address on.
 {{- end }}
 {{- end }}
 {{- range include "windlass.lockTokens" . | splitList " " | compact }}
-- serviceAccountToken: {audience: lockmgr, path: {{ . }}}
+- serviceAccountToken: {audience: lockmgr, path: {{ . }}, expirationSeconds: 86400}
 {{- end }}
 {{- end -}}
 

@@ -2,6 +2,7 @@
 import { formatNames, shortName } from '@windlass/base';
 import type { Deployment, HorizontalPodAutoscaler, KubeObject } from '@windlass/kube-model';
 import { getMember, split, toFields } from '../pod/fields.ts';
+import { withLocksVolumeOf } from '../pod/locks.ts';
 import {
   containerName,
   hasFiles,
@@ -192,8 +193,12 @@ export function listEditedFields({ identity, spec }: Applied, live: Deployment):
   const { replicas: _replicas, paused: _paused, restartedAt: _restartedAt, ...fields } = spec;
   const [main, template] = [containerName(identity), live.spec?.template ?? {}];
   const metadata = identity.adopted ? {} : { labels: spec.labels, annotations: spec.annotations };
+  const rendered = toDeploymentSpec(fields, main);
   const declared = [
-    { metadata, spec: toDeploymentSpec(fields, main) },
+    {
+      metadata,
+      spec: { ...rendered, template: withLocksVolumeOf(rendered['template'], template) },
+    },
     needsPreStop(spec) ? { spec: { template: withPreStop(template, spec, main) } } : {},
   ];
   const lacksFiles = Boolean(spec.files?.length) && !hasFiles(template, spec.files, identity);

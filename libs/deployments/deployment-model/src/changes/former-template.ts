@@ -4,8 +4,8 @@
  */
 import { canonicalJson } from '@windlass/base';
 import type { PodTemplate, ReplicaSet } from '@windlass/kube-model';
-import { toFields } from '../pod/fields.ts';
 import { readPod } from '../pod/index.ts';
+import { withLocksVolumeOf } from '../pod/locks.ts';
 import { withFiles } from '../spec/files.ts';
 import {
   containerName,
@@ -42,8 +42,9 @@ export function formerTemplate(
   if (found === undefined || !restored?.isNamed) return found ?? null;
   // The user named this revision, so its spec overrides outside changes, except for `restartedAt`.
   const { restartedAt: _restartedAt, ...fields } = spec;
-  const { template } = reapply({ template: found }, fields, containerName(identity));
-  return spec.files ? withFiles(toFields(template), spec.files, identity) : toFields(template);
+  const reapplied = reapply({ template: found }, fields, containerName(identity));
+  const template = withLocksVolumeOf(reapplied['template'], found);
+  return spec.files ? withFiles(template, spec.files, identity) : template;
 }
 
 function toMetadataKey({ labels = {}, annotations = {} }): string {

@@ -1,5 +1,6 @@
 import type { Deployment, PodTemplate } from '@windlass/kube-model';
 import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
+import { withCurrentLocksVolume, withLocksVolumeOf } from '../pod/locks.ts';
 import { isUserName } from '../pod/user-names.ts';
 import { canGrantPrivileges } from '../policy/allow-lists.ts';
 import { withFiles } from '../spec/files.ts';
@@ -82,19 +83,32 @@ export function planDeployment(
   const pods = 'files' in named ? withFiles(toFields(template), spec.files, identity) : template;
   const next = formerTemplate
     ? withoutRemovedMetadata(formerTemplate, live, spec)
-    : withMountedVolumes(pods, live);
+    : withLiveLocks(withMountedVolumes(pods, live), live, spec);
   // If others have removed the hook, a change such as a scale must not replace the pods for it.
   const setsHook = needsPreStop(spec)
     ? !needsPreStop(before) ||
       'service' in named ||
       toMergePatch(live.spec?.template, next) !== undefined
     : needsPreStop(before) || (formerTemplate !== null && spec.preStopSleep !== false);
+  const hooked = setsHook ? withPreStop(toFields(next), spec, main) : next;
   const desired = {
     ...settings,
     replicas: autoscaled ?? replicas,
-    template: setsHook ? withPreStop(toFields(next), spec, main) : next,
+    template: formerTemplate ? hooked : withUpdatedLocks(hooked, live, spec),
   };
   return toPatchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
+}
+
+/** An older form of the locks' volume is no reason to replace the pods. */
+function withLiveLocks(template: unknown, live: Deployment, spec: DeploymentSpec): unknown {
+  return spec.locks ? withLocksVolumeOf(template, live.spec?.template) : template;
+}
+
+/** Pods that are replaced anyway get the current form. */
+function withUpdatedLocks(template: unknown, live: Deployment, spec: DeploymentSpec): unknown {
+  if (!spec.locks) return template;
+  const replacesPods = toMergePatch(live.spec?.template, template) !== undefined;
+  return replacesPods ? withCurrentLocksVolume(template) : template;
 }
 
 /** Returns a Deployment's `spec` after these unchanged fields have been applied again. */

@@ -1,15 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { readSpec } from '../adoption/read-spec.ts';
 import { listEditedFields } from '../changes/drift.ts';
+import { formerTemplate } from '../changes/former-template.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
-import { identity, live, plan, spec } from '../changes/testing/plan.ts';
-import { checkPolicy } from '../policy/index.ts';
+import { type Change, identity, live, plan, spec } from '../changes/testing/plan.ts';
+import { checkPod, checkPolicy, type SafetyPolicy } from '../policy/index.ts';
 import { checkSpec, type DeploymentSpec, isSameSpec, toDeployment } from '../spec/index.ts';
 import { locksDirectory, locksName } from './locks.ts';
 
 const withLocks = { ...spec, locks: true };
 const deployed = live(toDeployment(withLocks, identity));
 const edited = (from: string, to: string) => JSON.parse(JSON.stringify(deployed).replace(from, to));
+const withDefaults = edited('"projected":{', '"projected":{"defaultMode":420,');
+/** As Kubernetes returns what an earlier version has written. */
+const former = JSON.parse(JSON.stringify(withDefaults).replace('86400', '3600'));
 
 describe('a change', () => {
   it.each([
@@ -32,15 +36,61 @@ describe('a change', () => {
   });
 });
 
-describe('reading a Deployment', () => {
-  it('gives the field, despite the defaults of Kubernetes', () => {
-    const defaulted = edited('"audience"', '"expirationSeconds":3600,"audience"');
-    expect(readSpec(defaulted, 'web')).toEqual(withLocks);
-    expect(listEditedFields({ identity, spec: withLocks, uid: 'u-1' }, defaulted)).toEqual([]);
+describe('pods with a token of one hour', () => {
+  function getTemplateAfter(change: Change, deployment = former) {
+    const applied = { revision: 1, spec: withLocks };
+    const after = { ...withLocks, ...change.patch };
+    const planned = plan({ spec: after, applied, ...change }, { deployment });
+    if (planned.kind === 'obstacle') throw new Error('the change has an obstacle');
+    return toMergedDeployment(deployment, planned.calls).spec?.template;
+  }
+
+  it.each<Change>([
+    { operation: 'SCALE', patch: { replicas: 3 } },
+    { operation: 'PAUSE', patch: { paused: true } },
+    { patch: { ...withLocks, replicas: 3 } },
+    { patch: null },
+  ])('are not replaced by %j, and neither are newer ones', (change) => {
+    for (const deployment of [former, withDefaults])
+      expect(getTemplateAfter(change, deployment)).toEqual(deployment.spec.template);
   });
+
+  it.each([{ image: 'nginx:1.28' }, { restartedAt: '2026-01-01T00:00:00Z' }])(
+    'get one of 24 hours with %j',
+    (patch) => {
+      expect(JSON.stringify(getTemplateAfter({ patch }))).toContain('"expirationSeconds":86400');
+    },
+  );
+
+  it('lose it with the field', () => {
+    expect(getTemplateAfter({ spec, patch: { locks: null } })?.spec?.volumes).toBeUndefined();
+  });
+
+  it('come back unchanged in a rollback', () => {
+    const patch = { restores: { podHash: 'h-1', isNamed: true } };
+    const template = formerTemplate({ spec: withLocks, patch, identity }, [former], () => 'h-1');
+    expect(template?.spec?.volumes).toEqual(former.spec.template.spec.volumes);
+  });
+
+  it('keep the right to locks, also for a command with the new form', () => {
+    const context = { namespace: 'default', isTeam: false, databaseOwners: new Map(), main: 'web' };
+    const pod = { ...context, isSpec: true, present: [former.spec.template] };
+    expect(checkPod(withDefaults.spec.template, pod, toPolicy([]))).toEqual([]);
+  });
+});
+
+describe('reading a Deployment', () => {
+  it.each([withDefaults, former])(
+    'gives the field, despite the defaults of Kubernetes',
+    (defaulted) => {
+      expect(readSpec(defaulted, 'web')).toEqual(withLocks);
+      expect(listEditedFields({ identity, spec: withLocks, uid: 'u-1' }, defaulted)).toEqual([]);
+    },
+  );
 
   it.each([
     ['"lockmgr"', '"kubernetes"'],
+    ['86400', '999999'],
     ['"key":"address"', '"key":"other"'],
     [`"mountPath":"${locksDirectory}"`, '"mountPath":"/other"'],
   ])('shows an edit of %s, which is drift', (from, to) => {
@@ -86,7 +136,11 @@ describe('the policy in a shared namespace', () => {
 
 function listRejected(checked: DeploymentSpec, podFieldsAllowed: readonly string[]) {
   const context = { namespace: 'default', team: null, databaseOwners: new Map(), present: [] };
-  return checkPolicy(checked, context, {
+  return checkPolicy(checked, context, toPolicy(podFieldsAllowed)).map(({ field }) => field);
+}
+
+function toPolicy(podFieldsAllowed: readonly string[]): SafetyPolicy {
+  return {
     podSecurity: 'baseline',
     imagesAllowed: [],
     imageVersionRequired: false,
@@ -97,5 +151,5 @@ function listRejected(checked: DeploymentSpec, podFieldsAllowed: readonly string
     metadataAllowed: [],
     ingressAnnotationsAllowed: [],
     serviceTypesAllowed: [],
-  }).map(({ field }) => field);
+  };
 }

@@ -3,7 +3,8 @@
  * restart pods. The address and the CA come from a ConfigMap, which the worker writes. See ADR 0101.
  */
 import { canonicalJson } from '@windlass/base';
-import { type Fields, toItems } from './fields.ts';
+import { withoutDefaults } from './defaults.ts';
+import { type Fields, getMember, toFields, toItems } from './fields.ts';
 
 /** The name of the volume, and of the ConfigMap that the pods of a namespace share. */
 export const locksName = 'windlass-locks';
@@ -19,17 +20,27 @@ export const locksVariables = [
   { name: 'LOCKS_TENANT', valueFrom: { fieldRef: { fieldPath: 'metadata.namespace' } } },
 ] as const;
 
-const locksVolume = {
+/**
+ * The most that the lock manager accepts. The kubelet renews a token after 80 % of this time, so
+ * pods keep their locks through an outage of Kubernetes' API of almost five hours.
+ */
+const tokenSeconds = 86_400;
+
+const toLocksVolume = (lifetime: { readonly expirationSeconds?: number }) => ({
   name: locksName,
   projected: {
     sources: [
-      { serviceAccountToken: { audience: locksAudience, path: 'token' } },
+      { serviceAccountToken: { audience: locksAudience, path: 'token', ...lifetime } },
       {
         configMap: { name: locksName, items: [{ key: 'ca.crt', path: 'ca.crt' }], optional: true },
       },
     ],
   },
-};
+});
+
+const locksVolume = toLocksVolume({ expirationSeconds: tokenSeconds });
+/** Earlier versions used Kubernetes' default of one hour. Pods keep it until they are replaced. */
+const formerLocksVolume = toLocksVolume({});
 
 /** Has no `subPath`, with which the kubelet wouldn't update the files. */
 const locksMount = { name: locksName, mountPath: locksDirectory, readOnly: true };
@@ -82,7 +93,30 @@ export function collapseLocks(
 
 /** Compares all fields, because a namesake could have a token for another audience. */
 export function isLocksVolume(volume: Fields): boolean {
-  return hasLocksName(volume) && isEqual(volume, locksVolume);
+  if (!hasLocksName(volume)) return false;
+  const fields = withoutDefaults(volume, 'volumes');
+  return isEqual(fields, locksVolume) || isEqual(fields, formerLocksVolume);
+}
+
+/** Gives a pod template the form of the volume that `other` has. Edited volumes don't count. */
+export function withLocksVolumeOf(template: unknown, other: unknown): Fields {
+  return replaceLocksVolume(template, listVolumes(other).find(isLocksVolume));
+}
+
+export function withCurrentLocksVolume(template: unknown): Fields {
+  return replaceLocksVolume(template, locksVolume);
+}
+
+function replaceLocksVolume(template: unknown, volume: Fields | undefined): Fields {
+  const fields = toFields(template);
+  const present = listVolumes(template);
+  if (volume === undefined || !present.some(isLocksVolume)) return fields;
+  const volumes = present.map((each) => (isLocksVolume(each) ? volume : each));
+  return { ...fields, spec: { ...toFields(fields['spec']), volumes } };
+}
+
+function listVolumes(template: unknown): readonly Fields[] {
+  return toItems(getMember(getMember(template, 'spec'), 'volumes'));
 }
 
 export function isLocksVariable({ name }: Fields): boolean {

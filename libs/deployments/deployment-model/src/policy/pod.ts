@@ -2,6 +2,7 @@
 import type { PodTemplate } from '@windlass/kube-model';
 import { withoutDefaults } from '../pod/defaults.ts';
 import { getMember } from '../pod/fields.ts';
+import { withCurrentLocksVolume } from '../pod/locks.ts';
 import { type Found, find } from './paths.ts';
 import type { Violation } from './policy.ts';
 
@@ -35,7 +36,10 @@ export type Finding = Found &
   };
 
 /** @param main the main container's name; falls back to the first container */
-export function parsePod({ metadata, spec: fields }: PodTemplate, main: string): Pod {
+export function parsePod(template: PodTemplate, main: string): Pod {
+  const { metadata } = template;
+  // Both forms of the volume grant the same, so a pod that has one may get the other.
+  const fields = withCurrentLocksVolume(template)['spec'];
   const spec = { path: ['spec'], value: withoutDefaults(fields, 'spec') };
   const containers = find(spec, 'containers|initContainers|ephemeralContainers.*');
   const volumes = find(spec, 'volumes.*');
