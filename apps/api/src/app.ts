@@ -59,6 +59,7 @@ import { apiLimits } from './limits.ts';
 import { startLocks } from './locks/start.ts';
 import { createLogStreams } from './logs/log-streams.ts';
 import { createBoundaryReader } from './overview/boundaries.ts';
+import { toRiskOptions } from './overview/settings.ts';
 import {
   createOverviewReader,
   type OverviewReader,
@@ -205,6 +206,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
       locks,
       streams,
       bundledServers: settings.bundledServers,
+      risks: toRiskOptions(settings),
       readBoundaries: createBoundaryReader(
         deps.kube,
         () => teams.getLastKnownTeams({ userId: '', groups: [] }),
@@ -352,7 +354,7 @@ function buildOverviewReader(
   { requests, status, databases, journal, recovery, installation, kube, log }: ApiDeps,
   running: Pick<
     OverviewSources,
-    'locks' | 'streams' | 'inspectNats' | 'bundledServers' | 'readBoundaries'
+    'locks' | 'streams' | 'inspectNats' | 'bundledServers' | 'risks' | 'readBoundaries'
   >,
 ): OverviewReader {
   const outages: OutageDeps = {

@@ -20,6 +20,7 @@ import {
 } from '@windlass/config';
 import { checkImagePattern } from '@windlass/deployment-model';
 import { lockSettings, lockTlsProblems } from './locks/settings.ts';
+import { riskSettings } from './overview/settings.ts';
 import { consoleRegionProblems, consoleSettings } from './site/console/settings.ts';
 import { allowedHostPattern } from './tenancy/authentication/allowed-hosts.ts';
 import { issuersSchema, parseIssuers } from './tenancy/authentication/issuers.ts';
@@ -151,6 +152,7 @@ const safetySettings = {
     description:
       'Servers that the overview notes as not highly available. The chart windlass-platform sets it.',
   }),
+  ...riskSettings,
   sharedSecrets: setting.list({
     env: 'SHARED_SECRETS',
     default: [],

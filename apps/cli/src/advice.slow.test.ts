@@ -176,6 +176,7 @@ const exempt: { readonly [Kind in keyof States]: readonly States[Kind][number][]
     'unavailable',
     'restored',
     'no-record',
+    'unsafe-setting',
   ],
   // These suggest `get lock-nodes`, as `node-lost` and `no-leader` do.
   locks: ['stopped', 'node-behind', 'node-half-joined', 'region-lost', 'shared-kubernetes-node'],

@@ -136,7 +136,7 @@ shutdown:
 minReadySeconds: 0
 
 # required: two pods never run on the same machine. preferred: they do if no other is free, and a local volume then keeps
-# them there. none: no rule. Use required in production.
+# them there. none: no rule. `windlass status` and an alert warn if the loss of one machine would stop all grants.
 antiAffinity: preferred
 
 serviceAccount:

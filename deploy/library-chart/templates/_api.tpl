@@ -68,6 +68,39 @@ spec:
 {{- end -}}
 {{- end -}}
 
+{{/*
+The unsafe values, separated by commas. The API reports them in its overview, because Argo CD doesn't show Helm's notes.
+See docs/runbooks/unsafe-settings.md.
+*/}}
+{{- define "windlass.risks" -}}
+{{- $risks := list -}}
+{{- $settings := .Values.settings -}}
+{{- $isConfined := and .Values.networkPolicy.enabled .Values.networkPolicy.ingressFrom -}}
+{{- if not (or $isConfined (eq (default "header" $settings.AUTH_MODE) "jwt")) -}}
+{{- range include "windlass.text" (default "" $settings.TRUSTED_PROXIES) | nospace | splitList "," | compact -}}
+{{- if not (regexMatch "^(127[.]|::1(/128)?$)" .) -}}
+{{- $risks = append $risks "trusted-addresses" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $ingress := .Values.ingress -}}
+{{- if $ingress.enabled -}}
+{{- if not (or $ingress.tls $ingress.parentRefs) -}}
+{{- $risks = append $risks "plain-http" -}}
+{{- end -}}
+{{- range $ingress.parentRefs -}}
+{{- if or (not (or .sectionName .port)) (eq (int .port) 80) -}}
+{{- $risks = append $risks "plain-http" -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $rbac := .Values.rbac -}}
+{{- if and $rbac.create (has "*" (default list $rbac.namespaces)) (or $rbac.secrets $rbac.databases) -}}
+{{- $risks = append $risks "all-secrets" -}}
+{{- end -}}
+{{- uniq $risks | join "," -}}
+{{- end -}}
+
 {{/* The Secret and the key of METRICS_TOKEN, as JSON. */}}
 {{- define "windlass.metricsToken" -}}
 {{- default (dict "secret" (print (include "windlass.fullname" .) "-metrics") "key" "token") .Values.secrets.METRICS_TOKEN | toJson -}}

@@ -37,6 +37,9 @@ proxies may forward requests for the hosts of the Ingress, and no team may use t
 {{- with compact (append .Values.ingress.hosts (include "windlass.text" (default "" $settings.RESERVED_HOSTS))) -}}
 {{- $_ := set $settings "RESERVED_HOSTS" . -}}
 {{- end -}}
+{{- with include "windlass.risks" . -}}
+{{- $_ := set $settings "CHART_RISKS" . -}}
+{{- end -}}
 {{- range $settings.JWT_ISSUERS -}}
 {{- $_ := set . "audience" (default (include "windlass.audience" $) .audience) -}}
 {{- end -}}

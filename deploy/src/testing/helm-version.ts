@@ -54,6 +54,7 @@ export function testHelmVersion(helm: HelmName): void {
       POD_NAMESPACE: '',
       TRUSTED_PROXIES: '10.0.0.0/8',
       ALLOWED_HOSTS: 'localhost',
+      CHART_RISKS: 'trusted-addresses',
       NATS_URL: 'nats://nats:4222',
       RATE_LIMIT_MAX: '10000000',
       QUOTA_REPLICAS_MAX: '2000000',

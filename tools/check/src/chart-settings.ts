@@ -43,6 +43,7 @@ const chartNotes: Readonly<Record<string, string>> = {
  */
 const ownValues: Readonly<Record<string, string | null>> = {
   POD_NAMESPACE: null,
+  CHART_RISKS: null,
   HTTP_HOST: 'http.host',
   HTTP_PORT: 'http.port',
   PROBES_PORT: 'http.probesPort',

@@ -247,6 +247,7 @@ async function installWindlass(): Promise<void> {
     AUTH_MODE: 'header',
     JWT_ISSUERS: [],
     TRUSTED_PROXIES: ['127.0.0.1/32', `${client.ip}/32`],
+    ACCEPTED_RISKS: ['trusted-addresses'],
     ALLOWED_HOSTS: [host],
     ADMIN_USERS: ['admin'],
   };

@@ -16,6 +16,7 @@ beforeAll(async () => {
   [client] = await Promise.all([createClientPod('load'), installTables()]);
   await installSinglePod(
     `--set=settings.TRUSTED_PROXIES=127.0.0.1/32\\,${client.ip}/32`,
+    '--set=settings.ACCEPTED_RISKS=trusted-addresses',
     `--set=settings.ALLOWED_HOSTS=localhost\\,${host}`,
   );
   windlass = await connectWindlass();

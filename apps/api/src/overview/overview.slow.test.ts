@@ -193,6 +193,32 @@ it('explains other names from the overview too, such as the reconciler', async (
   expect(body.items).toMatchObject([{ state: 'no-leader' }]);
 });
 
+it('warns admins of the risks that nobody has accepted, except on loopback', async () => {
+  const listRisks = async (user: string, from: TestApi) =>
+    (await fetchOverview(user, from)).problems
+      .filter(({ state }) => state === 'unsafe-setting')
+      .map(({ name }) => name);
+  // The tests connect as the owner, to a server without fsync.
+  expect(await listRisks('root', api)).toEqual([]);
+  const published = await startTestApi({
+    databaseUrl: api.databaseUrl,
+    nats: null,
+    env: {
+      HTTP_HOST: '0.0.0.0',
+      TRUSTED_PROXIES: '127.0.0.1',
+      ALLOWED_HOSTS: '*',
+      CHART_RISKS: 'plain-http,all-secrets',
+      ACCEPTED_RISKS: 'all-secrets,unflushed-commits',
+    },
+  });
+  try {
+    expect(await listRisks('root', published)).toEqual(['table-owner', 'plain-http']);
+    expect(await listRisks('owner', published)).toEqual([]);
+  } finally {
+    await published.stop();
+  }
+});
+
 it('lists a NATS outage first', async () => {
   const alone = await startTestApi({ databaseUrl: api.databaseUrl, nats: null });
   try {

@@ -8,6 +8,7 @@ import {
   type Diagnosis,
   diagnoseReplication,
   diagnoseRestore,
+  diagnoseRisks,
   diagnoseUnknownObjects,
   type Overview,
   type PartName,
@@ -27,6 +28,7 @@ import type { Problem, SystemReports } from '../common/use-cases/reports.ts';
 import { findNamespace } from '../locks/access.ts';
 import type { LockDeps } from '../locks/dependencies.ts';
 import type { StreamDeps } from '../streams/monitor.ts';
+import type { RiskOptions } from './settings.ts';
 import { createTimedReader, waitMsDefault } from './timed-reader.ts';
 
 export type OverviewSources = {
@@ -34,10 +36,11 @@ export type OverviewSources = {
   readonly databases: SystemReports;
   readonly locks: Pick<LockDeps, 'isConnected' | 'report' | 'diagnose'>;
   readonly streams: Pick<StreamDeps, 'isConnected' | 'report' | 'diagnose'>;
-  readonly stores: Pick<Journal, 'ping'> &
+  readonly stores: Pick<Journal, 'ping' | 'listServerRisks'> &
     Pick<StatusStore, 'countDeadLetters' | 'readStalledRevisions'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader' | 'readStalledOperations'>;
   readonly bundledServers: readonly string[];
+  readonly risks: RiskOptions | null;
   readonly inspectNats: () => Promise<Replication>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown' | 'listCatchUps'> & {
     readonly installation: () => Promise<string>;
@@ -156,15 +159,22 @@ async function readControlPlane(
 ): Promise<PartReport> {
   const { stores, nowMs } = sources;
   const queues = await readQueues();
-  const [recovery, databases, deadLetters] = await Promise.all([
+  const [recovery, risks, databases, deadLetters] = await Promise.all([
     scope.userId === null ? readRecoveryProblems(sources) : [],
+    scope.userId === null ? readRisks(sources) : [],
     // They only matter if the reconciler has no leader.
     queues.leader.instanceId === null ? stores.countDatabases(scope) : 0,
     stores.countDeadLetters(scope),
   ]);
   const facts = { ...queues, hasDatabases: databases > 0, deadLetters };
   const report = reportControlPlane(facts, nowMs());
-  return { ...report, problems: [...report.problems, ...recovery] };
+  return { ...report, problems: [...report.problems, ...recovery, ...risks] };
+}
+
+async function readRisks({ risks, stores }: OverviewSources) {
+  if (risks === null) return [];
+  const serverRisks = await stores.listServerRisks();
+  return diagnoseRisks([...risks.chartRisks, ...serverRisks], risks.acceptedRisks);
 }
 
 async function readRecoveryProblems({ recovery, nowMs }: OverviewSources) {

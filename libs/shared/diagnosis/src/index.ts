@@ -7,5 +7,6 @@ export * from './diagnosis.ts';
 export { formatGroupSize, groupProblems, type ProblemGroup } from './groups.ts';
 export * from './overview.ts';
 export { diagnoseRestore, diagnoseUnknownObjects, restoreShownMs } from './recovery.ts';
+export { diagnoseRisks, riskNames } from './risks.ts';
 export * from './states.ts';
 export * from './tile.ts';

@@ -157,7 +157,7 @@ function getSinceMs({ since }: Diagnosis): number {
 function getRank(diagnosis: Diagnosis): number {
   const { severity, kind, name, state, stillWorks } = diagnosis;
   // There can be many of these, and they must not hide a resource that is failing.
-  const canWait = state === namespaceDeletedState || state === 'no-boundaries';
+  const canWait = [namespaceDeletedState, 'no-boundaries', 'unsafe-setting'].includes(state);
   const tiers = [
     // Without these two servers, the other problems may be out of date.
     kind === 'windlass' && (name === 'PostgreSQL' || name === 'Kubernetes'),

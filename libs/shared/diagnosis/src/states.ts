@@ -83,6 +83,7 @@ export const diagnosisStates = {
     'restored',
     'no-record',
     'no-boundaries',
+    'unsafe-setting',
   ],
 } as const;
 

@@ -6,6 +6,7 @@ import type { Postgres } from '../connect.ts';
 import type { Actor } from '../contract.ts';
 import { lockName } from '../locks.ts';
 import { type Queryable } from '../query.ts';
+import { listServerRisks } from '../server-risks.ts';
 import type { AuditData, NewAuditEntry } from './contract.ts';
 import { listAudit } from './list-audit.ts';
 import { prune } from './prune.ts';
@@ -15,7 +16,7 @@ export type Journal = ReturnType<typeof createJournal>;
 
 export function createJournal(postgres: Postgres) {
   const methods = { listAudit, audit, auditIf, readActivity, prune };
-  return { ping: postgres.ping, ...bindAll(postgres, methods) };
+  return { ping: postgres.ping, ...bindAll(postgres, { ...methods, listServerRisks }) };
 }
 
 /** The entries of a pipeline start with its actor, commit and run. */

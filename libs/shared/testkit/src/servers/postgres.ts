@@ -64,6 +64,7 @@ async function startOnce(options: PostgresOptions): Promise<RunningPostgres> {
     ...(options.durable === false ? volatileSettings : {}),
     ...(tracksStatements ? { shared_preload_libraries: 'pg_stat_statements' } : {}),
     ...(options.tls === undefined ? {} : tlsSettings(options.tls, options.dataDir, user)),
+    ...options.settings,
   };
   const server = await launch('postgres', programs.postgres, options, user, [
     '-D',

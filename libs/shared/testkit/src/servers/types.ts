@@ -62,6 +62,8 @@ export type ServerTls = {
 export type PostgresOptions = ServerOptions & {
   /** With `replica`, its files can be copied while it runs. Default: `minimal`. */
   readonly walLevel?: 'minimal' | 'replica';
+  /** Parameters of the server, which replace ours. */
+  readonly settings?: Readonly<Record<string, string>>;
   /** True: Debian's PostgreSQL 15 with pg_stat_statements, instead of npm's newer version. */
   readonly debian?: boolean;
   /** True: loads pg_stat_statements, in either version. */
