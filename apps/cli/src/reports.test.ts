@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { runWindlass } from './testing/run.ts';
 
 /** @param bodies by the last part of the path; null denies the request. Other lists are empty. */
-async function run(line: string, bodies: Readonly<Record<string, object | null>>) {
+async function run(line: string, bodies: Readonly<Record<string, object | null>>, input = '') {
   const all: typeof bodies = { me: { role: 'user', teams: [], namespaces: [] }, ...bodies };
   const server = createServer(({ url = '' }, response) => {
     const { [url.replace(/^.*\/|\?.*/g, '')]: body = { items: [], nextCursor: null } } = all;
@@ -15,7 +15,7 @@ async function run(line: string, bodies: Readonly<Record<string, object | null>>
   onTestFinished(() => server.close().closeAllConnections());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return runWindlass(line, { WINDLASS_URL: `http://127.0.0.1:${port}` });
+  return runWindlass(line, { WINDLASS_URL: `http://127.0.0.1:${port}` }, input);
 }
 
 describe('a database with an archive', () => {
@@ -52,6 +52,12 @@ describe('a database with an archive', () => {
     const bodies = { orders: { ...orders, spec: { ...spec, halted } }, backups };
     const result = await run('db delete orders --delete-data --yes --no-wait', bodies);
     expect(result).toMatchObject({ code: 0, stderr: warning(text) });
+  });
+
+  it('gets the same warning if a file deletes it', async () => {
+    const bodies = { orders, backups: { ...window, earliestRestoreAt: null } };
+    const { stderr } = await run('delete -f - --delete-data', bodies, 'database: orders');
+    expect(stderr).toMatch(/^warning: .*orders.*nothing can be restored/m);
   });
 });
 

@@ -210,27 +210,28 @@ export async function warnIfArchiveEnds(
 }
 
 /** A halt archives the last writes, and a deletion doesn't. */
-async function warnOfUnarchivedWrites(
+export async function warnOfUnarchivedWrites(
   { api, out, endpoint }: Session,
   database: Schemas['Database'],
-) {
+): Promise<void> {
   const { name: id, operator, spec } = database;
   if (operator !== 'cloudnative-pg' || spec.backupSchedule === null) return;
   // A deletion is also accepted while the cluster is unreachable.
   const list = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(id))).catch(
     () => null,
   );
+  const name = formatIdentifier(id);
   if (list?.earliestRestoreAt === null)
-    out.note('warning: It has no completed backup, so nothing can be restored.');
-  else if (list?.isArchiving === false) out.note(`warning: ${describeStaleArchive(list)}`);
+    out.note(`warning: Database ${name} has no completed backup, so nothing can be restored.`);
+  else if (list?.isArchiving === false) out.note(`warning: ${describeStaleArchive(name, list)}`);
   else if (!spec.halted)
     out.note(
-      `warning: The backups may lack the last five minutes of writes. To keep them, first run \`${commandLine(endpoint, 'db', 'halt', { name: id })}\`.`,
+      `warning: The backups of ${name} may lack the last five minutes of writes. To keep them, first run \`${commandLine(endpoint, 'db', 'halt', { name: id })}\`.`,
     );
 }
 
-function describeStaleArchive(list: Schemas['BackupList']): string {
-  return `Its changes are not being uploaded, so the backups may lack all writes since ${list.latestRestoreAt ?? list.earliestRestoreAt}.`;
+function describeStaleArchive(name: string, list: Schemas['BackupList']): string {
+  return `The changes of ${name} are not being uploaded, so the backups may lack all writes since ${list.latestRestoreAt ?? list.earliestRestoreAt}.`;
 }
 
 /** Returns the database, because messages need its name even if the user has given its ID. */

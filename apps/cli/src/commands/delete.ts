@@ -5,7 +5,12 @@ import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { type Document, formatDocument } from '../text/documents.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { deleteDatabase, finishOperation, warnOfDependents } from './databases.ts';
+import {
+  deleteDatabase,
+  finishOperation,
+  warnOfDependents,
+  warnOfUnarchivedWrites,
+} from './databases.ts';
 import {
   assertValid,
   type DeleteOptions,
@@ -44,7 +49,10 @@ export async function deleteAll(
   await checkFirst(session, found, options, (each) => dryRunDeletion(session, each));
   const databases = found.filter(({ kind }) => kind === 'database');
   const deployments = documents.flatMap(({ kind, name }) => (kind === 'deployment' ? name : []));
-  for (const { name } of databases) await warnOfDependents(session, name, deployments);
+  for (const { name } of databases) {
+    const database = await warnOfDependents(session, name, deployments);
+    if (options.deleteData) await warnOfUnarchivedWrites(session, database);
+  }
   const claims = await noteVolumeClaims(session, deployments, options.deleteData);
   const data = options.deleteData ? ', and the data permanently' : ', and keep the data';
   const action = `delete ${found.map(formatDocument).join(', ')}${databases.length > 0 || options.deleteData ? data : ''}`;
