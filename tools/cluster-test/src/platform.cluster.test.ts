@@ -51,7 +51,9 @@ it("leads to a team member's first deployment with the commands of NOTES.txt", a
   }
   expect(await shell('windlass whoami')).toContain('windlass-admin (admin)');
   const status = await shell('windlass status');
-  expect(status).toContain('not highly available: the bundled PostgreSQL and NATS');
+  expect(status).toContain(
+    'not highly available, and without automatic backups: the bundled PostgreSQL and NATS',
+  );
   expect(status).toMatch(/ ada .*hello/);
 });
 

@@ -238,7 +238,7 @@ function summarizePart(
 
 function noteBundledServers(name: PartName, { bundledServers = [] }: Readings): string {
   if (name !== 'windlass' || bundledServers.length === 0) return '';
-  return ` (not highly available: the bundled ${bundledServers.join(' and ')})`;
+  return ` (not highly available, and without automatic backups: the bundled ${bundledServers.join(' and ')})`;
 }
 
 type Freshness = {
