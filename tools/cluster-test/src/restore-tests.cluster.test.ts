@@ -84,6 +84,51 @@ it('leaves no volume if the workers are killed during a test', long, async () =>
   expect(restoreTest.reason).toMatch(/has all data|completeness not checked/);
 });
 
+it("leaves the original's subscription alone, until the copy is resumed", long, async () => {
+  const [feed, copy] = [`feed.${namespace}`, `copy.${namespace}`];
+  const apply = (database: string, fields: object) => {
+    const document = { database, namespace, ...small, backupSchedule: null, ...fields };
+    return deployer.pipe(JSON.stringify(document), 'apply', '-f', '-');
+  };
+  const readEvents = (database: string) => query(database, 'SELECT n FROM events ORDER BY n');
+  const table = 'CREATE TABLE events (n int PRIMARY KEY)';
+  await apply('feed', {});
+  await query(feed, `ALTER ROLE app REPLICATION; SET ROLE app; ${table}`);
+  await query(feed, 'CREATE PUBLICATION events FOR TABLE events');
+  const [cluster] = await listObjects(feed, 'clusters.postgresql.cnpg.io');
+  const secret = [`secret/${cluster?.metadata.name}-app`, '--output=jsonpath={.data.uri}'];
+  const url = atob(await kubectl('-n', namespace, 'get', ...secret));
+  await query(orders, table);
+  await query(orders, `CREATE SUBSCRIPTION events CONNECTION '${url}' PUBLICATION events`);
+  await query(feed, 'INSERT INTO events VALUES (1)');
+  await expect.poll(() => readEvents(orders), slowly).toBe('1');
+  await deployer.succeed('db', 'backup', orders);
+
+  // As during a restart of the original, the slot is free for the copy.
+  const backup = (await deployer.succeed('get', 'backups', orders, '--output=name')).split('\n')[0];
+  await query(orders, 'ALTER SUBSCRIPTION events DISABLE');
+  await query(feed, 'INSERT INTO events VALUES (2)');
+  const source = [orders, backup ?? '', copy, '--backup-schedule=none'];
+  expect(await deployer.run('db', 'restore', ...source)).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('subscriptions and pg_cron jobs are stopped'),
+  });
+  await apply('copy', { config: { work_mem: '2MB', max_logical_replication_workers: '4' } });
+  expect(await query(copy, 'SHOW max_logical_replication_workers')).toBe('0');
+  expect(await query(copy, 'SELECT subenabled FROM pg_subscription')).toBe('t');
+  await query(orders, 'ALTER SUBSCRIPTION events ENABLE');
+  await expect.poll(() => readEvents(orders), slowly).toBe('1\n2');
+  expect(await readEvents(copy)).toBe('1');
+
+  await query(orders, 'ALTER SUBSCRIPTION events DISABLE');
+  await deployer.succeed('db', 'reconfigure', copy, '--config=max_logical_replication_workers=4');
+  await query(feed, 'INSERT INTO events VALUES (3)');
+  await expect.poll(() => readEvents(copy), slowly).toMatch(/3$/);
+  const owner = await connectAccount('ada');
+  for (const each of [copy, feed])
+    await owner.succeed('db', 'delete', each, '--delete-data', '--yes');
+});
+
 it('warns about damaged WAL', long, async () => {
   await query(orders, 'CREATE TABLE numbers AS SELECT 1 AS n');
   const segment = await query(orders, 'SELECT pg_walfile_name(pg_switch_wal())');

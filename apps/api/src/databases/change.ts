@@ -4,6 +4,7 @@ import {
   canCancel,
   describeWayOut,
   findChangeProblems,
+  keepUnnamedStops,
   type Offer,
   OperationType,
   resolveVersion,
@@ -131,7 +132,7 @@ async function acceptOperation(
     const version =
       operation.change.version &&
       resolveVersion(offers ?? [], operation.change.version, spec.version);
-    const change = { ...operation.change, ...(version && { version }) };
+    const change = { ...keepUnnamedStops(spec, operation.change), ...(version && { version }) };
     const problems = findChangeProblems({ ...database, open: queue.open }, spec, change, offers);
     if (problems.length > 0) throw invalidChange(problems);
     requireAllowedExtensions(deps, spec, change);

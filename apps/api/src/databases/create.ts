@@ -3,10 +3,12 @@
 import { randomInt } from 'node:crypto';
 import { shortName } from '@windlass/base';
 import {
+  addStops,
   checkDatabaseVersion,
   checkNewStorage,
   type DatabaseSpec,
   defaultSpec,
+  Engine,
   findChangeProblems,
   findDrivers,
   findNewestVersion,
@@ -127,11 +129,13 @@ function buildSpec(
 ): DatabaseSpec {
   const version = offer === null ? null : findNewestVersion(offer.offers);
   const usual = source?.database?.spec ?? { ...defaultSpec, version };
+  const needsStops = source !== null && body.engine === Engine.Postgres;
   return {
     ...usual,
     // A smaller copy doesn't inherit it.
     synchronous: usual.synchronous && (body.replicas ?? usual.replicas) >= synchronousReplicasMin,
     ...getRequestedFields(body),
+    ...(needsStops && { config: addStops(body.config ?? usual.config) }),
     halted: false,
     backupsDeclined: body.backupSchedule === null,
     restoredFrom: source?.from ?? null,

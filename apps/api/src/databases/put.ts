@@ -75,14 +75,14 @@ export async function putDatabase(
 ): Promise<ChangeResult | DatabaseDryRun> {
   if (!command.isDryRun) {
     const put = await acceptPut(deps, command, body);
-    return completePut(deps, command, put);
+    return completePut(deps, command, body, put);
   }
   try {
     const put = await acceptPut(deps, command, body);
     const verdict = await dryRunInCluster(deps, command, put);
     if (!verdict.valid) return { ...verdict, operations: [], settings: {} };
     const operations = put.added.map(({ type, change }) => ({ type, change }));
-    const ofRestore = await listRestoreWarnings(deps, command.caller, put);
+    const ofRestore = await listRestoreWarnings(deps, command.caller, body, put);
     const warnings = [...(verdict.warnings ?? []), ...ofRestore];
     return {
       ...addUsageChange(verdict, put.usage),
@@ -127,17 +127,18 @@ export async function createDatabase(
     if (isTaken) return { kind: 'name-taken', own: isOwn(existing, context) ? existing : null };
     return updateExisting(deps, tx, put, existing);
   });
-  return completePut(deps, command, { ...accepted, earlier: accepted.earlier.slice(0, 1) });
+  return completePut(deps, command, body, { ...accepted, earlier: accepted.earlier.slice(0, 1) });
 }
 
 /** Step 5. */
 async function completePut(
   deps: DatabaseDeps,
   command: Command,
+  body: CreateDatabaseBody,
   put: AcceptedPut,
 ): Promise<ChangeResult> {
   const { kind, database, earlier, added } = put;
-  const warnings = await listRestoreWarnings(deps, command.caller, put);
+  const warnings = await listRestoreWarnings(deps, command.caller, body, put);
   return completeChange(deps, command, {
     isAccepted: kind === 'accepted',
     database,

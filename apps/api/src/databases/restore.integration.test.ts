@@ -106,6 +106,35 @@ it('accepts the same PUT again, even if its backup is gone', async () => {
   expect((await put()).status).toBe(200);
 }, 60_000);
 
+it("keeps a copy's subscriptions and jobs stopped until an operation resumes them", async () => {
+  const put = async (name: string, fields: object) => {
+    const body = { engine: 'postgres', ...fields };
+    return (await api.call('alice', 'PUT', `${path}/${name}`, { body })).body;
+  };
+  const running = { max_logical_replication_workers: '8', 'cron.launch_active_jobs': 'on' };
+  const stopped = { max_logical_replication_workers: '0', 'cron.launch_active_jobs': 'off' };
+  const warnings = [{ code: 'subscriptions-stopped' }];
+  const { database } = await put('feed', { config: running });
+  await addBackup(database.resourceName, 'of-feed', '2020-01-01T00:00:00Z');
+  const copy = await put('feed-copy', { restore: { database: 'feed', backup: 'of-feed' } });
+  expect(copy).toMatchObject({ database: { spec: { config: stopped } }, warnings });
+  await finishOldestOperation(api, copy.database.resourceName);
+
+  const emptied = await put('feed-copy', { config: {} });
+  expect([emptied.operations, emptied.warnings]).toEqual([[], undefined]);
+  expect(await put('feed-copy', { config: running })).toMatchObject({ operations: [], warnings });
+
+  const reconfigure = async (config: object) => {
+    const body = { type: 'reconfigure', config };
+    await api.call('alice', 'POST', `${path}/feed-copy/operations`, { body });
+    await finishOldestOperation(api, copy.database.resourceName);
+    return (await api.call('alice', 'GET', `${path}/feed-copy`)).body.spec.config;
+  };
+  expect(await reconfigure({ work_mem: '8MB' })).toEqual({ ...stopped, work_mem: '8MB' });
+  expect(await reconfigure(running)).toEqual(running);
+  expect((await put('feed-copy', { config: running })).operations).toEqual([]);
+}, 60_000);
+
 it("restores into the original's namespace, and no other", async () => {
   const { namespace } = cluster;
   await api.setTeams([{ namespace, team: 'shop', users: ['alice'] }]);

@@ -78,7 +78,8 @@ it.each<[Fields, string, object]>([
   [{ restore: { database, backup: 'old' } }, '16-main', { archive: 'orders-x', backupId: 'old' }],
   [{ restore: { ...stored, time }, version: '16' }, '16-main', { ...stored, time }],
 ])('accepts %j', async (fields, version, restoredFrom) => {
-  expect(await restore(fields)).toMatchObject({ version, restoredFrom });
+  const config = { max_logical_replication_workers: '0', 'cron.launch_active_jobs': 'off' };
+  expect(await restore(fields)).toMatchObject({ version, restoredFrom, config });
 });
 
 const window = /^must be between 2020-01-01T03:00:01.000Z and /;

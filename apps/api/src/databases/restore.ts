@@ -5,6 +5,8 @@ import {
   type Archive,
   checkDatabaseVersion,
   cloudNativePgKinds,
+  contradictsStops,
+  describeStops,
   Engine,
   findVersionAt,
   getDriver,
@@ -14,6 +16,7 @@ import {
   Operator,
   parseRestore,
   parseVersion,
+  planSpec,
   type RecoveryWindow,
   type RestoreRequest,
   type RestoreSource,
@@ -89,15 +92,29 @@ export async function findRestore(
   return { database, operator: database.operator, from: { ...from, ...original }, version };
 }
 
-/** A smaller volume is allowed, because the data may fill a small part of the original's volumes. */
 export async function listRestoreWarnings(
-  { databases }: DatabaseDeps,
+  deps: DatabaseDeps,
   caller: Caller,
+  { config = {} }: CreateDatabaseBody,
   { database, earlier, added }: AcceptedPut,
 ): Promise<DatabaseWarning[]> {
-  const { restoredFrom, storage } = database.spec;
-  const isRestoring = [...earlier, ...added].some(({ type }) => type === OperationType.Create);
-  if (!isRestoring || restoredFrom?.databaseId === undefined) return [];
+  const operations = [...earlier, ...added];
+  const isRestoring = operations.some(({ type }) => type === OperationType.Create);
+  const warnings = isRestoring ? await warnOfSmallerVolumes(deps, caller, database) : [];
+  const planned = planSpec(database.spec, operations);
+  const message = describeStops(planned);
+  const isNews = isRestoring || contradictsStops(planned, config);
+  if (message === null || !isNews) return warnings;
+  return [...warnings, { code: 'subscriptions-stopped', message }];
+}
+
+/** A smaller volume is allowed, because the data may fill a small part of the original's volumes. */
+async function warnOfSmallerVolumes(
+  { databases }: DatabaseDeps,
+  caller: Caller,
+  { spec: { restoredFrom, storage } }: DatabaseRecord,
+): Promise<DatabaseWarning[]> {
+  if (restoredFrom?.databaseId === undefined) return [];
   // The change may already be saved, so this read must not fail the request.
   const original = await nullIfUnavailable(
     databases.getLastDatabase(toReadScope(caller), restoredFrom.databaseId),

@@ -6,11 +6,13 @@ import {
   describeStuck,
   describeWayOut,
   isRescue,
+  keepStops,
   type Offer,
   OperationType,
   operationRules,
   type PutPlan,
   planPut,
+  type SpecChange,
 } from '@windlass/database-model';
 import { prepend } from '@windlass/database-model/diagnosis';
 import {
@@ -67,11 +69,12 @@ export async function updateExisting(
   if (rejection !== null) return rejection;
 
   const wasCreated = await hasBeenCreated(tx, database);
-  const plan = planUpdate(request, queue, wasCreated);
+  const change = keepStops(queue.projected.spec, getRequestedFields(body));
+  const plan = planUpdate(request, change, queue, wasCreated);
   requireFeasiblePlan(body, queue, plan);
 
   const outcome = await updateByPut(tx, context, queue, plan, body);
-  if ('added' in outcome) await withdrawFailures(tx, database, getRequestedFields(body));
+  if ('added' in outcome) await withdrawFailures(tx, database, change);
   return outcome;
 }
 
@@ -111,6 +114,7 @@ function checkState(
 /** @throws WindlassError if no operations can give the database the requested values */
 function planUpdate(
   { body, offers }: UpdateRequest,
+  change: SpecChange,
   { database, open }: OperationQueue,
   wasCreated: boolean,
 ): PutPlan {
@@ -126,7 +130,7 @@ function planUpdate(
     engine: body.engine,
     namespace: body.namespace ?? null,
     restore: readRestoreRequest(body),
-    spec: getRequestedFields(body),
+    spec: change,
   };
   const plan = planPut({ ...database, open, isDeleted, isMissing, wasCreated }, requested, offers);
   if (!plan.ok) throw toInvalidPut(plan.error, open, database);

@@ -95,9 +95,7 @@ export async function prepareCopy(
     const problem = 'No log shows its last upload, so the check needs a new backup.';
     throw cannotVerify(original, prepend(problem, adviseBackup(original, backups)));
   }
-  // A restored subscription would consume the changes that are meant for the original.
-  const config = { ...copy.spec.config, max_logical_replication_workers: '0' };
-  return { ...copy, spec: { ...copy.spec, config } };
+  return copy;
 }
 
 function cannotVerify({ name }: DatabaseRecord, reason: Advice): WindlassError {

@@ -6,6 +6,7 @@ import {
   type Settlement,
   type SpecChange,
   stopDependents,
+  stoppingParameters,
   storageBytes,
   toResultCode,
 } from '@windlass/database-model';
@@ -170,11 +171,13 @@ async function recordRestore(
       UPDATE databases SET last_restored_at = now(), restore_failed_at = NULL WHERE id = ${databaseId}`;
   } else if (progress.status === 'failed' && isLatest && hasStarted) {
     // A copy with other settings than its source may have failed because of them.
+    const stops = sql`${stoppingParameters}::text[]`;
     await client.$executeRaw`
       UPDATE databases SET restore_failed_at = now(),
              restore_failure = ${truncateMessage(progress.reason)}
        WHERE id = ${databaseId}
-         AND (${isIncomplete} OR spec -> 'config' = ${toSanitizedJson(config)}::jsonb
+         AND (${isIncomplete}
+              OR (spec -> 'config') - ${stops} = ${toSanitizedJson(config)}::jsonb - ${stops}
               AND spec @> ${toSanitizedJson({ extensions, memory, storage })}::jsonb)`;
   }
 }

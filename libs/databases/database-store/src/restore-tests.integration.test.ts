@@ -1,4 +1,4 @@
-import type { RestoreSource } from '@windlass/database-model';
+import { addStops, type RestoreSource } from '@windlass/database-model';
 import type { OperationProgress } from '@windlass/database-model/planner';
 import { everything, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -103,6 +103,13 @@ it("never deletes a user's copy, whatever its name, and can't mark a database wi
   await check(own, null);
   expect(await readOpen(own)).toEqual([]);
   await expect(update(orders, `test_of = '${own.id}'`)).rejects.toThrow('test_of_check');
+});
+
+it("counts a user's failed restore, although its copy has stopped the subscriptions", async () => {
+  const copy = toCopy(orders);
+  await store.createDatabase({ ...copy, spec: { ...copy.spec, config: addStops(spec.config) } });
+  for (const step of [submitted, failed]) await check(await required(copy.name), step);
+  expect((await required('orders')).restoreFailure).toBe(failed.reason);
 });
 
 it('repeats a failed deletion later, and keeps the result', async () => {

@@ -6,6 +6,8 @@ const warningCodes = {
   'not-checked': 'The cluster was unavailable during a dry run, and may still reject the change.',
   'smaller-than-source':
     "The volumes of a restore are smaller than those of the backup's database.",
+  'subscriptions-stopped':
+    'A restored copy runs no logical subscriptions or pg_cron jobs until a `reconfigure` resumes them.',
 } as const;
 
 const warningSchema = Type.Object({

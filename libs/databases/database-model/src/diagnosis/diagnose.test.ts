@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { findConflict } from '../operations/find-conflict.ts';
 import { isOperationCode, operationCodes } from '../operations/operation-codes.ts';
 import { stopDependents } from '../operations/queue.ts';
-import { defaultSpec } from '../spec/index.ts';
+import { addStops, defaultSpec } from '../spec/index.ts';
 import { read, toUsage, unread } from '../usage/readings.test-support.ts';
 import { suggestAfter } from './advice.ts';
 import { describeLastRestore, diagnoseDatabase } from './diagnose.ts';
@@ -93,6 +93,11 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     'no schedule on CloudNativePG',
     diagnose([], { ...unscheduled, name: 'orders.shop', operator: 'cloudnative-pg' }),
     'warning no-backups',
+  ],
+  [
+    'a restored copy',
+    diagnose([], { spec: { ...toDatabase({}).spec, config: addStops({}), restoredFrom: {} } }),
+    healthy,
   ],
   ['a successful retry', diagnose([operation({ status: 'done' }), operation()]), healthy],
   [

@@ -24,7 +24,13 @@ import {
 import { describeSchedule, namespaceDeletedReason } from '@windlass/kube-model';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { adviseWhileRunning } from '../operations/explain-wait.ts';
-import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
+import {
+  backupGraceMs,
+  countMissedBackups,
+  describeStops,
+  isCreation,
+  missedBackupsMax,
+} from '../spec/index.ts';
 import { type Advice, steps, suggestAfter } from './advice.ts';
 import { checkArchiving, checkBackupStore, checkSchedule } from './backup-findings.ts';
 import { canSuggestBackup, mayHaveLackedBackup, needsRepairFirst } from './can-suggest.ts';
@@ -40,7 +46,7 @@ const missedBackupsMin = 2;
 
 export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis {
   const { database } = facts;
-  const { name, namespace, userId, lastRestoredAt } = database;
+  const { name, namespace, userId } = database;
   const identity = { kind: 'database', name, namespace, userId } as const;
   if (database.testOf !== null)
     return toDiagnosis({ ...identity, stillWorks: null }, toCopyFinding(database), []);
@@ -75,8 +81,15 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
   const next = [...suggestResume(context), ...(main.next ?? []), ...(wayOut?.next ?? [])];
   const advice = wayOut !== null && { advice: wayOut.text };
   const diagnosis = toDiagnosis(subject, { ...main, ...advice, next }, others);
-  if (lastRestoredAt === null || database.restoreFailedAt !== null) return diagnosis;
-  return addCause(diagnosis, `Last proven restore: ${formatSince(lastRestoredAt, nowMs)} ago`);
+  return listRestoreNotes(context).reduce(addCause, diagnosis);
+}
+
+/** What users should know about restores, although it is no problem. */
+function listRestoreNotes({ database, nowMs }: Context): readonly string[] {
+  const { spec, lastRestoredAt, restoreFailedAt } = database;
+  const isProven = lastRestoredAt !== null && restoreFailedAt === null;
+  const proof = isProven ? `Last proven restore: ${formatSince(lastRestoredAt, nowMs)} ago` : null;
+  return [describeStops(spec), proof].filter((note) => note !== null);
 }
 
 /** The states that the overview counts, each with its key in `counts` and its label. */

@@ -55,6 +55,14 @@ export {
   verifyEveryDaysMax,
 } from './restore-tests.ts';
 export {
+  addStops,
+  contradictsStops,
+  describeStops,
+  keepStops,
+  keepUnnamedStops,
+  stoppingParameters,
+} from './restored-copy.ts';
+export {
   quantityForms,
   quantityLengthMax,
   replicasMax,

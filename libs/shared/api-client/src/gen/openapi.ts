@@ -6125,9 +6125,10 @@ export interface components {
                  *
                  *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
                  *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
+                 *     - `subscriptions-stopped`: A restored copy runs no logical subscriptions or pg_cron jobs until a `reconfigure` resumes them.
                  * @enum {string}
                  */
-                code: "not-checked" | "smaller-than-source";
+                code: "not-checked" | "smaller-than-source" | "subscriptions-stopped";
                 /** @description For people. Its wording can change. */
                 message: string;
             }[];
@@ -6206,9 +6207,10 @@ export interface components {
                  *
                  *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
                  *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
+                 *     - `subscriptions-stopped`: A restored copy runs no logical subscriptions or pg_cron jobs until a `reconfigure` resumes them.
                  * @enum {string}
                  */
-                code: "not-checked" | "smaller-than-source";
+                code: "not-checked" | "smaller-than-source" | "subscriptions-stopped";
                 /** @description For people. Its wording can change. */
                 message: string;
             }[];
@@ -6239,9 +6241,10 @@ export interface components {
                  *
                  *     - `not-checked`: The cluster was unavailable during a dry run, and may still reject the change.
                  *     - `smaller-than-source`: The volumes of a restore are smaller than those of the backup's database.
+                 *     - `subscriptions-stopped`: A restored copy runs no logical subscriptions or pg_cron jobs until a `reconfigure` resumes them.
                  * @enum {string}
                  */
-                code: "not-checked" | "smaller-than-source";
+                code: "not-checked" | "smaller-than-source" | "subscriptions-stopped";
                 /** @description For people. Its wording can change. */
                 message: string;
             }[];
