@@ -147,3 +147,27 @@ it('warns about damaged WAL', long, async () => {
   expect(await readOverview()).toContain('Its backups could not be restored');
   expect(await readNumbers(orders)).toEqual([1]);
 });
+
+it("reports a wrong key for the bucket with the first backup's failure", long, async () => {
+  const late = `late.${namespace}`;
+  const setKey = (value: string) => {
+    const patch = `--patch=${JSON.stringify({ stringData: { key: value } })}`;
+    return kubectl('-n', namespace, 'patch', 'secret/windlass-backups', patch);
+  };
+  const why = async () => (await deployer.run('why', late)).stdout;
+  const document = { database: 'late', namespace, ...small, backupSchedule: null };
+  await deployer.pipe(JSON.stringify(document), 'apply', '-f', '-');
+  await setKey('wrong');
+  await deployer.succeed('db', 'schedule-backups', late, '--backup-schedule=0 0 29 2 *');
+  expect(await why()).toMatch(/No backup has succeeded yet|The first backup failed/);
+  const listBackups = () => deployer.succeed('get', 'backups', late);
+  await expect.poll(listBackups, slowly).toContain('failed');
+  await expect.poll(why, { timeout: 30_000, interval: 1_000 }).toContain('The first backup failed');
+
+  await setKey(`${key.id}-secret`);
+  // The plugin caches the Secret.
+  await expect
+    .poll(async () => (await deployer.run('db', 'backup', late)).exitCode, slowly)
+    .toBe(0);
+  await expect.poll(why, slowly).toContain('Healthy for');
+});

@@ -198,6 +198,7 @@ it('misses no database with a problem', async () => {
     archiving_fails_since: null,
     usage: null,
     last_backup_at: null,
+    backup_result: null,
   };
   const states = [
     ...healths.map((health) => ({ ...health, status: 'present', backupSchedule: null })),
@@ -230,6 +231,12 @@ it('misses no database with a problem', async () => {
       backupSchedule,
       last_backup_at: ago(minutes),
     })),
+    {
+      ...quiet,
+      backupSchedule: '0 3 * * *',
+      last_backup_at: ago(30),
+      backup_result: { status: 'failed', message: '' },
+    },
     { ...quiet, archiving_fails_since: ago(10) },
     { ...quiet, backup_store_missing: true },
   ];

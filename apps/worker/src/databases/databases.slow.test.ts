@@ -235,13 +235,13 @@ describe.concurrent('a backup', { timeout: 300_000 }, () => {
   it('is made on demand and by schedule, and can be restored into another database', async () => {
     const source = await databases.healthy('ledger');
     const schedule = { backupSchedule: '0 3 * * *' };
-    for (const operation of [
-      await databases.start('ledger', 'backup'),
-      await databases.start('ledger', 'schedule-backups', schedule),
-    ]) {
-      const { type, status, reason } = await databases.finished(operation);
-      expect({ type, status, reason }).toEqual({ type, status: 'done', reason: '' });
-    }
+    const backingUp = await databases.start('ledger', 'backup');
+    const scheduling = await databases.start('ledger', 'schedule-backups', schedule);
+    expect(await databases.finished(backingUp)).toMatchObject({ status: 'done', reason: '' });
+    expect(await databases.finished(scheduling)).toMatchObject({
+      status: 'done',
+      reason: expect.stringContaining('once a backup has succeeded'),
+    });
     expect(await fixture.databases.getDatabase(databases.scope, 'ledger')).toMatchObject({
       spec: schedule,
     });

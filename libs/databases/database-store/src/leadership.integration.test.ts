@@ -81,6 +81,19 @@ describe('a term', () => {
     expect(counts).toEqual([0, 1, 1, 0, 1]);
   });
 
+  it("keeps the result of the operator's latest backup, until the next one starts", async () => {
+    const database = await settledDatabase('unsaved');
+    const update = result(null);
+    const backupResult = { status: 'failed', message: 'exit status 4' } as const;
+    const failed = update.reading && { ...update.reading, backupResult };
+    const results = [];
+    for (const reading of [failed, null, update.reading]) {
+      await databases.recordAndRelease(await lease(database), { ...update, reading });
+      results.push((await required('unsaved')).backupResult);
+    }
+    expect(results).toEqual([backupResult, backupResult, null]);
+  });
+
   it("starts one repair for concurrent callers, and none during a user's operation", async () => {
     const database = await settledDatabase('once');
     const term = await reconciler.begin('pod-c', leaseMs);

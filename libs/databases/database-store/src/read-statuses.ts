@@ -43,6 +43,7 @@ export async function countArchiveFailures({ prisma }: Postgres): Promise<number
 /** No second run can be missing within a day of a daily backup, or within the grace period of any. */
 const mayMissBackups = sql`(d.spec ->> 'backupSchedule' IS NOT NULL AND (
   (d.operator = ${Operator.CloudNativePg} AND d.backup_store IS NULL) OR d.last_backup_at IS NULL
+  OR d.backup_result ->> 'status' = 'failed'
   OR d.backups_read_at > d.last_backup_at
        + CASE WHEN d.spec ->> 'backupSchedule' ~ '^[0-9]+ [0-9]+ ' THEN interval '1 day'
               ELSE ${toInterval(backupGraceMs)} END))`;

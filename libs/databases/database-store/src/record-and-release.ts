@@ -114,11 +114,16 @@ async function recordState(
   const shown = sql`(${operator}, ${spec}::jsonb, ${status}, ${health}, ${reason}, ${message})`;
   const store = reading?.archiving?.store ?? null;
   const failsSince = reading?.archiving?.failsSince ?? null;
+  const backup = reading?.backupResult;
+  const backupJson = backup
+    ? toSanitizedJson({ ...backup, message: truncateMessage(backup.message) })
+    : null;
   const observed =
     reading === null
       ? empty
       : sql`resource_version = ${reading.resourceVersion}::numeric(20, 0), read_at = now(),
-            backup_store = ${store}, archiving_fails_since = ${failsSince},`;
+            backup_store = ${store}, archiving_fails_since = ${failsSince},
+            backup_result = ${backupJson}::jsonb,`;
   const count = await client.$executeRaw`
     WITH before AS MATERIALIZED (
       SELECT * FROM databases WHERE id = ${database.id} AND leases = ${token} FOR NO KEY UPDATE

@@ -59,7 +59,7 @@ export const databaseColumns = sql`
   d.backup_store AS "backupStore", d.backup_store_missing AS "backupStoreMissing",
   d.archiving_fails_since AS "archivingFailsSince", d.last_restored_at AS "lastRestoredAt",
   d.restore_failed_at AS "restoreFailedAt", d.restore_failure AS "restoreFailure",
-  d.archive_mark AS "archiveMark", d.usage,
+  d.archive_mark AS "archiveMark", d.backup_result AS "backupResult", d.usage,
   d.verify_every_days AS "verifyEveryDays", d.verify_since AS "verifySince",
   d.verify_at AS "verifyAt", d.restore_test AS "restoreTest", d.test_of AS "testOf",
   d.created_at AS "createdAt", d.updated_at AS "updatedAt"`;
@@ -68,6 +68,7 @@ export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
   return {
     ...row,
     archiveMark: fromJson(row.archiveMark),
+    backupResult: fromJson(row.backupResult),
     usage: fromJson(row.usage),
     restoreTest: fromJson(row.restoreTest),
     adopted: fromJson(row.adopted),

@@ -4,7 +4,7 @@ import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
 import { operationRules } from '../operations/types/index.ts';
 import { Operator } from '../spec/index.ts';
 import { type Advice, steps } from './advice.ts';
-import { canSuggest } from './can-suggest.ts';
+import { canSuggest, canSuggestBackup } from './can-suggest.ts';
 import type { Database, DatabaseFacts } from './types.ts';
 
 /** PostgreSQL retries a failed upload, so a short outage of the bucket does no harm. */
@@ -45,6 +45,59 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
       ? ['Its last changes are only on its volume. To upload them, resume the database.']
       : ['The changes pile up on its volume, which will fill up', `For the error, run \`${logs}\``],
     next: [runbook('archiving-fails')],
+  };
+}
+
+/** The reconciler only sees a new backup in its next run, so a manual one counts too. */
+export function findLastBackupAt({ database, operations }: DatabaseFacts): Date | null {
+  const { backupsReadAt, lastBackupAt } = database;
+  const manualAt = operations.find(
+    (each) => each.type === 'backup' && each.status === 'done',
+  )?.endedAt;
+  if (!manualAt) return lastBackupAt;
+  return backupsReadAt === null || manualAt > backupsReadAt ? manualAt : lastBackupAt;
+}
+
+/** A schedule that has never worked gets no grace period, because its setup is probably wrong. */
+export function checkFailedBackup(facts: DatabaseFacts): Finding | null {
+  const { status, spec, backupResult, backupScheduleSince: since } = facts.database;
+  if (status !== 'present' || spec.halted || since === null) return null;
+  const lastAt = findLastBackupAt(facts);
+  const hasWorked = lastAt !== null && lastAt > since;
+  if (backupResult?.status !== 'failed' || hasWorked) return null;
+  const backUp = { ...steps.backUp, condition: 'after the cause is fixed' };
+  return {
+    severity: 'warning',
+    state: 'backups-missing',
+    since,
+    title: lastAt === null ? 'The first backup failed' : 'The last backup failed',
+    summary: "Check the backup store's address and key",
+    causes: [`The operator reports: ${backupResult.message}`],
+    next: [
+      steps.showBackups,
+      ...(canSuggestBackup(facts) ? [backUp] : []),
+      runbook('backups-missing'),
+    ],
+  };
+}
+
+/** A schedule only counts once a backup has succeeded. The operator starts the first one at once. */
+export function checkFirstBackup(facts: DatabaseFacts): Finding | null {
+  const { status, health, spec, operator, backupStore, backupResult } = facts.database;
+  if (status !== 'present' || health !== 'healthy' || spec.backupSchedule === null) return null;
+  const hasSucceeded = backupResult?.status === 'done' || findLastBackupAt(facts) !== null;
+  // `checkSchedule` reports that.
+  const wasTurnedOff = operator === Operator.CloudNativePg && backupStore === null;
+  if (hasSucceeded || wasTurnedOff) return null;
+  const title = 'No backup has succeeded yet';
+  return {
+    severity: 'warning',
+    state: 'no-backups',
+    since: null,
+    title,
+    sharedIssue: title,
+    summary: 'Until one succeeds, all data is lost if its volumes are lost',
+    next: [steps.showBackups, runbook('backups-missing')],
   };
 }
 

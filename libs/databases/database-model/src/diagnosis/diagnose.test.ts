@@ -60,6 +60,7 @@ const archiving = (minutes: number) => ({
   backupStore: 'store',
   backupScheduleSince: ago(minutes),
 });
+const failedBackup = { backupResult: { status: 'failed', message: 'exit status 4' } } as const;
 const lost = { operator: 'cloudnative-pg', health: 'missing', healthReason: 'NotFound' } as const;
 const healthy = 'none healthy';
 const running = operation({ status: 'running', isSettled: false, startedAt: ago(1) });
@@ -142,7 +143,32 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     diagnose([], { ...scheduled(ago(1)), operator: 'cloudnative-pg' }),
     'warning no-backups',
   ],
-  ['a first backup that may still run', diagnose([], archiving(59)), healthy],
+  ['a first backup that may still run', diagnose([], archiving(59)), 'warning no-backups'],
+  [
+    'a first backup that only the operator has seen',
+    diagnose([], { ...archiving(1), backupResult: { status: 'done', message: '' } }),
+    healthy,
+  ],
+  [
+    'a first backup that has failed',
+    diagnose([], { ...archiving(1), ...failedBackup, backupsReadAt: null }),
+    'warning backups-missing',
+  ],
+  [
+    'a failure after backups were turned on again',
+    diagnose([], { ...archiving(1), ...failedBackup, lastBackupAt: ago(90) }),
+    'warning backups-missing',
+  ],
+  [
+    'one failure of a schedule that has worked',
+    diagnose([], { ...scheduled(ago(90)), ...failedBackup }),
+    healthy,
+  ],
+  [
+    'a schedule of KubeDB before its first run',
+    diagnose([], { ...archiving(1), backupStore: null }),
+    'warning no-backups',
+  ],
   ['an archive without a backup', diagnose([], archiving(60)), 'warning backups-missing'],
   ['a short outage of the bucket', diagnose([], { archivingFailsSince: ago(4) }), healthy],
   [

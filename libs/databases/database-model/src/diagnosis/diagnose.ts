@@ -32,7 +32,14 @@ import {
   missedBackupsMax,
 } from '../spec/index.ts';
 import { type Advice, steps, suggestAfter } from './advice.ts';
-import { checkArchiving, checkBackupStore, checkSchedule } from './backup-findings.ts';
+import {
+  checkArchiving,
+  checkBackupStore,
+  checkFailedBackup,
+  checkFirstBackup,
+  checkSchedule,
+  findLastBackupAt,
+} from './backup-findings.ts';
 import { canSuggestBackup, mayHaveLackedBackup, needsRepairFirst } from './can-suggest.ts';
 import { describeOperation, summarizeOperation } from './describe-operation.ts';
 import { checkHealth, suggestEvents, suggestResume } from './health-finding.ts';
@@ -66,7 +73,7 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
           checkArchiving(database, nowMs),
           checkRestore(context),
           ...listFailedOperations(context),
-          checkBackups(context),
+          checkFailedBackup(context) ?? checkBackups(context) ?? checkFirstBackup(context),
           checkRestoreOverdue(context),
           checkDrift(context),
         ]),
@@ -274,16 +281,12 @@ function hasFailed(operation: Operation, database: Database): boolean {
 }
 
 function checkBackups(context: Context): Finding | null {
-  const { database, operations, nowMs } = context;
+  const { database, nowMs } = context;
   const { spec, status, health, backupsReadAt, backupScheduleSince } = database;
   const schedule = spec.backupSchedule;
   if (schedule === null || backupsReadAt === null || backupScheduleSince === null) return null;
   if (status !== 'present' || spec.halted || health === 'provisioning') return null;
-  // The reconciler only sees a new backup in its next run.
-  const manualAt = operations.find(
-    (each) => each.type === 'backup' && each.status === 'done',
-  )?.endedAt;
-  const lastAt = manualAt && manualAt > backupsReadAt ? manualAt : database.lastBackupAt;
+  const lastAt = findLastBackupAt(context);
   const since = lastAt !== null && lastAt > backupScheduleSince ? lastAt : backupScheduleSince;
   const missed = countMissedBackups({
     schedule,

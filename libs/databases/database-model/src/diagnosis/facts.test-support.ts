@@ -44,6 +44,7 @@ export function toDatabase(fields: Partial<Database>): Database {
     healthMessage: '',
     healthSince: ago(5),
     lastBackupAt: null,
+    backupResult: null,
     backupStore: null,
     backupStoreMissing: false,
     archivingFailsSince: null,

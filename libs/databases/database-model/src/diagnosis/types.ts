@@ -3,6 +3,7 @@ import type { FinalStatus } from '../operations/next-step.ts';
 import type { OperationCode, OperationParameters } from '../operations/operation-codes.ts';
 import type {
   Adopted,
+  BackupResult,
   DatabaseHealth,
   DatabaseSpec,
   Engine,
@@ -36,6 +37,8 @@ export type Database = {
   readonly lastBackupAt: Date | null;
   /** When the reconciler last read the backups. Null: never, so nothing is known about them. */
   readonly backupsReadAt: Date | null;
+  /** Unlike `lastBackupAt`, it is known at once. Null: the resource shows none, or a backup is running. */
+  readonly backupResult: BackupResult | null;
   /** When the schedule was set, or the database was provisioned or resumed. Null without a schedule. */
   readonly backupScheduleSince: Date | null;
   /** The store that its resource archives to. Null: none. */

@@ -116,7 +116,17 @@ export function readCluster(object: ClusterObject): Reading {
     },
     isPaused: false,
     archiving: readArchiving(object),
+    ...readBackupResult(object),
   };
+}
+
+/** The condition is also false while a backup runs. */
+function readBackupResult({ status }: ClusterObject): Pick<Reading, 'backupResult'> {
+  const condition = findCondition(status, 'LastBackupSucceeded');
+  const message = asString(field(condition, 'message'));
+  if (field(condition, 'status') === 'True') return { backupResult: { status: 'done', message } };
+  const hasFailed = field(condition, 'reason') === 'LastBackupFailed';
+  return hasFailed ? { backupResult: { status: 'failed', message } } : {};
 }
 
 function getHealth({ status }: ClusterObject, replicas: number): DatabaseHealth {

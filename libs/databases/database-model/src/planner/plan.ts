@@ -52,7 +52,7 @@ export type EarlyStart = { readonly id: string } & (
 export type DatabaseUpdate = {
   /** State in the cluster, with its resource version. Null if the cluster was unreachable. */
   readonly reading:
-    | (Pick<Reading, 'health' | 'reason' | 'message' | 'archiving'> & {
+    | (Pick<Reading, 'health' | 'reason' | 'message' | 'archiving' | 'backupResult'> & {
         /** Not stored. Missing if there is no resource. */
         readonly spec?: Reading['spec'];
         readonly resourceVersion: string;

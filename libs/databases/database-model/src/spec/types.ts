@@ -155,7 +155,12 @@ export type Reading = {
   readonly isPaused: boolean;
   /** Only if the operator uploads each change to a store. */
   readonly archiving?: { readonly store: string | null; readonly failsSince: Date | null };
+  /** Only if the resource shows it, and no backup is running. */
+  readonly backupResult?: BackupResult;
 };
+
+/** How the latest backup ended. The message is the operator's. */
+export type BackupResult = { readonly status: 'done' | 'failed'; readonly message: string };
 
 /** The state of a request to the operator. */
 export const RequestPhase = {

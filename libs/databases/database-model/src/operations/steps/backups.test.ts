@@ -64,6 +64,17 @@ describe('backups with CloudNativePG', () => {
     });
   });
 
+  it.each([
+    ['True', 'LastBackupSucceeded', 'done'],
+    ['False', 'BackupStarted', undefined],
+    ['False', 'LastBackupFailed', 'failed'],
+  ])('have a result if the condition is %s with the reason %s', (status, reason, expected) => {
+    const conditions = [{ type: 'LastBackupSucceeded', status, reason }];
+    const clusters = [{ ...driver.toResource(identity, scheduled), status: { conditions } }];
+    const database = databaseWith({ operator: driver.operator, spec: scheduled });
+    expect(check(database, null, { clusters }).reading?.backupResult?.status).toBe(expected);
+  });
+
   it("report a halt that couldn't upload the last changes", () => {
     const conditions = [
       { type: 'cnpg.io/hibernation', status: 'True', reason: 'Hibernated' },

@@ -2,6 +2,8 @@
 import { type Advice, advise, steps, toAdvice } from '../../diagnosis/advice.ts';
 import type { Database } from '../../diagnosis/types.ts';
 import { getDriver } from '../../drivers/registry.ts';
+import type { Completion } from '../steps/action.ts';
+import type { OperationContext } from '../steps/context.ts';
 import { backupBeforeArchiveEnds, creation, firstSchedule, resumption } from './dependencies.ts';
 import { type OperationRules, usual } from './rules.ts';
 
@@ -35,9 +37,17 @@ const scheduleBackups: OperationRules = {
     onFullDisk: 'continue',
     dependsOn: [creation, resumption, backupBeforeArchiveEnds],
   },
+  steps: { ...usual.steps, finish: describeFirstSchedule },
 };
 
 export const backupRules = { backup, 'schedule-backups': scheduleBackups };
+
+/** The first backup can take hours, so the operation doesn't wait for it. */
+function describeFirstSchedule({ spec, operation }: OperationContext): Completion {
+  const turnsOn = spec.backupSchedule === null && Boolean(operation.change.backupSchedule);
+  const reason = 'The schedule is set. The database is only backed up once a backup has succeeded.';
+  return { writes: [], reason: turnsOn ? reason : '' };
+}
 
 function whenBackupsAreOff(database: Database): Advice | null {
   const { engine, operator, spec } = database;
