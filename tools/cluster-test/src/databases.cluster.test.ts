@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { installOperator } from './cloudnative-pg.ts';
 import { apply, kubectl } from './cluster.ts';
 import { installApps, installTables, runDocumented } from './install.ts';
+import { listSchedulableNodes } from './node-faults.ts';
 import { images, settings } from './settings.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
 
@@ -168,6 +169,20 @@ describe('two replicas', { concurrent: true }, () => {
     const left = ['get', 'pods,pvc,secrets', `--selector=cnpg.io/cluster=${name}`, '--output=name'];
     expect(await kubectl('-n', 'default', ...left)).toBe('');
   });
+});
+
+it("gives the scheduler's reason after a drain", async ({ onTestFinished }) => {
+  await db('create', 'drained', ...small);
+  const nodes = await listSchedulableNodes();
+  onTestFinished(async () => {
+    await kubectl('uncordon', ...nodes);
+  });
+  await kubectl('cordon', ...nodes);
+  await kubectl('-n', 'default', 'delete', 'pods', ...(await list('drained', 'pods')));
+  const why = async () => (await windlass.run('why', 'drained')).stdout.replaceAll(/\s+/g, ' ');
+  await expect.poll(why, { timeout: 120_000, interval: 2_000 }).toContain('were unschedulable');
+  expect(await why()).not.toContain('Please wait');
+  await db('delete', 'drained', '--delete-data', '--yes');
 });
 
 it('names a missing permission, and continues when it is granted', async () => {

@@ -300,6 +300,11 @@ const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
   ['a backup of a halted database', diagnose([], { ...unrestorable, ...halted }), backUp],
   ['a restore without a backup', diagnose([], { ...lost, ...scheduled(null) }), /\brestore,/],
   [
+    'logs of a pod without a node',
+    diagnose([], { health: 'unhealthy', healthReason: 'Unschedulable' }),
+    /logs,/,
+  ],
+  [
     'logs from a lost node',
     diagnose([], { health: 'unhealthy', healthReason: 'NodeNotResponding' }),
     /logs,/,

@@ -13,7 +13,7 @@ import {
   toRestoredName,
 } from '@windlass/diagnosis';
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
-import { noQuorumReason, noStandbyReason } from '../drivers/instances.ts';
+import { noQuorumReason, noStandbyReason, unschedulableReason } from '../drivers/instances.ts';
 import { isCreation } from '../spec/index.ts';
 import { adviseCreateAgain, adviseRecreate, steps } from './advice.ts';
 import { canSuggest } from './can-suggest.ts';
@@ -126,7 +126,8 @@ function chooseRemedy(
   if (healthReason === noStandbyReason || healthReason === noQuorumReason)
     return chooseRemedyWithoutStandbys(database);
   // Logs are read from the node.
-  const hasLog = health === 'degraded' || !isNodeReason(healthReason);
+  const hasNode = !isNodeReason(healthReason) && healthReason !== unschedulableReason;
+  const hasLog = health === 'degraded' || hasNode;
   const next = [
     ...suggestEvents(database),
     ...(hasLog && database.operator !== null ? [showLogs] : []),

@@ -1,7 +1,12 @@
 /** The reasons for a database's health that Windlass sets. Any other reason is the operator's phase. */
 import { NodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { diskFullReason, walVolumeFullReason } from './full-disk.ts';
-import { noPrimaryReason, noQuorumReason, noStandbyReason } from './instances.ts';
+import {
+  noPrimaryReason,
+  noQuorumReason,
+  noStandbyReason,
+  unschedulableReason,
+} from './instances.ts';
 
 /** Public, so never rename one. The descriptions are part of the OpenAPI document. */
 export const healthReasons = {
@@ -18,6 +23,7 @@ export const healthReasons = {
   [walVolumeFullReason]: 'PostgreSQL has stopped, because its separate WAL volume is full.',
   Recovering: 'Its pods are ready again after a full disk.',
   [noPrimaryReason]: 'No primary is ready.',
+  [unschedulableReason]: 'A pod cannot be scheduled.',
   [noStandbyReason]: 'Writes are waiting for a synchronous standby.',
   [noQuorumReason]: 'Too few standbys are ready for a safe failover.',
   [NodeReason.NotResponding]: 'A pod is on a lost node.',

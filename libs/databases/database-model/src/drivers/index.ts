@@ -27,6 +27,7 @@ export {
   checkInstances,
   checkStandbys,
   expectsPods,
+  explainUnscheduled,
   isPrimary,
   shouldBeRunning,
 } from './instances.ts';

@@ -37,6 +37,7 @@ export function shouldBeRunning(health: DatabaseHealth): boolean {
 }
 
 export const noPrimaryReason = 'NoPrimary';
+export const unschedulableReason = 'Unschedulable';
 
 /**
  * Whether a database is down if none of its pods is found. KubeDB may label its pods in ways that we
@@ -44,7 +45,8 @@ export const noPrimaryReason = 'NoPrimary';
  * of the last health shows.
  */
 export function expectsPods(operator: string, lastReason = ''): boolean {
-  const hasFoundPodsBefore = lastReason === noPrimaryReason || isNodeReason(lastReason);
+  const hasFoundPodsBefore =
+    [noPrimaryReason, unschedulableReason].includes(lastReason) || isNodeReason(lastReason);
   return operator === 'cloudnative-pg' || hasFoundPodsBefore;
 }
 
@@ -74,6 +76,29 @@ export function checkInstances(reported: State, instances: readonly Pod[], nowMs
   if (hasOperatorMissedOutage(reported, pods, nowMs))
     return toOutage(noPrimaryReason, reported.message);
   return reported;
+}
+
+/**
+ * Gives the scheduler's reason for a pending pod, where the operator only asks the user to wait.
+ * The health stays the same.
+ *
+ * @param state the result of `checkInstances`
+ */
+export function explainUnscheduled(state: State, pods: readonly Pod[]): State {
+  const hasOtherCause =
+    state.health === DatabaseHealth.Unknown ||
+    isNodeReason(state.reason) ||
+    fullDiskReasons.includes(state.reason);
+  if (state.health === DatabaseHealth.Healthy || hasOtherCause) return state;
+  for (const pod of sortPrimaryFirst(pods)) {
+    const scheduled = findPodCondition(pod, 'PodScheduled');
+    if (scheduled?.reason !== unschedulableReason || pod.metadata.deletionTimestamp) continue;
+    const message = `Pod ${pod.metadata.name} cannot be scheduled: ${scheduled.message ?? ''}`;
+    return state.reason === noPrimaryReason
+      ? toOutage(unschedulableReason, message)
+      : { health: state.health, reason: unschedulableReason, message };
+  }
+  return state;
 }
 
 /** The two outages that only a synchronous database has. */
@@ -124,10 +149,13 @@ function hasServingPrimary(pods: readonly Pod[]): boolean {
   return primaries.some(isServing);
 }
 
+function sortPrimaryFirst(pods: readonly Pod[]): readonly Pod[] {
+  return [...pods.filter(isPrimary), ...pods.filter((pod) => !isPrimary(pod))];
+}
+
 /** The problem of the primary, or else of another pod. Its message names the pod. */
 function findFirstNodeProblem(pods: readonly Pod[], nowMs: number): NodeProblem | null {
-  const primaryFirst = [...pods.filter(isPrimary), ...pods.filter((pod) => !isPrimary(pod))];
-  for (const pod of primaryFirst) {
+  for (const pod of sortPrimaryFirst(pods)) {
     const problem = findNodeProblem(pod, nowMs);
     if (problem === null) continue;
     const stuckMessage = describeStuckPod([pod], nowMs);

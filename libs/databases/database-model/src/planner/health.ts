@@ -9,6 +9,7 @@ import {
   checkInstances,
   checkStandbys,
   expectsPods,
+  explainUnscheduled,
   getDriver,
   shouldBeRunning,
 } from '../drivers/index.ts';
@@ -41,10 +42,18 @@ function addInstances(
 ): DatabaseUpdate {
   const { reading, operator } = update;
   if (reading === null || operator === null || !shouldBeRunning(reading.health)) return update;
-  const { selector, nameLabel } = getDriver(database.engine, operator).instances;
+  const driver = getDriver(database.engine, operator);
+  const { selector, nameLabel } = driver.instances;
   const instances = cluster.list(pods, `${selector},${nameLabel}=${database.resourceName}`);
   if (instances.length === 0 && !expectsPods(operator, database.healthReason)) return update;
-  const state = checkInstances(reading, instances, now.getTime());
+  const checked = checkInstances(reading, instances, now.getTime());
+  // An instance that has no pod yet may be waiting for the Job that fills its volume.
+  const mayHaveJobs =
+    checked.health !== 'healthy' && instances.length < (reading.spec?.replicas ?? 0);
+  const allPods = mayHaveJobs
+    ? cluster.list(pods, driver.adoption.toSelector(database.resourceName))
+    : instances;
+  const state = explainUnscheduled(checked, allPods);
   const corrected = reading.spec ? checkStandbys(state, reading.spec, instances) : state;
   return { ...update, reading: { ...reading, ...corrected } };
 }

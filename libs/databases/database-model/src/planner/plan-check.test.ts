@@ -28,7 +28,8 @@ it.each([
   const id = '01900000-0000-7000-8000-000000000000';
   const annotations = toMarkAnnotations({ id, type: 'restart', change: {} }, spec);
   const resource = { ...ready, metadata: { ...metadata, annotations } };
-  expect(check(databaseWith({ operator }), null, { [plural]: [resource] })).toMatchObject({
+  const pods = [{ metadata, status: { conditions: [{ type: 'Ready', status: 'True' }] } }];
+  expect(check(databaseWith({ operator }), null, { [plural]: [resource], pods })).toMatchObject({
     reads: [`get ${plural}`, 'get-operation', 'list pods'],
     writes: [],
   });
@@ -239,4 +240,29 @@ it.each([
     { wasCreated: type === 'update' },
   );
   expect(update).toMatchObject({ writes: [write], change: { version: '16.4' } });
+});
+
+it.each([
+  ['its only pod after a drain', 1, 0, 'unhealthy'],
+  ["a new replica's pod", 2, 1, 'degraded'],
+])("gives the scheduler's reason for %s", (_case, instances, readyInstances, health) => {
+  const status = {
+    phase: 'Waiting for the instances to become active',
+    phaseReason: 'Some instances are not yet active. Please wait.',
+    readyInstances,
+    conditions: [{ type: 'Initialized', status: 'True' }],
+  };
+  const message = '0/1 nodes are available: 1 node(s) were unschedulable.';
+  const rejected = { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message };
+  const pending = { metadata, status: { phase: 'Pending', conditions: [rejected] } };
+  const serving = { metadata, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+  const objects = {
+    clusters: [{ metadata, spec: { instances }, status }],
+    pods: readyInstances === 0 ? [pending] : [serving, pending],
+  };
+  expect(check(databaseWith({ operator: 'cloudnative-pg' }), null, objects).reading).toMatchObject({
+    health,
+    reason: 'Unschedulable',
+    message: `Pod ${metadata.name} cannot be scheduled: ${message}`,
+  });
 });

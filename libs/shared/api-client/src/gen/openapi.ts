@@ -5530,6 +5530,7 @@ export interface components {
              *     - `WalVolumeFull`: PostgreSQL has stopped, because its separate WAL volume is full.
              *     - `Recovering`: Its pods are ready again after a full disk.
              *     - `NoPrimary`: No primary is ready.
+             *     - `Unschedulable`: A pod cannot be scheduled.
              *     - `NoStandby`: Writes are waiting for a synchronous standby.
              *     - `NoFailoverQuorum`: Too few standbys are ready for a safe failover.
              *     - `NodeNotResponding`: A pod is on a lost node.
@@ -5782,6 +5783,7 @@ export interface components {
              *     - `WalVolumeFull`: PostgreSQL has stopped, because its separate WAL volume is full.
              *     - `Recovering`: Its pods are ready again after a full disk.
              *     - `NoPrimary`: No primary is ready.
+             *     - `Unschedulable`: A pod cannot be scheduled.
              *     - `NoStandby`: Writes are waiting for a synchronous standby.
              *     - `NoFailoverQuorum`: Too few standbys are ready for a safe failover.
              *     - `NodeNotResponding`: A pod is on a lost node.
