@@ -165,7 +165,8 @@ type States = typeof diagnosisStates;
 const exempt: { readonly [Kind in keyof States]: readonly States[Kind][number][] } = {
   // These only link to a runbook. `no-record` has sentences, which the next test covers.
   deployment: ['unknown', 'pending', 'change-waits'],
-  database: ['repairs-held-back'],
+  // `asynchronous` needs CloudNativePG: see the suite `synchronous` of `make test-cluster`.
+  database: ['repairs-held-back', 'asynchronous'],
   'dead-letters': [],
   windlass: [
     'not-applied',

@@ -84,6 +84,15 @@ describe.runIf(canRun)('with three nodes and NODE_POWER, a synchronous database'
     for (const each of both) expect(await listStandbys(each)).toHaveLength(2);
   });
 
+  it('has no warning, while the other one has one until its owner decides', async () => {
+    const readStatus = async () => (await windlass.run('status', ...inTeam)).stdout;
+    const warning = 'A failover can lose acknowledged writes';
+    await until(async () => expect(await readStatus()).toContain(warning));
+    expect((await windlass.run('why', safe)).stdout).not.toContain(warning);
+    await windlass.succeed('db', 'scale', plain, '--synchronous=false');
+    expect(await readStatus()).not.toContain(warning);
+  });
+
   it("isn't failed over while a standby is missing too, and says why", async () => {
     const primary = (await readCluster(safe)).status.targetPrimary;
     // This standby falls behind, so it would be the wrong one to promote.

@@ -53,7 +53,7 @@ export async function prepareCreation(
       : { ...sent, version: resolveVersion(offer?.offers ?? [], sent.version, current) };
   const spec = {
     ...buildSpec(body, offer, source),
-    ...(caller.previewId !== undefined && { backupsDeclined: true }),
+    ...(caller.previewId !== undefined && { backupsDeclined: true, synchronousDeclined: true }),
     ...(source?.from.archive && { version: chooseArchiveVersion(source, offer, sent.version) }),
   };
   const namespace = requested ?? source?.database?.namespace ?? deps.defaultNamespace;
@@ -135,6 +135,7 @@ function buildSpec(
     // A smaller copy doesn't inherit it.
     synchronous: usual.synchronous && (body.replicas ?? usual.replicas) >= synchronousReplicasMin,
     ...getRequestedFields(body),
+    ...(body.synchronous !== undefined && { synchronousDeclined: !body.synchronous }),
     ...(needsStops && { config: addStops(body.config ?? usual.config) }),
     halted: false,
     backupsDeclined: body.backupSchedule === null,

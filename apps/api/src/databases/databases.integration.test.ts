@@ -3,9 +3,10 @@
 import { createDatabaseStore } from '@windlass/database-store';
 import { connectPostgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
-import { eventually } from '@windlass/testkit';
+import { eventually, queryOnce } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
+import { finishOldestOperation } from '../testing/worker-stand-in.ts';
 
 const path = '/api/v1/databases';
 let api: TestApi;
@@ -145,6 +146,19 @@ it('rejects a backup with CloudNativePG, unless a schedule is set or queued', as
   expect(await backUp()).toBe(409);
   await operate('nora', 'scratch', { type: 'schedule-backups', backupSchedule: '@daily' });
   expect(await backUp()).toBe(202);
+});
+
+it('warns of three replicas on CloudNativePG until synchronous is set', async () => {
+  for (const [name, fields] of Object.entries({ undecided: {}, decided: { synchronous: false } })) {
+    const created = await create('olga', { name, replicas: 3, backupSchedule: null, ...fields });
+    await finishOldestOperation(api, created.body.database.resourceName);
+  }
+  const update = `UPDATE databases SET operator = 'cloudnative-pg', health = 'healthy'`;
+  await queryOnce(api.databaseUrl, `${update} WHERE user_id = 'olga'`);
+  const { problems } = (await api.call('olga', 'GET', '/api/v1/overview')).body;
+  expect(problems.filter(({ kind }: { kind: string }) => kind === 'database')).toMatchObject([
+    { name: 'undecided', state: 'asynchronous' },
+  ]);
 });
 
 it('shows the health of a database as unknown while the cluster is unreadable', async () => {

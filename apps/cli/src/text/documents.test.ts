@@ -43,6 +43,16 @@ it('exports a null schedule only if backups were declined', () => {
   expect(exported(false)).not.toHaveProperty('backupSchedule');
 });
 
+it('exports `synchronous: false` only if the owner has set it', () => {
+  const exported = (synchronousDeclined: boolean) => {
+    const spec = { synchronous: false, synchronousDeclined, extensions: [] as string[] };
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is needed
+    return databaseDocument({ name: 'a', spec } as Schemas['Database']);
+  };
+  expect(exported(true)).toHaveProperty('synchronous', false);
+  expect(exported(false)).not.toHaveProperty('synchronous');
+});
+
 describe('the values of a file', () => {
   const read = (text: string, kind = 'deployment') =>
     parseDocuments('a.yaml', `${kind}: 1\n${text}`)[0]?.body;

@@ -150,7 +150,7 @@ export function databaseDocument(database: Schemas['Database']): object {
     namespace,
     engine,
     ...Object.fromEntries(set),
-    ...(spec.synchronous && { synchronous: true }),
+    ...((spec.synchronous || spec.synchronousDeclined) && { synchronous: spec.synchronous }),
     ...(spec.readOnlyLogin && { readOnlyLogin: true }),
     ...(spec.extensions.length > 0 && { extensions: spec.extensions }),
     ...(hasDeclinedBackups && { backupSchedule }),

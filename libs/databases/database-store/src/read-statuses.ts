@@ -1,6 +1,11 @@
 /** The queries that the API uses to diagnose databases. Copies of restore tests don't count. */
 
-import { backupGraceMs, failureStatuses, Operator } from '@windlass/database-model';
+import {
+  backupGraceMs,
+  failureStatuses,
+  Operator,
+  synchronousReplicasMin,
+} from '@windlass/database-model';
 import { archivingGraceMs, type Downtime } from '@windlass/database-model/diagnosis';
 import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
 import { inFilter, inScope, isInPreview, sql, toInterval } from '@windlass/postgres/sql';
@@ -48,13 +53,17 @@ const mayMissBackups = sql`(d.spec ->> 'backupSchedule' IS NOT NULL AND (
        + CASE WHEN d.spec ->> 'backupSchedule' ~ '^[0-9]+ [0-9]+ ' THEN interval '1 day'
               ELSE ${toInterval(backupGraceMs)} END))`;
 
+const isAsynchronousByDefault = sql`(
+  d.operator = ${Operator.CloudNativePg} AND (d.spec ->> 'replicas')::int >= ${synchronousReplicasMin}
+  AND NOT (d.spec @> '{"synchronous": true}' OR d.spec @> '{"synchronousDeclined": true}'))`;
+
 type Candidates = {
   readonly candidates: readonly DatabaseWithOperations[];
   readonly omitted: number;
 };
 
 /**
- * Databases that may have a problem, judging by health, usage, operations or backups (`unusual`).
+ * Databases that may have a problem, judging by health, usage, operations, replication or backups (`unusual`).
  * Many others may only lack a backup schedule (`unscheduled`). Of those, it returns the first
  * `unscheduledMax`, and counts the rest as `omitted`. Both steps only collect IDs, so that whole
  * rows are read just for the databases that are returned.
@@ -76,6 +85,7 @@ export async function listCandidates(
               OR (d.status = 'present'
                   AND (d.health NOT IN ('healthy', 'halted')
                        OR ${mayMissBackups} OR ${hasArchiveFailure} OR ${hasHighUsage}
+                       OR ${isAsynchronousByDefault}
                        OR coalesce(d.last_restored_at, d.restore_failed_at, d.verify_since) IS NOT NULL
                        OR (EXISTS (SELECT FROM cluster_readings
                                     WHERE read_at < now() - valid_ms * interval '1 millisecond')

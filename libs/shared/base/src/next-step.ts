@@ -29,6 +29,7 @@ export const stepActions = {
   grow: 'Expand its volumes to `storage`.',
   halt: 'Stop its pods, and keep its data.',
   unprotect: 'Turn off its deletion protection.',
+  'turn-on-synchronous': 'Turn on synchronous replication.',
   'turn-off-synchronous': 'Turn off synchronous replication.',
   'turn-on-read-only-login': 'Turn on its read-only login.',
   'rotate-credentials': 'Replace its password.',

@@ -136,6 +136,8 @@ function listDatabaseWords(step: NextStep, database: Resource): Word[] | null {
       return ['db', 'create', name, '--engine', step.engine];
     case 'grow':
       return ['db', 'grow', name, '--storage', step.storage];
+    case 'turn-on-synchronous':
+      return ['db', 'scale', name, '--synchronous=true'];
     case 'turn-off-synchronous':
       return ['db', 'scale', name, '--synchronous=false'];
     case 'turn-on-read-only-login':

@@ -51,6 +51,7 @@ const stepRoles: Partial<Record<StepAction, TeamRole>> = {
   recreate: databaseOperationRoles.recreate,
   grow: databaseOperationRoles.grow,
   halt: databaseOperationRoles.halt,
+  'turn-on-synchronous': databaseOperationRoles.scale,
   'turn-off-synchronous': databaseOperationRoles.scale,
   'turn-on-read-only-login': databaseOperationRoles['set-access'],
   'rotate-credentials': databaseOperationRoles['rotate-credentials'],

@@ -36,6 +36,7 @@ export const diagnosisStates = {
     'connections-exhausted',
     'operation-stuck',
     'operation-failed',
+    'asynchronous',
     'no-backups',
     'backups-missing',
     'backup-store-missing',

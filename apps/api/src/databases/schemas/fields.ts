@@ -68,7 +68,7 @@ export const changeable = {
   synchronous: Type.Optional(
     Type.Boolean({
       description:
-        'Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later.',
+        'Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field.',
     }),
   ),
   cpu: Type.Optional(quantity('cpu', 'CPU for each replica')),

@@ -61,6 +61,10 @@ const archiving = (minutes: number) => ({
   backupScheduleSince: ago(minutes),
 });
 const failedBackup = { backupResult: { status: 'failed', message: 'exit status 4' } } as const;
+const replicated = (fields: Partial<Database['spec']> = {}): Partial<Database> => ({
+  operator: 'cloudnative-pg',
+  spec: { ...defaultSpec, backupsDeclined: true, replicas: 3, ...fields },
+});
 const lost = { operator: 'cloudnative-pg', health: 'missing', healthReason: 'NotFound' } as const;
 const healthy = 'none healthy';
 const running = operation({ status: 'running', isSettled: false, startedAt: ago(1) });
@@ -233,6 +237,15 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     diagnose([operation({ type: 'backup' })], scheduled(ago(2))),
     healthy,
   ],
+  ['three replicas', diagnose([], replicated()), 'warning asynchronous'],
+  ['two replicas', diagnose([], replicated({ replicas: 2 })), healthy],
+  ['three replicas on KubeDB', diagnose([], { ...replicated(), operator: 'kubedb' }), healthy],
+  ['synchronous replicas', diagnose([], replicated({ synchronous: true })), healthy],
+  [
+    'replicas that may lose writes',
+    diagnose([], replicated({ synchronousDeclined: true })),
+    healthy,
+  ],
   ['a lost replica', diagnose([], { health: 'degraded' }), 'warning degraded'],
   ['a rolling restart', diagnose([running], { health: 'degraded' }), 'none degraded'],
   [
@@ -284,6 +297,11 @@ const deadEnds: [name: string, diagnosis: Diagnosis, suggestion: RegExp][] = [
     'a deletion that an earlier version has ended',
     diagnose([{ ...deletion, code: 'unknown' }]),
     /retry/i,
+  ],
+  [
+    'synchronous replication with unsafe parameters',
+    diagnose([], replicated({ config: { synchronous_commit: 'off' } })),
+    /turn-on-synchronous/,
   ],
   ['a second backup at once', diagnose([{ ...running, type: 'backup' }], overdue), backUp],
   [

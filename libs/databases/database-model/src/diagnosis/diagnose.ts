@@ -43,6 +43,7 @@ import {
 import { canSuggestBackup, mayHaveLackedBackup, needsRepairFirst } from './can-suggest.ts';
 import { describeOperation, summarizeOperation } from './describe-operation.ts';
 import { checkHealth, suggestEvents, suggestResume } from './health-finding.ts';
+import { checkReplication } from './replication-finding.ts';
 import { checkRestore, checkRestoreOverdue, toCopyFinding } from './restore-findings.ts';
 import { type Context, type Database, type DatabaseFacts, type Operation } from './types.ts';
 import { checkConnections, checkDiskFilling } from './usage-findings.ts';
@@ -77,8 +78,8 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
           checkRestoreOverdue(context),
           checkDrift(context),
         ]),
-    // It would hide any other health, and a halted database can't get a schedule.
-    health.state === 'healthy' ? checkSchedule(context) : null,
+    // These would hide any other health, and a halted database can't be changed.
+    ...(health.state === 'healthy' ? [checkSchedule(context), checkReplication(context)] : []),
   ].filter((finding) => finding !== null);
   const stillWorks = main.severity === 'none' ? null : describeAvailability(database, main);
   const subject = { ...identity, stillWorks };
@@ -118,6 +119,7 @@ const countedStates = [
   ['restore-overdue', 'restoreOverdue', 'with an overdue restore test'],
   ['repairs-held-back', 'repairsHeldBack', 'with repeated drift'],
   ['no-backups', 'noBackups', 'without backups'],
+  ['asynchronous', 'asynchronous', 'with asynchronous replication'],
 ] as const;
 
 const tones: Partial<Record<string, 'critical' | 'quiet'>> = {

@@ -110,7 +110,8 @@ export function readScalingProgress(input: ChangeInput, live: LiveState): Change
   // This is the way out while standbys are down, so it must not wait for them.
   const onlyTurnsOff =
     spec.synchronous && !desired.synchronous && desired.replicas === spec.replicas;
-  if (!onlyTurnsOff) return null;
+  const onlyDeclines = change.synchronous === false && change.replicas === undefined;
+  if (!onlyTurnsOff && !onlyDeclines) return null;
   return live.quorum === null ? 'reached' : 'written';
 }
 

@@ -215,6 +215,13 @@ describe('a PUT of a database without a resource', () => {
   });
 });
 
+it('plans the first `synchronous: false`, although the value stays the same', () => {
+  const off = { synchronous: false };
+  expect(planned(off)).toHaveLength(1);
+  expect(planned(off, having({ synchronousDeclined: true }))).toEqual([]);
+  expect(planned(off, having({ halted: true }))).toEqual([]);
+});
+
 it('orders one file so that synchronous is never on with unsafe parameters', () => {
   const operator = 'cloudnative-pg';
   const [on, off] = [

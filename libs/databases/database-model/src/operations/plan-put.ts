@@ -153,6 +153,10 @@ function diffSpec(
     if (requested[field] === null && field === 'backupSchedule') {
       return spec.backupSchedule !== null || !(spec.backupsDeclined || spec.halted);
     }
+    // So is the first false, which ends the warning.
+    if (requested[field] === false && field === 'synchronous') {
+      return spec.synchronous || !(spec.synchronousDeclined || spec.halted);
+    }
     return field === 'cpu' || field === 'memory' || field === 'storage'
       ? !isSameValue(field, requested[field], spec[field])
       : canonicalJson(requested[field]) !== canonicalJson(spec[field]);

@@ -266,3 +266,15 @@ it.each([
     message: `Pod ${metadata.name} cannot be scheduled: ${message}`,
   });
 });
+
+it.each([
+  ['user', true],
+  ['drift', undefined],
+] as const)('declines synchronous replication for the origin %s: %s', (origin, expected) => {
+  const operation = buildOperation('scale', { change: { synchronous: false }, origin });
+  // No instance is ready, and the operation doesn't wait for one.
+  const clusters = [{ metadata, spec: { instances: 1 } }];
+  const checked = check(databaseWith({ operator: 'cloudnative-pg' }), operation, { clusters });
+  expect(checked.operation).toMatchObject({ status: 'done' });
+  expect(checked.spec?.synchronousDeclined).toBe(expected);
+});

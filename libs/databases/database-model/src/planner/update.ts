@@ -60,7 +60,13 @@ export function updateAfterStep(context: OperationContext, outcome: Outcome): Da
   if (!hasTakenEffect(outcome)) return ended;
   // If the operator chose the version, the resource shows it now.
   const version = spec.version ?? (resource && driver.read(resource).spec.version);
-  return { ...ended, spec: applyChange({ ...spec, version }, operation.change) };
+  const before = { ...spec, version };
+  // A repair is no decision of the user, so it declines nothing.
+  const isRepair = operation.origin === 'drift';
+  const after = isRepair
+    ? { ...before, ...operation.change }
+    : applyChange(before, operation.change);
+  return { ...ended, spec: after };
 }
 
 /** Tells the user which deployments the write `restart-users` has restarted. */

@@ -53,11 +53,15 @@ export type SpecChange = Partial<DatabaseSpec>;
 
 export type Operation = { readonly type: OperationType; readonly change: SpecChange };
 
-/** The spec after a change. An explicit `backupSchedule: null` declines backups. */
+/** The spec after a change. An explicit `backupSchedule: null` or `synchronous: false` declines that feature. */
 export function applyChange(spec: DatabaseSpec, change: SpecChange): DatabaseSpec {
-  const { backupSchedule } = change;
-  const declined = backupSchedule === undefined ? {} : { backupsDeclined: backupSchedule === null };
-  return { ...spec, ...change, ...declined };
+  const { backupSchedule, synchronous } = change;
+  return {
+    ...spec,
+    ...change,
+    ...(backupSchedule !== undefined && { backupsDeclined: backupSchedule === null }),
+    ...(synchronous !== undefined && { synchronousDeclined: !synchronous }),
+  };
 }
 
 /** The spec after these operations, in their order. */

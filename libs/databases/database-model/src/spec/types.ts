@@ -16,6 +16,8 @@ export type DatabaseSpec = {
   readonly replicas: number;
   /** Each commit waits for a standby, so that a failover loses no acknowledged write. */
   readonly synchronous: boolean;
+  /** The user has set `synchronous` to false, so there is no warning. Missing counts as false. */
+  readonly synchronousDeclined?: boolean;
   /** Kubernetes quantities, for each replica. */
   readonly cpu: string;
   readonly memory: string;

@@ -5292,7 +5292,7 @@ export interface components {
             version?: string;
             /** @description Number of pods, each with a copy of the data. */
             replicas?: number;
-            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. */
+            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field. */
             synchronous?: boolean;
             /** @description CPU for each replica, such as 500m. */
             cpu?: string;
@@ -5352,7 +5352,7 @@ export interface components {
             version?: string;
             /** @description Number of pods, each with a copy of the data. */
             replicas?: number;
-            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. */
+            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field. */
             synchronous?: boolean;
             /** @description CPU for each replica, such as 500m. */
             cpu?: string;
@@ -5461,6 +5461,8 @@ export interface components {
                 version: string | null;
                 replicas: number;
                 synchronous: boolean;
+                /** @description True if synchronous was set to false on purpose. */
+                synchronousDeclined?: boolean;
                 cpu: string;
                 memory: string;
                 storage: string;
@@ -5714,6 +5716,8 @@ export interface components {
                 version: string | null;
                 replicas: number;
                 synchronous: boolean;
+                /** @description True if synchronous was set to false on purpose. */
+                synchronousDeclined?: boolean;
                 cpu: string;
                 memory: string;
                 storage: string;
@@ -5946,6 +5950,8 @@ export interface components {
                 version: string | null;
                 replicas: number;
                 synchronous: boolean;
+                /** @description True if synchronous was set to false on purpose. */
+                synchronousDeclined?: boolean;
                 cpu: string;
                 memory: string;
                 storage: string;
@@ -6160,7 +6166,7 @@ export interface components {
             version?: string;
             /** @description Number of pods, each with a copy of the data. */
             replicas?: number;
-            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. */
+            /** @description Each commit waits for a standby, so that a failover loses no acknowledged write. Needs at least 3 replicas, and CloudNativePG 1.28 or later. With 3 or more replicas on CloudNativePG, the status warns until you set this field. */
             synchronous?: boolean;
             /** @description CPU for each replica, such as 500m. */
             cpu?: string;
@@ -6738,6 +6744,7 @@ export interface components {
              *     - `grow`: Expand its volumes to `storage`.
              *     - `halt`: Stop its pods, and keep its data.
              *     - `unprotect`: Turn off its deletion protection.
+             *     - `turn-on-synchronous`: Turn on synchronous replication.
              *     - `turn-off-synchronous`: Turn off synchronous replication.
              *     - `turn-on-read-only-login`: Turn on its read-only login.
              *     - `rotate-credentials`: Replace its password.
@@ -6757,7 +6764,7 @@ export interface components {
              *     - `streams`: Show the consumers of the stream.
              * @enum {string}
              */
-            action: "why" | "logs" | "run-logs" | "events" | "compare" | "backups" | "runbook" | "rollback" | "restart" | "resume" | "run-job" | "delete" | "adopt" | "unadopt" | "takeover" | "create" | "recreate" | "retry" | "cancel" | "grow" | "halt" | "unprotect" | "turn-off-synchronous" | "turn-on-read-only-login" | "rotate-credentials" | "rotate-read-only-credentials" | "backup" | "schedule-backups" | "decline-backups" | "verify" | "restore" | "set-secret" | "set-certificate" | "dead-letters" | "replay" | "drop" | "lock" | "locks" | "streams";
+            action: "why" | "logs" | "run-logs" | "events" | "compare" | "backups" | "runbook" | "rollback" | "restart" | "resume" | "run-job" | "delete" | "adopt" | "unadopt" | "takeover" | "create" | "recreate" | "retry" | "cancel" | "grow" | "halt" | "unprotect" | "turn-on-synchronous" | "turn-off-synchronous" | "turn-on-read-only-login" | "rotate-credentials" | "rotate-read-only-credentials" | "backup" | "schedule-backups" | "decline-backups" | "verify" | "restore" | "set-secret" | "set-certificate" | "dead-letters" | "replay" | "drop" | "lock" | "locks" | "streams";
             /** @description A label for a link or button, such as `Roll back to revision 40`. */
             label: string;
             /** @description In a diagnosis, the default is its resource. */
