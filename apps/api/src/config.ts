@@ -268,7 +268,7 @@ const safetySettings = {
     min: 1_000,
     max: 604_800_000,
     description:
-      'Timeout of a database operation, measured from its start. Its status is then `deadline`. An operation can be queued for up to 24 hours before it starts.',
+      'Timeout of a database operation, measured from its start. Its status is then `deadline`. A restore gets this time for each 25Gi of its `storage`. An operation can be queued for up to 24 hours before it starts.',
   }),
   rateLimitMax: setting.integer({
     env: 'RATE_LIMIT_MAX',

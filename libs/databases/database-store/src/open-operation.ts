@@ -4,6 +4,7 @@
  */
 
 import { newUuid, newUuidAfter, required } from '@windlass/base';
+import { computeDeadlineMs } from '@windlass/database-model';
 import type { Actor } from '@windlass/postgres';
 import { type Queryable, toInterval, toStrictJson } from '@windlass/postgres/sql';
 import type {
@@ -21,6 +22,7 @@ export type NewOperation = {
   readonly actor: Actor;
   readonly key: string | null;
   readonly payloadHash: string;
+  /** For a usual operation. A large restore gets more. */
   readonly deadlineMs: number;
   readonly traceparent: string | null;
   /** ID of the last unsettled operation, if there is one. Operations run in the order of their IDs. */
@@ -60,7 +62,9 @@ export async function addOperation(
   client: Queryable,
   { database, planned, origin, actor, ...more }: NewOperation,
 ): Promise<DatabaseOperation | null> {
-  const { after, key, payloadHash, deadlineMs, traceparent, term = null } = more;
+  const { after, key, payloadHash, traceparent, term = null } = more;
+  const spec = { ...database.spec, ...planned.change };
+  const deadlineMs = computeDeadlineMs(planned.type, spec, more.deadlineMs);
   const id = after === undefined ? newUuid() : newUuidAfter(after);
   const [row] = await client.$queryRaw<OperationRow[]>`
     WITH led AS MATERIALIZED (

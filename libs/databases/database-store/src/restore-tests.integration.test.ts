@@ -194,7 +194,18 @@ it('lets a hanging test delay only its namespace, and only until its deadline', 
   await addDue('posts', 'blog');
   expect([await claim(), await claim()]).toEqual(['posts', undefined]);
   await update(copy, `created_at = now() - interval '2 hours'`);
+  // A large restore has a later deadline.
+  expect(await claim()).toBeUndefined();
+  await db.rows(`UPDATE database_operations SET deadline = now() - interval '1 s'`);
   expect(await claim()).toBe('carts');
+});
+
+it('gives the test of a large database more time', async () => {
+  const copy = toCopy(orders);
+  const large = { ...copy, deadlineMs: hourMs, spec: { ...copy.spec, storage: '100Gi' } };
+  await store.transaction((tx) => startTest(tx, orders, large));
+  const [creation] = await readOpen(await required(copy.name));
+  expect(Math.round(Number(creation?.timeLeftMs) / hourMs)).toBe(4);
 });
 
 it.each([

@@ -29,15 +29,20 @@ const claimMs = 300_000;
 
 /**
  * SQL on databases as d: the model's `hasScheduledTests`, and no other test in its namespace. A copy
- * that is older than the deadline doesn't count, so one that can't be deleted blocks no others.
+ * that is older than the usual deadline only counts while its restore runs and isn't overdue. So
+ * one that can't be deleted blocks no others.
  */
 function isItsTurn(deadlineMs: number) {
   return sql`d.verify_every_days IS NOT NULL AND d.status = 'present'
     AND d.spec @> '{"halted": false}'
     AND NOT d.spec @> '{"backupSchedule": null, "backupsDeclined": true}'
-    AND d.namespace NOT IN (SELECT namespace FROM databases
-                             WHERE test_of IS NOT NULL AND status <> 'gone'
-                               AND created_at > now() - ${toInterval(deadlineMs)})`;
+    AND d.namespace NOT IN (
+      SELECT c.namespace FROM databases c
+       WHERE c.test_of IS NOT NULL AND c.status <> 'gone'
+         AND (c.created_at > now() - ${toInterval(deadlineMs)}
+              OR EXISTS (SELECT FROM database_operations o
+                          WHERE o.database_id = c.id AND o.type = ${OperationType.Create}
+                            AND NOT o.settled AND o.deadline > now())))`;
 }
 
 /**

@@ -41,7 +41,7 @@ export {
   storageBytes,
 } from './operations.ts';
 export { checkResourceQuotas, computeQuotaChange, type Growth } from './resource-quota.ts';
-export { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
+export { computeDeadlineMs, isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
 export {
   describeCopy,
   hasDeclinedBackups,

@@ -68,7 +68,7 @@ export function judgeRestoreTest(creation: {
   const hasRun = wasSubmitted || source.isIncomplete === true;
   if (hasRun && status === 'failed') return { status: 'failed', reason };
   if (hasRun && status === 'deadline') {
-    const late = `The restore did not finish within OPERATION_DEADLINE_MS. ${healthMessage}`;
+    const late = `The restore did not finish before its deadline. ${healthMessage}`;
     return { status: 'failed', reason: late.trim() };
   }
   return { status: 'skipped', reason };

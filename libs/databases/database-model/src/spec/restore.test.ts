@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
+import { computeDeadlineMs, isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
+import { defaultSpec } from './types.ts';
 
 const database = 'orders';
 const stored = { store: 'lost', archive: 'orders-x7k2p' };
@@ -37,4 +38,15 @@ it.each<[RestoreRequest, boolean]>([
 ])('compares %j with the source of a database', (request, expected) => {
   const source = { ...stored, database: 'orders.shop', databaseId: 'id', time };
   expect(isSameRestore(request, source)).toBe(expected);
+});
+
+it.each([
+  ['create', {}, '25Gi', 1],
+  ['create', {}, '26Gi', 2],
+  ['create', {}, '100Ti', 7 * 24],
+  ['create', null, '100Gi', 1],
+  ['restart', {}, '100Gi', 1],
+] as const)('gives a %s from %j with %s %i hours', (type, restoredFrom, storage, hours) => {
+  const spec = { ...defaultSpec, replicas: 3, restoredFrom, storage };
+  expect(computeDeadlineMs(type, spec, 3_600_000)).toBe(hours * 3_600_000);
 });

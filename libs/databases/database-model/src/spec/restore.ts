@@ -1,6 +1,7 @@
 /** What a user asks to restore, and the rules for that. */
 import { fail, ok, type Result, type SpecProblem, shortName } from '@windlass/base';
-import type { RestoreSource } from './types.ts';
+import { OperationType, storageBytes } from './operations.ts';
+import type { DatabaseSpec, RestoreSource } from './types.ts';
 
 /** `database` with `backup`, `time` or neither. Or `store` and `archive`, with or without `time`. */
 export type RestoreRequest = {
@@ -53,4 +54,21 @@ export function isSameRestore(request: RestoreRequest, source: RestoreSource | n
   if (source === null || backup !== source.name || time !== source.time) return false;
   if (database === undefined) return store === source.store && archive === source.archive;
   return database === source.databaseId || shortName(database) === shortName(source.database ?? '');
+}
+
+/** With the default deadline of an hour, a restore may be as slow as 7 MiB per second. */
+const restoredBytesPerDeadline = 25 * 2 ** 30;
+/** The upper limit of OPERATION_DEADLINE_MS. */
+const deadlineMsMax = 7 * 24 * 3_600_000;
+
+/** How long an operation may run. A restore gets `usualMs` for each 25Gi of a volume, rounded up. */
+export function computeDeadlineMs(
+  type: OperationType,
+  spec: DatabaseSpec,
+  usualMs: number,
+): number {
+  if (type !== OperationType.Create || spec.restoredFrom === null) return usualMs;
+  const volumeBytes = storageBytes({ ...spec, replicas: 1 });
+  const factor = Math.max(1, Math.ceil(volumeBytes / restoredBytesPerDeadline));
+  return Math.min(factor * usualMs, deadlineMsMax);
 }
