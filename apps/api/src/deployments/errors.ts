@@ -13,7 +13,7 @@ import type {
   RequestTarget,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { payloadMismatch, toQuotaError } from '../common/use-cases/errors.ts';
+import { nameLeftOver, payloadMismatch, toQuotaError } from '../common/use-cases/errors.ts';
 
 /** What the transaction of a use case returns. */
 export type Outcome =
@@ -36,6 +36,8 @@ export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>
       );
     case 'identifier-taken':
       return identifierTaken(outcome.ownRequest);
+    case 'left-over':
+      return nameLeftOver('deployment', outcome);
     case 'object-taken':
       return objectTaken(outcome.holder);
     case 'address-taken':

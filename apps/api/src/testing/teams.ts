@@ -1,12 +1,12 @@
 /** Teams for tests. With a running API, use `setTeams` of test-api.ts. */
 import type { TeamRole } from '@windlass/base';
-import type { TeamNamespace } from '@windlass/postgres';
+import type { ListedNamespace } from '@windlass/postgres';
 import type { Caller } from '../common/http/caller.ts';
 import { buildMembership, getCallerTeams } from '../tenancy/teams/membership.ts';
 
 /** Lists that are left out are empty. */
-export type TestTeam = Pick<TeamNamespace, 'namespace' | 'team'> &
-  Partial<TeamNamespace> & {
+export type TestTeam = Pick<ListedNamespace, 'namespace' | 'team'> &
+  Partial<ListedNamespace> & {
     /** Owners. */
     readonly users?: readonly string[];
     /** Owners. */
@@ -20,7 +20,7 @@ export function teamNamespace({
   groups = [],
   roles = {},
   ...given
-}: TestTeam): TeamNamespace {
+}: TestTeam): ListedNamespace {
   const members = [
     ...users.map((name) => ({ kind: 'user', name, role: 'owner' }) as const),
     ...groups.map((name) => ({ kind: 'group', name, role: 'owner' }) as const),

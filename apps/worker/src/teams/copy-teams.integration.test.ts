@@ -40,6 +40,17 @@ it('keeps the row of a namespace that is no longer listed, without members', asy
   ]);
 });
 
+it('records when a namespace was created again for other members', async () => {
+  const copyWith = async (uid: string, users: string) => {
+    await copy(async () => [{ metadata: { ...shop(users).metadata, uid } }]);
+    return db.rows('SELECT team_since IS NOT NULL AS "isHandedOver" FROM team_namespaces');
+  };
+  await copyWith('first', 'ada');
+  await db.rows('UPDATE team_namespaces SET team_since = NULL');
+  expect(await copyWith('first', 'bob')).toEqual([{ isHandedOver: false }]);
+  expect(await copyWith('second', 'eve')).toEqual([{ isHandedOver: true }]);
+});
+
 it('finds a single namespace, also after it has lost its label', async () => {
   await copy(async () => [shop('ada')]);
   expect(await teams.findNamespace('shop')).toMatchObject({ members: [{ name: 'ada' }] });

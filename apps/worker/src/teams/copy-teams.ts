@@ -64,7 +64,11 @@ export async function copyTeams(
     const { name: namespace = '' } = metadata;
     reported.set(namespace, reportProblems(log, metadata, before.get(namespace)));
   }
-  const labelled = list.items.flatMap(({ metadata }) => toTeamNamespace(metadata) ?? []);
+  const labelled = list.items.flatMap(({ metadata }) => {
+    const team = toTeamNamespace(metadata);
+    if (team === null) return [];
+    return [{ ...team, uid: metadata.uid, createdAt: metadata.creationTimestamp }];
+  });
   for (const changed of await teams.saveList(version, labelled)) {
     log.info('team_namespace_changed', changed);
   }

@@ -18,7 +18,7 @@ import type {
 } from '@windlass/database-model';
 import type { Operation } from '@windlass/database-model/diagnosis';
 import type { LeasedDatabase, LeasedOperation } from '@windlass/database-model/planner';
-import type { UsageChange, WriteContext } from '@windlass/postgres';
+import type { Hideable, UsageChange, WriteContext } from '@windlass/postgres';
 
 export const DatabaseStatus = {
   Present: 'present',
@@ -29,12 +29,13 @@ export const DatabaseStatus = {
 } as const;
 export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus];
 
-export type DatabaseRecord = LeasedDatabase & {
-  /** Increases with every change, except for readings of backups and usage. Used in the ETag. */
-  readonly version: number;
-  readonly createdAt: Date;
-  readonly updatedAt: Date;
-};
+export type DatabaseRecord = LeasedDatabase &
+  Hideable & {
+    /** Increases with every change, except for readings of backups and usage. Used in the ETag. */
+    readonly version: number;
+    readonly createdAt: Date;
+    readonly updatedAt: Date;
+  };
 
 export const OperationOrigin = { User: 'user', Drift: 'drift' } as const;
 export type OperationOrigin = (typeof OperationOrigin)[keyof typeof OperationOrigin];

@@ -60,6 +60,7 @@ export async function identifyByOperation(
 /** A deleted database keeps its name while its data is kept. @param rest the SQL after WHERE */
 function identify({ hotPath }: Postgres, rest: Sql): Promise<readonly ResourceIdentity[]> {
   return hotPath.$queryRaw`
-    SELECT d.name, d.namespace, d.user_id AS "userId", d.status = 'gone' AS "isDeleted"
+    SELECT d.name, d.namespace, d.user_id AS "userId", d.hidden_from AS "hiddenFrom",
+           d.status = 'gone' AS "isDeleted"
       FROM databases d WHERE ${rest}`;
 }

@@ -62,7 +62,7 @@ export const databaseColumns = sql`
   d.archive_mark AS "archiveMark", d.backup_result AS "backupResult", d.usage,
   d.verify_every_days AS "verifyEveryDays", d.verify_since AS "verifySince",
   d.verify_at AS "verifyAt", d.restore_test AS "restoreTest", d.test_of AS "testOf",
-  d.created_at AS "createdAt", d.updated_at AS "updatedAt"`;
+  d.created_at AS "createdAt", d.updated_at AS "updatedAt", d.hidden_from AS "hiddenFrom"`;
 
 export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
   return {
@@ -91,6 +91,7 @@ export const withDatabase = {
       operator: true,
       userId: true,
       namespace: true,
+      hiddenFrom: true,
     },
   },
 } as const;
@@ -126,7 +127,8 @@ export const operationColumns = sql`
   o.created_at AS "createdAt", o.started_at AS "startedAt", o.ended_at AS "endedAt", o.deadline,
   o.last_step AS "lastStep", o.code, o.parameters,
   jsonb_build_object('name', d.name, 'resourceName', d.resource_name, 'engine', d.engine,
-                     'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace) AS database`;
+                     'operator', d.operator, 'userId', d.user_id, 'namespace', d.namespace,
+                     'hiddenFrom', d.hidden_from) AS database`;
 
 /** An earlier version writes no code, and a later one may write a code that this one doesn't have. */
 function getCode({ code, endedAt }: OperationRow): OperationCode | null {

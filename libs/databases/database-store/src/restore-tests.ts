@@ -31,9 +31,10 @@ const claimMs = 300_000;
  * SQL on databases as d: the model's `hasScheduledTests`, and no other test in its namespace. A copy
  * that is older than the usual deadline only counts while its restore runs and isn't overdue. So
  * one that can't be deleted blocks no others.
+ * The copy of a hidden database would give its data to the namespace's new team.
  */
 function isItsTurn(deadlineMs: number) {
-  return sql`d.verify_every_days IS NOT NULL AND d.status = 'present'
+  return sql`d.verify_every_days IS NOT NULL AND d.status = 'present' AND d.hidden_from IS NULL
     AND d.spec @> '{"halted": false}'
     AND NOT d.spec @> '{"backupSchedule": null, "backupsDeclined": true}'
     AND d.namespace NOT IN (

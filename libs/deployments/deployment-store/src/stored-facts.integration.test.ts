@@ -137,9 +137,14 @@ it('gives facts and codes to the rows from before the migration', async () => {
   const outcome = { kind: 'failure', error: refused, isDeadLetter: false } as const;
   await db.store.finishRevision({ lease: await lease(db.store, 'old-failure'), outcome });
 
+  const [view] = await db.rows<{ query: string }>(
+    "SELECT pg_get_viewdef('request_records') AS query",
+  );
   await db.rows('ALTER TABLE deployments DROP COLUMN health_facts');
   await db.rows('ALTER TABLE revisions DROP COLUMN error_facts CASCADE');
   await db.rows(await readFile(migrationFile, 'utf8'));
+  // Later migrations have added columns to the view.
+  await db.rows(`CREATE OR REPLACE VIEW request_records AS ${view?.query}`);
 
   for (const [index, [, , facts]] of oldHealths.entries())
     expect((await readDeployment(`old-${index}`)).healthFacts).toEqual(facts);

@@ -27,8 +27,14 @@ export type Scope = {
   readonly isConfined?: boolean;
 };
 
+/** A record that can be left over from an earlier team or preview. Read next: handovers.ts. */
+export type Hideable = {
+  /** `team`: only admins and viewers see it. `preview`: a request with a preview's ID doesn't. */
+  readonly hiddenFrom?: string | null;
+};
+
 /** Which deployment or database a name or an ID stands for. It has what `isInScope` needs. */
-export type ResourceIdentity = {
+export type ResourceIdentity = Hideable & {
   /** As it was created: `web` or `web.shop`. */
   readonly name: string;
   readonly namespace: string;

@@ -21,6 +21,7 @@ export {
 export { isInScope } from './scope.ts';
 export {
   createTeamStore,
+  type ListedNamespace,
   type PreviewPool,
   type TeamMember,
   type TeamNamespace,

@@ -25,6 +25,8 @@ export type ScopedList = {
   readonly order: 'ASC' | 'DESC';
   /** Which rows of the table are in the list. Must imply the condition of partial indexes. */
   readonly where: Sql;
+  /** See `inScope`. */
+  readonly hiddenFrom?: Sql;
   /** `SELECT … FROM …` for the rows of the page. */
   readonly select: Sql;
 };
@@ -83,7 +85,7 @@ export function listInScope<Row>(
     // Hides its selectivity. Almost all rows of a subquery match, but the planner would expect
     // almost none, and sort all rows of the namespace instead of reading the first ones from the
     // index.
-    sql`coalesce(${inScope(list.alias, scope)}, false)`,
+    sql`coalesce(${inScope(list.alias, scope, list.hiddenFrom)}, false)`,
     ...page.where,
     namespaces !== undefined && sql`${alias}.namespace = ANY(${namespaces})`,
     after !== null && (list.order === 'ASC' ? sql`${key} > ${after}` : sql`${key} < ${after}`),

@@ -11,6 +11,7 @@
 import { isUuid } from '@windlass/base';
 import { bindAll } from './bind.ts';
 import type { Postgres } from './connect.ts';
+import { hideFromPreviews } from './handovers.ts';
 import { lockName } from './locks.ts';
 import { deleteHistory, listIngresses, selectRecordIds } from './preview-records.ts';
 import { type Queryable, sql, toInterval } from './query.ts';
@@ -149,7 +150,9 @@ async function reserveNamespace(
            earlier_ids = ${selectRecordIds(sql`p.namespace`)}, sole_opener = ${opener ?? null}
       FROM chosen WHERE p.namespace = chosen.namespace
     RETURNING ${columns}`;
-  return row ?? null;
+  if (row === undefined) return null;
+  await hideFromPreviews(tx, row.namespace);
+  return row;
 }
 
 /** False if it is already closing or gone. */

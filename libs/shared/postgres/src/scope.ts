@@ -1,17 +1,19 @@
 /** The rule for who may read and change a row: for a record, and as a condition in SQL. */
 
-import type { FilteredScope, Scope } from './contract.ts';
+import type { FilteredScope, Hideable, Scope } from './contract.ts';
 import { type Alias, join, raw, type Sql, sql } from './query.ts';
 
 /**
  * In a team's namespace, members can access all rows, and other users none. Elsewhere, users can
- * access their own rows. That includes rows without a namespace, such as denials.
+ * access their own rows. That includes rows without a namespace, such as denials. What an earlier
+ * team or preview has left is hidden.
  */
 export function isInScope(
   { userId, teams, isConfined }: Scope,
-  row: { readonly userId: string | null; readonly namespace: string | null },
+  row: Hideable & { readonly userId: string | null; readonly namespace: string | null },
 ): boolean {
   if (userId === null) return true;
+  if (row.hiddenFrom === 'team' || (row.hiddenFrom === 'preview' && isConfined)) return false;
   const isOwn = row.userId === userId && !isConfined;
   if (teams === undefined || row.namespace === null) return isOwn;
   if (teams.own.includes(row.namespace)) return true;
@@ -26,13 +28,37 @@ function toArray(names: readonly string[] = []): Sql {
   return sql`(SELECT string_to_array(${names.join()}, ','))::text[]`;
 }
 
-/** The same rule in SQL, for a table with the columns `user_id` and `namespace`. */
-export function inScope(alias: Alias, { userId, teams, isConfined }: Scope): Sql {
+/**
+ * The same rule in SQL, for a table with the columns `user_id` and `namespace`.
+ *
+ * @param hiddenFrom for a table without the column `hidden_from`
+ */
+export function inScope(
+  alias: Alias,
+  { userId, teams, isConfined }: Scope,
+  hiddenFrom: Sql = sql`${raw(alias)}.hidden_from`,
+): Sql {
   if (userId === null) return sql`true`;
   const row = raw(alias);
-  if (isConfined) return sql`${row}.namespace = ANY(${toArray(teams?.own)})`;
-  return sql`(${row}.namespace = ANY(${toArray(teams?.own)})
+  const isInOwnTeam = sql`${row}.namespace = ANY(${toArray(teams?.own)})`;
+  if (isConfined) return sql`(${isInOwnTeam} AND ${hiddenFrom} IS NULL)`;
+  return sql`((${isInOwnTeam} AND ${hiddenFrom} IS DISTINCT FROM 'team')
     OR (${row}.user_id = (SELECT ${userId}::text) AND (${row}.namespace = ANY(${toArray(teams?.all)})) IS NOT TRUE))`;
+}
+
+/**
+ * SQL: `hiddenFrom` for the entry `a` of the audit trail or the feed. A team sees the entries since
+ * it got the namespace, and all of those of a resource that it has taken over.
+ */
+export function selectEntryHiddenFrom(name: Sql): Sql {
+  const shortName = sql`split_part(${name}, '.', 1)`;
+  const isTakenOver = sql`namespace = a.namespace AND created_at <= a.at AND hidden_from IS NULL`;
+  return sql`(SELECT 'team' FROM team_namespaces t
+    WHERE t.namespace = a.namespace AND a.at < t.team_since
+      AND (SELECT true FROM deployment_requests
+            WHERE split_part(identifier, '.', 1) = ${shortName} AND ${isTakenOver} LIMIT 1) IS NULL
+      AND (SELECT true FROM databases
+            WHERE name IN (${shortName}, ${shortName} || '.' || a.namespace) AND ${isTakenOver} LIMIT 1) IS NULL)`;
 }
 
 /** SQL: whether everything in this namespace belongs to a preview. */
@@ -44,10 +70,10 @@ export function isInPreview(namespace: Sql): Sql {
  * For the overview and alerts: like `inScope`, but only in the namespaces that the caller has
  * selected. Previews are often broken, so one only counts if nothing else is selected.
  */
-export function inFilter(alias: Alias, scope: FilteredScope): Sql {
+export function inFilter(alias: Alias, scope: FilteredScope, hiddenFrom?: Sql): Sql {
   const { namespaces, isConfined } = scope;
   const namespace = sql`${raw(alias)}.namespace`;
-  const conditions = [inScope(alias, scope)];
+  const conditions = [inScope(alias, scope, hiddenFrom)];
   if (namespaces !== undefined) conditions.push(sql`${namespace} = ANY(${namespaces}::text[])`);
   const isOneNamespace = isConfined || namespaces?.length === 1;
   if (!isOneNamespace) conditions.push(sql`NOT ${isInPreview(namespace)}`);

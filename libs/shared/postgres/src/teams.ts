@@ -7,6 +7,8 @@ import { bindAll } from './bind.ts';
 import { fromJson } from './column-values.ts';
 import type { Postgres } from './connect.ts';
 import type * as Model from './generated/client.ts';
+import { recordHandovers } from './handovers.ts';
+import type { Queryable } from './query.ts';
 
 export type TeamMember = {
   readonly kind: 'user' | 'group';
@@ -33,6 +35,12 @@ export type TeamNamespace = {
   readonly pool: PreviewPool | null;
 };
 
+/** With the UID and the creation time of the Namespace object. */
+export type ListedNamespace = TeamNamespace & {
+  readonly uid?: string | undefined;
+  readonly createdAt?: string | undefined;
+};
+
 export type TeamStore = ReturnType<typeof createTeamStore>;
 
 export function createTeamStore(postgres: Postgres) {
@@ -56,7 +64,9 @@ async function findNamespace(
 
 function toTeamNamespace(row: Model.TeamNamespace): TeamNamespace {
   return {
-    ...row,
+    namespace: row.namespace,
+    team: row.team,
+    hosts: row.hosts,
     members: fromJson<TeamMember[]>(row.members),
     pool: fromJson<PreviewPool | null>(row.pool),
   };
@@ -75,25 +85,35 @@ async function listVersion({ prisma }: Postgres): Promise<string> {
  * older list never replaces a newer one. Resource versions can't be used for this, because they
  * are lower after a restore of the cluster.
  *
- * 1. `swapped` locks the row of `team_list`, and increases the version if it is still the expected
- *    one. Both writes below require its row, so of two concurrent calls, only the first one writes.
- * 2. `desired` has the labelled namespaces, and an empty row for each stored one without the label.
- * 3. `audited` compares each member's stored role with the new one. It reads the statement's
- *    snapshot, so it sees the old rows even if the INSERT runs first.
- * 4. The INSERT writes the rows of `desired` that differ from the stored ones.
- *
  * @returns the rows that have changed; none if another list was saved since `version` was read
  */
 function saveList(
   { prisma }: Postgres,
   version: string,
+  labelled: readonly ListedNamespace[],
+): Promise<readonly TeamNamespace[]> {
+  return prisma.$transaction(async (tx) => {
+    const swapped = await tx.$executeRaw`
+      UPDATE team_list SET version = version + 1 WHERE singleton AND version = ${version}`;
+    if (swapped === 0) return [];
+    const changed = await writeList(tx, labelled);
+    await recordHandovers(tx, labelled);
+    return changed;
+  });
+}
+
+/**
+ * 1. `desired` has the labelled namespaces, and an empty row for each stored one without the label.
+ * 2. `audited` compares each member's stored role with the new one. It reads the statement's
+ *    snapshot, so it sees the old rows even if the INSERT runs first.
+ * 3. The INSERT writes the rows of `desired` that differ from the stored ones.
+ */
+function writeList(
+  tx: Queryable,
   labelled: readonly TeamNamespace[],
 ): Promise<readonly TeamNamespace[]> {
-  return prisma.$queryRaw`
-    WITH swapped AS (
-      UPDATE team_list SET version = version + 1 WHERE singleton
-         AND version = ${version} RETURNING version
-    ), labelled AS (
+  return tx.$queryRaw`
+    WITH labelled AS (
       SELECT * FROM jsonb_to_recordset(${JSON.stringify(labelled)})
           AS (namespace text, team text, members jsonb, hosts text[], pool jsonb)
     ), desired AS (
@@ -116,13 +136,12 @@ function saveList(
              left(name, 256), namespace, 'accepted',
              kind || ': ' || concat_ws(' to ', old_role, new_role)
         FROM old_members FULL JOIN new_members USING (namespace, kind, name)
-       WHERE old_role IS DISTINCT FROM new_role AND EXISTS (SELECT FROM swapped)
+       WHERE old_role IS DISTINCT FROM new_role
     )
     INSERT INTO team_namespaces (namespace, team, members, hosts, pool)
     SELECT * FROM (
       SELECT * FROM desired EXCEPT SELECT namespace, team, members, hosts, pool FROM team_namespaces
     ) AS changed
-     WHERE EXISTS (SELECT FROM swapped)
         ON CONFLICT (namespace) DO UPDATE
        SET team = excluded.team, members = excluded.members, hosts = excluded.hosts,
            pool = excluded.pool

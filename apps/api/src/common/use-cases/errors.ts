@@ -1,9 +1,20 @@
 /** The errors that are the same for deployments and databases. */
+import { shortName } from '@windlass/base';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 
 export function payloadMismatch(): WindlassError {
   const detail = 'This request ID was already used with a different payload.';
   return new WindlassError('idempotency-payload-mismatch', detail);
+}
+
+/** For a name that a hidden resource in one of the caller's namespaces still holds. */
+export function nameLeftOver(
+  kind: 'deployment' | 'database',
+  { name, namespace }: { readonly name: string; readonly namespace: string },
+): WindlassError {
+  const deletion = kind === 'database' ? 'delete it with its data' : 'delete it';
+  const detail = `The ${kind} ${shortName(name)} is left over from before your team got the namespace ${namespace}. Ask an admin to ${deletion}, or choose another name. If it is your team's own, an admin can bring it back.`;
+  return new WindlassError('identifier-taken', detail);
 }
 
 /** The request itself was accepted, so the audit trail doesn't record this as its rejection. */

@@ -19,6 +19,7 @@ import { WindlassError } from '@windlass/errors';
 import type { PreviewRecord } from '@windlass/postgres';
 import { type Caller, type CallerTeams, toReadScope } from '../../common/http/caller.ts';
 import type { Target } from '../../common/http/target.ts';
+import { nameLeftOver } from '../../common/use-cases/errors.ts';
 import { previewClosed } from '../../common/use-cases/open-preview.ts';
 import {
   type Declaration,
@@ -53,7 +54,8 @@ export function decide(authenticated: Caller, facts: Facts): Decision {
   if (!entered.ok) return entered;
   const { caller, role } = chooseRouteRole(entered.value, facts);
   const needed = chooseHigherRole(role, facts.furtherRole?.role ?? 'reader');
-  const denial = checkRole(caller, facts, needed) ?? checkPreviewRules(facts);
+  const denial =
+    checkRole(caller, facts, needed) ?? checkPreviewRules(facts) ?? checkLeftOver(caller, facts);
   if (denial !== null) return fail(denial);
   const required = getRequiredRole(caller, facts.target.namespace, needed);
   return ok({ ...caller, teams: narrowTeams(caller.teams, required, mayReachPools(facts)) });
@@ -75,6 +77,14 @@ function checkRole(caller: Caller, facts: Facts, needed: TeamRole): WindlassErro
   }
   if (target.namespace === null) return null;
   return checkTeamRole(caller, target.namespace, needed, furtherRole?.reason);
+}
+
+/** Without this, a member would only learn that the name is taken, and not find out by what. */
+function checkLeftOver({ teams }: Caller, { route, target }: Facts): WindlassError | null {
+  const holder = target.hiddenResource;
+  if (!route.target.creates || holder?.hiddenFrom !== 'team') return null;
+  if (!teams.roles.has(holder.namespace)) return null;
+  return nameLeftOver(route.target.kind === 'database' ? 'database' : 'deployment', holder);
 }
 
 /** A resource that appears after the search for it must not escape the rules of its pool. */

@@ -128,8 +128,10 @@ function divide(
   identities: readonly ResourceIdentity[],
 ): Candidates {
   const scope = toReadScope(caller);
+  const isInPreview = ({ namespace, hiddenFrom }: ResourceIdentity) =>
+    namespace === previewNamespace && !hiddenFrom;
   const isVisible = (each: ResourceIdentity) =>
-    isInScope(scope, each) && (previewNamespace === null || each.namespace === previewNamespace);
+    isInScope(scope, each) && (previewNamespace === null || isInPreview(each));
   return {
     visible: identities.filter(isVisible),
     hidden: identities.filter((each) => !isVisible(each) && !each.isDeleted),

@@ -9,10 +9,13 @@ const requestNamespace = sql`(
   SELECT q.namespace FROM deployment_requests q WHERE q.id = l.request_id)`;
 
 /**
- * A dead letter has the namespace of its request. Unlike a join, the sub-select uses the index
+ * A dead letter has the scope of its request. Unlike a join, a sub-select uses the index
  * even if an outage has just filled the table.
  */
-export const lettersWithNamespace = sql`(SELECT l.*, ${requestNamespace} AS namespace FROM dead_letters l)`;
+export const lettersWithNamespace = sql`(
+  SELECT l.*, ${requestNamespace} AS namespace,
+         (SELECT q.hidden_from FROM deployment_requests q WHERE q.id = l.request_id) AS hidden_from
+    FROM dead_letters l)`;
 
 /** For SQL on dead_letters as l. A replay or a drop also clears `dead_lettered`. */
 export const canBeReplayed = sql`coalesce((

@@ -117,8 +117,9 @@ export async function findCrashLog(
 ): Promise<CrashLog | null> {
   const [found] = await prisma.$queryRaw<CrashLog[]>`
     SELECT c.revision::int, c.pod, c.container, c.lines, c.saved_at AS "savedAt"
-      FROM crash_logs c JOIN deployments d USING (identifier)
-     WHERE c.identifier = ${identifier} AND ${inScope('d', scope)} AND ${isKept}
+      FROM crash_logs c JOIN identifiers x USING (identifier)
+      JOIN deployment_requests q ON q.id = x.request_id
+     WHERE c.identifier = ${identifier} AND ${inScope('q', scope)} AND ${isKept}
        AND (${revision}::bigint IS NULL OR c.revision = ${revision})
      ORDER BY c.revision DESC
      LIMIT 1`;

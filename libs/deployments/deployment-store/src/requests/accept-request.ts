@@ -182,6 +182,7 @@ function toAcceptedRecord(
     createdAt,
     updatedAt: createdAt,
     completedAt: null,
+    hiddenFrom: null,
   };
 }
 

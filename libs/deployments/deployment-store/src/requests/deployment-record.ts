@@ -23,6 +23,11 @@ import { readStoredFacts } from '../stored-facts.ts';
 import { toWarnings } from './records.ts';
 import type { DeploymentRecord } from './requests.ts';
 
+/** SQL: `hiddenFrom` for deployments as d. One that is in the cluster is never hidden. */
+export const deploymentHiddenFrom = sql`CASE WHEN d.health = 'Missing' THEN (
+  SELECT hidden_from FROM deployment_requests
+   WHERE id = (SELECT request_id FROM identifiers WHERE identifier = d.identifier)) END`;
+
 type Version = 'resourceVersion' | 'healthVersion';
 export type DeploymentRow = Omit<
   Model.Deployment,

@@ -31,6 +31,8 @@ export async function explainRejection(
     return explainUsedKey(target, input, found.keyRequest, found.payloadHash);
   }
   const { managing } = found;
+  const leftOver = await findLeftOver(target, input, managing ?? input.identifier);
+  if (leftOver !== null) return leftOver;
   if (managing !== null && (input.adopted !== undefined || managing !== input.identifier)) {
     const holder = await findManaging(target, input.scope, input.namespace, input);
     return holder === null ? null : { kind: 'object-taken', holder };
@@ -46,6 +48,20 @@ export async function explainRejection(
     replicas: countReplicasMax(input.spec),
   });
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec: input.spec };
+}
+
+async function findLeftOver(
+  target: Queryable,
+  { scope }: AcceptInput,
+  identifier: string,
+): Promise<Rejection | null> {
+  if (scope.userId === null) return null;
+  const [row] = await target.$queryRaw<{ name: string; namespace: string }[]>`
+    SELECT x.identifier AS name, x.namespace
+      FROM identifiers x JOIN deployment_requests q ON q.id = x.request_id
+     WHERE x.identifier = ${identifier} AND x.released_at IS NULL AND q.hidden_from = 'team'
+       AND x.namespace = ANY(${scope.teams?.own ?? []}::text[])`;
+  return row === undefined ? null : { kind: 'left-over', ...row };
 }
 
 export function getHolder(input: AcceptInput): QuotaHolder {

@@ -58,7 +58,7 @@ export async function identifyByDeadLetter(
 /** Almost every request of the API runs this. @param rest the SQL after WHERE */
 function identify({ hotPath }: Postgres, rest: Sql): Promise<readonly ResourceIdentity[]> {
   return hotPath.$queryRaw`
-    SELECT q.identifier AS name, q.namespace, q.user_id AS "userId",
+    SELECT q.identifier AS name, q.namespace, q.user_id AS "userId", q.hidden_from AS "hiddenFrom",
            (q.type = 'DELETE' AND q.status = 'SUCCESS') AS "isDeleted"
       FROM deployment_requests q WHERE ${rest}`;
 }

@@ -1,15 +1,10 @@
 /** Reads deployments, as they were last observed in the cluster. */
 
-import {
-  isInScope,
-  type Page,
-  type PageInput,
-  type Postgres,
-  type Scope,
-} from '@windlass/postgres';
+import { type Page, type PageInput, type Postgres, type Scope } from '@windlass/postgres';
 import {
   byShortName,
   contains,
+  inScope,
   listInScope,
   type ScopedList,
   sql,
@@ -18,6 +13,7 @@ import {
 import {
   type DeploymentRow,
   deploymentColumns,
+  deploymentHiddenFrom,
   deploymentTables,
   shownHealth,
   toDeploymentRecord,
@@ -32,9 +28,8 @@ export async function getDeployment(
 ): Promise<DeploymentRecord | null> {
   const [row] = await prisma.$queryRaw<DeploymentRow[]>`
     SELECT ${deploymentColumns} FROM ${deploymentTables} WHERE d.identifier = ${identifier}
-       AND NOT d.tombstone`;
-  if (row === undefined || !isInScope(scope, row)) return null;
-  return toDeploymentRecord(row);
+       AND NOT d.tombstone AND ${inScope('d', scope, deploymentHiddenFrom)}`;
+  return row === undefined ? null : toDeploymentRecord(row);
 }
 
 /** Lists deployments as they are in the cluster, by name. */
@@ -66,5 +61,6 @@ const deploymentList: ScopedList = {
   key: 'identifier',
   order: 'ASC',
   where: sql`NOT d.tombstone`,
+  hiddenFrom: deploymentHiddenFrom,
   select: sql`SELECT ${deploymentColumns} FROM ${deploymentTables}`,
 };

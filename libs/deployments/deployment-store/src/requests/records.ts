@@ -21,7 +21,7 @@ export const requestColumns = sql`
   operation, status, revision, spec, error_code AS "errorCode", error_message AS "errorMessage",
   error_facts AS "errorFacts",
   dead_lettered AS "deadLettered", attempts, version, created_at AS "createdAt",
-  updated_at AS "updatedAt", completed_at AS "completedAt"`;
+  updated_at AS "updatedAt", completed_at AS "completedAt", hidden_from AS "hiddenFrom"`;
 
 export function toRequestRecord(stored: Model.RequestRow): RequestRecord {
   const { errorCode, errorMessage, errorFacts, ...row } = stored;

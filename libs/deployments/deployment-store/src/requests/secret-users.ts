@@ -216,6 +216,7 @@ async function visitUsers<Result>(
   return results;
 }
 
+/** Leaves out hidden deployments, because a restart would bring them back for the new team. */
 function readCandidates({ prisma }: Postgres, namespace: string, secrets: readonly string[]) {
   type Row = Pick<RequestState, 'type' | 'status'> & Specs & { id: string; identifier: string };
   const patterns = secrets.map((name) => `%"${name}"%`);
@@ -231,7 +232,7 @@ function readCandidates({ prisma }: Postgres, namespace: string, secrets: readon
                             AND r.status <> 'FAILURE'
                           ORDER BY r.revision DESC
                           LIMIT 1) newest ON true
-     WHERE q.namespace = ${namespace} AND x.released_at IS NULL
+     WHERE q.namespace = ${namespace} AND x.released_at IS NULL AND q.hidden_from IS NULL
        AND (d.running::text LIKE ANY(${patterns}::text[])
           OR newest.spec::text LIKE ANY(${patterns}::text[]))
      ORDER BY q.identifier`;

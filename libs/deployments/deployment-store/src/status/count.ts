@@ -1,7 +1,7 @@
 import type { FilteredScope, Postgres } from '@windlass/postgres';
 import { deploymentsUnreadSince, inFilter } from '@windlass/postgres/sql';
 import { isObsolete, waitingLetters } from '../dead-letters/dead-letter-record.ts';
-import { shownHealth } from '../requests/deployment-record.ts';
+import { deploymentHiddenFrom, shownHealth } from '../requests/deployment-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
 /**
@@ -13,17 +13,18 @@ export async function countDeployments(
   { hotPath }: Postgres,
   scope: FilteredScope,
 ): Promise<DeploymentCounts> {
+  const isSelected = inFilter('d', scope, deploymentHiddenFrom);
   const [row] = await hotPath.$queryRaw<[DeploymentCounts]>`
     WITH unusual AS (
       SELECT ${shownHealth} AS health FROM deployments d
        WHERE NOT d.tombstone AND (d.health <> 'Healthy' OR d.replicas = 0 OR d.drift <> '[]')
-         AND ${inFilter('d', scope)}
+         AND ${isSelected}
     ), parts AS (
       SELECT health, 1 AS count FROM unusual
       UNION ALL
       SELECT CASE WHEN ${deploymentsUnreadSince} IS NULL THEN 'Healthy' ELSE 'Unknown' END,
              count(*) - (SELECT count(*) FROM unusual)
-        FROM deployments d WHERE NOT d.tombstone AND ${inFilter('d', scope)}
+        FROM deployments d WHERE NOT d.tombstone AND ${isSelected}
     )
     SELECT coalesce(jsonb_object_agg(health, sum), '{}') AS "byHealth",
            ${deploymentsUnreadSince} AS "unreadSince"

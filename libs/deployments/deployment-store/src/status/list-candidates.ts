@@ -5,6 +5,7 @@
 import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
 import type { FilteredScope, Postgres } from '@windlass/postgres';
 import { inFilter } from '@windlass/postgres/sql';
+import { deploymentHiddenFrom } from '../requests/deployment-record.ts';
 
 type Observed = NonNullable<DeploymentFacts['deployment']>;
 type Row = DeploymentFacts['request'] &
@@ -31,7 +32,7 @@ export async function listCandidates(
         FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
     ), candidates AS (
       SELECT identifier FROM deployments d
-       WHERE NOT tombstone AND ${inFilter('d', scope)}
+       WHERE NOT tombstone AND ${inFilter('d', scope, deploymentHiddenFrom)}
          AND (health <> 'Healthy' OR cron_job_results @> '[{"lastRun": {"state": "failed"}}]'
               OR cron_job_results @> '[{"state": "overdue"}]' OR drift <> '[]' OR warnings <> '[]')
       UNION

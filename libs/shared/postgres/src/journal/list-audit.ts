@@ -8,6 +8,7 @@ import type * as Model from '../generated/client.ts';
 import { byShortName, listInScope, type ScopedList, type ScopedPage } from '../list-in-scope.ts';
 import { afterNumber, toPage } from '../pages.ts';
 import { type Sql, sql } from '../query.ts';
+import { selectEntryHiddenFrom } from '../scope.ts';
 import type { AuditFilter, AuditRecord } from './contract.ts';
 
 const roles = { user: 'user', admin: 'admin' } as const satisfies Record<Role, Role>;
@@ -107,6 +108,7 @@ const auditList: ScopedList = {
   key: 'id',
   order: 'DESC',
   where: sql`true`,
+  hiddenFrom: selectEntryHiddenFrom(sql`a.target`),
   select: sql`
 SELECT id, at, user_id AS "userId", role, action, target, namespace, revision, outcome,
        remote_address AS "remoteAddress", detail, resources

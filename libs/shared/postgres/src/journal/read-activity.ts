@@ -11,7 +11,8 @@ import { required } from '@windlass/base';
 import type { Postgres } from '../connect.ts';
 import type { Scope } from '../contract.ts';
 import { hasName } from '../list-in-scope.ts';
-import { inScope } from '../scope.ts';
+import { sql } from '../query.ts';
+import { inScope, selectEntryHiddenFrom } from '../scope.ts';
 import type { ActivityFilter, ActivityRecord } from './contract.ts';
 
 type Feed = {
@@ -53,7 +54,7 @@ export async function readActivity(
          WHERE (a.txid, a.id) > (${txid}::xid8, ${id}::bigint)
            AND a.txid < b."end"
            -- Without coalesce, the planner expects almost no rows to pass, and sorts all newer ones.
-           AND coalesce(${inScope('a', scope)}
+           AND coalesce(${inScope('a', scope, selectEntryHiddenFrom(sql`a.identifier`))}
                  AND (${request}::text IS NULL OR a.request_id::text = ${request})
                  AND (${kind}::text IS NULL OR a.kind = ${kind})
                  AND (${identifier}::text IS NULL OR ${hasName('a', identifier)})

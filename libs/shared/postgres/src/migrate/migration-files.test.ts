@@ -18,6 +18,7 @@ const frozenChecksums = {
     '978f98f306c6dca5ba928f109029e26c592f44e88aae6a9ca7a7d91838e0d7ca',
   '20270105130100_rollout_since':
     '4fd775e8555a827adf806a6092c0634939c4a680d988eacf3e43aca1a605ede4',
+  '20270105130200_handovers': '4374bffb7c48f7a695ed3cd8a3df7f60dc9250d2dbc353cc1bf0e814e402d16d',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {
