@@ -5,13 +5,27 @@ import { createHousekeepingLoops } from './housekeeping.ts';
 
 type ReadStalled = () => Promise<{ count: number; oldestMs: number }>;
 
-function start(countOpen: () => Promise<number>, stalled: ReadStalled) {
+function start(
+  countOpen: () => Promise<number>,
+  stalled: ReadStalled,
+  pruning = { isClaimed: true, rounds: 0 },
+) {
   vi.useFakeTimers();
   const metrics = createMetrics('api');
   const log = createLog({ app: 'test', level: 'error', format: 'text' });
   const loops = createHousekeepingLoops({
-    journal: { ping: async () => undefined, prune: async () => 0 },
-    requests: { pruneRevisions: async () => 0 },
+    journal: {
+      ping: async () => undefined,
+      claimPruning: async () => pruning.isClaimed,
+      prune: async () => 0,
+      pruneDeleted: async () => 0,
+    },
+    requests: {
+      pruneRevisions: async () => {
+        pruning.rounds += 1;
+        return 0;
+      },
+    },
     deadLetters: { countOpen },
     databases: {
       countOverdue: async () => 3,
@@ -59,6 +73,20 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
   expect(await valuesLater()).toEqual(['2', '3', '4', '1', '1', '5', '6']);
   isDown = true;
   expect(await valuesLater()).toEqual(['2', '3', '4', '1', '0', '5', '6']);
+});
+
+it('only prunes if no other replica has claimed the round', async () => {
+  const pruning = { isClaimed: false, rounds: 0 };
+  start(
+    async () => 0,
+    async () => ({ count: 0, oldestMs: 0 }),
+    pruning,
+  );
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect(pruning.rounds).toBe(0);
+  pruning.isClaimed = true;
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect(pruning.rounds).toBeGreaterThan(0);
 });
 
 it('counts a long backlog only twice a minute', async () => {

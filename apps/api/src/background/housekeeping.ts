@@ -15,9 +15,11 @@ const backlogPauseMsMax = 30_000;
 const pruneMs = 60_000;
 /** Event streams can be resumed for a day. */
 const activityRetentionMs = 86_400_000;
+/** How long the history of a deleted resource is kept: 30 days. */
+const deletedRetentionMs = 30 * 86_400_000;
 
 type HousekeepingOptions = {
-  readonly journal: Pick<Journal, 'ping' | 'prune'>;
+  readonly journal: Pick<Journal, 'ping' | 'claimPruning' | 'prune' | 'pruneDeleted'>;
   readonly requests: Pick<RequestStore, 'pruneRevisions'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
   readonly databases: Pick<
@@ -42,9 +44,11 @@ export function createHousekeepingLoops(options: HousekeepingOptions): readonly 
 }
 
 async function prune({ journal, requests, log }: HousekeepingOptions): Promise<boolean> {
+  if (!(await journal.claimPruning(pruneMs))) return true;
   const events = await journal.prune(activityRetentionMs);
   const revisions = await requests.pruneRevisions();
-  if (events + revisions > 0) log.debug('rows_pruned', { events, revisions });
+  const deleted = await journal.pruneDeleted(deletedRetentionMs);
+  if (events + revisions + deleted > 0) log.debug('rows_pruned', { events, revisions, deleted });
   return true;
 }
 

@@ -1,5 +1,6 @@
 /** Queries on the deployments and databases of previews. Read next: previews.ts. */
 import type { Postgres } from './connect.ts';
+import { deleteDependents } from './journal/prune-deleted.ts';
 import { type Queryable, type Sql, sql } from './query.ts';
 
 export type PreviewIngress = {
@@ -59,21 +60,10 @@ export async function deleteHistory(tx: Queryable, previewId: string | null): Pr
        WHERE q.namespace = p.namespace AND q.id <> ALL(p.earlier_ids)
          AND x.identifier = q.identifier AND (x.request_id <> q.id OR x.released_at IS NOT NULL)
       RETURNING q.id, q.identifier
-    ), old_letters AS (
-      DELETE FROM dead_letters WHERE (request_id, identifier) IN (TABLE old_requests)
-    ), old_revisions AS (
-      DELETE FROM revisions WHERE (request_id, identifier) IN (TABLE old_requests)
-    ), old_specs AS (
-      DELETE FROM working_specs WHERE request_id IN (SELECT id FROM old_requests)
-    ), old_addresses AS (
-      DELETE FROM ingress_addresses WHERE request_id IN (SELECT id FROM old_requests)
     ), old_databases AS (
       DELETE FROM databases d USING preview p
        WHERE d.namespace = p.namespace AND d.id <> ALL(p.earlier_ids) AND d.status = 'gone'
       RETURNING d.id
-    ), old_operations AS (
-      DELETE FROM database_operations WHERE database_id IN (TABLE old_databases) RETURNING id
-    )
-    DELETE FROM idempotency_keys
-     WHERE request_id IN (SELECT id FROM old_requests UNION TABLE old_databases UNION TABLE old_operations)`;
+    ), ${deleteDependents}
+    SELECT`;
 }

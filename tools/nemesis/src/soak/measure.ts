@@ -16,7 +16,7 @@ export type Sample = Readonly<Record<string, Readonly<Record<string, number>>>>;
 const deadline = { deadlineMs: 180_000 };
 const restMsMax = 60_000;
 
-/** These have no retention: they are the history of each name, as docs/schema.md says. */
+/** The history of each name, which is kept for longer than a soak runs. See docs/schema.md. */
 const historyTables = [
   'users',
   'identifiers',

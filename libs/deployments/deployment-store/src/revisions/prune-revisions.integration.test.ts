@@ -71,6 +71,17 @@ it('keeps the last applied revision and waiting dead letters, but not dropped on
   expect(await pruneAndListOld('failing')).toEqual([1, 3, 5]);
 });
 
+it('only prunes a deployment again after a change', async () => {
+  await create('quiet');
+  await fillHistory('quiet', 'SUCCESS');
+  await db.store.pruneRevisions();
+  // Another pass would find that the first revision is no longer needed.
+  await db.rows(`UPDATE revisions SET operation = 'UPDATE' WHERE identifier = 'quiet'`);
+  expect(await db.store.pruneRevisions()).toBe(0);
+  await update('quiet', { image: 'web:2' });
+  expect(await db.store.pruneRevisions()).toBeGreaterThan(0);
+});
+
 it('keeps open revisions', async () => {
   await create('queued');
   await fillHistory('queued', 'OPEN');

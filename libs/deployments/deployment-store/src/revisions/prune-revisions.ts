@@ -7,18 +7,18 @@ import { sql } from '@windlass/postgres/sql';
 const batchRows = 1_000;
 
 /**
- * Prunes the deployments that have changed in the last day. Several processes can do so at once.
+ * Prunes the deployments that have changed since they were last pruned. Several processes can do so at once.
  *
  * @returns the number of deleted revisions
  */
 export async function pruneRevisions({ prisma }: Postgres): Promise<number> {
   const candidates = await prisma.$queryRaw<Candidate[]>`
-    SELECT x.identifier, x.request_id AS "requestId", kept.revision AS "oldestKept"
+    SELECT x.identifier, x.request_id AS "requestId", x.last_revision AS "lastRevision",
+           coalesce((SELECT revision FROM revisions WHERE identifier = x.identifier
+                      ORDER BY revision DESC OFFSET ${revisionsKept - 1} LIMIT 1), 0) AS "oldestKept",
+           EXISTS (SELECT FROM revisions WHERE identifier = x.identifier AND status = 'OPEN') AS "isChanging"
       FROM identifiers x
-      JOIN deployment_requests q ON q.id = x.request_id,
-           LATERAL (SELECT revision FROM revisions WHERE identifier = x.identifier
-                     ORDER BY revision DESC OFFSET ${revisionsKept - 1} LIMIT 1) kept
-     WHERE x.last_revision > ${revisionsKept} AND q.updated_at > now() - interval '1 day'`;
+     WHERE x.last_revision > greatest(x.pruned_revision, ${revisionsKept})`;
   let total = 0;
   for (const candidate of candidates) {
     let deleted: number;
@@ -26,6 +26,12 @@ export async function pruneRevisions({ prisma }: Postgres): Promise<number> {
       deleted = await prisma.$executeRaw(deleteBatch(candidate));
       total += deleted;
     } while (deleted === batchRows);
+    // The result of an open revision decides which ones are needed, so it takes another pass.
+    if (candidate.isChanging) continue;
+    await prisma.identifier.updateMany({
+      where: { identifier: candidate.identifier },
+      data: { prunedRevision: candidate.lastRevision },
+    });
   }
   return total;
 }
@@ -36,6 +42,8 @@ type Candidate = {
   readonly requestId: string;
   /** This revision and all later ones stay. */
   readonly oldestKept: bigint;
+  readonly lastRevision: bigint;
+  readonly isChanging: boolean;
 };
 
 /**

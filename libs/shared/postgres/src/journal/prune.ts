@@ -1,20 +1,39 @@
 /** Deletes old rows in limited batches, so that a statement never locks or writes many rows. */
 
 import type { Postgres } from '../connect.ts';
-import { sql, toInterval } from '../query.ts';
+import { type Sql, sql, toInterval } from '../query.ts';
 
 /** Rows per statement. Each statement takes about 20 ms. */
-const batchRows = 2_000;
+export const batchRows = 2_000;
 /** Statements per call, so that a call only takes seconds. The next call continues. */
 const batchesMax = 50;
 
+/** Of all processes that call this, one gets true in each period. */
+export async function claimPruning({ prisma }: Postgres, periodMs: number): Promise<boolean> {
+  // A time that is far in the future comes from a wrong clock.
+  const period = toInterval(periodMs);
+  const count = await prisma.$executeRaw`
+    UPDATE activity_horizon SET pruned_at = now()
+     WHERE pruned_at NOT BETWEEN now() - ${period} AND now() + ${period}`;
+  return count > 0;
+}
+
 /** Deletes activity that is older than `ageMs`. Returns the number of rows. */
-export async function prune({ prisma }: Postgres, ageMs: number): Promise<number> {
+export function prune(postgres: Postgres, ageMs: number): Promise<number> {
+  return deleteInBatches(postgres, pruneActivity(ageMs));
+}
+
+/** Repeats a statement that returns `deleted`, as long as its batches are full. Returns the sum. */
+export async function deleteInBatches(
+  { prisma }: Postgres,
+  statement: Sql,
+  batchSize = batchRows,
+): Promise<number> {
   let total = 0;
   for (let batch = 0; batch < batchesMax; batch += 1) {
-    const [{ deleted }] = await prisma.$queryRaw<[{ deleted: number }]>(pruneActivity(ageMs));
+    const [{ deleted }] = await prisma.$queryRaw<[{ deleted: number }]>(statement);
     total += deleted;
-    if (deleted < batchRows) break;
+    if (deleted < batchSize) break;
   }
   return total;
 }
