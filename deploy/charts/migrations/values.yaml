@@ -30,7 +30,7 @@ imagePullSecrets: []
 # Also apply migrations that lose data. Set it for one upgrade only, after a backup.
 allowDestructive: false
 
-# LOG_LEVEL and LOG_FORMAT.
+# LOG_LEVEL, LOG_FORMAT, and AUDIT_RETENTION_DAYS: how long the audit trail keeps an entry, by default 365.
 settings: {}
 
 # A key of a Secret that you create. The user needs permission to create tables. If the apps have a user of their own,

@@ -18,6 +18,7 @@ function start(
       ping: async () => undefined,
       claimPruning: async () => pruning.isClaimed,
       prune: async () => 0,
+      pruneAudit: async () => 0,
       pruneDeleted: async () => 0,
     },
     requests: {

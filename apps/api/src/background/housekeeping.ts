@@ -19,7 +19,10 @@ const activityRetentionMs = 86_400_000;
 const deletedRetentionMs = 30 * 86_400_000;
 
 type HousekeepingOptions = {
-  readonly journal: Pick<Journal, 'ping' | 'claimPruning' | 'prune' | 'pruneDeleted'>;
+  readonly journal: Pick<
+    Journal,
+    'ping' | 'claimPruning' | 'prune' | 'pruneAudit' | 'pruneDeleted'
+  >;
   readonly requests: Pick<RequestStore, 'pruneRevisions'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
   readonly databases: Pick<
@@ -48,7 +51,9 @@ async function prune({ journal, requests, log }: HousekeepingOptions): Promise<b
   const events = await journal.prune(activityRetentionMs);
   const revisions = await requests.pruneRevisions();
   const deleted = await journal.pruneDeleted(deletedRetentionMs);
-  if (events + revisions + deleted > 0) log.debug('rows_pruned', { events, revisions, deleted });
+  const audit = await journal.pruneAudit();
+  const counts = { events, revisions, deleted, audit };
+  if (Object.values(counts).some((count) => count > 0)) log.debug('rows_pruned', counts);
   return true;
 }
 

@@ -8,14 +8,23 @@ import { lockName } from '../locks.ts';
 import { type Queryable } from '../query.ts';
 import type { AuditData, NewAuditEntry } from './contract.ts';
 import { listAudit } from './list-audit.ts';
-import { claimPruning, prune } from './prune.ts';
+import { claimPruning, prune, pruneAudit } from './prune.ts';
 import { pruneDeleted } from './prune-deleted.ts';
 import { readActivity } from './read-activity.ts';
 
 export type Journal = ReturnType<typeof createJournal>;
 
 export function createJournal(postgres: Postgres) {
-  const methods = { listAudit, audit, auditIf, readActivity, claimPruning, prune, pruneDeleted };
+  const methods = {
+    listAudit,
+    audit,
+    auditIf,
+    readActivity,
+    claimPruning,
+    prune,
+    pruneAudit,
+    pruneDeleted,
+  };
   return { ping: postgres.ping, ...bindAll(postgres, methods) };
 }
 

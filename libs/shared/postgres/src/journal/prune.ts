@@ -23,6 +23,18 @@ export function prune(postgres: Postgres, ageMs: number): Promise<number> {
   return deleteInBatches(postgres, pruneActivity(ageMs));
 }
 
+/** Deletes the audit entries whose period has ended. The migrations set that period. */
+export function pruneAudit(postgres: Postgres): Promise<number> {
+  const statement = sql`
+    WITH expired AS (
+      DELETE FROM audit_log WHERE id = ANY(ARRAY(
+        SELECT id FROM audit_log WHERE at < now() - audit_retention() ORDER BY at LIMIT ${batchRows}))
+      RETURNING id
+    )
+    SELECT count(*)::int AS deleted FROM expired`;
+  return deleteInBatches(postgres, statement);
+}
+
 /** Repeats a statement that returns `deleted`, as long as its batches are full. Returns the sum. */
 export async function deleteInBatches(
   { prisma }: Postgres,

@@ -5,7 +5,7 @@ import { connectPostgres, createJournal } from '../index.ts';
 import { alice, quietLog } from '../testing/test-database.ts';
 import { migrate } from './index.ts';
 
-it('gives the apps a role that can add to the audit trail, but not unlock it', async () => {
+it('gives the apps a role that can add to the audit trail and prune it, but not unlock it', async () => {
   const database = await testPostgres({ migrated: false });
   onTestFinished(database.drop);
   const url = new URL(database.url);
@@ -28,14 +28,27 @@ it('gives the apps a role that can add to the audit trail, but not unlock it', a
   onTestFinished(postgres.close);
   await postgres.ping();
   const entry = { action: 'a', target: 'a', namespace: 'a', revision: 1, outcome: 'a', data: {} };
-  await createJournal(postgres).audit({ ...alice, ...entry });
+  const journal = createJournal(postgres);
+  await journal.audit({ ...alice, ...entry });
+  await queryOnce(
+    database.url,
+    `INSERT INTO audit_log (user_id, role, action, target, outcome, at)
+     SELECT 'a', 'user', 'a', 'a', 'a', now() - days * interval '1 day' FROM unnest(ARRAY[364, 366]) days`,
+  );
+  expect(await journal.pruneAudit()).toBe(1);
   for (const text of [
     'ALTER TABLE audit_log DISABLE TRIGGER USER',
     'DROP FUNCTION reject_change CASCADE',
     'SET session_replication_role = replica',
     'DELETE FROM audit_log',
+    "DELETE FROM audit_log WHERE at < now() - interval '363 days'",
+    "CREATE OR REPLACE FUNCTION audit_retention() RETURNS interval LANGUAGE sql RETURN interval '0'",
+    'DROP FUNCTION audit_retention CASCADE',
     'INSERT INTO audit_log (id) VALUES (9)',
     "INSERT INTO audit_log (at) VALUES ('2020-01-01')",
   ])
     await expect(query(text)).rejects.toMatchObject({ code: '42501' });
+
+  await migrate({ databaseUrl: database.url, log: quietLog, auditRetentionDays: 30 });
+  expect(await journal.pruneAudit()).toBe(1);
 });

@@ -1,4 +1,4 @@
-/** The role of the apps. It doesn't own the tables, so it can't disable the audit trail's trigger. */
+/** The role of the apps. It doesn't own the tables, so it can't disable the audit trail's triggers. */
 import { escapeIdentifier, escapeLiteral, type Pool } from 'pg';
 
 /** Without `id` and `at`, with which an entry could block later ones, or be backdated. */
@@ -23,6 +23,7 @@ export async function grantToApps(pool: Pool, schema: string, url: URL): Promise
   await pool.query(`GRANT USAGE ON SCHEMA ${place} TO ${role};
     ${grant} ON ALL TABLES IN SCHEMA ${place} TO ${role};
     ALTER DEFAULT PRIVILEGES IN SCHEMA ${place} ${grant} ON TABLES TO ${role};
-    REVOKE INSERT, UPDATE, DELETE ON audit_log, _prisma_migrations FROM ${role};
+    REVOKE INSERT, UPDATE, DELETE ON _prisma_migrations FROM ${role};
+    REVOKE INSERT, UPDATE ON audit_log FROM ${role};
     GRANT INSERT (${auditColumns}) ON audit_log TO ${role}`);
 }

@@ -30,6 +30,13 @@ const settingsDefinition = defineSettings(
       description:
         "The apps' DATABASE_URL, if they have a user of their own. It gets access to all rows.",
     }),
+    auditRetentionDays: setting.integer({
+      env: 'AUDIT_RETENTION_DAYS',
+      default: 365,
+      min: 30,
+      max: 36_500,
+      description: 'How long the audit trail keeps an entry. The API deletes older ones.',
+    }),
     databaseTlsCaFile: postgresSettings.databaseTlsCaFile,
     databaseTlsCertFile: postgresSettings.databaseTlsCertFile,
     databaseTlsKeyFile: postgresSettings.databaseTlsKeyFile,
@@ -58,6 +65,7 @@ try {
   const { applied, known } = await migrate({
     databaseUrl: settings.databaseUrl,
     appsDatabaseUrl: settings.appsDatabaseUrl,
+    auditRetentionDays: settings.auditRetentionDays,
     tls: toPostgresTls(settings),
     log,
     allowDestructive: argv.includes(allowDestructiveFlag),

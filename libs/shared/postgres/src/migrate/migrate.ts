@@ -21,6 +21,8 @@ export type MigrateOptions = {
   readonly databaseUrl: string;
   /** Only its user and password are used. See `grantToApps`. */
   readonly appsDatabaseUrl?: string | null;
+  /** How long the audit trail keeps an entry. Without it, the period stays as it is. */
+  readonly auditRetentionDays?: number;
   readonly tls?: PostgresTls | null;
   readonly log: Log;
   /** Also applies migrations that are marked as destructive. False by default. */
@@ -69,6 +71,8 @@ export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
     await holder.connect();
     await lock(holder, options);
     const result = await migrateLocked(pool, files, options);
+    if (options.auditRetentionDays !== undefined)
+      await setAuditRetention(pool, options.auditRetentionDays);
     if (options.appsDatabaseUrl)
       await grantToApps(pool, await findWritableSchema(pool), new URL(options.appsDatabaseUrl));
     return result;
@@ -111,6 +115,17 @@ async function migrateLocked(
   await verify(pool, known);
   for (const name of applied) log.info('migration_applied', { name });
   return { applied, known };
+}
+
+/** Only the owner can replace the function, so the apps can't shorten the period. */
+async function setAuditRetention(pool: Pool, days: number): Promise<void> {
+  const period = `interval '${days * 24} hours'`;
+  const { rows } = await pool.query<{ readonly differs: boolean }>(
+    `SELECT audit_retention() <> ${period} AS differs`,
+  );
+  if (rows[0]?.differs !== true) return;
+  await pool.query(`CREATE OR REPLACE FUNCTION audit_retention() RETURNS interval
+    LANGUAGE sql STABLE RETURN ${period}`);
 }
 
 /** The first schema of the search path. The engine's own errors wouldn't say what is wrong. */

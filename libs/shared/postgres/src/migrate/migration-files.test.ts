@@ -20,6 +20,8 @@ const frozenChecksums = {
     '4fd775e8555a827adf806a6092c0634939c4a680d988eacf3e43aca1a605ede4',
   '20270105130200_handovers': '4374bffb7c48f7a695ed3cd8a3df7f60dc9250d2dbc353cc1bf0e814e402d16d',
   '20270105130300_history': 'dd27d1230c18ddaa9c7023a20798bde168d9f84302f8b62abcbfa2f019efca05',
+  '20270105130400_audit_retention':
+    '7e7613501c3f494f59732059f17a14063186c85a665a889d1c659fe5e4094f6e',
 };
 
 it('no migration was edited: add a new one instead, and list its checksum here', async () => {
