@@ -267,6 +267,14 @@ spec:
           annotations:
             summary: PostgreSQL is unavailable, so the API cannot accept requests.
             runbook_url: https://windlass.example.com/runbooks/postgres-down
+        - alert: WindlassPostgresLarge
+          expr: max by (cluster, region, namespace, job) (windlass_postgres_size_bytes) > 7 * 2^30
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: Windlass's own database has grown to {{ $value | humanize1024 }}B.
+            runbook_url: https://windlass.example.com/runbooks/postgres-size
         - alert: WindlassNatsDown
           expr: max by (cluster, region, namespace, job) (windlass_nats_connected) == 0
           for: 2m

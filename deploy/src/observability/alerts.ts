@@ -342,6 +342,15 @@ const windlass: readonly Alert[] = [
     runbook: 'postgres-down',
   },
   {
+    name: 'WindlassPostgresLarge',
+    severity: 'warning',
+    // The bundled server has a volume of 10Gi, which also holds the write-ahead log.
+    expr: `${max('windlass_postgres_size_bytes')} > 7 * 2^30`,
+    for: '15m',
+    summary: "Windlass's own database has grown to {{ $value | humanize1024 }}B.",
+    runbook: 'postgres-size',
+  },
+  {
     name: 'WindlassNatsDown',
     severity: 'critical',
     expr: `${max('windlass_nats_connected')} == 0`,

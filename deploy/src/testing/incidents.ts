@@ -245,6 +245,7 @@ export const incidents: readonly Incident[] = [
     fires: { WindlassResourceCritical: 240 },
   },
   ...allZero('WindlassPostgresDown', 60, 'api', 'windlass_postgres_readable'),
+  ...above('WindlassPostgresLarge', 900, 'api windlass_postgres_size_bytes', 7 * 2 ** 30),
   ...allZero('WindlassNatsDown', 120, 'api', 'windlass_nats_connected'),
   ...above('WindlassChangesNotApplied', 120, stalled('revision'), 60),
   {

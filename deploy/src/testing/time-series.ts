@@ -54,6 +54,7 @@ const healthy: Readonly<Record<string, Readonly<Record<string, Value | readonly 
       windlass_database_archives_failing: 0,
       windlass_database_disks_filling: 0,
       windlass_postgres_readable: 1,
+      windlass_postgres_size_bytes: 2 ** 30,
       windlass_nats_connected: 1,
       'windlass_changes_stalled_seconds{kind="revision"}': 0,
       'windlass_changes_stalled_seconds{kind="operation"}': 0,

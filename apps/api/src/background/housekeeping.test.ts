@@ -16,6 +16,7 @@ function start(
   const loops = createHousekeepingLoops({
     journal: {
       ping: async () => undefined,
+      measureSizeBytes: async () => 7,
       claimPruning: async () => pruning.isClaimed,
       prune: async () => 0,
       pruneAudit: async () => 0,
@@ -74,6 +75,13 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
   expect(await valuesLater()).toEqual(['2', '3', '4', '1', '1', '5', '6']);
   isDown = true;
   expect(await valuesLater()).toEqual(['2', '3', '4', '1', '0', '5', '6']);
+});
+
+it("reports the size of PostgreSQL, even if it doesn't prune", async () => {
+  const stalled = async () => ({ count: 0, oldestMs: 0 });
+  const metrics = start(async () => 0, stalled, { isClaimed: false, rounds: 0 });
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect(await metrics.text()).toMatch(/^windlass_postgres_size_bytes\S* 7$/m);
 });
 
 it('only prunes if no other replica has claimed the round', async () => {

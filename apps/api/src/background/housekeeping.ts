@@ -21,7 +21,7 @@ const deletedRetentionMs = 30 * 86_400_000;
 type HousekeepingOptions = {
   readonly journal: Pick<
     Journal,
-    'ping' | 'claimPruning' | 'prune' | 'pruneAudit' | 'pruneDeleted'
+    'ping' | 'measureSizeBytes' | 'claimPruning' | 'prune' | 'pruneAudit' | 'pruneDeleted'
   >;
   readonly requests: Pick<RequestStore, 'pruneRevisions'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
@@ -40,9 +40,14 @@ type HousekeepingOptions = {
 };
 
 export function createHousekeepingLoops(options: HousekeepingOptions): readonly Loop[] {
+  const size = options.metrics.gauge('postgres_size_bytes', "The size of Windlass's own database.");
+  const measureAndPrune = async () => {
+    size.set(await options.journal.measureSizeBytes());
+    return prune(options);
+  };
   return [
     { name: 'measurements', intervalMs: measureMs, run: createMeasurement(options) },
-    { name: 'old rows', intervalMs: pruneMs, run: () => prune(options) },
+    { name: 'old rows', intervalMs: pruneMs, run: measureAndPrune },
   ];
 }
 

@@ -120,6 +120,10 @@ it('keeps a deleted database that had backups, but not its other history', async
   expect((await send(creation)).status).toBe(404);
 });
 
+it('measures the size of the database', async () => {
+  expect(await api.journal.measureSizeBytes()).toBeGreaterThan(1_000_000);
+});
+
 it('lets only one replica prune in each period', async () => {
   const hourMs = 3_600_000;
   await api.journal.claimPruning(hourMs);

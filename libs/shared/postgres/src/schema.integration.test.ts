@@ -45,6 +45,16 @@ describe('checks', () => {
   });
 });
 
+it('has a rule or a bound for each table in the list of docs/schema.md', async () => {
+  const text = await readFile(new URL('../../../../docs/schema.md', import.meta.url), 'utf8');
+  const rows = [...text.matchAll(/^\| (.+) \| (?:Rule|Bound): /gm)];
+  const listed = rows.flatMap(([, names = '']) => names.match(/\w+/g) ?? []);
+  const tables = await db.rows<{ name: string }>(
+    'SELECT tablename AS name FROM pg_tables WHERE schemaname = current_schema()',
+  );
+  expect(listed.sort()).toEqual(tables.map(({ name }) => name).sort());
+});
+
 async function schemaText(): Promise<string> {
   const text = await readFile(new URL('../prisma/schema.prisma', import.meta.url), 'utf8');
   expect(text, "uses the app's clock").not.toContain('@default(now())');

@@ -6,26 +6,19 @@ import type { Postgres } from '../connect.ts';
 import type { Actor } from '../contract.ts';
 import { lockName } from '../locks.ts';
 import { type Queryable } from '../query.ts';
+import { listServerRisks } from '../server-risks.ts';
 import type { AuditData, NewAuditEntry } from './contract.ts';
 import { listAudit } from './list-audit.ts';
-import { claimPruning, prune, pruneAudit } from './prune.ts';
+import { claimPruning, measureSizeBytes, prune, pruneAudit } from './prune.ts';
 import { pruneDeleted } from './prune-deleted.ts';
 import { readActivity } from './read-activity.ts';
 
 export type Journal = ReturnType<typeof createJournal>;
 
 export function createJournal(postgres: Postgres) {
-  const methods = {
-    listAudit,
-    audit,
-    auditIf,
-    readActivity,
-    claimPruning,
-    prune,
-    pruneAudit,
-    pruneDeleted,
-  };
-  return { ping: postgres.ping, ...bindAll(postgres, methods) };
+  const methods = { listAudit, audit, auditIf, readActivity, listServerRisks };
+  const retention = { measureSizeBytes, claimPruning, prune, pruneAudit, pruneDeleted };
+  return { ping: postgres.ping, ...bindAll(postgres, { ...methods, ...retention }) };
 }
 
 /** The entries of a pipeline start with its actor, commit and run. */

@@ -8,6 +8,13 @@ export const batchRows = 2_000;
 /** Statements per call, so that a call only takes seconds. The next call continues. */
 const batchesMax = 50;
 
+/** The size of the whole database, with its indexes, but without the write-ahead log. */
+export async function measureSizeBytes({ prisma }: Postgres): Promise<number> {
+  const [{ bytes }] = await prisma.$queryRaw<[{ bytes: number }]>`
+    SELECT pg_database_size(current_database())::float8 AS bytes`;
+  return bytes;
+}
+
 /** Of all processes that call this, one gets true in each period. */
 export async function claimPruning({ prisma }: Postgres, periodMs: number): Promise<boolean> {
   // A time that is far in the future comes from a wrong clock.
