@@ -9,6 +9,7 @@ it.each<[string, Holder | null, Holder, ReturnType<typeof findHandover>]>([
   ['the first label', null, shop, 'now'],
   ['another label', shop, { ...shop, team: 'blog' }, 'now'],
   ['other members', shop, { ...shop, members: [bob] }, null],
+  ['members after a time without any', { ...shop, members: [] }, shop, 'now'],
   ['a new namespace with other members', shop, { ...shop, members: [bob], uid: 'new' }, 'now'],
   [
     'a new namespace with the same members',

@@ -19,16 +19,15 @@ type Listed = Holder & { readonly namespace: string; readonly createdAt?: string
  * When the namespace has changed hands. Null if it hasn't.
  *
  * The chart names a team after its namespace, so a new team can have the label of an earlier one.
- * A new namespace therefore only continues the old one if it also has the same members, as in a
- * rebuilt cluster.
+ * A team therefore ends with its last member. And a new namespace only continues the old one if it
+ * also has the same members, as in a rebuilt cluster.
  */
 export function findHandover(before: Holder | null, now: Holder): 'now' | 'at-creation' | null {
   if (before?.team !== now.team) return 'now';
+  if (before.members.length === 0) return 'now';
   if (before.uid === now.uid) return null;
   if (before.uid === undefined) return 'at-creation';
-  const hasSameMembers =
-    now.members.length > 0 && isDeepStrictEqual(listRoles(before), listRoles(now));
-  return hasSameMembers ? null : 'now';
+  return isDeepStrictEqual(listRoles(before), listRoles(now)) ? null : 'now';
 }
 
 function listRoles({ members }: Holder): readonly string[] {
