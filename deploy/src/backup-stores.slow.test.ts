@@ -40,7 +40,11 @@ it.for(helmNames)('%s never deletes or moves a store', { timeout: 400_000 }, asy
     succeed(locateServers().path(helm), [`--kubeconfig=${kubeconfigPath}`, '-n=windlass', ...args]);
   const upgrade = (bucket?: string) =>
     runHelm(
-      ...['upgrade', '--install', 'windlass', chartDir('platform'), '--create-namespace'],
+      'upgrade',
+      '--install',
+      'windlass',
+      chartDir('platform'),
+      '--create-namespace',
       '--no-hooks',
       ...(helm === 'helm' ? ['--force-conflicts'] : []),
       '--set=global.localImages=true,migrations.job.hook=true,teams.shop.team=shop',

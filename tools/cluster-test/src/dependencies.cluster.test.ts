@@ -60,6 +60,9 @@ it('lets a release connect at its first attempt', async () => {
     return apply(JSON.stringify({ deployment: 'forge', replicas: 0, ...fields }));
   };
   for (const version of [1, 2, 3, 4]) await applyVersion(version);
+  const runs = await ada.succeed('get', 'runs', 'forge', ...inNamespace);
+  expect(runs).toContain('succeeded');
+  expect(runs).not.toContain('failed');
   await ada.succeed('delete', 'forge', '--yes', ...inNamespace);
 });
 
