@@ -38,6 +38,7 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'otherInstallations'
     | 'ingressClass'
     | 'certificateIssuer'
+    | 'databaseWaitImage'
     | 'ignoreMissingMetrics'
     | 'keepCrashLogs'
     | 'ownNamespace'

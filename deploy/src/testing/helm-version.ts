@@ -55,6 +55,7 @@ export function testHelmVersion(helm: HelmName): void {
       TRUSTED_PROXIES: '10.0.0.0/8',
       ALLOWED_HOSTS: 'localhost',
       CHART_RISKS: 'trusted-addresses',
+      DATABASE_WAIT_IMAGE: getContainer(deployment).image,
       NATS_URL: 'nats://nats:4222',
       RATE_LIMIT_MAX: '10000000',
       QUOTA_REPLICAS_MAX: '2000000',

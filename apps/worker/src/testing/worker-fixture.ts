@@ -94,6 +94,7 @@ export const testSettings = {
   revisionConcurrency: 8,
   ingressClass: null,
   certificateIssuer: null,
+  databaseWaitImage: 'none',
   ignoreMissingMetrics: true,
   keepCrashLogs: true,
   ownNamespace: null,

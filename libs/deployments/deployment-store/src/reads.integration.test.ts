@@ -166,6 +166,8 @@ describe('scopes', () => {
       'listDriftNamespaces',
       'listDriftCandidates',
       'listObservedVersions',
+      // Only for admins and viewers.
+      'listServerRisks',
     ]);
     expect(others).toEqual(expect.arrayContaining(writes));
   });

@@ -8,11 +8,15 @@ import { planDatabaseWait, readJobResult, toJobSpec } from './index.ts';
 
 const name = 'windlass-wait-for-databases';
 const env = [
-  { name: 'URL', database: { name: 'orders', key: 'url' }, secretKeyRef: { name: 'orders-x-url' } },
+  {
+    name: 'URL',
+    database: { name: 'orders', key: 'url' },
+    secretKeyRef: { name: 'orders-x-url', key: 'url' },
+  },
   { name: 'HOST', database: { name: 'orders', key: 'host' }, value: 'orders-x-rw.shop.svc' },
   { name: 'PORT', database: { name: 'cache.lab', key: 'port' }, value: '6379' },
   { name: 'CACHE', database: { name: 'cache.lab', key: 'host' }, value: 'cache-y.lab.svc' },
-  { name: 'KEY', secretKeyRef: { name: 'shop-keys' } },
+  { name: 'KEY', secretKeyRef: { name: 'shop-keys', key: 'a' } },
 ] as const;
 
 it('waits once for each database, whichever keys the variables use', () => {
