@@ -74,6 +74,8 @@ export function toWaitContainer(
   return {
     name: containerName,
     image,
+    // Otherwise, the tag `latest` would need a registry, which a local cluster may lack.
+    imagePullPolicy: 'IfNotPresent',
     command: ['bash', '-c', script, containerName, String(seconds), ...targets],
     ...compact({ resources, securityContext }),
   };
