@@ -62,9 +62,11 @@ it('proves the restore of an idle database on its schedule', long, async () => {
 
 it('skips a test that exceeds the quota', long, async () => {
   await kubectl('-n', namespace, 'create', 'quota', 'tight', '--hard=persistentvolumeclaims=0');
-  const { exitCode, stderr } = await deployer.run('db', 'verify', orders);
+  // The deletion of the last copy ends a moment after its objects are gone.
+  await expect
+    .poll(() => deployer.run('db', 'verify', orders), slowly)
+    .toMatchObject({ exitCode: 3, stderr: expect.stringContaining('ResourceQuota tight') });
   await kubectl('-n', namespace, 'delete', 'quota', 'tight');
-  expect([exitCode, stderr]).toEqual([3, expect.stringContaining('ResourceQuota tight')]);
   expect(await readOrders()).toMatchObject({
     restoreTest: { status: 'skipped' },
     restoreWarning: 'none',
