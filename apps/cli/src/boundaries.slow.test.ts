@@ -128,7 +128,7 @@ describe('reserved Secrets and accounts', () => {
   });
 
   it('can only be set or deleted by an admin', async () => {
-    const writes = ['wildcard', 'wildcard-next', 'shop-windlass-tls'].map(
+    const writes = ['wildcard', 'wildcard-next', 'shop-windlass-tls', 'handmade-ca'].map(
       (each) => `set ${each} A`,
     );
     for (const line of [...writes, 'delete wildcard --yes'])

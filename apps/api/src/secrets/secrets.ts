@@ -146,8 +146,7 @@ async function writeSecret(
   /** A further attempt is only audited if it changes other keys. */
   let auditedKeys: readonly string[] | null = null;
   for (let attempt = 1; ; attempt += 1) {
-    const live = await readOwnSecret(deps, kube, key);
-    await rejectIfReserved(kube, caller, key);
+    const live = await readWritableSecret(deps, kube, caller, key);
     const write = await prepareWrite(deps, caller, key, live, patch);
     const { changedKeys } = write;
     // Also audited if nothing changes, because the response confirms a guessed value.
@@ -243,8 +242,7 @@ async function checkCertificate(
 /** @throws `not-found`; `conflict` while a deployment needs it */
 export async function deleteSecret(deps: SecretDeps, caller: Caller, key: Key): Promise<void> {
   const kube = connect(deps, caller, key.namespace);
-  const live = await readOwnSecret(deps, kube, key);
-  await rejectIfReserved(kube, caller, key);
+  const live = await readWritableSecret(deps, kube, caller, key);
   if (live === null) throw notFound(key);
   await rejectIfUsed(deps, key, null);
   const options = { preconditions: { uid: live.metadata.uid ?? '' }, deadlineMs };
@@ -270,7 +268,12 @@ async function rejectIfReserved(kube: KubeClient, caller: Caller, { namespace, n
 }
 
 /** Null if the name is free. @throws WindlassError if it belongs to something else */
-async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Promise<Secret | null> {
+async function readWritableSecret(
+  deps: SecretDeps,
+  kube: KubeClient,
+  caller: Caller,
+  key: Key,
+): Promise<Secret | null> {
   const owners = await deps.readDatabaseOwners(key.namespace, [key.name]);
   const database = owners.get(key.name)?.at(-1);
   if (database !== undefined) {
@@ -284,8 +287,11 @@ async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Prom
     throw new WindlassError('conflict', detail, { next: [step] });
   }
   const live = await orNull(kube.get(secrets, { ...key, deadlineMs }));
-  if (live === null || live.metadata.labels?.[secretLabel] === 'true') return live;
-  if (toReferenced(live).certificateName !== undefined) throw belongsToCertManager(key);
+  const isForeign = live !== null && live.metadata.labels?.[secretLabel] !== 'true';
+  if (isForeign && toReferenced(live).certificateName !== undefined)
+    throw belongsToCertManager(key);
+  await rejectIfReserved(kube, caller, key);
+  if (!isForeign) return live;
   const detail = `The Secret ${key.name} is not managed by Windlass. To hand it over, run \`kubectl label secret ${key.name} -n ${key.namespace} ${secretLabel}=true\`.`;
   throw new WindlassError('foreign-object', detail);
 }
