@@ -32,15 +32,18 @@ export async function countDatabases({ hotPath }: Postgres, scope: FilteredScope
   return row.count;
 }
 
-const hasArchiveFailure = sql`(
-  d.archiving_fails_since <= (SELECT now() - ${toInterval(archivingGraceMs)})
+/** PostgreSQL retries a failed upload, so a short outage of the bucket needs nobody's attention. */
+const archivingAlertMs = 300_000;
+
+const hasArchiveFailure = (ageMs: number) => sql`(
+  d.archiving_fails_since <= (SELECT now() - ${toInterval(ageMs)})
   OR (d.backup_store_missing AND d.backup_store IS NOT NULL))`;
 
 /** Databases outside previews whose uploads keep failing, or whose backup store is missing. */
 export async function countArchiveFailures({ prisma }: Postgres): Promise<number> {
   const [row] = await prisma.$queryRaw<[{ count: number }]>`
     SELECT count(*)::int FROM databases d
-     WHERE d.status = 'present' AND d.test_of IS NULL AND ${hasArchiveFailure}
+     WHERE d.status = 'present' AND d.test_of IS NULL AND ${hasArchiveFailure(archivingAlertMs)}
        AND NOT ${isInPreview(sql`d.namespace`)}`;
   return row.count;
 }
@@ -84,7 +87,7 @@ export async function listCandidates(
                                AND (o.status = ANY(${failureStatuses}) OR o.origin = 'drift')))
               OR (d.status = 'present'
                   AND (d.health NOT IN ('healthy', 'halted')
-                       OR ${mayMissBackups} OR ${hasArchiveFailure} OR ${hasHighUsage}
+                       OR ${mayMissBackups} OR ${hasArchiveFailure(archivingGraceMs)} OR ${hasHighUsage}
                        OR ${isAsynchronousByDefault}
                        OR coalesce(d.last_restored_at, d.restore_failed_at, d.verify_since) IS NOT NULL
                        OR (EXISTS (SELECT FROM cluster_readings

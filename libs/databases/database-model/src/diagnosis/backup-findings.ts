@@ -7,8 +7,8 @@ import { type Advice, steps } from './advice.ts';
 import { canSuggest, canSuggestBackup } from './can-suggest.ts';
 import type { Database, DatabaseFacts } from './types.ts';
 
-/** PostgreSQL retries a failed upload, so a short outage of the bucket does no harm. */
-export const archivingGraceMs = 300_000;
+/** The first uploads of a new pod can fail for a few seconds. */
+export const archivingGraceMs = 20_000;
 
 export function checkBackupStore(database: Database): Finding | null {
   const { status, namespace, backupStore, backupStoreMissing } = database;

@@ -174,7 +174,7 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     'warning no-backups',
   ],
   ['an archive without a backup', diagnose([], archiving(60)), 'warning backups-missing'],
-  ['a short outage of the bucket', diagnose([], { archivingFailsSince: ago(4) }), healthy],
+  ['uploads that have just begun to fail', diagnose([], { archivingFailsSince: ago(0) }), healthy],
   [
     'a halt during that outage',
     diagnose([], {
@@ -184,7 +184,7 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     }),
     'warning archiving-fails',
   ],
-  ['a long one', diagnose([], { archivingFailsSince: ago(5) }), 'warning archiving-fails'],
+  ['an outage of the bucket', diagnose([], { archivingFailsSince: ago(1) }), 'warning archiving-fails'],
   [
     'a missing store, which also stops the uploads',
     diagnose([], { backupStore: 'store', backupStoreMissing: true, archivingFailsSince: ago(9) }),
