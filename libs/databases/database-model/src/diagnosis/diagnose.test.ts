@@ -184,7 +184,11 @@ const cases: [name: string, diagnosis: Diagnosis, state: string][] = [
     }),
     'warning archiving-fails',
   ],
-  ['an outage of the bucket', diagnose([], { archivingFailsSince: ago(1) }), 'warning archiving-fails'],
+  [
+    'an outage of the bucket',
+    diagnose([], { archivingFailsSince: ago(1) }),
+    'warning archiving-fails',
+  ],
   [
     'a missing store, which also stops the uploads',
     diagnose([], { backupStore: 'store', backupStoreMissing: true, archivingFailsSince: ago(9) }),

@@ -17,7 +17,7 @@ it.each([
   ['without a change', null, 'critical degraded'],
   ['before a change', ago(0), 'critical progressing'],
   ['at the start of a change', ago(1), 'none progressing'],
-  ['during a change', ago(5), 'none progressing'],
+  ['long after a change, which has kept the old pods', ago(5), 'critical degraded'],
 ])('judges the loss of all ready pods %s', (_name, rolloutSince, state) => {
   const details = unready({ downSince: ago(1), readyReplicas: 0, rolloutSince });
   expect(formatState(diagnoseDeployment(details, nowMs))).toBe(state);

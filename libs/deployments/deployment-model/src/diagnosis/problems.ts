@@ -6,7 +6,7 @@
 import { problemThresholds } from '@windlass/diagnosis';
 import { isNodeReason, namespaceDeletedReason } from '@windlass/kube-model';
 import { type Drift } from '../changes/index.ts';
-import { goneHealths, type Health } from '../health/index.ts';
+import { goneHealths, type Health, isDownWithoutChange } from '../health/index.ts';
 import type { CronJobStatus } from '../jobs/index.ts';
 import { timeoutSecondsDefault } from '../jobs/index.ts';
 import type { Warning } from '../preflight/index.ts';
@@ -108,9 +108,9 @@ function isOutage(
   nowMs: number,
 ): boolean {
   if (downSince === null) return false;
-  const beganInRollout =
-    rolloutSince !== null && downSince >= rolloutSince && downSince >= healthSince;
-  return !beganInRollout || nowMs - downSince.getTime() >= problemThresholds.pendingMs;
+  const isOlder = downSince < healthSince || (rolloutSince !== null && downSince < rolloutSince);
+  if (isOlder || isDownWithoutChange(downSince, rolloutSince)) return true;
+  return nowMs - downSince.getTime() >= problemThresholds.pendingMs;
 }
 
 type ChangeProblem = {

@@ -80,7 +80,7 @@ export const createDetails = (
     health: 'Degraded',
     healthSince: ago(14),
     downSince: null,
-    rolloutSince: ago(15),
+    rolloutSince: observed.downSince ?? ago(15),
     healthReason: 'CrashLoopBackOff',
     healthMessage: 'Pod web-7f9: container app keeps exiting',
     revision: 41,

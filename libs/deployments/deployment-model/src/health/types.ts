@@ -75,9 +75,18 @@ export const healthReasons = {
 
 export const stoppedMessage = 'Scaled to 0 replicas, so the rollout was not verified';
 
+/** A strategy such as Recreate removes the ready pods at once. This allows for a late observation. */
+export const removalByChangeMs = 30_000;
+
+/** Whether a deployment has lost all its ready pods, and no change has just removed them. */
+export function isDownWithoutChange(downSince: Date | null, rolloutSince: Date | null): boolean {
+  if (downSince === null) return false;
+  return rolloutSince === null || downSince.getTime() - rolloutSince.getTime() > removalByChangeMs;
+}
+
 /**
  * Healthy pods aren't enough if another object has drifted. And no pods prove nothing. Only a
- * rollout gets a grace period after it has lost all its ready pods.
+ * change that removes all ready pods gets a grace period.
  */
 export function getShownHealth({
   health,
@@ -92,8 +101,8 @@ export function getShownHealth({
   readonly downSince?: Date | null;
   readonly rolloutSince?: Date | null;
 }): ShownHealth {
-  const isDownWithoutChange = downSince !== null && rolloutSince === null;
-  if (health === Health.Progressing && isDownWithoutChange) return Health.Degraded;
+  const isDown = isDownWithoutChange(downSince, rolloutSince);
+  if (health === Health.Progressing && isDown) return Health.Degraded;
   if (health !== Health.Healthy) return health;
   if (drift.length > 0) return Health.Degraded;
   return replicas === 0 ? ShownHealth.Stopped : health;

@@ -119,6 +119,8 @@ describe('recordObserved', () => {
     expect((await record('Progressing', 2)).rolloutSince).not.toBeNull();
     await db.rows(`UPDATE deployments SET rollout_since = 'epoch' WHERE identifier = 'unready'`);
     expect((await record('Progressing', 3)).rolloutSince).toEqual(new Date(0));
+    // A change that was made long before didn't remove the pods.
+    expect(await countDegraded()).toBe(others + 1);
 
     await record('Healthy', 3);
     const recreated = await record('Progressing', 4);

@@ -8,6 +8,7 @@ import {
   type HealthFacts,
   type IngressSpec,
   ingressUrl,
+  removalByChangeMs,
   toInitialStatus,
 } from '@windlass/deployment-model';
 import {
@@ -82,10 +83,11 @@ export const deploymentColumns = sql`
   CASE WHEN newest.status = 'FAILURE' THEN newest.revision::int END AS "failedRevision",
   ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.cron_job_results AS "cronJobResults"`;
 
-/** SQL on a row of deployments: it has lost all its ready pods, and no rollout explains that. */
+/** SQL on a row of deployments: it is Progressing, and the model's `isDownWithoutChange`. */
 export const isDownWithoutChange = (row: 'd' | 'w'): Sql =>
   raw(
-    `(${row}.health = 'Progressing' AND ${row}.down_since IS NOT NULL AND ${row}.rollout_since IS NULL)`,
+    `(${row}.health = 'Progressing' AND ${row}.down_since IS NOT NULL
+      AND (${row}.down_since <= ${row}.rollout_since + interval '${removalByChangeMs} ms') IS NOT TRUE)`,
   );
 
 /** SQL on deployments as d: the health that users see, as in `getShownHealth`. */
