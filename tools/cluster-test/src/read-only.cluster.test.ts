@@ -112,7 +112,7 @@ it("gives a deployer the login and ca.crt, but none of the operator's keys", asy
     const output = await inTeam('exec', 'deployment/verified', '--', 'sh', '-c', script);
     expect(output.trim()).toBe('ca.crt\napp');
   }, patiently);
-  await deployer.succeed('delete', `verified.${namespace}`, '--yes');
+  await owner.succeed('delete', `verified.${namespace}`, '--yes');
 });
 
 it('turns it on and uses it in one file, and keeps other roles', async () => {
