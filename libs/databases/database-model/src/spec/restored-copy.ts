@@ -7,12 +7,22 @@ import type { SpecChange } from './operations.ts';
 import type { DatabaseSpec } from './types.ts';
 
 type Config = DatabaseSpec['config'];
-type Stop = { readonly name: string; readonly value: string; readonly stops: string };
+type Stop = {
+  readonly name: string;
+  readonly value: string;
+  readonly usual: string;
+  readonly stops: string;
+};
 
 /** Without pg_cron, PostgreSQL accepts and ignores its parameter. */
 const allStops: readonly Stop[] = [
-  { name: 'max_logical_replication_workers', value: '0', stops: 'logical subscriptions' },
-  { name: 'cron.launch_active_jobs', value: 'off', stops: 'pg_cron jobs' },
+  {
+    name: 'max_logical_replication_workers',
+    value: '0',
+    usual: '4',
+    stops: 'logical subscriptions',
+  },
+  { name: 'cron.launch_active_jobs', value: 'off', usual: 'on', stops: 'pg_cron jobs' },
 ];
 
 export const stoppingParameters = allStops.map(({ name }) => name);
@@ -46,8 +56,8 @@ export function describeStops(spec: DatabaseSpec): string | null {
   const stops = listStops(spec);
   if (stops.length === 0) return null;
   const stopped = stops.map((each) => each.stops).join(' and ');
-  const names = stops.map(({ name }) => name).join(' and ');
-  return `It is a restored copy, so any ${stopped} are stopped. If it replaces the original, resume them with a reconfigure operation that sets ${names}.`;
+  const settings = stops.map(({ name, usual }) => `${name}=${usual}`).join(' and ');
+  return `It is a restored copy, so any ${stopped} are stopped. If it replaces the original, halt the original, and then resume them with a reconfigure operation that sets ${settings}.`;
 }
 
 function listStops({ restoredFrom, config }: DatabaseSpec): readonly Stop[] {
