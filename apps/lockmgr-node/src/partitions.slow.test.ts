@@ -4,6 +4,7 @@ import { GrpcError } from '@windlass/grpc';
 import { createLockClient } from '@windlass/lock-client';
 import { eventually, type LockmgrNode } from '@windlass/testkit';
 import { afterAll, describe, expect, it } from 'vitest';
+import { linkHeartbeat } from './peers/peer-link.ts';
 import { runUnderFaults } from './testing/fault-run.ts';
 import { networkFaults } from './testing/network-faults.ts';
 import { type OneWayNetwork, openNetwork } from './testing/one-way-network.ts';
@@ -85,11 +86,19 @@ describe('a partitioned leader', () => {
   });
 });
 
-it("a leader that can't connect to a follower uses the connection from the follower", async () => {
+it("a node that can't connect to a peer uses the peer's latest connection", async () => {
   const cuts = await network;
   cleanUp(cuts.heal);
   const { leader, followers } = await cluster().roles();
   const [follower, other] = followers;
+  // The follower replaces a new stream during a cut. Its first messages arrive after its successor's.
+  cuts.refuse(follower, leader);
+  cuts.heal();
+  await sleep(linkHeartbeat.intervalMs);
+  for (const each of followers) cuts.cut(each, leader);
+  await sleep(1.5 * linkHeartbeat.timeoutMs);
+  await cuts.healNewestFirst();
+
   cuts.refuse(leader, follower);
   cleanUp(other.start);
   // From now on, there is no majority without that follower.

@@ -107,13 +107,17 @@ export class RaftTransport {
     }
   }
 
-  /** Registers a peer's stream for responses. The returned function removes it. */
-  addInbound(id: NodeId, send: PeerLink['send']): () => void {
+  /**
+   * Uses this stream of a peer for responses. Call it for every frame, because a late frame of a
+   * stream that the peer has given up can displace the current one.
+   */
+  setInbound(id: NodeId, send: PeerLink['send']): void {
     this.#inbound.set(id, send);
-    return () => {
-      // The node may have opened another stream meanwhile.
-      if (this.#inbound.get(id) === send) this.#inbound.delete(id);
-    };
+  }
+
+  /** Forgets a stream that has ended, unless another one has replaced it. */
+  removeInbound(send: PeerLink['send']): void {
+    for (const [id, each] of this.#inbound) if (each === send) this.#inbound.delete(id);
   }
 
   close(): void {

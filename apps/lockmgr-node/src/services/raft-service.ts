@@ -83,10 +83,11 @@ export function createRaftService(deps: RaftServiceDeps): ServedService {
 /** Serves a peer's stream of Raft messages, until it ends, is silent, or this node shuts down. */
 function exchange(group: RaftGroup, stream: ServerDuplexStream<Buffer, Uint8Array>): void {
   const pending = new PendingBytes();
-  let removeInbound: (() => void) | undefined;
+  let isOpen = true;
   const release = () => {
+    isOpen = false;
     heartbeat.stop();
-    removeInbound?.();
+    group.transport?.removeInbound(send);
   };
   const end = () => {
     release();
@@ -106,7 +107,7 @@ function exchange(group: RaftGroup, stream: ServerDuplexStream<Buffer, Uint8Arra
     if (frame.length === 0 || stream.writableEnded) return;
     try {
       const sender = group.receive(frame);
-      if (sender !== 0) removeInbound ??= group.transport?.addInbound(sender, send);
+      if (sender !== 0 && isOpen) group.transport?.setInbound(sender, send);
     } catch (error) {
       stream.emit('error', toCallStatus(error));
     }

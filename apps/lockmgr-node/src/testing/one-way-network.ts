@@ -4,9 +4,11 @@
  * callee of each connection are known. A cut holds back the bytes, like a network that loses
  * packets. They arrive late when it heals, or never if the connection has been closed.
  */
+
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { assert } from '@windlass/base';
 
 export type OneWayNetwork = {
@@ -17,6 +19,8 @@ export type OneWayNetwork = {
   /** `caller` can no longer connect to `callee`, as if the name had a wrong address. */
   readonly refuse: (caller: NetworkNode, callee: NetworkNode) => void;
   readonly heal: () => void;
+  /** Ends all cuts, so that the data of newer connections overtakes that of older ones. */
+  readonly healNewestFirst: () => Promise<void>;
   readonly close: () => Promise<void>;
 };
 
@@ -107,6 +111,13 @@ export async function openNetwork(): Promise<OneWayNetwork> {
       cuts = [];
       refused = [];
       applyAll();
+    },
+    healNewestFirst: async () => {
+      cuts = [];
+      for (const tunnel of [...tunnels].toReversed()) {
+        apply(tunnel);
+        await sleep(40);
+      }
     },
     close: async () => {
       for (const { far, near } of tunnels) {
