@@ -61,7 +61,7 @@ it('lets a document use the replicas that an earlier one frees, but no more', as
 });
 
 it('counts the growth of an earlier database', async () => {
-  expect(await run('eve', 'apply -f -', mysql('grown', '2Gi'))).toMatch(/^0 /);
+  expect(await run('eve', 'apply --no-wait -f -', mysql('grown', '2Gi'))).toMatch(/^0 /);
   const dryRun = (size: string) =>
     run('eve', 'apply --dry-run -f -', mysql('grown', '6Gi'), mysql('added', size));
   expect(await dryRun('4Gi')).toMatch(/^0 /);
