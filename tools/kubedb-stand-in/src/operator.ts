@@ -73,6 +73,12 @@ export function startStandIn(options: StandInOptions): StandIn {
       return listAndWatch({ client: kube, resource, namespace: null, signal, onEvent });
     }),
   );
+  const wipes = createWorkQueue({
+    work: (namespace, name) => options.servers.wipe(toServerName(namespace, name)),
+    log,
+    events: { retry: 'wipe_retry', failed: 'wipe_failed' },
+    signal,
+  });
   const volumes = listAndWatch({
     client: kube,
     resource: persistentVolumeClaims,
@@ -81,8 +87,7 @@ export function startStandIn(options: StandInOptions): StandIn {
     signal,
     onEvent: ({ type, namespace, name }) => {
       const database = /^data-(.+)-0$/.exec(name)?.[1];
-      if (type === 'deleted' && database !== undefined)
-        void options.servers.wipe(toServerName(namespace, database));
+      if (type === 'deleted' && database !== undefined) wipes.wake(namespace, database);
     },
   });
   const backups = startBackups(options, ({ namespace, name }) => {
