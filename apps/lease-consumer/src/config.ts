@@ -146,8 +146,7 @@ export const settings = defineSettings(
       default: 10_000,
       min: 1_000,
       max: dayMs,
-      description:
-        'A lease that was not renewed for this long can be taken by another worker. Must be the same for all workers.',
+      description: 'A lease that was not renewed for this long can be taken by another worker.',
     }),
     surveyMs: setting.durationMs({
       env: 'SURVEY_MS',

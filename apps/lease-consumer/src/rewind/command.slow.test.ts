@@ -5,7 +5,7 @@ import { getAppProgram, ownServer, plainEnv, startNats } from '@windlass/testkit
 import { standInAws } from '@windlass/testkit/streams';
 import { expect, it, onTestFinished } from 'vitest';
 import { expectExactlyOnce } from '../testing/exactly-once.ts';
-import { longWait, type TestFleet, testFleet } from '../testing/fleet.ts';
+import { longWait, quickFailover, type TestFleet, testFleet } from '../testing/fleet.ts';
 import { newName, testServers } from '../testing/servers.ts';
 import { createSourceStream, type Put } from '../testing/source-stream.ts';
 
@@ -22,7 +22,8 @@ it('stores records again across a reshard, and skips a backlog only with --yes',
   await source.put({ entries: 10 });
   await source.put({ entries: 1, bytes: 200_000 });
   const count = source.putCount();
-  const first = await fleet.start('consumer-0');
+  // The rewind waits for the failover time of a killed worker.
+  const first = await fleet.start('consumer-0', quickFailover);
   await fleet.expectStored(count);
   await first.kill();
   await expectWrongNamesRejected(fleet);
@@ -45,8 +46,7 @@ it('stores records again across a reshard, and skips a backlog only with --yes',
 
 async function rewind(fleet: TestFleet, ...args: readonly string[]) {
   const program = await getAppProgram('lease-consumer');
-  // The workers are known to be dead, so their long failover time would only delay the test.
-  const env = { ...plainEnv(), ...fleet.env, FAILOVER_MS: '1200' };
+  const env = { ...plainEnv(), ...fleet.env };
   const options = { env, timeout: longWait.deadlineMs };
   return new Promise((resolve) => {
     execFile(process.execPath, [program, 'rewind', ...args], options, (error, stdout, stderr) =>

@@ -20,7 +20,7 @@ import type { KclRows, KclWorkerRow, TableScan } from '../ports/index.ts';
 const rowsMs = 90_000;
 
 /** A worker without a write for this long is dead. Just over one interval of KCL's metrics. */
-const deadMs = 35_000;
+export const deadMs = 35_000;
 
 /** A multiple of the failover time. KCL 2.x takes a lease after one failover time. */
 const leasesAfter = 3;

@@ -4,6 +4,7 @@
  */
 import { ok, type Result } from '@windlass/base';
 import { currentOwner, isShardEnd } from '@windlass/stream-model';
+import { deadMs as kclDeadMs } from '../kcl/presence.ts';
 import type { FleetRows, TableScan, Unavailable } from '../ports/index.ts';
 import type { RewindPorts } from './types.ts';
 
@@ -21,14 +22,17 @@ export async function readTables(ports: RewindPorts): Promise<Result<Tables, Una
   return ok({ ...scanned.value, ...fleet.value });
 }
 
-/** Watches the tables until a row changes, or until all leases have expired. */
+/**
+ * Watches the tables until a row changes, or until all leases have expired.
+ * @param failoverMs only for workers that don't report their own
+ */
 export async function watchActivity(
   ports: RewindPorts,
   failoverMs: number,
 ): Promise<Result<Activity, Unavailable>> {
   const first = await readTables(ports);
   if (!first.ok) return first;
-  const reads = namesWorkers(first.value) ? Math.ceil(failoverMs / pauseMs) : 0;
+  const reads = Math.ceil(computeWatchMs(first.value, failoverMs) / pauseMs);
   for (let read = 0; read < reads; read += 1) {
     await ports.time.sleep(pauseMs);
     const next = await readTables(ports);
@@ -47,10 +51,19 @@ export function listChangedRows(before: Tables, after: Tables): readonly string[
     .map(([row]) => row);
 }
 
-function namesWorkers({ kcl, leases, workers }: Tables): boolean {
+/** The longest time for which a live worker in the tables can be silent. 0 if they name none. */
+function computeWatchMs({ kcl, leases, workers }: Tables, failoverMs: number): number {
+  const ownIds = new Set(workers.map(({ workerId }) => workerId));
   // A finished lease keeps its owner.
-  const hasOwners = leases.some((lease) => lease.owner !== null && !isShardEnd(lease.checkpoint));
-  return hasOwners || workers.length > 0 || kcl.workers.length > 0;
+  const hasOtherOwners = leases.some(
+    ({ checkpoint, owner }) => owner !== null && !ownIds.has(owner) && !isShardEnd(checkpoint),
+  );
+  const hasKclMetrics = kcl.workers.some(({ workerId }) => !ownIds.has(workerId));
+  return Math.max(
+    hasOtherOwners ? failoverMs : 0,
+    hasKclMetrics ? kclDeadMs : 0,
+    ...workers.map((worker) => worker.failoverMs ?? failoverMs),
+  );
 }
 
 /** A value that changes with each write, by the description of its row. */

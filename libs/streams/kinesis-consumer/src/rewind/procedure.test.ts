@@ -97,6 +97,18 @@ describe('skipping unread records', () => {
     expect(await rewind(fleet, 'newest', { allowSkipping: true })).toMatchObject(done);
   });
 
+  it("doesn't depend on the initial position in the caller's settings", async () => {
+    const initialPosition = { kind: 'at-timestamp', timestampMs: beginningMs } as const;
+    const fleet = new FleetModel(1, 1, { settings: { initialPosition } });
+    await work(fleet);
+    put(fleet, 'a');
+    const timestampMs = (await passOneSecond(fleet)).getTime();
+    const settings = { ...defaultSettings, initialPosition: { ...initialPosition, timestampMs } };
+    expect(await rewind(fleet, new Date(timestampMs), settings)).toMatchObject(
+      failure('would-skip'),
+    );
+  });
+
   it('is never allowed for a time in the future', async () => {
     const to = new Date(beginningMs + 60_000);
     const rewound = await rewind(new FleetModel(1, 1), to, { allowSkipping: true });
@@ -114,6 +126,20 @@ describe('a running worker', () => {
     expect(await rewind(fleet, 'oldest')).toMatchObject(done);
     await work(fleet);
     expectReplayed(fleet, 'abcd');
+  });
+
+  it('is noticed although its failover time is longer than that of the rewind', async () => {
+    const { fleet } = await readHistory();
+    fleet.start('worker-0', { failoverMs: 120_000 });
+    await fleet.time.pass(5_000);
+    expect(await rewind(fleet, 'oldest')).toMatchObject(failure('running'));
+  });
+
+  it('of KCL 3.x is noticed by its metrics, whatever its failover time', async () => {
+    const { fleet } = await readHistory();
+    fleet.startKcl('java', '3.x');
+    await fleet.time.pass(60_100);
+    expect(await rewind(fleet, 'oldest', { failoverMs: 1_000 })).toMatchObject(failure('running'));
   });
 
   it.each(['2.x', '3.x'] as const)('of KCL %s is noticed', async (version) => {

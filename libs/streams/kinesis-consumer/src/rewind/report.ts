@@ -40,7 +40,7 @@ export async function buildReport(ports: RewindPorts, input: ReportInput): Promi
 
 async function checkShard(
   ports: RewindPorts,
-  { plan: { position }, request, tables }: ReportInput,
+  { plan: { position }, tables }: ReportInput,
   { after, before, progress: checkpoint }: LeaseReset,
 ): Promise<SkippedRecords> {
   if (position.kind === 'trim-horizon' || isShardEnd(checkpoint)) return { kind: 'none' };
@@ -48,7 +48,8 @@ async function checkShard(
   const from = computeStartPosition(
     { checkpoint, readUntil: before?.readUntil ?? null },
     {
-      initial: tables.rewind?.position ?? request.initialPosition,
+      // Only the workers know their initial position, so assume the earliest one.
+      initial: tables.rewind?.position ?? { kind: 'trim-horizon' },
       beganMs: Number.isNaN(createdMs) ? null : createdMs,
       serviceMs: ports.shards.serviceMs(),
     },

@@ -29,7 +29,7 @@ import {
 const retentionDeadlineMs = 5_000;
 const hourMs = 3_600_000;
 
-/** Pass the workers' `settings`. A rewind uses their `failoverMs` and `initialPosition`. */
+/** Of the `settings`, a rewind only uses `failoverMs`, for workers that don't report their own. */
 export type RewindOptions = Pick<
   KinesisConsumerOptions,
   'application' | 'aws' | 'settings' | 'streamName'
@@ -54,7 +54,7 @@ const optionsRule = option.object<RewindOptions>({
 
 /**
  * Moves all checkpoints of an application to a time, to the oldest record or to the newest. Stop
- * its workers first. If the tables still name any, this watches them for `failoverMs`.
+ * its workers first. If the tables still name any, this watches them for their failover time.
  *
  * It creates no tables, and is safe to repeat after a crash, also with another target.
  *
@@ -98,9 +98,9 @@ async function checkAndRewind(
     fleet: createFleetTablePort({ table: metadata, nowMs: systemTime.nowMs, version: null }),
     shards: createShardSource(kinesis, directory, { application, retrieval, signal }),
   };
-  const { failoverMs, initialPosition } = applyDefaults(options.settings);
+  const { failoverMs } = applyDefaults(options.settings);
   const retentionMs = await findRetentionMs(directory, signal);
-  return runRewind(ports, { to, dryRun, allowSkipping, failoverMs, initialPosition, retentionMs });
+  return runRewind(ports, { to, dryRun, allowSkipping, failoverMs, retentionMs });
 }
 
 /** Checks that the tables exist, and belong to this stream. */

@@ -8,7 +8,7 @@ export type RewindPorts = Pick<ConsumerPorts, 'fleet' | 'leases' | 'shards' | 't
 /** `newest` is the time at which the rewind runs, by the clock of Kinesis. */
 export type RewindTarget = 'oldest' | 'newest' | Date;
 
-export type RewindRequest = Pick<ConsumerSettings, 'failoverMs' | 'initialPosition'> & {
+export type RewindRequest = Pick<ConsumerSettings, 'failoverMs'> & {
   readonly to: RewindTarget;
   readonly dryRun: boolean;
   readonly allowSkipping: boolean;

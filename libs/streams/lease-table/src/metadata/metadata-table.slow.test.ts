@@ -31,6 +31,8 @@ function worker(workerId: string, more: Partial<WorkerRow> = {}): WorkerRow {
     leasesHeld: 0,
     ordinal: null,
     version: null,
+    failoverMs: 60_000,
+    renewal: 'worker',
     ...more,
   };
 }

@@ -4,8 +4,8 @@
  *
  * These rows have worker_id (S, key), shard_count, worker_count, max_leases_per_worker (N),
  * updated_at (S, ISO 8601) and updated_by (S). Workers also have heartbeat (N), instance_id (S),
- * leases_held (N), state (S), ordinal (N) and version (S). The coordinator row also has created_at,
- * stream and stream_created_at (S).
+ * leases_held (N), state (S), failover_ms (N), renewal (S), ordinal (N) and version (S). The
+ * coordinator row also has created_at, stream and stream_created_at (S).
  *
  * The row `#rewind` has only generation (N), state (S) and, for a time, timestamp_ms (N).
  */
@@ -15,6 +15,7 @@ import {
   coordinatorKey,
   type FleetCounts,
   type RewindRow,
+  renewalModes,
   reservedWorkerIds,
   rewindKey,
   type WorkerRow,
@@ -70,7 +71,17 @@ export function decodeWorker(row: DynamodbRow): Result<WorkerRow, RowProblem> {
     state: workerStates.find((state) => state === optionalText(row, 'state')) ?? 'live',
     ordinal: optionalInteger(row, 'ordinal'),
     version: optionalText(row, 'version'),
+    ...decodeSettings(row),
   }));
+}
+
+function decodeSettings(row: DynamodbRow): Pick<WorkerRow, 'failoverMs' | 'renewal'> {
+  const failoverMs = optionalInteger(row, 'failover_ms');
+  const renewal = renewalModes.find((mode) => mode === optionalText(row, 'renewal'));
+  return {
+    ...(failoverMs === null ? {} : { failoverMs }),
+    ...(renewal === undefined ? {} : { renewal }),
+  };
 }
 
 function counts(row: DynamodbRow): FleetCounts {
@@ -131,6 +142,8 @@ export function encodeWorker(row: WorkerRow): DynamodbRow {
     ...encodeCoordinator(row),
     ...encodeHeartbeat(row),
     state: toTextAttribute(row.state),
+    ...(row.failoverMs === undefined ? {} : { failover_ms: toIntegerAttribute(row.failoverMs) }),
+    ...(row.renewal === undefined ? {} : { renewal: toTextAttribute(row.renewal) }),
     ...(row.ordinal === null ? {} : { ordinal: toIntegerAttribute(row.ordinal) }),
     ...(row.version === null ? {} : { version: toTextAttribute(row.version) }),
   };

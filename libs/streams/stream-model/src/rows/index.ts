@@ -6,6 +6,7 @@ export {
   coordinatorKey,
   type FleetCounts,
   type RewindRow,
+  renewalModes,
   reservedWorkerIds,
   rewindKey,
   type WorkerRow,

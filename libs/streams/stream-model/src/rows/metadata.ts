@@ -33,6 +33,8 @@ export type CoordinatorRow = Coordination & {
 
 export const workerStates = ['live', 'leaving', 'unable'] as const;
 
+export const renewalModes = ['lease', 'worker'] as const;
+
 /** What a worker reports to the other workers. */
 export type WorkerStatus = FleetCounts & {
   readonly workerId: string;
@@ -46,6 +48,9 @@ export type WorkerStatus = FleetCounts & {
    * stream or the output, and other workers read its shards.
    */
   readonly state: (typeof workerStates)[number];
+  /** The worker's settings, by which others must judge its silence. Older versions omit them. */
+  readonly failoverMs?: number;
+  readonly renewal?: (typeof renewalModes)[number];
 };
 
 /** The status, and attributes that are for information only. */
