@@ -1,6 +1,8 @@
 import { create } from '@bufbuild/protobuf';
 import { RevisionWakeSchema } from '@windlass/proto/deployment/v1';
+import { ErrorCode, NatsError } from 'nats';
 import { describe, expect, it, vi } from 'vitest';
+import { requireClients } from '../connection/bus.ts';
 import { encodeMessage } from '../message.ts';
 import { type StreamDefinition, workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
@@ -120,6 +122,31 @@ describe('publishAtomic', () => {
     const batch = { subject: `${prefix}.uncaptured`, lastSequence: 0, messages: messages(0, 3) };
     const outcome = await publishAtomic(bus, { ...batch, deadlineMs: 3_000 });
     expect(outcome).toMatchObject({ ok: false, error: { kind: 'unavailable' } });
+  });
+
+  it("doesn't wait for JetStream's API once the stream accepts messages again", async () => {
+    const { url, prefix } = await testPrefix();
+    const bus = await openBus(url);
+    const { subject, ...definition } = records(prefix);
+    const other = await openBus(url);
+    // As during an election: nothing captures the subject at first, and the API doesn't respond.
+    vi.spyOn(bus.internal.streams, 'restore')
+      .mockReturnValue(new Promise(() => undefined))
+      .mockImplementationOnce(async () => {
+        await ensureStreams(other, [definition]);
+        await new Promise(() => undefined);
+      });
+    const batch = { subject, lastSequence: 0, messages: messages(0, 1), deadlineMs: 20_000 };
+    expect(await publishAtomic(bus, batch)).toEqual({ ok: true, value: 1 });
+  });
+
+  it('reads the last message although a request gets no response, and another fails', async () => {
+    const { bus, stream, subject } = await atomicStream();
+    const { manager } = requireClients(bus.internal.link);
+    vi.spyOn(manager.streams, 'getMessage')
+      .mockReturnValueOnce(new Promise(() => undefined))
+      .mockRejectedValueOnce(NatsError.errorForCode(ErrorCode.Timeout));
+    expect(await fetchLastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
   });
 
   it('does not report a permanent failure because its deadline is near', async () => {

@@ -32,8 +32,11 @@ const deadlineMsDefault = 10_000;
 /** A shorter attempt would time out with an unknown outcome. The client needs at least 1 ms. */
 const attemptMsMin = 10;
 
+/** A writer continues at most this long after its stream has elected a new leader. */
+const retryMsMax = 250;
+
 /** The server accepts 50 unfinished batches per stream. It rejects more, but a retry soon works. */
-const retryBackoff: BackoffPolicy = { initialMs: 10, maxMs: 500 };
+const retryBackoff: BackoffPolicy = { initialMs: 10, maxMs: retryMsMax };
 
 export type AtomicMessage = {
   /** Full name of the protobuf type. See encodeMessage. */
@@ -86,7 +89,8 @@ export async function publishAtomic(
     const clients = await link.whenConnected(remainingMs());
     if (clients === null) break;
     outcome = await publishOnce(clients.connection, batch, Math.max(attemptMsMin, remainingMs()));
-    if (outcome === noStream) await settleWithin(streams.restore(), remainingMs());
+    // The stream may only lack a leader. Then the restore gets no response, so don't wait for it.
+    if (outcome === noStream) void streams.restore();
     if (outcome.ok || outcome.error.kind !== 'unavailable') break;
     const pauseMs = backoffDelayMs(attempts, retryBackoff, systemRandom);
     await pause(Math.min(pauseMs, remainingMs()), link.closed);
@@ -100,7 +104,10 @@ export async function publishAtomic(
 export type LastOnSubject = { readonly sequence: number; readonly id: string };
 
 /**
- * If the stream is missing, it is created first. Otherwise, a new writer would wait for it forever.
+ * Repeats the request until it is answered. A stream without a leader drops requests silently, so
+ * the next one is sent without waiting for a timeout. The first answer counts.
+ *
+ * If the stream is missing, it is created. Otherwise, a new writer would wait for it forever.
  *
  * @returns null if the subject has no message. Never throws.
  */
@@ -112,13 +119,23 @@ export async function fetchLastOnSubject(
 ): Promise<Result<LastOnSubject | null, ApiFailure>> {
   const { link, streams } = bus.internal;
   const deadlineAtMs = performance.now() + deadlineMs;
-  const clients = await link.whenConnected(deadlineMs);
-  if (clients === null) return fail(noConnection);
-  const { manager } = clients;
-  const last = await fetchLast(manager, stream, subject);
-  if (last.ok || last.error.kind !== 'stream-not-found') return last;
-  const restored = await settleWithin(streams.restore(), deadlineAtMs - performance.now());
-  return restored.ok ? fetchLast(manager, stream, subject) : last;
+  const remainingMs = () => Math.max(0, deadlineAtMs - performance.now());
+  const answer = Promise.withResolvers<Result<LastOnSubject | null, ApiFailure>>();
+  let failure = noResponse;
+  async function request(manager: JetStreamManager): Promise<void> {
+    const last = await fetchLast(manager, stream, subject);
+    if (last.ok || last.error.kind === 'rejected') return answer.resolve(last);
+    failure = last.error;
+    if (failure.kind === 'stream-not-found') await streams.restore();
+  }
+  while (remainingMs() > 0) {
+    const clients = await link.whenConnected(remainingMs());
+    if (clients === null) return fail(noConnection);
+    void request(clients.manager);
+    const answered = await settleWithin(answer.promise, Math.min(retryMsMax, remainingMs()));
+    if (answered.ok) return answered.value;
+  }
+  return fail(failure);
 }
 
 async function fetchLast(
@@ -141,6 +158,12 @@ const noConnection: ApiFailure = {
   error: null,
 };
 
+const noResponse: ApiFailure = {
+  kind: 'unavailable',
+  message: 'JetStream did not respond in time',
+  error: null,
+};
+
 const notConnected = fail<AtomicFailure>({
   kind: 'unavailable',
   reason: noConnection.message,
@@ -149,7 +172,7 @@ const notConnected = fail<AtomicFailure>({
 
 const noStream = fail<AtomicFailure>({
   kind: 'unavailable',
-  reason: 'no stream captures the subject',
+  reason: 'the stream is missing, or has no leader',
   cause: null,
 });
 

@@ -16,8 +16,11 @@ import type {
 } from '../ports/index.ts';
 import { isAfter } from './positions.ts';
 
-/** If a batch isn't acknowledged by then, the log is checked for it. */
-const publishMsMax = 5_000;
+/**
+ * If a batch isn't acknowledged by then, the log is checked for it. Shorter than any election in
+ * JetStream, so that no shard still waits for a dead leader when the next one is ready.
+ */
+const publishMsMax = 3_000;
 
 export type Publication =
   /** The whole batch is stored. */
