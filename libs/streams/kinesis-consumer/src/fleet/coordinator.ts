@@ -11,6 +11,7 @@
 import type { Result } from '@windlass/base';
 import { type Coordination, type FleetCounts, maxLeasesPerWorker } from '@windlass/stream-model';
 import type { FleetTable, Time, Unavailable } from '../ports/index.ts';
+import { parseBeganMs } from '../shard/positions.ts';
 
 /** Other workers see a change of shards or replicas within two reads. */
 const disagreementMs = 5_000;
@@ -42,8 +43,7 @@ export class Coordinator {
 
   /** When the application first started, milliseconds since 1970. null if unknown. */
   get createdMs(): number | null {
-    const createdMs = Date.parse(this.#current?.createdAt ?? '');
-    return Number.isNaN(createdMs) ? null : createdMs;
+    return parseBeganMs(this.#current);
   }
 
   /**

@@ -3,10 +3,13 @@
  * write requires that its row is unchanged, so a worker or another rewind interrupts this one.
  */
 import { fail, ok, type Result } from '@windlass/base';
-import type { RewindPlan, RewindRow } from '@windlass/stream-model';
+import type { RewindPlan, RewindRow, ShardProgress } from '@windlass/stream-model';
 import type { LeaseWrite } from '../ports/index.ts';
 import { listChangedRows, readTables, type Tables } from './activity.ts';
 import type { RewindPorts } from './types.ts';
+
+/** A DynamoDB row has at most 400 KB. After an interruption, further shards count as unread. */
+const savedShardsMax = 2_000;
 
 /** The error says why the rewind was interrupted. */
 type Step = Result<null, string>;
@@ -16,8 +19,14 @@ export async function applyPlan(
   ports: RewindPorts,
   tables: Tables,
   plan: RewindPlan,
+  progress: readonly ShardProgress[],
 ): Promise<Step> {
-  const row = { generation: plan.generation, position: plan.position, isComplete: false };
+  const row = {
+    generation: plan.generation,
+    position: plan.position,
+    isComplete: false,
+    progress: progress.slice(0, savedShardsMax),
+  };
   const started = await saveRow(ports, tables.rewind, row);
   if (!started.ok) return started;
 
@@ -34,7 +43,7 @@ export async function applyPlan(
   const asPlanned = await checkUnchanged(ports, { ...tables, leases });
   if (!asPlanned.ok) return asPlanned;
 
-  return saveRow(ports, row, { ...row, isComplete: true });
+  return saveRow(ports, row, { ...row, isComplete: true, progress: [] });
 }
 
 async function saveRow(

@@ -207,6 +207,47 @@ describe.each([1, 2, 3, 4, 5])('a rewind that stops after %i writes', (writes) =
   });
 });
 
+describe.each([1, 2, 4, 5])('after rewinds that were killed after %i writes', (writes) => {
+  async function killRewinds(fleet: FleetModel, targets: readonly RewindTarget[]): Promise<void> {
+    const never = new Promise<void>(() => undefined);
+    const beforeWrite = async (count: number) => (count === writes ? never : undefined);
+    for (const to of targets) {
+      void startRewind(fleet, to, { allowSkipping: true, beforeWrite });
+      await fleet.time.pass(10_000);
+      expect(fleet.tables.rewind?.isComplete).toBe(false);
+    }
+  }
+
+  const series = [[['newest']], [['oldest']], [['oldest', 'newest', 'newest']]] as const;
+  describe.each(series)('to %j', (targets) => {
+    it('unread records are still not skipped without permission', async () => {
+      const { fleet } = await readHistory();
+      put(fleet, 'e');
+      const afterE = await passOneSecond(fleet);
+      const before = await rewind(fleet, afterE, { dryRun: true });
+      await killRewinds(fleet, targets);
+      const shards = before.ok ? before.value.shards : [];
+      const error = { kind: 'would-skip', report: { shards } };
+      expect(await rewind(fleet, afterE)).toMatchObject({ error });
+    });
+
+    it('records that were read still need no permission', async () => {
+      const { fleet } = await readHistory();
+      await killRewinds(fleet, targets);
+      expect(await rewind(fleet, 'newest')).toMatchObject(done);
+    });
+
+    it('the time of the last complete rewind still counts', async () => {
+      const { beforeB, fleet } = await readHistory();
+      expect(await rewind(fleet, beforeB)).toMatchObject(done);
+      await killRewinds(fleet, targets);
+      const later = new Date(beforeB.getTime() + 5_000);
+      expect(await rewind(fleet, later)).toMatchObject(failure('would-skip'));
+      expect(await rewind(fleet, beforeB)).toMatchObject(done);
+    });
+  });
+});
+
 describe('records that are read again', () => {
   it('are stored once per rewind, although workers crash and hand over', async () => {
     const { fleet } = await readHistory({ settings: { batchRecordsMax: 1 } });

@@ -8,6 +8,7 @@ import { fail, ok, type Result } from '@windlass/base';
 import { planRewind, type RewindRow } from '@windlass/stream-model';
 import { watchActivity } from './activity.ts';
 import { applyPlan } from './apply.ts';
+import { listProgress } from './progress.ts';
 import { buildReport } from './report.ts';
 import {
   type RewindFailure,
@@ -49,7 +50,8 @@ export async function runRewind(
     nowMs,
   });
   if (!plan.ok) return fail({ kind: 'unavailable', message: plan.error });
-  const report = await buildReport(ports, { request, tables, plan: plan.value, nowMs });
+  const progress = listProgress(tables, plan.value, ports.shards.serviceMs());
+  const report = await buildReport(ports, { request, tables, plan: plan.value, progress, nowMs });
   if (request.dryRun) return ok(addNotice(report, running));
 
   const skipping = report.shards.filter(({ skipped }) => skipped.kind !== 'none');
@@ -58,7 +60,7 @@ export async function runRewind(
     return fail({ kind: 'would-skip', message, report });
   }
 
-  const applied = await applyPlan(ports, tables, plan.value);
+  const applied = await applyPlan(ports, tables, plan.value, progress);
   if (applied.ok) return ok(report);
   const message = `The rewind was interrupted: ${applied.error}. Make sure that no worker and no other rewind is running, and run it again.`;
   return fail({ kind: 'interrupted', message });

@@ -1,9 +1,9 @@
 /** Describes what a plan means for the records of each shard. Writes nothing. */
 import { formatDuration, required } from '@windlass/base';
-import { isShardEnd, type LeaseReset, type RewindPlan } from '@windlass/stream-model';
+import { isShardEnd, type RewindPlan, type ShardProgress } from '@windlass/stream-model';
 import { forEachConcurrently } from '../concurrency.ts';
-import { computeStartPosition } from '../shard/positions.ts';
 import type { Tables } from './activity.ts';
+import { toStartPosition } from './progress.ts';
 import { findSkippedRecords } from './skipped-records.ts';
 import type {
   RewindPorts,
@@ -17,45 +17,38 @@ type ReportInput = {
   readonly request: RewindRequest;
   readonly tables: Tables;
   readonly plan: RewindPlan;
+  readonly progress: readonly ShardProgress[];
   /** By the clock of Kinesis, in milliseconds since 1970. */
   readonly nowMs: number;
 };
 
 export async function buildReport(ports: RewindPorts, input: ReportInput): Promise<RewindReport> {
-  const { generation, position, resets } = input.plan;
-  const checks = new Map<LeaseReset, SkippedRecords>();
-  await forEachConcurrently(resets, async (reset) => {
-    checks.set(reset, await checkShard(ports, input, reset));
+  const { generation, position } = input.plan;
+  const timestampMs = position.kind === 'at-timestamp' ? position.timestampMs : null;
+  const checks = new Map<string, SkippedRecords>();
+  await forEachConcurrently(input.progress, async (progress) => {
+    checks.set(progress.shardId, await checkShard(ports, progress, timestampMs));
   });
-  const shards = resets.map(
-    (reset): RewoundShard => ({
-      shardId: reset.after.leaseKey,
-      checkpoint: reset.progress,
-      skipped: required(checks.get(reset), 'a check of each shard'),
+  const shards = input.progress.map(
+    ({ checkpoint, shardId }): RewoundShard => ({
+      shardId,
+      checkpoint,
+      skipped: required(checks.get(shardId), 'a check of each shard'),
     }),
   );
-  const timestampMs = position.kind === 'at-timestamp' ? position.timestampMs : null;
   return { generation, timestampMs, shards, notices: listNotices(input) };
 }
 
+/** @param targetMs null: the oldest record */
 async function checkShard(
   ports: RewindPorts,
-  { plan: { position }, tables }: ReportInput,
-  { after, before, progress: checkpoint }: LeaseReset,
+  progress: ShardProgress,
+  targetMs: number | null,
 ): Promise<SkippedRecords> {
-  if (position.kind === 'trim-horizon' || isShardEnd(checkpoint)) return { kind: 'none' };
-  const createdMs = Date.parse(tables.coordinator?.createdAt ?? '');
-  const from = computeStartPosition(
-    { checkpoint, readUntil: before?.readUntil ?? null },
-    {
-      // Only the workers know their initial position, so assume the earliest one.
-      initial: tables.rewind?.position ?? { kind: 'trim-horizon' },
-      beganMs: Number.isNaN(createdMs) ? null : createdMs,
-      serviceMs: ports.shards.serviceMs(),
-    },
-  );
-  const targetMs = position.timestampMs;
-  return findSkippedRecords(ports, { shardId: after.leaseKey, from, checkpoint, targetMs });
+  const { checkpoint, shardId } = progress;
+  if (targetMs === null || isShardEnd(checkpoint)) return { kind: 'none' };
+  const from = toStartPosition(progress);
+  return findSkippedRecords(ports, { shardId, from, checkpoint, targetMs });
 }
 
 function listNotices({ nowMs, plan, request: { retentionMs }, tables }: ReportInput): string[] {

@@ -2,6 +2,7 @@
 import type { Position } from '@windlass/kinesis';
 import {
   type Checkpoint,
+  type Coordination,
   compareCheckpoints,
   type InitialPosition,
   isSentinel,
@@ -26,6 +27,12 @@ type StartContext = {
   /** The clock of Kinesis. null if unknown. */
   readonly serviceMs: number | null;
 };
+
+/** When the application first started, in milliseconds since 1970. null if unknown. */
+export function parseBeganMs(coordination: Coordination | null): number | null {
+  const beganMs = Date.parse(coordination?.createdAt ?? '');
+  return Number.isNaN(beganMs) ? null : beganMs;
+}
 
 /**
  * Where to continue reading. Starts at the record of the checkpoint, not after it: if it is an

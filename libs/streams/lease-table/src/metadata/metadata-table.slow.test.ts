@@ -1,6 +1,6 @@
 /** The coordinator row and the worker rows, with a real dynalite. */
 
-import type { CoordinatorRow, WorkerRow } from '@windlass/stream-model';
+import { type CoordinatorRow, trimHorizon, type WorkerRow } from '@windlass/stream-model';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { newMetadataTable, putRow, rawRow, testServer } from '../testing/harness.ts';
 import type { MetadataTable } from './metadata-table.ts';
@@ -40,8 +40,14 @@ function worker(workerId: string, more: Partial<WorkerRow> = {}): WorkerRow {
 describe('the rewind row', () => {
   it('is only replaced by a writer that has seen its generation', async () => {
     const position = { kind: 'at-timestamp', timestampMs: 1_000 } as const;
-    const first = { generation: 1, position, isComplete: false };
-    const second = { generation: 2, position: { kind: 'trim-horizon' }, isComplete: true } as const;
+    const checkpoint = { sequenceNumber: '4968', subSequenceNumber: 3 };
+    const progress = [
+      { shardId: 'shardId-0', checkpoint, timestampMs: null },
+      { shardId: 'shardId-1', checkpoint: trimHorizon, timestampMs: 500 },
+    ];
+    const first = { generation: 1, position, isComplete: false, progress };
+    const oldest = { kind: 'trim-horizon' } as const;
+    const second = { generation: 2, position: oldest, isComplete: true, progress: [] };
     expect(await table.saveRewind(first, null)).toEqual({ kind: 'done', value: first });
     expect(await table.saveRewind(second, null)).toMatchObject({ kind: 'conflict' });
     await table.saveRewind(second, first);

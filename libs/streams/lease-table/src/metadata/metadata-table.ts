@@ -182,9 +182,10 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
 
 function rewindUpdate(row: RewindRow, seen: RewindRow | null): RowUpdate {
   const isAbsent: Condition = { attribute: 'generation', is: 'absent' };
+  const set = encodeRewind(row);
   return {
-    set: encodeRewind(row),
-    remove: row.position.kind === 'at-timestamp' ? [] : ['timestamp_ms'],
+    set,
+    remove: ['timestamp_ms', 'progress'].filter((name) => set[name] === undefined),
     when: [seen === null ? isAbsent : equalNumber('generation', seen.generation)],
   };
 }

@@ -7,14 +7,18 @@
  * leases_held (N), state (S), failover_ms (N), renewal (S), ordinal (N) and version (S). The
  * coordinator row also has created_at, stream and stream_created_at (S).
  *
- * The row `#rewind` has only generation (N), state (S) and, for a time, timestamp_ms (N).
+ * The row `#rewind` has only generation (N), state (S), timestamp_ms (N) for a time, and progress
+ * (SS) while it is incomplete.
  */
 import { assert, type Result } from '@windlass/base';
 import {
   type CoordinatorRow,
   coordinatorKey,
   type FleetCounts,
+  isSentinel,
+  isSequenceNumber,
   type RewindRow,
+  type ShardProgress,
   renewalModes,
   reservedWorkerIds,
   rewindKey,
@@ -30,7 +34,9 @@ import {
   type RowProblem,
   text,
   toIntegerAttribute,
+  texts,
   toTextAttribute,
+  toTextSetAttribute,
 } from '../rows/attributes.ts';
 
 export const workerIdName = 'worker_id';
@@ -157,16 +163,39 @@ export function decodeRewind(row: DynamodbRow): Result<RewindRow, RowProblem> {
       position:
         timestampMs === null ? { kind: 'trim-horizon' } : { kind: 'at-timestamp', timestampMs },
       isComplete: text(row, 'state') === 'complete',
+      progress: texts(row, 'progress').flatMap(decodeProgress),
     };
   });
 }
 
 /** Without the key. */
-export function encodeRewind({ generation, isComplete, position }: RewindRow): DynamodbRow {
+export function encodeRewind({
+  generation,
+  isComplete,
+  position,
+  progress,
+}: RewindRow): DynamodbRow {
   const hasTime = position.kind === 'at-timestamp';
   return {
     generation: toIntegerAttribute(generation),
     state: toTextAttribute(isComplete ? 'complete' : 'incomplete'),
     ...(hasTime ? { timestamp_ms: toIntegerAttribute(position.timestampMs) } : {}),
+    ...(progress.length > 0 ? { progress: toTextSetAttribute(progress.map(encodeProgress)) } : {}),
   };
+}
+
+/** `<shard>:<sequence number>:<sub-sequence number>:<time>`. The time can be empty. */
+const progressPattern = /^([^:]+):(\w+):(\d{1,9}):(\d{0,15})$/;
+
+/** Leaves out a broken value, so that its shard counts as unread. */
+function decodeProgress(value: string): ShardProgress[] {
+  const [, shardId = '', sequenceNumber = '', sub, ms] = progressPattern.exec(value) ?? [];
+  if (!isSequenceNumber(sequenceNumber) && !isSentinel(sequenceNumber)) return [];
+  const checkpoint = { sequenceNumber, subSequenceNumber: Number(sub) };
+  return [{ shardId, checkpoint, timestampMs: ms === '' ? null : Number(ms) }];
+}
+
+function encodeProgress({ checkpoint, shardId, timestampMs }: ShardProgress): string {
+  const { sequenceNumber, subSequenceNumber } = checkpoint;
+  return `${shardId}:${sequenceNumber}:${subSequenceNumber}:${timestampMs ?? ''}`;
 }

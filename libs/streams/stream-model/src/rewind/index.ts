@@ -1,2 +1,2 @@
 /** Decides how a rewind changes the lease table. Pure. */
-export { type LeaseReset, planRewind, type RewindPlan } from './plan.ts';
+export { planRewind, type RewindPlan } from './plan.ts';

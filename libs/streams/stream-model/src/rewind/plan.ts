@@ -24,7 +24,7 @@ type RewindInput = {
   readonly nowMs: number;
 };
 
-export type LeaseReset = {
+type LeaseReset = {
   /** null: the shard has no lease. */
   readonly before: Lease | null;
   readonly after: Lease;

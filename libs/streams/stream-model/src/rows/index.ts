@@ -9,6 +9,7 @@ export {
   renewalModes,
   reservedWorkerIds,
   rewindKey,
+  type ShardProgress,
   type WorkerRow,
   type WorkerStatus,
   workerStates,

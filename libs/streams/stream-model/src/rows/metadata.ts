@@ -1,5 +1,5 @@
 /** The rows of the metadata table: the coordinator row, one row per worker, and the rewind row. */
-import type { InitialPosition } from '../shards/index.ts';
+import type { Checkpoint, InitialPosition } from '../shards/index.ts';
 
 /** Key of the coordinator row. No worker may have this ID. */
 export const coordinatorKey = 'coordinator';
@@ -63,6 +63,14 @@ export type WorkerRow = WorkerStatus & {
   readonly version: string | null;
 };
 
+/** How far the application had read a shard before a rewind. */
+export type ShardProgress = {
+  readonly shardId: string;
+  readonly checkpoint: Checkpoint;
+  /** Where reading would continue, in milliseconds since 1970. null: at the checkpoint. */
+  readonly timestampMs: number | null;
+};
+
 /** The last rewind. An application that was never rewound doesn't have this row. */
 export type RewindRow = {
   /** At least 1, and greater with each rewind. Usually its time, in seconds since 1970. */
@@ -71,4 +79,6 @@ export type RewindRow = {
   readonly position: Exclude<InitialPosition, { readonly kind: 'latest' }>;
   /** False until all leases are written. Workers don't start in the meantime. */
   readonly isComplete: boolean;
+  /** The positions that the rewind overwrites, in case it is interrupted. Empty once complete. */
+  readonly progress: readonly ShardProgress[];
 };
