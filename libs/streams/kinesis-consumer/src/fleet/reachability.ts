@@ -4,7 +4,7 @@
  *
  * Read next: read-trial.ts.
  */
-import type { Shard } from '@windlass/stream-model';
+import type { OpenShard } from '@windlass/kinesis';
 import { within } from '../concurrency.ts';
 import type { ConsumerPorts, ShardSource } from '../ports/index.ts';
 import { ReadTrial } from './read-trial.ts';
@@ -89,10 +89,13 @@ export class Reachability {
   }
 
   /** Runs a trial if one is due. Returns true if there is a change in what this worker can reach. */
-  async checkRecords(shards: readonly Shard[], signal: AbortSignal): Promise<boolean> {
+  async checkRecords(
+    listStarts: () => readonly OpenShard[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
     if (!this.#trial.isDue || signal.aborted) return false;
     const { observe, time } = this.#deps.ports;
-    const result = await this.#trial.run(shards, signal);
+    const result = await this.#trial.run(listStarts(), signal);
     if (signal.aborted) return false;
     if (result.kind === 'passed') {
       this.#hasRead = true;

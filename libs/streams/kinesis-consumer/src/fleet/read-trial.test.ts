@@ -1,7 +1,8 @@
 /** Workers that can list the shards, but not read them. */
 import { describe, expect, it } from 'vitest';
-import { FleetModel } from '../testing/fleet.ts';
+import { decodeUtf8, FleetModel } from '../testing/fleet.ts';
 import { type ReadFault, readFaults } from '../testing/read-faults.ts';
+import { beginningMs } from '../testing/virtual-time.ts';
 
 const firstShardId = 'shardId-000000000000';
 
@@ -21,7 +22,7 @@ describe.each(Object.entries(readFaults))('with the fault "%s"', (_name, fault) 
   });
 
   it('a new worker is unready and takes no lease, even if only one shard has an old record', async () => {
-    const fleet = new FleetModel(4, 1, { settings: { initialPosition: { kind: 'latest' } } });
+    const fleet = new FleetModel(4, 1);
     fleet.stream.put(0n, 'old');
     await fleet.time.pass(3_600_000);
     const { events, links } = fleet.start('worker-0');
@@ -77,17 +78,59 @@ it('old records do not hide that a worker lacks the new key of the stream', asyn
   expect(describeFleet(fleet)).toBe('unready 0, ready 2');
 });
 
-it('a worker that only lacks the key of old records starts with the first new record', async () => {
-  const fleet = new FleetModel(1, 1, { settings: { initialPosition: { kind: 'latest' } } });
-  fleet.stream.put(0n, 'old');
-  const [old] = fleet.stream.recordsOf(firstShardId);
-  await fleet.time.pass(3_600_000);
-  fleet.start('worker-0').links.stream.trouble.readFault = (shardId, records) =>
-    records[0] === old ? readFaults.key(shardId, records) : null;
-  await fleet.time.pass(5_000);
-  fleet.stream.put(0n, 'new');
-  await fleet.time.pass(15_000);
-  expect(describeFleet(fleet)).toBe('ready 1');
+describe('in a quiet stream whose oldest records have a lost key', () => {
+  const lacksOldKey: ReadFault = (shardId, records) =>
+    readFaults.key(
+      shardId,
+      records.filter((record) => decodeUtf8(record) === 'old'),
+    );
+
+  /** Each shard has the record "old", then "a". Returns a time between the two. */
+  async function fill(fleet: FleetModel) {
+    for (const { startingHashKey } of fleet.stream.open) {
+      fleet.stream.put(BigInt(startingHashKey), 'old');
+    }
+    await fleet.time.pass(1_000);
+    putIntoEachShard(fleet);
+    return { kind: 'at-timestamp', timestampMs: beginningMs + fleet.time.nowMs } as const;
+  }
+
+  async function startWith(fleet: FleetModel, fault: ReadFault, settings = {}): Promise<string> {
+    fleet.start('worker-0', settings).links.stream.trouble.readFault = fault;
+    await fleet.time.pass(20_000);
+    return describeFleet(fleet);
+  }
+
+  it.each([
+    { fault: lacksOldKey, state: 'ready 2' },
+    { fault: readFaults.key, state: 'unready 0' },
+  ])('a worker reads from the checkpoints, if it can: $state', async ({ fault, state }) => {
+    const fleet = new FleetModel(2, 1);
+    await fill(fleet);
+    const former = fleet.start('worker-0');
+    await fleet.time.pass(10_000);
+    await Promise.all([former.stop(), fleet.time.pass(3_600_000)]);
+    expect(await startWith(fleet, fault)).toBe(state);
+  });
+
+  it.each(['latest', 'at-timestamp'])('a worker reads from the position %s', async (kind) => {
+    const fleet = new FleetModel(2, 1);
+    const between = await fill(fleet);
+    await fleet.time.pass(5_000);
+    const initialPosition = kind === 'latest' ? { kind } : between;
+    expect(await startWith(fleet, lacksOldKey, { initialPosition })).toBe('ready 2');
+  });
+
+  it('a worker that must read them is unready, until a rewind skips them', async () => {
+    const fleet = new FleetModel(2, 1);
+    const position = await fill(fleet);
+    await fleet.time.pass(3_600_000);
+    putIntoEachShard(fleet);
+    expect(await startWith(fleet, lacksOldKey)).toBe('unready 0');
+    fleet.tables.rewind = { generation: 1, position, isComplete: true, progress: [] };
+    await fleet.time.pass(20_000);
+    expect(describeFleet(fleet)).toBe('ready 2');
+  });
 });
 
 it('trials leave most reads of a shard to its owner', async () => {

@@ -1,16 +1,16 @@
 /**
- * Finds out whether this worker can read records. A trial reads one record from each of a few
+ * Finds out whether this worker can read records. A trial reads the next record from each of a few
  * shards, and needs no lease. One is due at the start, and after a failed read, until one passes.
  *
- * 1. It repeats the reads that have failed, and reads the new records of a sample of shards.
- * 2. If there are none, it reads their oldest records.
+ * It repeats the reads that have failed, and reads a sample of shards from where their owners would
+ * start (shard-starts.ts). Only these reads can fail a trial, because they are the real work.
  *
- * One record shows that only some shards are at fault, not the worker. An empty response shows
- * less, because Kinesis only uses the stream's key if it has a record to decrypt.
+ * One unread record shows that only some shards are at fault, not the worker. A record that was
+ * already processed shows less, because it may have an older key. An empty response shows least,
+ * because Kinesis only uses the stream's key if it has a record to decrypt.
  */
 import { formatDuration, getErrorMessage } from '@windlass/base';
 import type { KinesisFailure, OpenShard, Position, ShardRead } from '@windlass/kinesis';
-import type { Shard } from '@windlass/stream-model';
 import { within } from '../concurrency.ts';
 import type { ConsumerPorts, ShardSource } from '../ports/index.ts';
 
@@ -26,15 +26,20 @@ const readsMax = 3;
 /** Per step. Longer than a credential provider may take, so that its error is the reason. */
 const deadlineMs = 10_000;
 
-/** Which records count as new if no read has failed. */
-const recentMs = 60_000;
+/** The record of the checkpoint, and the next one. */
+const recordsPerRead = 2;
 
 /** The clock of Kinesis is only known to the second, and records appear with a delay. */
 const clockToleranceMs = 2_000;
 
-const timedOut: ShardRead = {
+const timedOut: Finding = {
   kind: 'failed',
   failure: { kind: 'deadline', message: `Kinesis timed out after ${formatDuration(deadlineMs)}` },
+};
+
+const throttled: TrialResult = {
+  kind: 'throttled',
+  reason: 'Kinesis is throttling the trial reads',
 };
 
 type TrialResult =
@@ -42,13 +47,19 @@ type TrialResult =
   /** `throttled` says nothing about this worker. */
   | { readonly kind: 'failed' | 'throttled'; readonly reason: string };
 
-type FailedRead = OpenShard & {
+type FailedRead = {
+  readonly shardId: string;
+  /** Where the reader of a lease has failed. null for a trial: the next one starts anew. */
+  readonly from: Position | null;
   readonly failure: KinesisFailure;
-  /** Later records have arrived after the failure began. By the clock of Kinesis. */
-  readonly sinceMs: number;
 };
 
-type Outcome = 'record' | 'empty' | 'throttled' | 'failed';
+/** `old-record`: only the record of the checkpoint. */
+type Finding =
+  | { readonly kind: 'record' | 'old-record' | 'empty' | 'throttled' }
+  | { readonly kind: 'failed'; readonly failure: KinesisFailure };
+
+type Outcome = Finding['kind'];
 type TrialPorts = Pick<ConsumerPorts, 'random' | 'shards' | 'time'>;
 
 export class ReadTrial {
@@ -73,96 +84,95 @@ export class ReadTrial {
     const reader = this.#ports.shards.open(shard);
     let { from } = shard;
     let lastArrivalMs = 0;
-    let sinceMs: number | null = null;
     const next: typeof reader.next = async (signal, recordsMax) => {
       const read = await reader.next(signal, recordsMax);
       if (read.kind === 'records') {
         lastArrivalMs = read.records.at(-1)?.approximateArrivalMs ?? lastArrivalMs;
         from = findPositionAfter(read, lastArrivalMs, this.#serviceMs()) ?? from;
-        sinceMs = null;
         if (read.records.length > 0) this.#failed.delete(shard.shardId);
       } else if (read.kind === 'failed' && !signal.aborted) {
-        sinceMs ??= this.#serviceMs() + clockToleranceMs;
-        this.#remember({ ...shard, from, failure: read.failure, sinceMs });
+        this.#remember({ shardId: shard.shardId, from, failure: read.failure });
       }
       return read;
     };
     return { next };
   }
 
-  /** Ignore the result if the signal has aborted. */
-  async run(shards: readonly Shard[], signal: AbortSignal): Promise<TrialResult> {
-    const result = await this.#readAndJudge(this.#pickSample(shards), signal);
+  /**
+   * Ignore the result if the signal has aborted.
+   * @param starts the shards that can be read now, and where their owners would start
+   */
+  async run(starts: readonly OpenShard[], signal: AbortSignal): Promise<TrialResult> {
+    const result = await this.#readAndJudge(starts, signal);
     this.#hasPassed = result.kind === 'passed';
     if (this.#hasPassed) this.#failed.clear();
     else this.#sampleStart = this.#ports.random.next();
     return result;
   }
 
-  async #readAndJudge(sample: readonly string[], signal: AbortSignal): Promise<TrialResult> {
-    const repeated = [...this.#failed.values()];
-    const nowMs = this.#serviceMs();
-    const sinceMs =
-      repeated.length === 0 ? nowMs - recentMs : Math.min(...repeated.map((read) => read.sinceMs));
-    // Kinesis rejects a time in the future.
-    const since = { kind: 'at-timestamp', timestampMs: Math.min(sinceMs, nowMs) } as const;
-    const recent = sample.map((shardId) => ({ shardId, from: since }));
-    const outcomes = await this.#readAll([...repeated, ...recent], sinceMs, signal);
-    // Old records may have another key, so they only outweigh the denial of a single shard.
-    const denials = [...this.#failed.values()].filter(isDenied);
-    if (!outcomes.includes('record') && denials.length <= 1 && !signal.aborted) {
-      const oldest = sample
-        .filter((shardId) => !this.#failed.has(shardId))
-        .map((shardId): OpenShard => ({ shardId, from: { kind: 'trim-horizon' } }));
-      outcomes.push(...(await this.#readAll(oldest, sinceMs, signal)));
+  async #readAndJudge(starts: readonly OpenShard[], signal: AbortSignal): Promise<TrialResult> {
+    const sample = this.#pickSample(starts);
+    const repeated: OpenShard[] = [];
+    for (const { from, shardId } of this.#failed.values()) {
+      if (from !== null) repeated.push({ shardId, from });
+      else if (!sample.some((shard) => shard.shardId === shardId)) this.#failed.delete(shardId);
     }
-    return judge(outcomes, [...this.#failed.values()]);
+    const reads = await this.#readAll([...repeated, ...sample], signal);
+    const outcomes = reads.map(({ finding, shard }) => this.#note(shard, finding));
+    const failed = [...this.#failed.values()];
+    const result = judge(outcomes, failed);
+    if (result.kind === 'passed' || countDenials(failed) !== 1 || signal.aborted) return result;
+
+    // The other shards are idle. If their oldest records can be read, only one shard is at fault.
+    const oldest = sample
+      .filter(({ shardId }) => !this.#failed.has(shardId))
+      .map(({ shardId }): OpenShard => ({ shardId, from: { kind: 'trim-horizon' } }));
+    const findings = (await this.#readAll(oldest, signal)).map(({ finding }) => finding.kind);
+    if (findings.includes('record')) return { kind: 'passed' };
+    return findings.includes('throttled') ? throttled : result;
   }
 
-  /** Prefers open shards. */
-  #pickSample(shards: readonly Shard[]): readonly string[] {
-    const start = Math.floor(this.#sampleStart * shards.length);
-    return [...shards.slice(start), ...shards.slice(0, start)]
-      .toSorted((left, right) => Number(isClosed(left)) - Number(isClosed(right)))
-      .map(({ shardId }) => shardId)
-      .slice(0, shardsMax);
+  /** Also has the shards that have failed, so that a sample of idle shards can't hide them. */
+  #pickSample(starts: readonly OpenShard[]): readonly OpenShard[] {
+    const first = Math.floor(this.#sampleStart * starts.length);
+    return [...starts.slice(first), ...starts.slice(0, first)].filter(
+      ({ shardId }, index) => index < shardsMax || this.#failed.has(shardId),
+    );
   }
 
   async #readAll(
     shards: readonly OpenShard[],
-    sinceMs: number,
     signal: AbortSignal,
-  ): Promise<Outcome[]> {
+  ): Promise<{ readonly shard: OpenShard; readonly finding: Finding }[]> {
     // One signal per read, because Node.js warns if a signal has more than ten listeners.
     const reads = shards.map((shard) => ({ shard, reading: new AbortController() }));
     const stop = () => {
       for (const { reading } of reads) reading.abort();
     };
     signal.addEventListener('abort', stop);
-    const outcomes = await Promise.all(
+    const findings = await Promise.all(
       reads.map(async ({ reading, shard }) => {
         const searching = findRecord(this.#ports.shards, shard, reading.signal);
-        const read = await within(this.#ports.time, deadlineMs, searching);
-        return this.#note(shard, read ?? timedOut, sinceMs);
+        const finding = await within(this.#ports.time, deadlineMs, searching);
+        return { shard, finding: finding ?? timedOut };
       }),
     );
     signal.removeEventListener('abort', stop);
     stop();
-    return outcomes;
+    return findings;
   }
 
-  #note(shard: OpenShard, read: ShardRead, sinceMs: number): Outcome {
-    if (read.kind === 'throttled' || read.kind === 'aborted') return 'throttled';
-    if (read.kind === 'records' && read.records.length > 0) return 'record';
-    const known = this.#failed.get(shard.shardId);
-    const hasFailedElsewhere = known !== undefined && known.from !== shard.from;
-    if (hasFailedElsewhere) return 'failed';
-    if (read.kind === 'failed') {
-      this.#remember({ ...shard, failure: read.failure, sinceMs });
+  #note({ from, shardId }: OpenShard, finding: Finding): Outcome {
+    if (finding.kind === 'record' || finding.kind === 'throttled') return finding.kind;
+    const failedFrom = this.#failed.get(shardId)?.from ?? null;
+    if (finding.kind === 'failed') {
+      this.#remember({ shardId, from: failedFrom, failure: finding.failure });
       return 'failed';
     }
-    this.#failed.delete(shard.shardId);
-    return 'empty';
+    const hasFailedElsewhere = failedFrom !== null && failedFrom !== from;
+    if (finding.kind === 'empty' && hasFailedElsewhere) return 'failed';
+    this.#failed.delete(shardId);
+    return finding.kind;
   }
 
   #remember(read: FailedRead): void {
@@ -178,39 +188,48 @@ export class ReadTrial {
 }
 
 function judge(outcomes: readonly Outcome[], failed: readonly FailedRead[]): TrialResult {
-  const denial = failed.find(isDenied);
-  const isIdle = outcomes.includes('empty') && denial === undefined;
-  if (outcomes.includes('record') || isIdle) return { kind: 'passed' };
-  const cause = denial ?? failed[0];
+  const denials = countDenials(failed);
+  const hasRead = outcomes.includes('record') || (outcomes.includes('old-record') && denials <= 1);
+  const isIdle = outcomes.includes('empty') && denials === 0;
+  if (hasRead || isIdle) return { kind: 'passed' };
+  const cause = failed.find(isDenied) ?? failed[0];
   const mayBeOneShard = failed.length === 1 && outcomes.includes('throttled');
-  if (cause === undefined || mayBeOneShard) {
-    return { kind: 'throttled', reason: 'Kinesis is throttling the trial reads' };
-  }
+  if (cause === undefined || mayBeOneShard) return throttled;
   return { kind: 'failed', reason: cause.failure.message };
 }
 
-function isClosed(shard: Shard): boolean {
-  return shard.endingSequenceNumber !== null;
+function countDenials(failed: readonly FailedRead[]): number {
+  return failed.filter(isDenied).length;
 }
 
 function isDenied({ failure }: FailedRead): boolean {
   return failure.kind === 'denied';
 }
 
-/** Reads until there is a record, a failure, or nothing more to read. Never rejects. */
+/** Reads until there is an unread record, a failure, or nothing more to read. Never rejects. */
 async function findRecord(
   shards: ShardSource,
   shard: OpenShard,
   signal: AbortSignal,
-): Promise<ShardRead> {
+): Promise<Finding> {
+  const processed = shard.from.kind === 'at-sequence' ? shard.from.sequenceNumber : null;
+  let finding: Finding = { kind: 'empty' };
   try {
     const reader = (shards.openTrial ?? shards.open)(shard);
-    for (let reads = 1; ; reads += 1) {
-      const read = await reader.next(signal, 1);
-      const isInGap =
-        read.kind === 'records' && read.records.length === 0 && read.millisBehindLatest !== 0;
-      if (!isInGap || reads === readsMax) return read;
+    for (let reads = 1; reads <= readsMax; reads += 1) {
+      const read = await reader.next(signal, recordsPerRead);
+      if (read.kind === 'throttled' || read.kind === 'aborted') return { kind: 'throttled' };
+      if (read.kind === 'failed') {
+        // `invalid`: the checkpoint has expired, and the reader continues with the oldest record.
+        if (read.failure.kind === 'invalid' && reads === 1) continue;
+        return read;
+      }
+      const hasUnread = read.records.some(({ sequenceNumber }) => sequenceNumber !== processed);
+      if (hasUnread) return { kind: 'record' };
+      if (read.records.length > 0) finding = { kind: 'old-record' };
+      if (read.millisBehindLatest === 0) break;
     }
+    return finding;
   } catch (error) {
     // An unexpected response must only fail its shard.
     return { kind: 'failed', failure: { kind: 'unavailable', message: getErrorMessage(error) } };

@@ -19,7 +19,7 @@ import type { ConsumedRecord } from '../ports/index.ts';
 const timestampToleranceMs = 60_000;
 
 /** All in milliseconds since 1970. */
-type StartContext = {
+export type StartContext = {
   /** Has the time for AT_TIMESTAMP. */
   readonly initial: InitialPosition;
   /** When the application first started. null if unknown. */
