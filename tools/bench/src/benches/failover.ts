@@ -1,9 +1,8 @@
 /**
- * How long no client gets a lock after the leader of three nodes is killed or stopped, and while
- * one node is down on a busy machine. Also checks that a leader returns no stale responses after a
- * pause. There is no peer.
+ * How long no client gets a lock after the leader of three nodes is killed, stopped or frozen, and
+ * while one node is down on a busy machine. Also checks that a leader returns no stale responses
+ * after a pause. There is no peer.
  */
-import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
@@ -18,14 +17,17 @@ import { type PausedResponses, queryPausedLeader } from '../parts/paused-leader.
 import { buildPeer } from '../parts/peers.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { median } from '../parts/statistics.ts';
+import { countLogged } from '../parts/windlass-locks.ts';
 
-const allParts = ['killed', 'ended', 'unary', 'paused', 'busy'] as const;
+const allParts = ['killed', 'ended', 'frozen', 'unary', 'paused', 'busy'] as const;
 type Part = (typeof allParts)[number];
 
 const numberOptions = {
   rounds: { default: '50', min: 1, max: 1_000 },
   seconds: { default: '30', min: 5, max: 600 },
 } as const;
+
+const signals = { kill: 'SIGKILL', stop: 'SIGTERM', pause: 'SIGSTOP' } as const;
 
 const settleMs = 300;
 /** Time for the followers to move most clients to the leader. */
@@ -43,14 +45,15 @@ type Bench = {
 const partRuns: Readonly<Record<Part, (bench: Bench) => Promise<void>>> = {
   killed: (bench) => benchLeaderLoss('killed', 'kill', bench),
   ended: (bench) => benchLeaderLoss('ended', 'stop', bench),
+  frozen: (bench) => benchLeaderLoss('frozen', 'pause', bench),
   unary: benchUnary,
   paused: benchPaused,
   busy: benchBusy,
 };
 
 /**
- * @param argv `--parts=killed,ended,unary,paused,busy`, `--rounds=50` (for the first four parts),
- * `--seconds=30` (for the last one)
+ * @param argv `--parts=killed,ended,frozen,unary,paused,busy`, `--rounds=50` (for the first five
+ * parts), `--seconds=30` (for the last one)
  */
 export async function benchFailover(argv: readonly string[]): Promise<void> {
   const { numbers, parts } = readBenchOptions(argv, allParts, numberOptions);
@@ -65,16 +68,15 @@ export async function benchFailover(argv: readonly string[]): Promise<void> {
 }
 
 async function benchLeaderLoss(
-  part: 'killed' | 'ended',
-  how: 'kill' | 'stop',
+  part: 'killed' | 'ended' | 'frozen',
+  how: keyof typeof signals,
   { cluster, grants, rounds }: Bench,
 ): Promise<void> {
   const leading = async () => [await cluster.leader()];
   const figures = await measureGaps(grants, { rounds, leading, how, settleMs });
-  printTable(
-    `Time without a grant after ${how === 'kill' ? 'SIGKILL' : 'SIGTERM'} of the leader (ms)`,
-    [{ rounds, ...figures }],
-  );
+  printTable(`Time without a grant after ${signals[how]} of the leader (ms)`, [
+    { rounds, ...figures },
+  ]);
   printResult({ name: `failover.${part}.p50Ms`, ours: figures.p50, peer: null });
   printResult({ name: `failover.${part}.p99Ms`, ours: figures.p99, peer: null });
   printResult({ name: `failover.${part}.maxMs`, ours: figures.max, peer: null });
@@ -119,7 +121,7 @@ async function benchBusy({ cluster, grants, lastsMs }: Bench): Promise<void> {
   const { leader, followers } = await cluster.roles();
   const [follower] = followers;
   await follower.kill();
-  const lostBefore = await countLeaderLosses(cluster);
+  const lostBefore = await countLogged(cluster.nodes, 'leadership_lost');
   const stopLoad = makeBusy(dirname(leader.logFile));
   try {
     grants.begin();
@@ -129,7 +131,7 @@ async function benchBusy({ cluster, grants, lastsMs }: Bench): Promise<void> {
   } finally {
     await stopLoad();
   }
-  const lost = (await countLeaderLosses(cluster)) - lostBefore;
+  const lost = (await countLogged(cluster.nodes, 'leadership_lost')) - lostBefore;
   const longestMs = grants.longestGapMs();
   printTable(`One node is down and the machine is busy, for ${lastsMs / 1_000} s`, [
     { grants: grants.count(), 'leaders lost': lost, 'longest gap, ms': longestMs },
@@ -137,9 +139,4 @@ async function benchBusy({ cluster, grants, lastsMs }: Bench): Promise<void> {
   printResult({ name: 'failover.busy.leadersLost', ours: lost, peer: null });
   printResult({ name: 'failover.busy.maxMs', ours: longestMs, peer: null });
   await follower.start();
-}
-
-async function countLeaderLosses({ nodes }: LockmgrCluster): Promise<number> {
-  const logs = await Promise.all(nodes.map(({ logFile }) => readFile(logFile, 'utf8')));
-  return logs.join('').split('"leadership_lost"').length - 1;
 }

@@ -5,6 +5,7 @@
  */
 import { startBareNodes } from '../parts/bare-locks.ts';
 import { UsageError } from '../parts/bench-options.ts';
+import { calibrateLimit } from '../parts/calibrate-limit.ts';
 import { canLimitCpu, limitCpu } from '../parts/cpu-limit.ts';
 import { startEtcdCluster } from '../parts/etcd-cluster.ts';
 import {
@@ -19,12 +20,8 @@ import { type LockServers, library, openLockSide, turnMs } from '../parts/lock-s
 import { buildPeer } from '../parts/peers.ts';
 import { printResult, printSkipped, printTable } from '../parts/report.ts';
 import { alternate, compare, type Turn } from '../parts/rounds.ts';
-import { median } from '../parts/statistics.ts';
-import {
-  startAuthenticatedLocks,
-  startLocks,
-  startLocksForLimits,
-} from '../parts/windlass-locks.ts';
+import { median, sum } from '../parts/statistics.ts';
+import { startAuthenticatedLocks, startLocks } from '../parts/windlass-locks.ts';
 
 type Side = readonly [
   result: string,
@@ -33,6 +30,7 @@ type Side = readonly [
 ];
 
 type OpenedSide = ReturnType<typeof openLockSide>;
+type SideTurn = Awaited<ReturnType<OpenedSide['runFor']>> & { readonly leaderChanges: number };
 
 /** V8 has optimized the code only after this many. */
 const warmUpPairs = 10_000;
@@ -42,6 +40,8 @@ const warmUpPairsPerClient = 100;
 const idleMsMax = 10_000;
 /** Many periods of the limit, because a member starts each turn with an unused quota. */
 const limitedTurnMs = 1_500;
+/** A minute of load for each side, which includes several full garbage collections. */
+const limitedRounds = 40;
 
 /** @param argv see selectLocks() */
 export async function benchLocks(argv: readonly string[]): Promise<void> {
@@ -49,54 +49,67 @@ export async function benchLocks(argv: readonly string[]): Promise<void> {
   if (!selected.ok) throw new UsageError(selected.error.join('\n'));
   const unary = [await buildPeer('windlasslock')];
   const etcd = [await buildPeer('etcdlock')];
+  const sides = listSides(unary, etcd);
   for (const load of lockLoads) {
     const chosen = selected.value.filter(({ loads }) => loads.includes(load));
-    const sides = listSides(load, unary, etcd);
     const measured = chosen.map(({ side }) => sides[side]);
-    if (load.cores !== undefined && !canLimitCpu()) {
+    if (measured.length === 0) continue;
+    if (!load.isLimited) report(load, await measure(load, measured, null));
+    else if (canLimitCpu()) {
+      const cores = await calibrateLimit(etcd, load);
+      printResult({ name: `locks.${formatLoadName(load)}.cores`, ours: cores, peer: null });
+      report(load, await measure(load, measured, cores));
+    } else {
       for (const [name] of measured)
         printSkipped(`${name}.${formatLoadName(load)}`, "cgroups aren't writable");
-    } else if (measured.length > 0) report(load, await measure(load, measured));
+    }
   }
 }
 
 function listSides(
-  load: LockLoad,
   unary: readonly string[],
   etcd: readonly string[],
 ): Readonly<Record<LockSideName, Side>> {
-  const start = load.cores === undefined ? startLocks : startLocksForLimits;
   return {
     etcd: ['etcd', startEtcdCluster, etcd],
     bare: ['locks.bare', startBareNodes, [...library, '--bare']],
-    streams: ['locks', start, library],
+    streams: ['locks', startLocks, library],
     'streams-auth': ['locks.auth', startAuthenticatedLocks, library],
-    unary: ['locks.unary', start, unary],
-    'unary-stock': ['locks.unary.stock', start, [...unary, '--stock']],
-    'unary-leader': ['locks.unary.leader', start, [...unary, '--route=leader']],
-    'unary-fixed': ['locks.unary.fixed', start, [...unary, '--route=fixed']],
-    'unary-150ms': ['locks.unary.150ms', startLocks, unary],
+    unary: ['locks.unary', startLocks, unary],
+    'unary-stock': ['locks.unary.stock', startLocks, [...unary, '--stock']],
+    'unary-leader': ['locks.unary.leader', startLocks, [...unary, '--route=leader']],
+    'unary-fixed': ['locks.unary.fixed', startLocks, [...unary, '--route=fixed']],
     'unary-auth': ['locks.unary.auth', startAuthenticatedLocks, unary],
     'unary-bare': ['locks.unary.bare', startBareNodes, unary],
     'unary-empty': ['locks.unary.empty', () => startBareNodes(false), unary],
   };
 }
 
-async function measure(load: LockLoad, sides: readonly Side[]) {
+/** @param cores the CPU limit of each member, or null */
+async function measure(load: LockLoad, sides: readonly Side[], cores: number | null) {
   using limits = new DisposableStack();
   await using stack = new AsyncDisposableStack();
   const started = new Map<Side[1], LockServers>();
-  const turns: Record<string, () => ReturnType<OpenedSide['runFor']>> = {};
+  const leadersSeen = new Map<LockServers, number>();
+  const turns: Record<string, () => Promise<SideTurn>> = {};
   for (const [name, start, program] of sides) {
     const servers = started.get(start) ?? stack.use(await start());
     started.set(start, servers);
     const { runFor } = stack.use(openLockSide(servers, program, load));
-    turns[name] = () => runFor(load.cores === undefined ? turnMs : limitedTurnMs);
+    turns[name] = async () => {
+      if (cores === null) return { ...(await runFor(turnMs)), leaderChanges: 0 };
+      const turn = await runFor(limitedTurnMs);
+      // Sides share their servers. A change between two turns counts for the later one.
+      const leaders = (await servers.countLeaders?.()) ?? 0;
+      const leaderChanges = leaders - (leadersSeen.get(servers) ?? leaders);
+      leadersSeen.set(servers, leaders);
+      return { ...turn, leaderChanges };
+    };
   }
   await warmUp(Object.values(turns), getWarmUpPairs(load));
-  if (load.cores !== undefined) {
+  if (cores !== null) {
     const pids = [...started.values()].flatMap((servers) => servers.pids());
-    for (const pid of pids) limits.use(limitCpu(pid, load.cores));
+    for (const pid of pids) limits.use(limitCpu(pid, cores));
   }
   return await alternate(turns, { warmUps: 2, rounds: getRounds(load) });
 }
@@ -113,14 +126,14 @@ async function warmUp(turns: readonly (() => Promise<Turn>)[], pairs: number): P
   }
 }
 
-function getWarmUpPairs({ clients, cores }: LockLoad): number {
+function getWarmUpPairs({ clients, isLimited }: LockLoad): number {
   // Under a limit, V8's last compilations would take their time from the leader's quota.
-  if (cores !== undefined) return 2 * warmUpPairs;
+  if (isLimited) return 2 * warmUpPairs;
   return Math.max(warmUpPairs, clients * warmUpPairsPerClient);
 }
 
 function getRounds(load: LockLoad): number {
-  if (load.cores !== undefined) return 14;
+  if (load.isLimited) return limitedRounds;
   return load === usualLoad ? 50 : 30;
 }
 
@@ -136,5 +149,12 @@ function report(load: LockLoad, samples: Awaited<ReturnType<typeof measure>>): v
     const name = `${side}.${formatLoadName(load)}`;
     printResult(compare(`${name}.cpu`, getCpu(all), getCpu(etcd)));
     printResult(compare(name, all, etcd));
+    if (!load.isLimited) continue;
+    const peer = etcd.length === 0 ? null : countLeaderChanges(etcd);
+    printResult({ name: `${name}.leaderChanges`, ours: countLeaderChanges(all), peer });
   }
+}
+
+function countLeaderChanges(turns: readonly SideTurn[]): number {
+  return sum(turns.map(({ leaderChanges }) => leaderChanges));
 }

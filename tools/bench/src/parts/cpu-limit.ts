@@ -18,28 +18,34 @@ export function canLimitCpu(): boolean {
   }
 }
 
+export type CpuLimit = Disposable & { readonly change: (cores: number) => void };
+
 /** Dispose of the limit after the process has exited: only an empty cgroup can be removed. */
-export function limitCpu(pid: number, cores: number): Disposable {
+export function limitCpu(pid: number, cores: number): CpuLimit {
   const group = createGroup(pid, cores);
   writeSetting(group, 'cgroup.procs', pid);
-  return { [Symbol.dispose]: () => rmdirSync(group) };
+  return { change: (next) => writeQuota(group, next), [Symbol.dispose]: () => rmdirSync(group) };
 }
 
 function createGroup(pid: number, cores: number): string {
   const group = join(root, `windlass-bench-${pid}`);
-  const quotaUs = Math.round(periodUs * cores);
   mkdirSync(group);
   try {
-    if (isVersion2) writeSetting(group, 'cpu.max', `${quotaUs} ${periodUs}`);
-    else {
-      writeSetting(group, 'cpu.cfs_period_us', periodUs);
-      writeSetting(group, 'cpu.cfs_quota_us', quotaUs);
-    }
+    writeQuota(group, cores);
   } catch (error) {
     rmdirSync(group);
     throw error;
   }
   return group;
+}
+
+function writeQuota(group: string, cores: number): void {
+  const quotaUs = Math.round(periodUs * cores);
+  if (isVersion2) writeSetting(group, 'cpu.max', `${quotaUs} ${periodUs}`);
+  else {
+    writeSetting(group, 'cpu.cfs_period_us', periodUs);
+    writeSetting(group, 'cpu.cfs_quota_us', quotaUs);
+  }
 }
 
 /** Fails unless the kernel offers the file. */

@@ -64,6 +64,13 @@ export async function startEtcdCluster(
   return {
     endpoints,
     pids: () => children.map(({ child }) => child.pid ?? 0),
+    countLeaders: async () => Math.max(...(await Promise.all(endpoints.map(countLeadersSeen)))),
     [Symbol.asyncDispose]: stop,
   };
+}
+
+async function countLeadersSeen(endpoint: string): Promise<number> {
+  const signal = AbortSignal.timeout(healthDeadlineMs);
+  const metrics = await (await fetch(`${endpoint}/metrics`, { signal })).text();
+  return Number(/^etcd_server_leader_changes_seen_total (\S+)$/m.exec(metrics)?.[1]);
 }

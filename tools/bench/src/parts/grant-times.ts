@@ -70,9 +70,9 @@ export function watchGrants(client: LockClient): GrantTimes {
 
 export type Losses = {
   readonly rounds: number;
-  /** The nodes that are stopped in a round. They are started again after the next grant. */
+  /** The nodes that are stopped in a round. They run again after the next grant. */
   readonly leading: () => Promise<readonly LockmgrNode[]>;
-  readonly how: 'kill' | 'stop';
+  readonly how: 'kill' | 'pause' | 'stop';
   /** Time for the restarted nodes to catch up, and for elections to finish. */
   readonly settleMs: number;
 };
@@ -90,7 +90,7 @@ export async function measureGaps(
     await Promise.all(nodes.map((node) => node[how]()));
     await grants.next();
     found.push(grants.longestGapMs());
-    await Promise.all(nodes.map((node) => node.start()));
+    await Promise.all(nodes.map((node) => (how === 'pause' ? node.resume() : node.start())));
     await sleep(settleMs);
   }
   return { p50: percentile(found, 0.5), p99: percentile(found, 0.99), max: Math.max(...found) };

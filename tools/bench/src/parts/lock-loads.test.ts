@@ -43,7 +43,6 @@ describe('selectLocks', () => {
         'session-64-on-64',
         'own-64-on-64-limited',
       ],
-      'unary-150ms': ['own-64-on-64-limited'],
       'unary-stock': ['own-64-on-64'],
       'unary-leader': ['own-64-on-64', 'own-64-on-64-limited'],
       'unary-fixed': ['own-64-on-64', 'own-64-on-64-limited'],

@@ -5,8 +5,8 @@ import { parseLists } from './bench-options.ts';
 export type LockLoad = {
   /** own: one lock per client. shared: one lock for all. session: own, with a session per lock. */
   readonly mode: 'own' | 'shared' | 'session';
-  /** The CPU limit of each member, on all sides. By default, there is none. */
-  readonly cores?: number;
+  /** Each member of all sides has the same CPU limit: see calibrate-limit.ts. */
+  readonly isLimited?: true;
   readonly clients: number;
   /** Connections that the clients share. */
   readonly connections: number;
@@ -28,7 +28,6 @@ export const lockSides = [
   'unary-stock',
   'unary-leader',
   'unary-fixed',
-  'unary-150ms',
   'unary-auth',
   'unary-bare',
   'unary-empty',
@@ -59,13 +58,12 @@ export const lockLoads: readonly LockLoad[] = [
   { mode: 'own', clients: 256, connections: 8, librarySessions: 8 },
   { mode: 'shared', clients: 64, connections: 64, librarySessions: 64 },
   { mode: 'session', clients: 64, connections: 64, librarySessions: 64 },
-  // Three members and the clients then fit on two cores, as if each had a slow machine.
-  { ...usualLoad, cores: 0.35 },
+  { ...usualLoad, isLimited: true },
 ];
 
 /** For example own-64-on-1: 64 clients on one connection, with one lock each. */
-export function formatLoadName({ clients, connections, cores, mode }: LockLoad): string {
-  return `${mode}-${clients}-on-${connections}${cores === undefined ? '' : '-limited'}`;
+export function formatLoadName({ clients, connections, isLimited, mode }: LockLoad): string {
+  return `${mode}-${clients}-on-${connections}${isLimited ? '-limited' : ''}`;
 }
 
 export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
@@ -80,8 +78,6 @@ export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
     case 'unary-leader':
     case 'unary-fixed':
       return formatLoadName(load).startsWith('own-64-on-64');
-    case 'unary-150ms':
-      return load.cores !== undefined;
     case 'unary-stock':
     case 'streams-auth':
     case 'unary-auth':

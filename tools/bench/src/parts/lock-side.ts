@@ -27,6 +27,8 @@ export type LockServers = AsyncDisposable & {
   readonly endpoints: readonly string[];
   /** Of the members, to measure and to limit their CPU time. */
   readonly pids: () => readonly number[];
+  /** Elections that were won since the start. Missing if the servers have no leader. */
+  readonly countLeaders?: () => Promise<number>;
   /** With client authentication: a file with the clients' token, as in a pod. */
   readonly tokenFile?: string;
 };

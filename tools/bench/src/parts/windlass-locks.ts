@@ -1,5 +1,5 @@
 /** Our servers in `locks`: three nodes as processes. */
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   type LockmgrCluster,
@@ -13,12 +13,6 @@ export const chartEnv = { NODE_OPTIONS: '--max-semi-space-size=16 --max-old-spac
 
 export async function startLocks(): Promise<LockServers> {
   return toLockServers(await startLockmgr({ nodes: 3, env: chartEnv }));
-}
-
-/** With etcd's election timeout, as docs/reference/locks.md recommends for nodes that stall. */
-export async function startLocksForLimits(): Promise<LockServers> {
-  const env = { ...chartEnv, RAFT_ELECTION_TIMEOUT_MS: '1000' };
-  return toLockServers(await startLockmgr({ nodes: 3, env }));
 }
 
 export async function startAuthenticatedLocks(): Promise<LockServers> {
@@ -37,6 +31,13 @@ export function toLockServers({ addresses, nodes, stop }: LockmgrCluster): LockS
   return {
     endpoints: addresses,
     pids: () => nodes.map((node) => node.process().pid),
+    countLeaders: () => countLogged(nodes, 'leadership_acquired'),
     [Symbol.asyncDispose]: stop,
   };
+}
+
+/** How often all nodes together have logged this event. */
+export async function countLogged(nodes: LockmgrCluster['nodes'], event: string): Promise<number> {
+  const logs = await Promise.all(nodes.map(({ logFile }) => readFile(logFile, 'utf8')));
+  return logs.join('').split(`"${event}"`).length - 1;
 }
