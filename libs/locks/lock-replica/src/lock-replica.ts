@@ -55,6 +55,12 @@ import type {
  */
 const queuedMax = 10_000;
 
+/**
+ * A longer time between two turns doesn't count against the disk, because a paused process can't
+ * see that its write has finished. A CPU limit pauses a process for less than 100 ms at a time.
+ */
+const diskPauseMsMin = 50;
+
 type QueuedRequest =
   | { readonly kind: 'frame'; readonly stream: StreamId; readonly frame: SessionRequestFrame }
   | { readonly kind: 'call'; readonly call: CallId; readonly request: CallRequest };
@@ -65,6 +71,7 @@ export class LockReplica {
   readonly #routes = new Routes();
   readonly #outbox = new Outbox();
   readonly #time: AwakeClock;
+  readonly #diskTime: AwakeClock;
   readonly #reports = new MemberReports();
   #machine: LockMachine;
   /** Term of the newest applied entry. */
@@ -95,6 +102,7 @@ export class LockReplica {
     this.#reports.setVersion(settings.raft.id, settings.machineVersionMax);
     const pauseMsMin = settings.raft.electionTicks * settings.tickMs;
     this.#time = new AwakeClock(settings.tickMs, pauseMsMin, nowMs);
+    this.#diskTime = new AwakeClock(settings.tickMs, diskPauseMsMin, nowMs);
   }
 
   /** The state, read-only. A new object after a snapshot was received. */
@@ -255,7 +263,7 @@ export class LockReplica {
       if (ready.persist !== null) {
         assert(persist === null, 'one write at a time');
         persist = ready.persist;
-        this.#persistSinceMs = nowMs;
+        this.#persistSinceMs = this.#diskTime.awakeMs;
         this.#persistIndex = persist.entries.at(-1)?.index ?? 0;
         this.#isInstalling = persist.snapshot !== null;
         this.#installSnapshot(persist.snapshot);
@@ -272,12 +280,13 @@ export class LockReplica {
 
   #passTime(nowMs: number): void {
     const { pauseMs, ticks } = this.#time.pass(nowMs);
+    this.#diskTime.pass(nowMs);
     if (pauseMs > 0) this.#outbox.notice({ kind: 'paused', pauseMs });
     for (let tick = 0; tick < ticks; tick += 1) this.#raft.tick();
     this.#handleRoleChange();
     if (this.#leader === null) return;
     this.#leader.checkTimeouts(this.#time.awakeMs);
-    this.#watchDisk(nowMs);
+    this.#watchDisk(this.#diskTime.awakeMs);
     this.#leader.checkMembers(this.#time.awakeMs);
   }
 
