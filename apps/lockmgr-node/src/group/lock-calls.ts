@@ -126,11 +126,24 @@ export class LockCalls {
   }
 
   /** Calls `listener` after each election. Returns a function that removes the listener. */
-  onNewLeader(listener: () => void): () => void {
-    const forget = this.#group.runner?.onNotice(({ kind }) => {
-      if (kind === 'leader-changed') listener();
+  onNewLeader(listener: (address: string) => void): () => void {
+    const { runner } = this.#group;
+    const forget = runner?.onNotice(({ kind }) => {
+      if (kind === 'leader-changed') listener(runner.replica.leaderAddress);
     });
     return () => forget?.();
+  }
+
+  /**
+   * Like onNewLeader(), but only if another node replaces the leader at this address. If that leader
+   * is frozen, the calls that were forwarded to it would wait until their connection times out.
+   */
+  onLeaderReplaced(address: string, listener: (failure: LockFailure) => void): () => void {
+    return this.onNewLeader((leader) => {
+      if (leader === address) return;
+      const message = 'the leader was replaced before it responded; retry the call unchanged';
+      listener(new LockFailure(LockCode.Unavailable, message));
+    });
   }
 
   /** Address of the leader, or '' if this node is the leader; null if there is none. */

@@ -23,6 +23,8 @@ const sessionPath = getMethodPath(LockService.method.session);
 /** Metadata: `no` if the client can't connect to the leader. */
 const redirectKey = 'windlass-redirect';
 
+const leaderChangedMessage = 'the leader has changed: resume the session';
+
 export type ForwardedSessionDeps = {
   readonly calls: LockCalls;
   readonly checks: RequestChecks;
@@ -56,14 +58,16 @@ export async function serveOrForwardSession(
       return;
     }
     if (stream.metadata.get(forwardedKey).length > 0) {
-      throw new LockFailure(LockCode.Unavailable, 'the leader has changed: resume the session');
+      throw new LockFailure(LockCode.Unavailable, leaderChangedMessage);
     }
     const { headers, target } = findRoute(address);
     const marks = { [redirectKey]: 'no', [forwardedKey]: '1', [clientKey]: client };
     const metadata = callMetadata({ ...headers, ...marks, ...caller.headers }, null);
     await connections.use(target, async (channel) => {
       await waitForLeaderConnection(channel, target, calls);
-      await relay(stream, channel, sessionPath, metadata);
+      const replaced = new AbortController();
+      const forget = calls.onLeaderReplaced(address, () => replaced.abort(leaderChangedMessage));
+      await relay(stream, channel, sessionPath, metadata, replaced.signal).finally(forget);
     });
   } catch (error) {
     stream.emit('error', toCallStatus(error));

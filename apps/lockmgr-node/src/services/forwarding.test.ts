@@ -28,12 +28,12 @@ import { createForwarding } from './forwarding.ts';
 /** The call forwarding of a follower node. */
 function forwardingTo(firstLeader: string) {
   let leaderAddress = firstLeader;
-  const listeners = new Set<() => void>();
+  const listeners = new Set<(address: string) => void>();
   class CallsOfFollower extends LockCalls {
     override leaderAddress(): Promise<string> {
       return Promise.resolve(leaderAddress);
     }
-    override onNewLeader(listener: () => void): () => void {
+    override onNewLeader(listener: (address: string) => void): () => void {
       listeners.add(listener);
       return () => listeners.delete(listener);
     }
@@ -55,7 +55,7 @@ function forwardingTo(firstLeader: string) {
   });
   const elect = (address: string) => {
     leaderAddress = address;
-    for (const listener of listeners) listener();
+    for (const listener of listeners) listener(address);
   };
   return { ...forwarding, elect, close: () => connections.close() };
 }
@@ -146,6 +146,28 @@ it('returns a LockError with UNAVAILABLE if the leader shuts down before it resp
   expect(error).toMatchObject({ code: status.UNAVAILABLE });
   expect(error.detail(LockErrorSchema)).toMatchObject({ code: LockCode.Unavailable });
   forwarding.close();
+});
+
+it.each([
+  ['gives up a call to a frozen leader as soon as it is replaced', '127.0.0.1:1', 'was replaced'],
+  ['keeps a call if the same leader is elected again', null, 'late response'],
+])('%s', async (_name, successor, message) => {
+  const received = Promise.withResolvers<void>();
+  const responded = Promise.withResolvers<never>();
+  const leader = await startLeader(() => {
+    received.resolve();
+    return responded.promise;
+  });
+  onTestFinished(() => leader.close(0));
+  const address = `127.0.0.1:${leader.port}`;
+  const forwarding = forwardingTo(address);
+  onTestFinished(forwarding.close);
+  const probe = forwarding.unary(RaftService.method.probe, notLeader);
+  const response = probe(create(ProbeRequestSchema), createContext(new AbortController().signal));
+  await received.promise;
+  forwarding.elect(successor ?? address);
+  responded.reject(new LockFailure(LockCode.Unavailable, 'late response'));
+  await expect(response).rejects.toThrow(message);
 });
 
 it('forwards another call while 1,000 are waiting, and adds no deadline', async () => {

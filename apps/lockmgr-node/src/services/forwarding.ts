@@ -17,6 +17,7 @@ import {
   type UnaryContext,
 } from '@windlass/grpc';
 import { LockCode } from '@windlass/lock-wire';
+import { ClusterService } from '@windlass/proto/lock/v1/cluster';
 import { LockFailure } from '../base/lock-failure.ts';
 import { cancelledError, type LockCalls } from '../group/lock-calls.ts';
 import {
@@ -57,10 +58,26 @@ export type UnaryHandler<Method extends DescMethodUnary> = (
   caller?: Caller,
 ) => Promise<MessageShape<Method['output']>>;
 
+/** Calls `fail` if a forwarded call should be given up. Returns a function that stops this. */
+type WatchCall = (fail: (failure: LockFailure) => void) => () => void;
+
 export type Forwarding = ReturnType<typeof createForwarding>;
 
 export function createForwarding(options: ForwardingOptions) {
   const { calls, connections } = options;
+
+  /** A transfer or a removal can itself replace the leader, which still responds afterwards. */
+  function watchCall(method: DescMethodUnary, address: string): WatchCall {
+    if (method.parent === ClusterService) return (fail) => calls.onInterrupt(fail);
+    return (fail) => {
+      const forgetInterrupt = calls.onInterrupt(fail);
+      const forgetLeader = calls.onLeaderReplaced(address, fail);
+      return () => {
+        forgetInterrupt();
+        forgetLeader();
+      };
+    };
+  }
 
   /** Handles the call on this node, or forwards the call to the leader. */
   function unary<Method extends DescMethodUnary>(
@@ -87,7 +104,8 @@ export function createForwarding(options: ForwardingOptions) {
           const response = await connections.use(target, async (client) => {
             await waitForLeaderConnection(client, target, calls);
             if (context.signal.aborted) throw cancelledError();
-            return forward(client, getMethodPath(method), bytes, metadata, context, calls);
+            const watch = watchCall(method, address);
+            return forward(client, getMethodPath(method), bytes, metadata, context, watch);
           });
           return fromBinary<Method['output']>(method.output, response);
         } catch (error) {
@@ -154,7 +172,7 @@ function forward(
   request: Uint8Array,
   metadata: Metadata,
   context: UnaryContext,
-  calls: LockCalls,
+  watch: WatchCall,
 ): Promise<Buffer> {
   // Without a deadline, a call can wait as long as its session lives. If the leader crashes,
   // the health checks of the connection end the call.
@@ -176,7 +194,7 @@ function forward(
       },
     );
     const cancel = () => call.cancel();
-    const forget = calls.onInterrupt((failure) => {
+    const forget = watch((failure) => {
       call.cancel();
       reject(failure);
     });
