@@ -54,12 +54,11 @@ function collect<Item>(items: AsyncIterable<Item>): unknown[] {
 }
 
 /** Nodes and clients only know the addresses of the proxies. */
-async function startMesh() {
+async function startMesh(raftEnv: Readonly<Record<string, string>>) {
   const ports = await freePorts(3);
   const proxies = await Promise.all(ports.map((port) => startProxy(() => `127.0.0.1:${port}`)));
   const peers = proxies.map(({ address }, index) => `lockmgr-${index}=${address}`).join();
-  // A busy machine must not change the leader before the test does.
-  const env = { LOCKMGR_PEERS: peers, RAFT_ELECTION_TIMEOUT_MS: '1000' };
+  const env = { LOCKMGR_PEERS: peers, ...raftEnv };
   const cluster = await startLockmgr({ nodes: 3, ports, nodeEnv: () => env });
   onTestFinished(async () => void (await Promise.all(cluster.nodes.map((node) => node.kill()))));
   const { leader, followers } = await cluster.roles();
@@ -68,8 +67,21 @@ async function startMesh() {
   return { cluster, leader, proxy: getProxy(leader), survivor: getProxy(followers[0]).address };
 }
 
+it('replaces a crashed leader whose proxy keeps the connections open', async () => {
+  const { leader, proxy, survivor } = await startMesh({});
+  const client = createClient(proxy.address, { addresses: [proxy.address, survivor], ttlMs });
+  const before = await client.acquire('before');
+  proxy.powerOff();
+  await leader.kill();
+  const after = await client.acquire('after');
+  expect(after.token).toBeGreaterThan(before.token);
+  expect((await client.get('before')).lock.holders).toMatchObject([{ token: before.token }]);
+});
+
 it("recovers all streams and calls when the leader's machine is turned off and on", async () => {
-  const { cluster, leader, proxy, survivor } = await startMesh();
+  // A busy machine must not change the leader before the test does.
+  const raftEnv = { RAFT_ELECTION_TIMEOUT_MS: '1000' };
+  const { cluster, leader, proxy, survivor } = await startMesh(raftEnv);
   const [atLeader, atSurvivor] = [connect(proxy.address), connect(survivor)];
   const { memberId } = await eventually(() => atLeader.operators.status({}, call), patiently);
   const candidate = createClient(proxy.address, { addresses: [proxy.address, survivor] });

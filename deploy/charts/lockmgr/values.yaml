@@ -39,7 +39,7 @@ imagePullSecrets: []
 resources:
   requests: { memory: 256Mi, cpu: 250m }
   # Remove the CPU limit (cpu: "") if your locks are used a lot. A node that reaches the limit is paused for a part of
-  # each 100 ms, and the other nodes may elect another leader.
+  # each 100 ms, which delays all its clients.
   limits: { memory: 512Mi, cpu: 500m }
 # Heap of the JavaScript engine. The rest of the memory limit is for buffers, connections and the program.
 heapMiB: 256
@@ -49,8 +49,8 @@ semiSpaceMiB: 16
 
 # These values are in the file of CONFIG_FILE, with the same names.
 raft:
-  # Time without a heartbeat from the leader before an election. Must be longer than the longest pause of a disk or of a
-  # throttled CPU.
+  # Time without a heartbeat from the leader before an election. While the leader's connections are open, the other
+  # nodes wait at least a second, so a throttled leader stays.
   electionTimeoutMs: 150
   heartbeatIntervalMs: 50
 lock:

@@ -162,7 +162,7 @@ const raftSettings = {
     min: 50,
     max: 60_000,
     description:
-      'Time without a message from the leader before an election. The actual time is random, up to twice as long, and longer after late messages.',
+      "Time without a message from the leader before an election. While the leader's connections are open, it is at least 1 s. A random delay of up to this value is added, and more after late messages.",
   }),
   heartbeatIntervalMs: setting.integer({
     env: 'RAFT_HEARTBEAT_INTERVAL_MS',

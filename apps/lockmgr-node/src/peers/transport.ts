@@ -39,7 +39,7 @@ const responseKinds: ReadonlySet<MessageKind> = new Set([
 
 type TransportDeps = {
   readonly runner: ReplicaRunner;
-  readonly network: PeerNetwork;
+  readonly network: Pick<PeerNetwork, 'findRoute' | 'linkOptions'>;
   readonly log: Log;
   /** Handles a frame that a peer sent back on this node's stream. Throws if it is invalid. */
   readonly receive: (frame: Uint8Array) => void;
@@ -99,9 +99,7 @@ export class RaftTransport {
         route: network.findRoute(address),
         log: log.child({ peer: id }),
         receive,
-        onUnreachable: () => {
-          if (!this.#inbound.has(id)) this.#reportUnreachable(id);
-        },
+        onUnreachable: () => this.#handleStreamEnd(id),
       });
       this.#outbound.set(id, link);
     }
@@ -117,11 +115,22 @@ export class RaftTransport {
 
   /** Forgets a stream that has ended, unless another one has replaced it. */
   removeInbound(send: PeerLink['send']): void {
-    for (const [id, each] of this.#inbound) if (each === send) this.#inbound.delete(id);
+    for (const [id, each] of this.#inbound) {
+      if (each !== send) continue;
+      this.#inbound.delete(id);
+      this.#handleStreamEnd(id);
+    }
   }
 
   close(): void {
     this.setMembers([]);
+  }
+
+  /** A peer is disconnected when both streams have ended, in either order. */
+  #handleStreamEnd(id: NodeId): void {
+    if (this.#inbound.has(id) || this.#outbound.get(id)?.isConnected === true) return;
+    this.#deps.runner.replica.reportDisconnected(id);
+    this.#deps.runner.wake();
   }
 
   #reportUnreachable(id: NodeId): void {

@@ -16,6 +16,12 @@ const slowDiskMs = 500;
 export const tickMs = 10;
 
 /**
+ * The shortest election timeout while the leader is connected. Under a CPU limit, a full garbage
+ * collection silences a healthy leader for up to 700 ms. The connections of a crashed one close.
+ */
+const connectedTimeoutMsMin = 1_000;
+
+/**
  * Bytes of entries in one message: two of the largest entries (512 KiB), far below the 4 MiB of a
  * gRPC message.
  */
@@ -51,6 +57,7 @@ export function toReplicaSettings(
     raft: {
       id: nodeId,
       electionTicks: Math.max(Math.round(electionTimeoutMs / tickMs), 2),
+      graceTicks: Math.max(Math.round((connectedTimeoutMsMin - electionTimeoutMs) / tickMs), 0),
       // Rounded down, so that two heartbeats fit into an election timeout.
       heartbeatTicks: Math.max(Math.floor(heartbeatIntervalMs / tickMs), 1),
       appendBytesMax,

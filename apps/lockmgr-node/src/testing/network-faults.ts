@@ -23,7 +23,8 @@ export function networkFaults(cluster: LockmgrCluster, network: OneWayNetwork): 
       const hit = random.chance(0.5) ? followers : followers.toReversed();
       for (const follower of hit.slice(0, fromLeader)) network.cut(leader, follower);
       for (const follower of hit.slice(0, toLeader)) network.cut(follower, leader);
-      await sleep(random.integer(1_000, 2_500));
+      // Longer than the nodes wait for a leader whose connections are open.
+      await sleep(random.integer(1_500, 2_500));
       network.heal();
     },
   }));

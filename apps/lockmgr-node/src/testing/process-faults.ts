@@ -7,14 +7,14 @@ export type Fault = { readonly name: string; readonly inject: (random: Random) =
 
 type Nodes = readonly LockmgrNode[];
 
-/** After this time without contact, a leader steps down, and acknowledges nothing anyway. */
+/** Long enough for many requests, and so short that the leader doesn't step down. */
 const isolationMsMax = 300;
 const downtimeMsMax = 800;
 
 export function processFaults(cluster: LockmgrCluster): readonly Fault[] {
   const follower = async (random: Random) => random.pick((await cluster.roles()).followers);
   const downtimeMs = (random: Random) => random.integer(0, downtimeMsMax);
-  const pauseMs = (random: Random) => random.integer(1_000, 3_000);
+  const pauseMs = (random: Random) => random.integer(1_500, 3_000);
   return [
     {
       name: 'kill the leader',

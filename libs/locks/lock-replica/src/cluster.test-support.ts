@@ -187,6 +187,7 @@ function startNode(
       raft: {
         id,
         electionTicks: 15,
+        graceTicks: 85,
         heartbeatTicks: 5,
         appendBytesMax: 1_000_000,
         inflightMessagesMax: 100,

@@ -239,6 +239,25 @@ describe('a leader', () => {
     expect(renewed()).toBe(true);
   });
 
+  it('confirms nothing while it waits for followers that have already replaced it', () => {
+    const cluster = new TestCluster(three);
+    const first = cluster.leader();
+    const client = cluster.open(first);
+    first.isCut = true;
+    // Only the followers see the connections close.
+    for (const { replica } of cluster.nodes.values()) {
+      replica.reportDisconnected(first.replica.raft.status().id);
+    }
+    expect(cluster.leader()).not.toBe(first);
+    expect(first.replica.isServing).toBe(true);
+    first.frames.length = 0;
+    first.replica.frame(client.stream, requestFrame(2, [lock(1)]));
+    const read = cluster.call(first, { kind: 'get', key: 'k' });
+    cluster.pass(1_500);
+    expect(first.frames).toEqual([]);
+    expect(read.response()).toMatchObject({ kind: 'rejected' });
+  });
+
   it('acknowledges nothing before a quorum has it on disk', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();

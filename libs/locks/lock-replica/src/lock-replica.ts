@@ -167,6 +167,11 @@ export class LockReplica {
     this.#raft.reportUnreachable(peer);
   }
 
+  /** Reports that all connections to a peer have closed. */
+  reportDisconnected(peer: NodeId): void {
+    this.#raft.reportDisconnected(peer);
+  }
+
   /** Reports whether a snapshot, requested by a Snapshot message, has reached the peer. */
   snapshotSent(peer: NodeId, ok: boolean): void {
     this.#raft.reportSnapshot(peer, ok);

@@ -1,7 +1,7 @@
 /**
  * Elections (paper, 5.2 and 5.4.1). With Pre-Vote (dissertation, 9.6), a node that can't win
  * doesn't increase the term of other nodes. With CheckQuorum (dissertation, 6.2), a leader
- * without followers steps down.
+ * without followers steps down. Both wait longer for a silent node that is still connected (ADR 0111).
  *
  * Next: following.ts.
  */
@@ -10,7 +10,7 @@ import { type Message, MessageKind } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { appendOwn } from './own-entries.ts';
 import type { Progress } from './progress.ts';
-import { quorumValue, voteOutcome } from './quorum.ts';
+import { isQuorum, quorumValue, voteOutcome } from './quorum.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
 import { EntryKind, type NodeId, RaftRole } from './types.ts';
 
@@ -74,14 +74,36 @@ export function recordLateness(node: NodeState): void {
   node.lateness = Math.max(latenessBefore, lateness);
 }
 
+/** Only the connections to the leader matter, and for a leader, those to its members. */
+export function recordDisconnection(node: NodeState, id: NodeId): void {
+  if (id !== node.leader && node.peer(id) === undefined) return;
+  node.disconnected.add(id);
+  // All followers notice a crash at once. If they are overdue, only the random part of their
+  // timeouts keeps them from splitting the vote.
+  const isOverdue = id === node.leader && node.electionElapsed >= node.electionTimeout;
+  if (isOverdue) node.electionElapsed = node.settings.electionTicks - 1;
+}
+
+/** True if this node is connected to its leader, or a leader to a quorum. */
+function isConnected({ configuration, disconnected, isLeader, leader }: NodeState): boolean {
+  if (!isLeader) return !disconnected.has(leader);
+  return isQuorum(configuration, (id) => !disconnected.has(id));
+}
+
+/** Extra ticks for a leader (or a quorum) that may only be short of CPU. */
+function getExtension(node: NodeState): number {
+  if (!isConnected(node)) return 0;
+  return Math.max(node.settings.graceTicks, extensionPerLateness * node.lateness);
+}
+
 /**
  * Ticks until this node starts an election, or until a leader steps down. If terms pass without a
  * leader, disk writes may take longer than elections. So the timeout doubles with each term. A
  * pre-vote needs no disk.
  */
 function getElectionTimeout(node: NodeState): number {
-  const { electionTimeout, lateness, leader, leaderlessTerms, role } = node;
-  if (leader !== 0) return electionTimeout + extensionPerLateness * lateness;
+  const { electionTimeout, leader, leaderlessTerms, role } = node;
+  if (leader !== 0) return electionTimeout + getExtension(node);
   if (role === RaftRole.PreCandidate) return electionTimeout;
   const failedElections = Math.max(leaderlessTerms - 1, 0);
   return electionTimeout * Math.min(2 ** failedElections, electionGrowthMax);
@@ -118,16 +140,21 @@ function getTicksSinceQuorum({ configuration, getLastContact, leaderTicks }: Nod
 
 /**
  * True if this node ignores the candidate, because it has heard from its leader (or a leader from
- * its quorum) within the shortest election timeout. The leader itself may be a candidate, for
- * example after a restart.
+ * its quorum) within the shortest election timeout, including the grace period. The leader itself
+ * may be a candidate, for example after a restart.
  */
 export function isInLease(node: NodeState, candidate: NodeId): boolean {
   const { leader, electionElapsed, settings } = node;
-  return leader !== 0 && leader !== candidate && electionElapsed < settings.electionTicks;
+  if (leader === 0 || leader === candidate) return false;
+  const graceTicks = isConnected(node) ? settings.graceTicks : 0;
+  return electionElapsed < settings.electionTicks + graceTicks;
 }
 
 /** The message's term is that of the coming election. It doesn't change this node's term. */
 export function handlePreVote(node: NodeState, message: Message): void {
+  // The leader has stepped down or restarted, so there is no reason to wait for it.
+  const hasLeaderResigned = message.from === node.leader && message.term > node.term;
+  if (hasLeaderResigned) becomeFollower(node, node.term, 0);
   if (isInLease(node, message.from)) return;
   const granted = message.term > node.term && isUpToDate(node, message);
   const response = node.draft(MessageKind.PreVoteResponse, message.from);

@@ -43,6 +43,8 @@ export class NodeState {
   electionTimeout: number;
   /** Recent delay of the leader (for a leader: of its quorum), in ticks. See recordLateness(). */
   lateness = 0;
+  /** Nodes whose connections have closed since their last message. */
+  readonly disconnected = new Set<NodeId>();
   /** Only for candidates and pre-candidates. */
   readonly votes = new Map<NodeId, boolean>();
   /** This election was started by a leadership transfer. */

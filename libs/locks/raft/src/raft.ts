@@ -13,7 +13,7 @@
  */
 import { assert, fail, ok, type Result } from '@windlass/base';
 import { batchWritten, nextBatch } from './disk.ts';
-import { campaign, tickElection, tickQuorum } from './election.ts';
+import { campaign, recordDisconnection, tickElection, tickQuorum } from './election.ts';
 import { proposeConfiguration } from './membership.ts';
 import type { Message } from './messages.ts';
 import { NodeState } from './node-state.ts';
@@ -213,6 +213,12 @@ export class Raft {
   /** Messages to a member may be lost. The leader checks again which entries it has. */
   reportUnreachable(id: NodeId): void {
     reportUnreachable(this.#node, id);
+  }
+
+  /** All connections to a member have closed. Until its next message, it gets no grace period. */
+  reportDisconnected(id: NodeId): void {
+    reportUnreachable(this.#node, id);
+    recordDisconnection(this.#node, id);
   }
 
   /** Call it when the transfer of a snapshot to a member has finished. */

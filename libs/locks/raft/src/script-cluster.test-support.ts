@@ -37,6 +37,7 @@ export class ScriptCluster {
       {
         id,
         electionTicks: 10,
+        graceTicks: 0,
         heartbeatTicks: 2,
         appendBytesMax: 4096,
         inflightMessagesMax: 16,

@@ -18,6 +18,7 @@ type Found = {
   readonly votedFor?: number;
   readonly commit?: number;
   readonly entries?: readonly Entry[];
+  readonly graceTicks?: number;
 };
 
 /** Starts node 1, by default in a cluster of nodes 1, 2 and 3. */
@@ -32,6 +33,7 @@ export function start(found: Found, seed = 1): Raft {
   const settings = {
     id: 1,
     electionTicks: 10,
+    graceTicks: found.graceTicks ?? 0,
     heartbeatTicks: 2,
     appendBytesMax: 4096,
     inflightMessagesMax: 16,
@@ -53,8 +55,8 @@ export function settle(node: Raft): readonly Message[] {
   return sent;
 }
 
-export function candidate(): Raft {
-  const node = start({});
+export function candidate(found: Found = {}): Raft {
+  const node = start(found);
   node.campaign();
   settle(node);
   node.step({ ...newMessage(MessageKind.PreVoteResponse, 2, 1, 1) });
@@ -64,8 +66,8 @@ export function candidate(): Raft {
 }
 
 /** The leader of term 1. Its first entry is only on its own disk. */
-export function elected(): Raft {
-  const node = candidate();
+export function elected(found: Found = {}): Raft {
+  const node = candidate(found);
   node.step({ ...newMessage(MessageKind.VoteResponse, 2, 1, 1) });
   assert(node.role === RaftRole.Leader, 'it has won the election');
   settle(node);

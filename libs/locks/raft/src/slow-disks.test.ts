@@ -15,6 +15,7 @@ function ticksToLeader(writeTicks: readonly number[], seed: number, ticksMax: nu
       {
         id,
         electionTicks,
+        graceTicks: 0,
         heartbeatTicks: 3,
         appendBytesMax: 4_096,
         inflightMessagesMax: 16,

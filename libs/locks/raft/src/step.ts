@@ -21,6 +21,7 @@ import { RaftRole } from './types.ts';
 /** Ignores messages for another node, for example for a former node at this address. */
 export function step(node: NodeState, message: Message): void {
   if (message.to !== node.id || message.from === node.id) return;
+  node.disconnected.delete(message.from);
   switch (message.kind) {
     case MessageKind.PreVote:
       handlePreVote(node, message);

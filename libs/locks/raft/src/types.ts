@@ -69,6 +69,11 @@ export type RaftSettings = {
   readonly id: NodeId;
   /** Ticks without a leader before an election. Each timeout is random in [this, 2 × this). */
   readonly electionTicks: number;
+  /**
+   * Added to the election timeout while a silent leader is still connected, because it may only be
+   * paused. A leader waits as much longer for a quorum that is connected. Safety doesn't depend on it.
+   */
+  readonly graceTicks: number;
   /** Ticks between heartbeats. Invariant: 2 × heartbeatTicks <= electionTicks. */
   readonly heartbeatTicks: number;
   /** Maximum bytes of entries in one message. A single entry may be larger. */

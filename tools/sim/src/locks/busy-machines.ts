@@ -8,8 +8,8 @@ import type { LockCluster } from './cluster.ts';
 import type { SimulatedNode } from './node.ts';
 
 const lastsMs = 10_000;
-/** Time for an election, in case the leader was stopped. */
-const electionMs = 2_000;
+/** Time for an election, in case the leader was stopped, and its connections stay open. */
+const electionMs = 3_000;
 /** A stall can precede the first slow response. None of 2,000 runs lost more than two leaders. */
 const leadersLostMax = 2;
 
@@ -22,6 +22,29 @@ const stallMaxMs = 60;
 const longStallMaxMs = 250;
 const longStallShare = 0.05;
 const diskSlowFactor = 100;
+
+/** A full garbage collection under a CPU limit. */
+const collectionMs = 700;
+
+/** Call this while there are no faults. */
+export async function mustKeepPausedLeader(
+  { scheduler, trace }: World,
+  cluster: LockCluster,
+): Promise<void> {
+  const leader = cluster.members.find(({ replica }) => replica?.isServing === true);
+  if (leader === undefined) return;
+  const term = leader.replica?.raft.term;
+  trace.add('the leader collects garbage');
+  leader.host.pause();
+  await scheduler.passUntil(scheduler.nowMs + collectionMs);
+  leader.host.resume();
+  await scheduler.passUntil(scheduler.nowMs + collectionMs);
+  mustHold(
+    leader.replica?.raft.term === term,
+    'a paused leader stays',
+    () => `node ${leader.id} was replaced after a pause of ${collectionMs} ms`,
+  );
+}
 
 /** @param leaderships returns the number of leaderships since the start of the run */
 export async function mustKeepLeader(

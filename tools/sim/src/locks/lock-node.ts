@@ -14,6 +14,7 @@ import {
   type NodeId,
 } from '@windlass/raft';
 import type { Bugs } from '../scenario.ts';
+import { closeConnections } from '../world/close-connections.ts';
 import { Disk } from '../world/disk.ts';
 import { Host } from '../world/host.ts';
 import type { World } from '../world/world.ts';
@@ -29,6 +30,7 @@ const tickMs = 10;
 /** All input within this time becomes one turn, as on the event loop of a real node. */
 const turnPauseMs = 1;
 const electionTicks = 15;
+const graceTicks = 85;
 const heartbeatTicks = 5;
 /** The lock manager allows two clocks to differ by 1 %. */
 export const driftMax = 0.004;
@@ -149,6 +151,7 @@ export class LockNode implements SimulatedNode {
     this.disk.crash();
     this.#replica = null;
     this.#deps.connections.nodeCrashed(this.ordinal);
+    this.#closeConnections();
   }
 
   /** Stops the node, and changes its binary. */
@@ -240,8 +243,22 @@ export class LockNode implements SimulatedNode {
     });
   }
 
+  reportDisconnected(peer: NodeId): void {
+    this.#act((replica) => replica.reportDisconnected(peer));
+  }
+
   keepImage(index: number, image: Image): void {
     this.#received.set(index, image);
+  }
+
+  #closeConnections(): void {
+    const { cluster, world } = this.#deps;
+    const { host, id, ordinal } = this;
+    const peers = cluster.present
+      .filter((node) => node !== this)
+      .map((node) => ({ endpoint: node.ordinal, notify: () => node.reportDisconnected(id) }));
+    const random = world.random.child(`crash-${id}-${this.#starts}`);
+    closeConnections(world, random, { host, endpoint: ordinal, peers });
   }
 
   #newDisk(): Disk<Image> {
@@ -408,6 +425,7 @@ function drawSettings(
     raft: {
       id,
       electionTicks,
+      graceTicks,
       heartbeatTicks,
       appendBytesMax: 10_000,
       inflightMessagesMax: 16,

@@ -10,7 +10,7 @@ import type { RegionLayout } from '../regions/region-layout.ts';
 import type { Scenario, ScenarioOptions, Stats } from '../scenario.ts';
 import { Nemesis } from '../world/nemesis.ts';
 import { mustHold, type World } from '../world/world.ts';
-import { mustKeepLeader } from './busy-machines.ts';
+import { mustKeepLeader, mustKeepPausedLeader } from './busy-machines.ts';
 import { LockCluster } from './cluster.ts';
 import { Connections } from './connections.ts';
 import { History } from './history.ts';
@@ -151,6 +151,7 @@ export class LockRun {
     trace.add('healed');
     await this.#mustProgress();
     this.#operations.check(this.#checker.version);
+    await mustKeepPausedLeader(this.#world, this.#cluster);
     await mustKeepLeader(this.#world, this.#cluster, () => this.#checker.leaderships);
     await this.#mustEmpty();
     const operations = this.#mustBeLinearizable();

@@ -42,6 +42,8 @@ export type SimulatedNode = {
 
   /** A message for the node with this ID. Ignored if the node has another ID now. */
   readonly receive: (id: NodeId, work: (replica: LockReplica) => void) => void;
+  /** All connections to the node with this ID have closed. */
+  readonly reportDisconnected: (peer: NodeId) => void;
   /** Keeps the image of a leader's snapshot until the node installs it. */
   readonly keepImage: (index: number, image: Image) => void;
 

@@ -10,6 +10,7 @@ import {
   Raft,
   type RaftSettings,
 } from '@windlass/raft';
+import { closeConnections } from '../world/close-connections.ts';
 import { Disk } from '../world/disk.ts';
 import { Host } from '../world/host.ts';
 import type { World } from '../world/world.ts';
@@ -34,6 +35,7 @@ export type RaftNodeDeps = {
   readonly configuration: Configuration | null;
   readonly settings: Omit<RaftSettings, 'id' | 'random'>;
   readonly findNode: (id: number) => RaftNode | undefined;
+  readonly listNodes: () => readonly RaftNode[];
   /** Called after each event in the node, before any output leaves it. */
   readonly watch: (node: RaftNode) => void;
 };
@@ -103,6 +105,21 @@ export class RaftNode {
     this.disk.crash();
     this.#raft = null;
     this.#deps.checker.crashed(this);
+    this.#closeConnections();
+  }
+
+  reportDisconnected(peer: number): void {
+    this.act((raft) => raft.reportDisconnected(peer));
+  }
+
+  #closeConnections(): void {
+    const { listNodes, world } = this.#deps;
+    const { host, id } = this;
+    const peers = listNodes()
+      .filter((node) => node !== this)
+      .map((node) => ({ endpoint: node.id, notify: () => node.reportDisconnected(id) }));
+    const random = world.random.child(`crash-${id}-${this.#starts}`);
+    closeConnections(world, random, { host, endpoint: id, peers });
   }
 
   /** Calls the engine, and handles its output. */

@@ -55,6 +55,8 @@ export class RaftRun {
     const configuration = { voters, outgoing: [], learners: [], members };
     const settings = {
       electionTicks: 15,
+      // The group across regions has a long timeout, and therefore no grace period.
+      graceTicks: layout === null ? 85 : 0,
       heartbeatTicks: 5,
       appendBytesMax: this.#random.pick([100, 2_000]),
       inflightMessagesMax: this.#random.pick([1, 4, 64]),
@@ -70,6 +72,7 @@ export class RaftRun {
         configuration: voters.includes(id) ? configuration : null,
         settings,
         findNode: (other) => this.#nodes[other - 1],
+        listNodes: () => this.#nodes,
         watch: (node) => this.#shortTerms.watch(node),
       });
     });

@@ -24,10 +24,12 @@ export type FaultKind = (typeof FaultKind)[keyof typeof FaultKind];
 
 /** Stopping a node that is already stopped, or repairing a healthy node, has no effect. */
 type VictimNode = {
+  readonly id: number;
   readonly host: { readonly pause: () => void; readonly resume: () => void };
   readonly disk: { slowFactor: number; isFull: boolean };
   readonly crash: () => void;
   readonly start: () => void;
+  readonly reportDisconnected: (peer: number) => void;
 };
 
 /** What the nemesis can damage. */
@@ -41,6 +43,8 @@ type Victims = {
 
 const faultMaxMs = 4_000;
 const pauseMaxMs = 3_000;
+/** Partitions that reset connections. The others only drop packets. */
+const resetShare = 0.3;
 
 export class Nemesis {
   readonly #world: World;
@@ -165,7 +169,17 @@ export class Nemesis {
         if (inward) network.cut(outside, inside);
       }
     }
+    if (this.#random.chance(resetShare)) this.#resetConnections(group);
     this.#later(lastsMs, () => network.healAll(group, rest));
+  }
+
+  /** Often only one side notices. Then a leader still waits while its successor already serves. */
+  #resetConnections(group: readonly number[]): void {
+    const { nodes } = this.#victims;
+    const inside = nodes.filter((_node, index) => group.includes(index + 1));
+    const outside = nodes.filter((node) => !inside.includes(node));
+    if (this.#random.chance(0.5)) disconnect(inside, outside);
+    if (this.#random.chance(0.5)) disconnect(outside, inside);
   }
 
   #later(delayMs: number, heal: () => void): void {
@@ -173,6 +187,10 @@ export class Nemesis {
       if (!this.#isOver) heal();
     });
   }
+}
+
+function disconnect(side: readonly VictimNode[], peers: readonly VictimNode[]): void {
+  for (const node of side) for (const { id } of peers) node.reportDisconnected(id);
 }
 
 function listEndpoints(nodes: readonly VictimNode[]): readonly Endpoint[] {

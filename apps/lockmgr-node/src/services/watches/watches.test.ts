@@ -310,9 +310,10 @@ describe('without a leader', () => {
     for (const stream of [watching, observing]) stream.on('error', (error) => errors.push(error));
     vi.advanceTimersByTime(9_000);
     expect(errors).toEqual([]);
-    // No heartbeat arrives for longer than an election timeout.
+    // No heartbeat arrives for longer than an election timeout and the grace period.
     const startMs = performance.now();
-    for (let passedMs = 0; passedMs < 500; passedMs += 10) member.replica.turn(startMs + passedMs);
+    for (let passedMs = 0; passedMs < 1_500; passedMs += 10)
+      member.replica.turn(startMs + passedMs);
     vi.advanceTimersByTime(3_000);
     expect(errors).toEqual([]);
     vi.advanceTimersByTime(3_000);

@@ -143,7 +143,7 @@ export class AddressPlan {
   failed(error: LockError, nowMs: number, isTimeout = false): number {
     const suspectUntilMs = nowMs + (isTimeout ? timeoutSuspicionMs : brokenSuspicionMs);
     const isUnreached = !this.#isServed && !this.#current.isForwarded;
-    // During the timeout, the other nodes would have noticed a dead leader.
+    // If the leader is frozen, the forwarding node ends the stream after the election.
     const forwardFromMs = isTimeout ? nowMs : suspectUntilMs;
     this.#recordFailure(error, suspectUntilMs, isUnreached ? forwardFromMs : undefined);
     this.#failures += 1;

@@ -27,8 +27,8 @@ export const timerGrainMs = 5;
 
 /**
  * If a node doesn't respond for this long, the client tries another one. The timeout doubles each
- * time, because the whole cluster may be slow. An election takes 150 to 600 ms. If a leader's disk
- * is too slow, it transfers the leadership after 500 ms.
+ * time, because the whole cluster may be slow. A crashed leader is replaced after 150 to 600 ms. If
+ * a leader's disk is too slow, it transfers the leadership after 500 ms.
  */
 export const responseTimeoutMs = 800;
 
@@ -38,7 +38,10 @@ export const responseTimeoutMs = 800;
  */
 export const responseTimeoutMaxMs = 12_800;
 
-/** How long to ignore redirects to a node that timed out, because it may be frozen. */
+/**
+ * How long to ignore redirects to a node that timed out, because it may be frozen. Together with the
+ * response timeout, this outlasts the 1 to 1.15 s for which the other nodes wait for a frozen leader.
+ */
 export const timeoutSuspicionMs = 500;
 
 /** Like timeoutSuspicionMs, after a broken connection. Most other nodes have noticed it by then. */

@@ -24,7 +24,7 @@ const stopDeadlineMs = 25_000;
 const probeDeadlineMs = 1_000;
 
 /**
- * Settings for tests whose calls aren't retried. By default, a leader that pauses for 150 ms can be
+ * Settings for tests whose calls aren't retried. By default, a leader that pauses for 1 s can be
  * replaced, which fails its calls and resets what it only keeps in memory.
  */
 export const stableLeaderEnv = { RAFT_ELECTION_TIMEOUT_MS: '1500' } as const;
