@@ -32,7 +32,9 @@ function listTimeouts(clock: SessionClock, fromMs: number, toMs: number): readon
 
 describe('a silent session', () => {
   it('is logged at each quarter of its TTL and expires at its end', () => {
-    expect(listTimeouts(clockWith(null), 0, 1_100)).toEqual([
+    const clock = new SessionClock();
+    clock.opened(1, 1_000, 0);
+    expect(listTimeouts(clock, 0, 1_100)).toEqual([
       'silent@260',
       'silent@520',
       'silent@780',
@@ -72,5 +74,38 @@ describe('a silent session', () => {
     clock.closed(1);
     expect(clock.ttlMs(1)).toBeNull();
     expect(listTimeouts(clock, 0, 2_000)).toEqual([]);
+  });
+});
+
+describe('a new leader', () => {
+  it('logs a session early, and less and less often, until it expires', () => {
+    expect(listTimeouts(clockWith(null), 0, 1_100)).toEqual([
+      'silent@100',
+      'silent@200',
+      'silent@300',
+      'silent@400',
+      'silent@500',
+      'silent@630',
+      'silent@790',
+      'silent@990',
+      'expire@1000',
+    ]);
+  });
+
+  it('logs nothing early once it has heard from the session', () => {
+    const clock = clockWith(null);
+    expect(clock.renew(1)).toBe(Renewal.Confirm);
+    expect(listTimeouts(clock, 0, 240)).toEqual([]);
+  });
+
+  it('logs many sessions in turns, starting with the one that was idle longest', () => {
+    const ids = Array.from({ length: 1_500 }, (_, index) => index + 1);
+    const sessions = ids.map((id) => ({ ...view(id, null), lastIndex: 2_000 - id }));
+    const clock = new SessionClock();
+    clock.begin(sessions, 0);
+    const listLogged = (nowMs: number) => clock.due(nowMs).map(({ sessionId }) => sessionId);
+    const turns = [...ids, ...ids].toReversed();
+    expect(listLogged(100)).toEqual(turns.slice(0, 1_000));
+    expect(listLogged(200)).toEqual(turns.slice(1_000, 2_000));
   });
 });

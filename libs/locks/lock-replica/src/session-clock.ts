@@ -2,8 +2,14 @@
  * Tracks the TTLs of sessions in the leader's memory, and decides what must be logged about them.
  *
  * A session without a renewal for a quarter of its TTL is silent. Its remaining TTL is then
- * checkpointed in the log, as with etcd's leases, so it expires even if failovers are frequent.
- * Times come from AwakeClock, so a pause of the process can only extend a session.
+ * checkpointed in the log, as with etcd's leases, so a failover doesn't reset it. A leader may not
+ * last that long, so it writes early checkpoints for the sessions that it has not yet heard from.
+ *
+ * No checkpoint makes a session expire early, however soon it is written:
+ * - It only subtracts time that this leader has measured since the session's last message, or since
+ *   it began to serve. Every renewal that an earlier leader acknowledged was sent before that.
+ * - From then on, a renewal is only acknowledged after the log has deleted the checkpoint.
+ * - Times come from AwakeClock, so a pause of the process can only extend a session.
  */
 import { assert } from '@windlass/base';
 import type { SessionView } from '@windlass/lock-machine';
@@ -11,6 +17,17 @@ import { Deadlines } from './deadlines.ts';
 
 /** The remaining TTL of a silent session is logged after each quarter of its TTL. */
 const checkpointsPerTtl = 4;
+
+/**
+ * The time between two rounds of early checkpoints is a share of the time that this leader has
+ * served. So a failover loses little of that time, and a stable leader soon writes few of them.
+ * The minimum gives most clients with a stream the time to reconnect first.
+ */
+const earlyIntervalShare = 0.25;
+const earlyIntervalMinMs = 100;
+
+/** Per round. A new leader is busy with reconnects, and may have 100,000 sessions. */
+const earlyCheckpointsMax = 1_000;
 
 type ClockedSession = {
   readonly sessionId: number;
@@ -46,12 +63,20 @@ export class SessionClock {
   readonly #deadlines = new Deadlines<ClockedSession>();
   /** Sessions that were renewed since the last due(). */
   #renewed: ClockedSession[] = [];
+  /** Sessions of earlier leaders without a message to this one. They take turns, in this order. */
+  readonly #unheard = new Set<ClockedSession>();
+  #beganMs = 0;
+  #nextEarlyRoundMs = 0;
 
   /** Starts with the data from the log, when this node becomes the leader. */
   begin(sessions: Iterable<SessionView>, nowMs: number): void {
-    for (const session of sessions) {
-      const { sessionId, ttlMs, remainingMs } = session;
-      this.#add(sessionId, ttlMs, remainingMs ?? ttlMs, remainingMs !== null, nowMs);
+    this.#beganMs = nowMs;
+    this.#nextEarlyRoundMs = nowMs + earlyIntervalMinMs;
+    // A live session logs its renewal after a checkpoint, so the dead ones move to the front.
+    const longestIdleFirst = [...sessions].sort((left, right) => left.lastIndex - right.lastIndex);
+    for (const { remainingMs, sessionId, ttlMs } of longestIdleFirst) {
+      const isSilent = remainingMs !== null;
+      this.#unheard.add(this.#add(sessionId, ttlMs, remainingMs ?? ttlMs, isSilent, nowMs));
     }
   }
 
@@ -64,6 +89,7 @@ export class SessionClock {
     if (session === undefined) return;
     session.closed = true;
     this.#sessions.delete(sessionId);
+    this.#unheard.delete(session);
   }
 
   /**
@@ -75,6 +101,7 @@ export class SessionClock {
     if (session === undefined || session.expiring) return Renewal.Rejected;
     session.remainingMs = session.ttlMs;
     this.#renewed.push(session);
+    this.#unheard.delete(session);
     return session.silent ? Renewal.Log : Renewal.Confirm;
   }
 
@@ -109,29 +136,43 @@ export class SessionClock {
   due(nowMs: number): readonly SessionTimeout[] {
     for (const session of this.#renewed) session.renewedMs = nowMs;
     this.#renewed = [];
-    const timeouts: SessionTimeout[] = [];
+    const timeouts = nowMs >= this.#nextEarlyRoundMs ? this.#checkpointEarly(nowMs) : [];
     for (const session of this.#deadlines.due(nowMs)) {
       if (session.closed || session.expiring) continue;
-      const silentMs = nowMs - session.renewedMs;
-      const remainingMs = session.remainingMs - silentMs;
-      if (remainingMs <= 0) {
+      if (getRemainingMs(session, nowMs) <= 0) {
         session.expiring = true;
         timeouts.push({ kind: 'expire', sessionId: session.sessionId });
         continue;
       }
+      const silentMs = nowMs - session.renewedMs;
       if (silentMs >= session.ttlMs / checkpointsPerTtl) {
-        session.silent = true;
-        session.remainingMs = remainingMs;
-        session.renewedMs = nowMs;
-        timeouts.push({
-          kind: 'silent',
-          sessionId: session.sessionId,
-          remainingMs: Math.ceil(remainingMs),
-        });
+        timeouts.push(this.#checkpoint(session, nowMs));
       }
       this.#watch(session);
     }
     return timeouts;
+  }
+
+  #checkpointEarly(nowMs: number): SessionTimeout[] {
+    const servedMs = nowMs - this.#beganMs;
+    this.#nextEarlyRoundMs = nowMs + Math.max(servedMs * earlyIntervalShare, earlyIntervalMinMs);
+    const round: ClockedSession[] = [];
+    for (const session of this.#unheard) {
+      if (round.length === earlyCheckpointsMax) break;
+      this.#unheard.delete(session);
+      if (getRemainingMs(session, nowMs) > 0) round.push(session);
+    }
+    for (const session of round) this.#unheard.add(session);
+    return round.map((session) => this.#checkpoint(session, nowMs));
+  }
+
+  /** Doesn't change when the session expires under this leader. */
+  #checkpoint(session: ClockedSession, nowMs: number): SessionTimeout {
+    const remainingMs = getRemainingMs(session, nowMs);
+    session.silent = true;
+    session.remainingMs = remainingMs;
+    session.renewedMs = nowMs;
+    return { kind: 'silent', sessionId: session.sessionId, remainingMs: Math.ceil(remainingMs) };
   }
 
   #add(
@@ -140,7 +181,7 @@ export class SessionClock {
     remainingMs: number,
     silent: boolean,
     nowMs: number,
-  ): void {
+  ): ClockedSession {
     assert(!this.#sessions.has(sessionId), 'a session is opened once');
     const session: ClockedSession = {
       sessionId,
@@ -153,6 +194,7 @@ export class SessionClock {
     };
     this.#sessions.set(sessionId, session);
     this.#watch(session);
+    return session;
   }
 
   /** Schedules the next check: after a quarter of the TTL, or at its end if that is sooner. */
@@ -160,4 +202,8 @@ export class SessionClock {
     const aheadMs = Math.min(session.remainingMs, session.ttlMs / checkpointsPerTtl);
     this.#deadlines.add(session.renewedMs + aheadMs, session);
   }
+}
+
+function getRemainingMs({ remainingMs, renewedMs }: ClockedSession, nowMs: number): number {
+  return remainingMs - (nowMs - renewedMs);
 }

@@ -13,6 +13,7 @@ import { mustHold, type World } from '../world/world.ts';
 import { mustKeepLeader, mustKeepPausedLeader } from './busy-machines.ts';
 import { LockCluster } from './cluster.ts';
 import { Connections } from './connections.ts';
+import { mustExpireDuringFailovers } from './frequent-failovers.ts';
 import { History } from './history.ts';
 import { toAddress } from './joining.ts';
 import { LockChecker } from './lock-checker.ts';
@@ -153,6 +154,12 @@ export class LockRun {
     this.#operations.check(this.#checker.version);
     await mustKeepPausedLeader(this.#world, this.#cluster);
     await mustKeepLeader(this.#world, this.#cluster, () => this.#checker.leaderships);
+    await mustExpireDuringFailovers({
+      world: this.#world,
+      cluster: this.#cluster,
+      connections: this.#connections,
+      endpoint: operatorEndpoint,
+    });
     await this.#mustEmpty();
     const operations = this.#mustBeLinearizable();
     const { expiries, grants, leaderships } = this.#checker;
