@@ -19,6 +19,7 @@ ADDRESS = (os.environ.get("LOCKS_ADDRESS") or "127.0.0.1:9090").split(",")[0]
 # A tenant may only use keys that start with its name.
 KEY = (os.environ.get("LOCKS_TENANT") or "example") + "/from-python"
 PREFERRED_TTL_MS = 10_000
+CALL_TIMEOUT_SECONDS = 2
 
 # Quickly reconnects to a new leader. By default, gRPC waits for up to 2 minutes, and doesn't detect a connection
 # that is silently lost.
@@ -60,7 +61,7 @@ def retry(call, request, goes_on):
     while True:
         sent_at = time.monotonic()
         try:
-            return call(request, timeout=2, metadata=read_metadata()), sent_at
+            return call(request, timeout=CALL_TIMEOUT_SECONDS, metadata=read_metadata()), sent_at
         except grpc.RpcError as error:
             time.sleep(0.1)
             if error.code() not in RETRYABLE_CODES or not goes_on():
@@ -92,7 +93,10 @@ def lock(locks, key, wait_seconds=60):
     try:
         threading.Thread(target=renew, daemon=True).start()
         acquire = lock_pb2.Acquire(key=key, wait_ms=int(wait_seconds * 1000))
-        acquired, _ = retry(locks.Acquire, lock_pb2.AcquireRequest(sequence=1, acquire=acquire, **session), held)
+        request = lock_pb2.AcquireRequest(sequence=1, acquire=acquire, **session)
+        # Each failover restarts the wait on the server. Without one, the server ends the wait first.
+        may_wait = within(wait_seconds + CALL_TIMEOUT_SECONDS)
+        acquired, _ = retry(locks.Acquire, request, lambda: held() and may_wait())
         if held():
             yield acquired.grant.token, held
         if not held():
