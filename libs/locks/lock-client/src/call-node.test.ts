@@ -6,6 +6,8 @@ import { GetResponseSchema, WatchResponseSchema } from '@windlass/proto/lock/v1'
 import { describe, expect, it, vi } from 'vitest';
 import { encodeMessage, type NodeCalls } from './call-node.ts';
 import { watchLocks } from './changes.ts';
+import { assembleClient, type LockClient } from './client.ts';
+import { PreferredNode } from './preferred-node.ts';
 import { readLock } from './reads.ts';
 import { noLeader } from './testing/no-leader.ts';
 import { ScriptedWorld, watched } from './testing/scripted.ts';
@@ -34,7 +36,7 @@ function nodes(world: ScriptedWorld, preferred: string, serving: string, reason:
     runtime: world.runtime,
     callDeadlineMs: 10_000,
     closing: new AbortController().signal,
-    preferred: () => preferred,
+    preferred: new PreferredNode(addresses, () => preferred),
     transport: {
       open: () => {
         throw new Error('no sessions in this test');
@@ -42,7 +44,7 @@ function nodes(world: ScriptedWorld, preferred: string, serving: string, reason:
       call: async (address) => {
         await Promise.resolve();
         call(address);
-        return encodeMessage(GetResponseSchema, { index: 7n });
+        return encodeMessage(GetResponseSchema, {});
       },
       stream: (address) => ({
         messages: events(address),
@@ -66,6 +68,37 @@ describe('a node that does not respond', () => {
     void watched(readLock(calls, 'k'));
     await world.pass(1_000);
     expect(called.slice(0, 4)).toEqual(order);
+  });
+});
+
+describe('a client whose first address is down', () => {
+  type Call = (client: LockClient) => Promise<unknown>;
+  const operations: Readonly<Record<string, Call>> = {
+    get: (client) => client.get('k'),
+    validate: (client) => client.validate('k', 1),
+    list: (client) => client.list().next(),
+    forceRelease: (client) => client.forceRelease('k', { token: 1, reason: 'test' }),
+    watch: (client) => client.watch().next(),
+  };
+
+  async function callTwice(call: Call): Promise<readonly string[]> {
+    const world = new ScriptedWorld();
+    const { called, calls } = nodes(world, '', 'b:1', connectionRefused);
+    const client = assembleClient({ addresses }, calls.transport, world.runtime);
+    void watched(call(client));
+    await world.pass(1_000);
+    void watched(call(client));
+    await world.pass(1_000);
+    return called;
+  }
+
+  it.each(Object.entries(operations))('remembers the node that served %s', async (_, call) => {
+    expect(await callTwice(call)).toEqual(['a:1', 'b:1', 'b:1']);
+  });
+
+  it('moves on after a call that it must not retry', async () => {
+    const called = await callTwice((client) => client.forceRelease('k', { reason: 'test' }));
+    expect(called).toEqual(['a:1', 'b:1']);
   });
 });
 

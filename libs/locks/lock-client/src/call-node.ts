@@ -13,6 +13,7 @@ import { status } from '@grpc/grpc-js';
 import { backoffDelayMs, pause } from '@windlass/base';
 import type { LockScope } from '@windlass/lock-wire';
 import { LockError } from './lock-error.ts';
+import type { PreferredNode } from './preferred-node.ts';
 import type { Runtime } from './runtime.ts';
 import { attemptTimeoutMs, failureBackoff } from './session/limits.ts';
 import { type CallFailure, type Transport, toCallFailure } from './transport.ts';
@@ -25,8 +26,7 @@ export type NodeCalls = {
   readonly callDeadlineMs: number;
   /** Aborts when the client is closed. */
   readonly closing: AbortSignal;
-  /** The node to try first, or ''. */
-  readonly preferred: () => string;
+  readonly preferred: PreferredNode;
 };
 
 /**
@@ -39,14 +39,14 @@ export async function callNode<Method extends DescMethodUnary>(
   request: MessageInitShape<Method['input']>,
   isIdempotent = true,
 ): Promise<MessageShape<Method['output']>> {
-  const { callDeadlineMs, closing, runtime, transport } = calls;
+  const { callDeadlineMs, closing, preferred, runtime, transport } = calls;
   const bytes = encodeMessage(method.input, request);
   const endMs = runtime.nowMs() + callDeadlineMs;
   // Prefer a node's error to a timeout: the last attempt may have had only a millisecond.
   let nodeFailure: CallFailure | null = null;
+  let address = preferred.get();
   for (let attempt = 1; ; attempt += 1) {
     if (closing.aborted) throw new LockError('Closed', 'the client is closed');
-    const address = pickAddress(calls, attempt);
     const remainingMs = endMs - runtime.nowMs();
     const timeoutMs = isIdempotent ? Math.min(remainingMs, attemptTimeoutMs) : remainingMs;
     try {
@@ -57,6 +57,7 @@ export async function callNode<Method extends DescMethodUnary>(
         timeoutMs,
         closing,
       );
+      preferred.responded(address);
       return fromBinary<Method['output']>(method.output, response);
     } catch (error) {
       const failure = toCallFailure(error);
@@ -66,7 +67,9 @@ export async function callNode<Method extends DescMethodUnary>(
       const isUnsent = mayBeTrustedElsewhere(calls, failure, attempt);
       const mayRetry = isIdempotent || isUnsent || failure.code === 'NotLeader';
       const isPermanent = !isTransient(failure) && !isUnsent;
-      if (isPermanent || !mayRetry) throw failureToLockError(failure);
+      if (isPermanent) throw failureToLockError(failure);
+      address = preferred.failed(address);
+      if (!mayRetry) throw failureToLockError(failure);
       if (failure.code === 'Unavailable') nodeFailure = failure;
       if (isLate) throw failureToLockError(nodeFailure ?? failure);
       await pause(delayMs, closing, runtime.after);
@@ -110,12 +113,4 @@ export function encodeMessage<Schema extends DescMessage>(
   request: MessageInitShape<Schema>,
 ): Uint8Array {
   return toBinary(schema, create(schema, request));
-}
-
-/** The preferred node first, then all others in turn. */
-export function pickAddress({ addresses, preferred }: NodeCalls, attempt: number): string {
-  const first = preferred();
-  // -1: the leader isn't in `addresses`, and is tried before them.
-  const index = first === '' ? 0 : addresses.indexOf(first);
-  return addresses[(index + attempt - 1) % addresses.length] ?? first;
 }

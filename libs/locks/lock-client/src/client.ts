@@ -26,6 +26,7 @@ import {
   type PermitOptions,
   type WaitOptions,
 } from './options.ts';
+import { PreferredNode } from './preferred-node.ts';
 import {
   closeSession,
   type ForceReleaseOptions,
@@ -158,7 +159,7 @@ export function assembleClient(
     runtime,
     callDeadlineMs,
     closing: closing.signal,
-    preferred: () => session.address,
+    preferred: new PreferredNode(addresses, () => session.address),
   };
 
   async function acquire(key: string, spec: LockSpec, wait: WaitOptions): Promise<HeldLock> {

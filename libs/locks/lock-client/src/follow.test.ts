@@ -3,6 +3,7 @@ import { LockScope } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import type { NodeCalls } from './call-node.ts';
 import { follow } from './follow.ts';
+import { PreferredNode } from './preferred-node.ts';
 import { noLeader } from './testing/no-leader.ts';
 import { ScriptedWorld } from './testing/scripted.ts';
 
@@ -23,13 +24,14 @@ async function listAttempts(
     await new Promise<void>((resolve) => void runtime.after(servedMs, resolve));
     throw noLeader();
   }
+  const nodes = ['a:1', 'b:1', 'c:1'];
   const calls: NodeCalls = {
     scope: LockScope.Regional,
-    addresses: ['a:1', 'b:1', 'c:1'],
+    addresses: nodes,
     runtime,
     callDeadlineMs: 10_000,
     closing: new AbortController().signal,
-    preferred: () => '',
+    preferred: new PreferredNode(nodes, () => ''),
     transport: {
       open: () => {
         throw new Error('no sessions in this test');

@@ -9,7 +9,6 @@ import {
   isTransient,
   mayBeTrustedElsewhere,
   type NodeCalls,
-  pickAddress,
 } from './call-node.ts';
 import { LockError } from './lock-error.ts';
 import {
@@ -74,9 +73,10 @@ async function* readWithRetries(
   failures: StreamFailures,
   over: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const { runtime, transport } = calls;
-  for (let attempt = 1; !over.aborted; attempt += 1) {
-    const stream = transport.stream(pickAddress(calls, attempt), path, request());
+  const { preferred, runtime, transport } = calls;
+  let address = preferred.get();
+  while (!over.aborted) {
+    const stream = transport.stream(address, path, request());
     over.addEventListener('abort', stream.cancel, { once: true });
     const idleTimer = createIdleTimer(runtime, stream.giveUpConnection);
     try {
@@ -96,6 +96,7 @@ async function* readWithRetries(
     }
     if (over.aborted) return;
     if (failures.isPermanent()) throw failures.toError();
+    address = preferred.failed(address);
     await pause(
       backoffDelayMs(failures.count, failureBackoff, runtime.random),
       over,
