@@ -96,6 +96,24 @@ it('a watch that starts during an outage reports that it may have missed events'
   expect(await during(progress(7n))).toMatchObject([{ kind: 'gap' }, { kind: 'current' }]);
 });
 
+it('a watch whose first attempt fails reports a gap, however soon a node responds', async () => {
+  const { during } = watch();
+  await during(refused, 600);
+  expect(await during(progress(7n))).toEqual([{ kind: 'gap', index: 7 }]);
+  expect([await during(refused, 600), await during(progress(8n))]).toEqual([[], []]);
+});
+
+it('a watch from an index misses nothing if its first attempt fails', async () => {
+  const { during } = start((client, signal) => client.watch({ afterIndex: 5, signal }));
+  expect([await during(refused, 600), await during(progress(7n))]).toEqual([[], []]);
+});
+
+it('an observer whose first attempt fails starts with the current leader', async () => {
+  const { during } = observe();
+  await during(refused, 600);
+  expect(await during(leader(5n))).toMatchObject([{ kind: 'current', term: 5 }]);
+});
+
 it('reports nothing during a failover', async () => {
   const { during } = observe();
   await during(leader(5n));

@@ -11,7 +11,7 @@ const { observe, watch } = LockService.method;
 export type WatchOptions = {
   /** Only keys with this prefix. */
   readonly prefix?: string;
-  /** Only events after this log index. Default: after the call. */
+  /** Only events after this log index. Default: from when the watch reaches a node. */
   readonly afterIndex?: number;
   /** Ends the iteration. */
   readonly signal?: AbortSignal;
@@ -24,7 +24,10 @@ export type WatchItem =
       readonly index: number;
       readonly events: readonly LockEvent[];
     }
-  /** The nodes no longer have the events up to this index. Read the locks again with list(). */
+  /**
+   * Events up to this index may be missing: the nodes no longer have them, or the watch couldn't
+   * start at once. Read the locks again with list().
+   */
   | { readonly kind: 'gap'; readonly index: number }
   /** No node has responded for 3 s, so locks may have changed. The index is 0 if none ever has. */
   | { readonly kind: 'stale'; readonly index: number; readonly error: LockError }
@@ -61,7 +64,11 @@ export async function* watchLocks(
   const { scope } = calls;
   let index = afterIndex;
   let isStale = false;
-  const request = () => encodeMessage(watch.input, { prefix, afterIndex: BigInt(index), scope });
+  let attempts = 0;
+  const request = () => {
+    attempts += 1;
+    return encodeMessage(watch.input, { prefix, afterIndex: BigInt(index), scope });
+  };
   for await (const item of follow(calls, { path: getMethodPath(watch), request, signal })) {
     if (item.kind === 'stale') {
       if (!isStale) yield { ...item, index };
@@ -71,7 +78,7 @@ export async function* watchLocks(
     const response = fromBinary(watch.output, item.bytes);
     const { events, gap } = response;
     // Without an index, the watch starts when a node responds, and misses the events before that.
-    const hasStartedLate = isStale && index === 0;
+    const hasStartedLate = index === 0 && (isStale || attempts > 1);
     index = Number(response.index);
     if (gap || hasStartedLate) yield { kind: 'gap', index };
     if (events.length > 0) yield { kind: 'events', index, events: events.map(toLockEvent) };

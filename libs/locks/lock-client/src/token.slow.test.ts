@@ -42,11 +42,12 @@ it.each(['early', 'late'])(
     const lasting = await issuer.issue('shop');
     await using other = connect({ token: lasting });
     const blocker = await other.acquire(queue);
+    const { index: afterIndex } = await other.get(election);
     const expiring = await issuer.issue('shop', { exp: Math.ceil(Date.now() / 1000) + 4 });
     writeFileSync(tokenFile, `${expiring}\n`);
     await using client = connect({ tokenFile });
     await using unrenewed = connect({ token: expiring });
-    const watched = skipOutages(client.watch({ prefix: election })).next();
+    const watched = skipOutages(client.watch({ prefix: election, afterIndex })).next();
     const leaders = skipOutages(client.observe(election));
     expect((await leaders.next()).value).toMatchObject({ term: 0 });
     const observed = leaders.next();
