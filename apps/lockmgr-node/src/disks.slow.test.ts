@@ -44,8 +44,8 @@ describe('a damaged disk', () => {
       expect(members.map(({ id }) => id)).not.toContain(before.memberId);
     }, patiently);
     for (const { key, token } of held) {
-      const validity = await withRetries(() => client.validate(key, token));
-      expect(validity).toMatchObject({ valid: true });
+      const isValid = await withRetries(() => client.validate(key, token));
+      expect(isValid).toBe(true);
     }
   });
 });
@@ -68,8 +68,8 @@ describe.skipIf(isMissing('util-linux'))('a full disk', () => {
     await leader.start();
     await Promise.all(
       held.map(async ({ key, token }) => {
-        const validity = await withRetries(() => client.validate(key, token));
-        expect(validity).toMatchObject({ valid: true });
+        const isValid = await withRetries(() => client.validate(key, token));
+        expect(isValid).toBe(true);
       }),
     );
     expect(new Set(held.map(({ token }) => token)).size).toBe(held.length);

@@ -186,8 +186,8 @@ async function expectHeld(client: LockClient, held: readonly Lock[]): Promise<vo
   const check = async () => {
     for (let lock = waiting.pop(); lock !== undefined; lock = waiting.pop()) {
       const { key, token } = lock;
-      const { valid } = await withRetries(() => client.validate(key, token));
-      if (!valid) lost.push(key);
+      const isValid = await withRetries(() => client.validate(key, token));
+      if (!isValid) lost.push(key);
     }
   };
   await Promise.all(Array.from({ length: usersCount }, check));

@@ -108,8 +108,8 @@ describe.skipIf(lacksProc())('a node that gets malformed and extreme messages', 
     expect(leader.process().pid).toBe(pid);
     // Wait for any election to finish.
     for (const node of cluster().nodes) await eventually(node.isReady, patiently);
-    const validity = await withRetries(() => holder.validate('kept', held.token));
-    expect(validity).toMatchObject({ valid: true });
+    const isValid = await withRetries(() => holder.validate('kept', held.token));
+    expect(isValid).toBe(true);
     expect(await held.release()).toEqual({ lost: false });
   });
 });

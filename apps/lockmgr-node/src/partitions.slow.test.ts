@@ -46,8 +46,8 @@ describe('a partitioned leader', () => {
     cleanUp(other.close);
     const during = await other.acquire('during');
     expect(during.token).toBeGreaterThan(before.token);
-    const validity = await withRetries(() => client.validate('before', before.token));
-    expect(validity).toMatchObject({ valid: true });
+    const isValid = await withRetries(() => client.validate('before', before.token));
+    expect(isValid).toBe(true);
     // It must time out or return the current holder. Its stale state shows the lock as free.
     const tokens = await tokensAt(leader, 'during');
     expect([null, [BigInt(during.token)]]).toContainEqual(tokens);
@@ -105,8 +105,8 @@ it("a node that can't connect to a peer uses the peer's latest connection", asyn
   await other.kill();
   await using client = createLockClient({ addresses: [leader.address, follower.address] });
   await using lock = await client.acquire('by the other way');
-  const validity = await withRetries(() => client.validate('by the other way', lock.token));
-  expect(validity).toMatchObject({ valid: true });
+  const isValid = await withRetries(() => client.validate('by the other way', lock.token));
+  expect(isValid).toBe(true);
 });
 
 describe('the history of clients', () => {

@@ -2,7 +2,11 @@
 
 import { status } from '@grpc/grpc-js';
 import { LockScope } from '@windlass/lock-wire';
-import { GetResponseSchema, WatchResponseSchema } from '@windlass/proto/lock/v1';
+import {
+  GetResponseSchema,
+  ValidateResponseSchema,
+  WatchResponseSchema,
+} from '@windlass/proto/lock/v1';
 import { describe, expect, it, vi } from 'vitest';
 import { encodeMessage, type NodeCalls } from './call-node.ts';
 import { watchLocks } from './changes.ts';
@@ -100,6 +104,14 @@ describe('a client whose first address is down', () => {
     const called = await callTwice((client) => client.forceRelease('k', { reason: 'test' }));
     expect(called).toEqual(['a:1', 'b:1']);
   });
+});
+
+it.each([true, false])('validate() returns a plain %s, which is safe in an if', async (valid) => {
+  const world = new ScriptedWorld();
+  const { transport } = nodes(world, '', 'a:1', connectionRefused).calls;
+  vi.spyOn(transport, 'call').mockResolvedValue(encodeMessage(ValidateResponseSchema, { valid }));
+  const client = assembleClient({ addresses }, transport, world.runtime);
+  expect(await client.validate('k', 1)).toBe(valid);
 });
 
 it("reports a node's reason, even if the last attempt hits the deadline", async () => {

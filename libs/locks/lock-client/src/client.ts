@@ -36,7 +36,6 @@ import {
   type LockReading,
   listLocks,
   readLock,
-  type Validity,
   validateToken,
 } from './reads.ts';
 import { type Runtime, systemRuntime } from './runtime.ts';
@@ -107,8 +106,8 @@ export type LockClient = {
   readonly list: (options?: ListOptions) => AsyncGenerator<LockPage, void, undefined>;
   /** The changes of locks. It handles outages and throws like observe(). */
   readonly watch: (options?: WatchOptions) => AsyncGenerator<WatchItem, void, undefined>;
-  /** Whether a token still holds its lock. */
-  readonly validate: (key: string, token: number) => Promise<Validity>;
+  /** Resolves to true if the token still holds its lock, and to false otherwise. */
+  readonly validate: (key: string, token: number) => Promise<boolean>;
   /** Revokes a lock from its holders. For operators. Returns how many holds were released. */
   readonly forceRelease: (key: string, options: ForceReleaseOptions) => Promise<number>;
   /**

@@ -17,14 +17,14 @@ export type FencedGrant = {
   readonly lastExclusiveToken: number;
 };
 
-export type FencingVerdict =
-  | { readonly ok: true }
-  /** Another client got the lock later. */
-  | { readonly ok: false; readonly highestExclusiveToken: number };
-
 export type FencingGuard = {
-  /** Call it in the same step as the change that it protects. @throws LockError Invalid */
-  readonly check: (grant: FencedGrant) => FencingVerdict;
+  /**
+   * Returns false if another client got the lock later. Call it in the same step as the change that
+   * it protects.
+   *
+   * @throws LockError Invalid
+   */
+  readonly check: (grant: FencedGrant) => boolean;
   /**
    * Store this with the resource, so that it survives a restart. Lower tokens are rejected. After a
    * reader, it is one higher than the last exclusive token.
@@ -49,10 +49,10 @@ export function createFencingGuard(highestExclusiveToken = 0): FencingGuard {
     check: (grant) => {
       checkArgument(grantRule, grant, 'grant');
       const { token, lastExclusiveToken } = grant;
-      if (token < highest) return { ok: false, highestExclusiveToken: highest };
+      if (token < highest) return false;
       const isExclusive = token === lastExclusiveToken;
       highest = Math.max(highest, isExclusive ? token : lastExclusiveToken + 1);
-      return { ok: true };
+      return true;
     },
     get highestExclusiveToken() {
       return highest;

@@ -11,7 +11,6 @@ export {
   createFencingGuard,
   type FencedGrant,
   type FencingGuard,
-  type FencingVerdict,
 } from './fencing-guard.ts';
 export type { Released } from './held-lock.ts';
 export type { Leadership } from './leadership.ts';
@@ -28,7 +27,6 @@ export type {
   ListOptions,
   LockPage,
   LockReading,
-  Validity,
 } from './reads.ts';
 export type { TlsOptions } from './tls.ts';
 export type { HolderView, LockEvent, LockModeName, LockView, WaiterView } from './views.ts';

@@ -54,8 +54,8 @@ describe('one node', () => {
     expect(await held.release()).toEqual({ lost: false });
     await using next = await waiting;
     expect(next.token).toBeGreaterThan(held.token);
-    expect(await first.validate('handover', held.token)).toMatchObject({ valid: false });
-    expect(await first.validate('handover', next.token)).toMatchObject({ valid: true });
+    expect(await first.validate('handover', held.token)).toBe(false);
+    expect(await first.validate('handover', next.token)).toBe(true);
   });
 
   it('ends a wait on timeout, or when it is aborted', async () => {
@@ -280,7 +280,7 @@ describe('three nodes', () => {
     // This happens before the old leader is back.
     const next = await client.acquire('kill/next');
     expect(held.signal.aborted).toBe(false);
-    expect(await client.validate('kill/held', held.token)).toMatchObject({ valid: true });
+    expect(await client.validate('kill/held', held.token)).toBe(true);
     expect(await held.release()).toEqual({ lost: false });
     const taken = await queued;
     expect(taken.token).toBeGreaterThan(next.token);

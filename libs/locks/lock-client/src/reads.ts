@@ -27,8 +27,6 @@ export type LockPage = {
   readonly index: number;
 };
 
-export type Validity = { readonly valid: boolean; readonly lastExclusiveToken: number };
-
 export type ForceReleaseOptions = {
   /** Only release the hold with this token. Default: all holds of the lock. */
   readonly token?: number;
@@ -62,13 +60,10 @@ export async function validateToken(
   calls: NodeCalls,
   key: string,
   token: number,
-): Promise<Validity> {
-  const response = await callNode(calls, validate, {
-    key,
-    token: BigInt(token),
-    scope: calls.scope,
-  });
-  return { valid: response.valid, lastExclusiveToken: Number(response.lastExclusiveToken) };
+): Promise<boolean> {
+  const request = { key, token: BigInt(token), scope: calls.scope };
+  const { valid } = await callNode(calls, validate, request);
+  return valid;
 }
 
 /** Closes an abandoned session, so that the client doesn't wait for its own old locks. */

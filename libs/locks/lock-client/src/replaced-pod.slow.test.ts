@@ -20,6 +20,6 @@ it('reconnects to a replaced pod within seconds, with the same session', async (
   name.moveTo(host);
   await node?.start();
   // By default, grpc-js only resolves the name again after 30 s.
-  expect(await client.validate('k', held.token)).toMatchObject({ valid: true });
+  expect(await client.validate('k', held.token)).toBe(true);
   expect(await held.release()).toEqual({ lost: false });
 }, 240_000);

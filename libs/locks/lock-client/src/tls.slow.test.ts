@@ -72,7 +72,7 @@ describe('a client with mutual TLS', () => {
   it('is accepted with a certificate of the authority, and can use all functions', async () => {
     const client = clientWith(app);
     const lock = await client.acquire('invoice-42');
-    expect(await client.validate('invoice-42', lock.token)).toMatchObject({ valid: true });
+    expect(await client.validate('invoice-42', lock.token)).toBe(true);
     expect((await client.get('invoice-42')).lock.holders).toMatchObject([{ token: lock.token }]);
     expect(await client.forceRelease('invoice-42', { token: lock.token, reason: 'test' })).toBe(1);
     expect(await lock.release()).toEqual({ lost: true });
@@ -114,7 +114,7 @@ describe('a client with mutual TLS', () => {
     save('LOCKS_CA_FILE', authority.certificate);
     const reloadedAtMs = performance.now() + fileCacheMs;
     await eventually(() => performance.now() > reloadedAtMs);
-    expect(await client.validate('rotated', lock.token)).toMatchObject({ valid: true });
+    expect(await client.validate('rotated', lock.token)).toBe(true);
     expect(await lock.release()).toEqual({ lost: false });
   });
 

@@ -65,8 +65,8 @@ async function connect(scope: 'regional' | 'global'): Promise<() => Promise<void
     } catch (error) {
       fail(`lost a lock: ${String(error)}`);
     }
-    const validity = await locks.validate(`${key}-held`, held?.token ?? 0).catch(fail);
-    if (validity?.valid === false) fail(`token ${held?.token} is no longer valid`);
+    const isValid = await locks.validate(`${key}-held`, held?.token ?? 0).catch(fail);
+    if (isValid === false) fail(`token ${held?.token} is no longer valid`);
     await locks.close();
   };
 }

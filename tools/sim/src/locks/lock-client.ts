@@ -227,7 +227,7 @@ export class LockClient {
       } else {
         const { key, token } = this.#last;
         const record = history.begin(this.name, key, { kind: 'validate', token });
-        const { valid } = await library.validate(key, token);
+        const valid = await library.validate(key, token);
         history.returned(record, { kind: 'validity', valid });
       }
     } catch (error) {

@@ -47,7 +47,7 @@ export async function tourLocks(tour: LocksTour): Promise<void> {
 
   const guard = createFencingGuard();
   guard.check(second);
-  if (guard.check(first).ok) {
+  if (guard.check(first)) {
     throw new TourFailure(`token ${first.token} was accepted after ${second.token}`);
   }
   await second.release();

@@ -14,8 +14,7 @@ const written: string[] = [];
 async function write(text: string): Promise<void> {
   await using lock = await locks.acquire('example/invoice-42', { waitMs: 5_000 });
   lock.throwIfLost();
-  const verdict = guard.check(lock);
-  if (!verdict.ok) throw new Error(`another client has the lock: ${verdict.highestExclusiveToken}`);
+  if (!guard.check(lock)) throw new Error('another client holds the lock now');
   written.push(text);
   process.stdout.write(`${text} with token ${lock.token}\n`);
 }

@@ -86,7 +86,7 @@ export async function runReader(options: UserOptions): Promise<void> {
       recorder.complete(get, { kind: 'holders', holders });
       const validate = recorder.call(seen.key, { kind: 'validate', token: seen.token });
       if (seen.token > 0) {
-        const { valid } = await locks.validate(seen.key, seen.token);
+        const valid = await locks.validate(seen.key, seen.token);
         recorder.complete(validate, { kind: 'validity', valid });
       }
       seen = { key, token: holders[0]?.token ?? 0 };
