@@ -107,6 +107,18 @@ it('continues REGIONAL tokens twice with the floor of one node, if the clock is 
   await expectInLog(node.logFile, 'token_floor_needed');
 });
 
+it('continues with higher tokens if only the node that creates the cluster is behind', async () => {
+  let clock = {};
+  await using cluster = await startLockmgr({
+    nodes: 3,
+    nodeEnv: (name) => (name === 'lockmgr-0' ? clock : {}),
+  });
+  const highest = await takeToken(cluster, 'regional');
+  clock = clockBehind;
+  await recreate(cluster);
+  expect(await takeToken(cluster, 'regional')).toBeGreaterThan(highest);
+});
+
 it('continues with higher GLOBAL tokens, by the clock or twice by the floor of one region', async () => {
   const sizes = { east: 1, west: 1 };
   await using old = await startRegions({ sizes });

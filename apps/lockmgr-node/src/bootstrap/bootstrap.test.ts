@@ -227,3 +227,27 @@ it.each([
   });
   expect(formed).toEqual([BigInt(computeTokenFloor(nowMs, expected))]);
 });
+
+const dayMs = 86_400_000;
+
+it.each([
+  { name: "a peer's clock, with a floor", floor: 8e15, peerMs: nowMs + dayMs },
+  { name: "a peer's clock, without a floor", floor: 0, peerMs: nowMs + dayMs },
+  { name: "its own clock, if the peer's is behind", floor: 8e15, peerMs: nowMs - dayMs },
+])('derives the first token from $name', async ({ floor, peerMs }) => {
+  const response = { name: 'lockmgr-1', memberId: 2n, nowMs: BigInt(peerMs) };
+  const formed: bigint[] = [];
+  await becomeMember({
+    ...common,
+    nowMs: () => nowMs,
+    tokenFloor: floor,
+    calls: {
+      ...unreachable,
+      probe: () => Promise.resolve(ok(create(ProbeResponseSchema, response))),
+      form: () => Promise.resolve(ok(create(FormResponseSchema, { accepted: true }))),
+    },
+    signal: new AbortController().signal,
+    form: ({ tokenFloor }) => Promise.resolve(formed.push(tokenFloor) > 0),
+  });
+  expect(formed).toEqual([BigInt(computeTokenFloor(Math.max(nowMs, peerMs), floor))]);
+});

@@ -91,7 +91,7 @@ export async function becomeMember(deps: BootstrapDeps): Promise<void> {
         !includesVoters(proposal, step.others) ||
         proposal.tokenFloor < floor
       ) {
-        proposal = createProposal(deps, step.others, floor);
+        proposal = createProposal(deps, step.others, floor, getLatestClockMs(deps, probed));
       }
       if (await formClusterWith(deps, others, proposal)) return;
     } else if (step.kind === 'start-empty') {
@@ -137,18 +137,25 @@ async function probeAll(
           leaderAddress,
           listsUs: listsAsker,
           tokenFloor: Number(probed.value.tokenFloor),
+          nowMs: Number(probed.value.nowMs),
         },
       };
     }),
   );
 }
 
+/** A clock that is behind could repeat the tokens of an earlier cluster. */
+function getLatestClockMs({ nowMs }: BootstrapDeps, probed: readonly ProbedNode[]): number {
+  return Math.max(nowMs(), ...probed.map(({ response }) => response?.nowMs ?? 0));
+}
+
 function createProposal(
   deps: BootstrapDeps,
   others: readonly Member[],
   floor: number,
+  nowMs: number,
 ): FormRequest {
-  const { newClusterId, nowMs, self } = deps;
+  const { newClusterId, self } = deps;
   const members = [self, ...others].toSorted((left, right) => left.id - right.id);
   return create(FormRequestSchema, {
     clusterId: BigInt(newClusterId()),
@@ -156,7 +163,7 @@ function createProposal(
       voters: members.map(({ id }) => BigInt(id)),
       members: members.map(({ address, id, name }) => ({ id: BigInt(id), name, address })),
     },
-    tokenFloor: BigInt(computeTokenFloor(nowMs(), floor)),
+    tokenFloor: BigInt(computeTokenFloor(nowMs, floor)),
   });
 }
 

@@ -4,7 +4,14 @@ import { nextBootstrapStep, type ProbedNode } from './decide.ts';
 type Probed = NonNullable<ProbedNode['response']>;
 
 function node(name: string, response: Partial<Probed> | null): ProbedNode {
-  const empty = { clusterId: 0, memberId: 7, leaderAddress: '', listsUs: false, tokenFloor: 0 };
+  const empty = {
+    clusterId: 0,
+    memberId: 7,
+    leaderAddress: '',
+    listsUs: false,
+    tokenFloor: 0,
+    nowMs: 0,
+  };
   return {
     name,
     address: `${name}:9090`,

@@ -21,6 +21,8 @@ export type ProbedNode = {
     readonly listsUs: boolean;
     /** Its LOCK_TOKEN_FLOOR. */
     readonly tokenFloor: number;
+    /** Its clock, as Unix time. 0 from a version that doesn't report it. */
+    readonly nowMs: number;
   } | null;
 };
 

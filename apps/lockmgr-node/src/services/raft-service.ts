@@ -9,6 +9,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
+import { systemClock } from '@windlass/base';
 import {
   getPeerIdentity,
   type ServedService,
@@ -153,6 +154,7 @@ function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest
     machineVersionMax,
     advertisedAddress: advertised ?? '',
     tokenFloor: BigInt(deps.settings.tokenFloor),
+    nowMs: BigInt(systemClock.nowMs()),
     kubernetesNode: deps.settings.kubernetesNode ?? '',
     ...(describeRegion === null ? {} : { region: describeRegion() }),
   };
