@@ -1,4 +1,6 @@
 /** The examples in five languages do what their README says. */
+import { rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   eventually,
   isMissing,
@@ -102,6 +104,25 @@ describe('the examples', () => {
       running.child.kill();
       await expect(running).rejects.toMatchObject({ stdout: '' });
       expect((await others.get(key)).lock.waiters).toEqual([]);
+    });
+
+    it('sends a renewed token, although it caches the file', { skip }, async () => {
+      const program = await build();
+      const folder = temporaryFolder();
+      onTestFinished(folder.remove);
+      const tokenFile = join(folder.path, 'token');
+      await writeFile(tokenFile, 'first');
+      await using others = createLockClient({ addresses: cluster.addresses });
+      using proxy = await startLossyProxy(address());
+      const held = await others.acquire(key);
+      const env = { ...program.env, LOCKS_TOKEN_FILE: tokenFile };
+      const output = run({ ...program, env }, proxy.address);
+      await eventually(() => proxy.authorizations.has('Bearer first'), { deadlineMs: 60_000 });
+      await writeFile(`${tokenFile}.next`, 'renewed');
+      await rename(`${tokenFile}.next`, tokenFile);
+      await eventually(() => proxy.authorizations.has('Bearer renewed'), { deadlineMs: 60_000 });
+      await held.release();
+      expect(await output).toMatch(success);
     });
 
     it('leaves nothing behind if each response is lost once', { skip }, async () => {

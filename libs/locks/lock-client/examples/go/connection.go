@@ -20,6 +20,9 @@ import (
 
 const callTimeout = 2 * time.Second
 
+// A busy client reads its token's file this often. Short, because a renewal may be late.
+const tokenCacheTime = 250 * time.Millisecond
+
 // connect opens a connection to the Service of the lock manager. Open one, and keep it: once it is busy, the
 // nodes move it to their leader.
 //
@@ -38,7 +41,7 @@ func connect(address string, more ...grpc.DialOption) (*grpc.ClientConn, error) 
 		grpc.WithContextDialer(guard.dial),
 		grpc.WithUnaryInterceptor(guard.intercept),
 		grpc.WithTransportCredentials(transport),
-		grpc.WithPerRPCCredentials(tokenFile(os.Getenv("LOCKS_TOKEN_FILE"))),
+		grpc.WithPerRPCCredentials(&tokenFile{path: os.Getenv("LOCKS_TOKEN_FILE")}),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff: backoff.Config{
 				BaseDelay:  50 * time.Millisecond,
@@ -80,22 +83,36 @@ func (guard *deadNodeGuard) intercept(ctx context.Context, method string, reques
 	return err
 }
 
-// tokenFile is the path of the client's token, or empty. It is read for each call, because tokens are renewed.
-type tokenFile string
+// tokenFile sends the client's token with each call, and follows its renewals. Without a path, it sends none.
+type tokenFile struct {
+	path   string
+	latest atomic.Pointer[tokenReading]
+}
 
-func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
-	if path == "" {
+type tokenReading struct {
+	metadata map[string]string
+	staleAt  time.Time
+}
+
+func (file *tokenFile) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	if file.path == "" {
 		return nil, nil
 	}
-	token, err := os.ReadFile(string(path))
+	now := time.Now()
+	if latest := file.latest.Load(); latest != nil && now.Before(latest.staleAt) {
+		return latest.metadata, nil
+	}
+	token, err := os.ReadFile(file.path)
 	if err != nil {
 		return nil, fmt.Errorf("LOCKS_TOKEN_FILE: %w", err)
 	}
-	return map[string]string{"authorization": "Bearer " + strings.TrimSpace(string(token))}, nil
+	metadata := map[string]string{"authorization": "Bearer " + strings.TrimSpace(string(token))}
+	file.latest.Store(&tokenReading{metadata: metadata, staleAt: now.Add(tokenCacheTime)})
+	return metadata, nil
 }
 
 // RequireTransportSecurity is false, because a service mesh may encrypt the connection instead.
-func (tokenFile) RequireTransportSecurity() bool { return false }
+func (*tokenFile) RequireTransportSecurity() bool { return false }
 
 // retry repeats a call, unchanged, until its outcome is known. It also returns when the last attempt was sent.
 func retry[In, Out any](ctx context.Context, call func(context.Context, In, ...grpc.CallOption) (Out, error), request In) (Out, time.Time, error) {

@@ -20,6 +20,8 @@ ADDRESS = (os.environ.get("LOCKS_ADDRESS") or "127.0.0.1:9090").split(",")[0]
 KEY = (os.environ.get("LOCKS_TENANT") or "example") + "/from-python"
 PREFERRED_TTL_MS = 10_000
 CALL_TIMEOUT_SECONDS = 2
+# A busy client reads its token's file this often. Short, because a renewal may be late.
+TOKEN_CACHE_SECONDS = 0.25
 
 # Quickly reconnects to a new leader. By default, gRPC waits for up to 2 minutes, and doesn't detect a connection
 # that is silently lost.
@@ -45,10 +47,23 @@ def connect(address=ADDRESS):
     return grpc.secure_channel(address, credentials, CHANNEL_OPTIONS)
 
 
-def read_metadata():
-    """Reads the client's token for each call, because tokens are renewed."""
-    path = os.environ.get("LOCKS_TOKEN_FILE")
-    return [("authorization", "Bearer " + Path(path).read_text().strip())] if path else []
+class TokenFile:
+    """Provides the client's token for each call, and follows its renewals. Without a path, there is none."""
+
+    def __init__(self, path):
+        self._path = path
+        self._metadata = ()
+        self._stale_at = float("-inf")
+
+    def get_metadata(self):
+        now = time.monotonic()
+        if self._path and now >= self._stale_at:
+            self._metadata = (("authorization", "Bearer " + Path(self._path).read_text().strip()),)
+            self._stale_at = now + TOKEN_CACHE_SECONDS
+        return self._metadata
+
+
+TOKEN_FILE = TokenFile(os.environ.get("LOCKS_TOKEN_FILE"))
 
 
 def within(seconds):
@@ -61,7 +76,7 @@ def retry(call, request, goes_on):
     while True:
         sent_at = time.monotonic()
         try:
-            return call(request, timeout=CALL_TIMEOUT_SECONDS, metadata=read_metadata()), sent_at
+            return call(request, timeout=CALL_TIMEOUT_SECONDS, metadata=TOKEN_FILE.get_metadata()), sent_at
         except grpc.RpcError as error:
             time.sleep(0.1)
             if error.code() not in RETRYABLE_CODES or not goes_on():

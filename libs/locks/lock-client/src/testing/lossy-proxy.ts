@@ -6,9 +6,12 @@ import type { AddressInfo } from 'node:net';
 export async function startLossyProxy(target: string) {
   /** Names of the methods. */
   const dropped = new Set<string>();
+  /** The values of the header `authorization`, in the order of their first use. */
+  const authorizations = new Set<string | undefined>();
   const upstream = connect(`http://${target}`);
   const server = createServer((request, response) => {
     const method = request.url.split('/').at(-1) ?? '';
+    authorizations.add(request.headers.authorization);
     const call = request.pipe(upstream.request(request.headers));
     const chunks: Buffer[] = [];
     let last: IncomingHttpHeaders = {};
@@ -30,6 +33,7 @@ export async function startLossyProxy(target: string) {
   return {
     address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
     dropped,
+    authorizations,
     [Symbol.dispose]: () => {
       server.close();
       upstream.destroy();
