@@ -2,12 +2,16 @@
  * One team sends 1,000 changes, holds all the waits that it can, and leaves responses unread.
  * Meanwhile, another team makes one change after the other. Only the quota is turned off.
  * Unlike the other benchmarks, this one fails if it misses a target.
+ * The part `locks` is in ../fairness/lock-connections.ts.
  */
 import { readFileSync } from 'node:fs';
+import { Agent, get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import { eventually, freePorts } from '@windlass/testkit';
+import { benchLockConnections } from '../fairness/lock-connections.ts';
 import {
   createLargeDeployments,
   findLargePage,
@@ -17,6 +21,7 @@ import {
   sendChanges,
 } from '../fairness/noise.ts';
 import { countDeployments, createTeams, deploy, quietMember } from '../fairness/teams.ts';
+import { readBenchOptions } from '../parts/bench-options.ts';
 import { untilSucceeded } from '../parts/burst.ts';
 import { repository } from '../parts/image.ts';
 import { readMetric } from '../parts/metrics.ts';
@@ -32,7 +37,13 @@ const probeMsMax = 1_000;
 const waitsMin = 251;
 const pauseMs = 100;
 
-export async function benchFairness(): Promise<void> {
+export async function benchFairness(argv: readonly string[]): Promise<void> {
+  const { parts } = readBenchOptions(argv, ['locks', 'api'], {});
+  if (parts.includes('locks')) await benchLockConnections();
+  if (parts.includes('api')) await benchApi();
+}
+
+async function benchApi(): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const platform = stack.use(await startPlatform());
   const kube = stack.adopt(await createTeams(platform.kubeconfigPath), (client) => client.close());
@@ -50,14 +61,17 @@ export async function benchFairness(): Promise<void> {
   await platform.stopControllers();
   // The API needs a few seconds to learn about the teams.
   await eventually(() => deploy(url, quietMember, { identifier: 'first.quiet' }));
+  const old = stack.adopt(new Agent({ keepAlive: true }), (agent) => agent.destroy());
+  await probe(`${url}/health`, old);
 
   const noise = makeNoise(platform, url, await createLargeDeployments(url));
-  const [held, changesMs, livenessMs, readinessMs, connectionsMs] = await Promise.all([
+  const [held, changesMs, livenessMs, readinessMs, onNewMs, onOldMs] = await Promise.all([
     noise,
     repeatDuring(noise, (index) => deploy(url, quietMember, { identifier: `web-${index}.quiet` })),
     repeatDuring(noise, () => probe(`${probesUrl}/health`)),
     repeatDuring(noise, () => probe(`${probesUrl}/ready`)),
     repeatDuring(noise, () => probe(`${url}/health`)),
+    repeatDuring(noise, () => probe(`${url}/health`, old)),
   ]);
   const changeMs = Math.max(...changesMs);
   const probeMs = Math.max(...livenessMs, ...readinessMs);
@@ -65,12 +79,16 @@ export async function benchFairness(): Promise<void> {
   const results = {
     'change-ms': changeMs,
     'probe-ms': probeMs,
-    'connection-ms': Math.max(...connectionsMs),
     mebibytes,
     ...held,
   };
   for (const [name, ours] of Object.entries(results))
     printResult({ name: `fairness.${name}`, ours, peer: null });
+  printResult({
+    name: 'fairness.connection-ms',
+    ours: Math.max(...onNewMs),
+    peer: Math.max(...onOldMs),
+  });
 
   check(
     (await countDeployments(kube, 'noisy')) === changes + largeDeployments,
@@ -95,8 +113,8 @@ async function makeNoise({ database }: Platform, url: string, requestId: string)
   await sendChanges(url, changes);
   await untilSucceeded(database, 'burst', changes);
   const requests = await readMetric(url, 'windlass_http_requests_in_flight');
-  // The quiet team, the three probes and this read have at most one request each.
-  return { waits: countWaits(), unread: requests - countWaits() - 5 };
+  // The quiet team, the four probes and this read have at most one request each.
+  return { waits: countWaits(), unread: requests - countWaits() - 6 };
 }
 
 /** Returns the milliseconds of each call. */
@@ -114,10 +132,13 @@ async function repeatDuring(
   return timesMs;
 }
 
-/** Like the kubelet, this closes its connection, so the next probe must open a new one. */
-async function probe(url: string): Promise<void> {
-  const response = await fetch(url, { headers: { connection: 'close' } });
-  check(response.ok, `${url} responded with ${await response.text()}`);
+/** Without an agent, this opens a new connection, as the kubelet does. */
+async function probe(url: string, agent: Agent | false = false): Promise<void> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    get(url, { agent }, resolve).on('error', reject);
+  });
+  const body = await text(response);
+  check(response.statusCode === 200, `${url} responded with ${body}`);
 }
 
 /** In MiB. */
