@@ -23,6 +23,11 @@ export type HttpLimits = {
   /** Requests that wait behind another one on a connection. With more, the connection is closed. */
   readonly pipelinedRequestsMax: number;
   /**
+   * Pipelined requests that start in one turn of the event loop, on all connections together. Even
+   * rejecting hundreds makes a turn long, and another user's change needs dozens of turns.
+   */
+  readonly pipelinedStartsPerTurnMax: number;
+  /**
    * A connection without data for this long is closed, even if a handler is running. Streams must
    * send heartbeats more often, and handlers must respond sooner.
    */
@@ -47,6 +52,7 @@ export const defaultHttpLimits: HttpLimits = {
   requestTimeoutMs: 30_000,
   responseTimeoutMs: 30_000,
   pipelinedRequestsMax: 32,
+  pipelinedStartsPerTurnMax: 8,
   idleTimeoutMs: 120_000,
   keepAliveTimeoutMs: 75_000,
   timeoutCheckIntervalMs: 2_000,

@@ -41,3 +41,34 @@ it('responds to pipelined requests in order', async () => {
   const received = await sendRaw(port, get('/things/1') + get('/none') + get('/things/2', 'close'));
   expect(statusesIn(received)).toEqual([200, 404, 200]);
 });
+
+it('starts only a few pipelined requests in each turn of the event loop', async () => {
+  const connections = 6;
+  const allArrived = Promise.withResolvers<void>();
+  let arrived = 0;
+  let startsInTurn = 0;
+  let startsInTurnMax = 0;
+  const demo = await startDemoServer({ limits: { pipelinedStartsPerTurnMax: 1 } }, (server) => {
+    // The first requests of all connections finish in the same turn.
+    server.get('/first', async () => {
+      arrived += 1;
+      if (arrived === connections) allArrived.resolve();
+      await allArrived.promise;
+      return {};
+    });
+    server.get('/second', () => {
+      startsInTurn += 1;
+      startsInTurnMax = Math.max(startsInTurnMax, startsInTurn);
+      setImmediate(() => {
+        startsInTurn -= 1;
+      });
+      return {};
+    });
+  });
+  onTestFinished(() => closeHttpServer(demo.server, 0));
+  const send = () => sendRaw(demo.port, get('/first') + get('/second', 'close'));
+  const received = await Promise.all(Array.from({ length: connections }, send));
+  expect(received.map(statusesIn)).toEqual(received.map(() => [200, 200]));
+  // The count of one turn can overlap with the next.
+  expect(startsInTurnMax).toBeLessThanOrEqual(2);
+});

@@ -11,6 +11,7 @@ import type { HttpLimits } from './limits.ts';
  */
 export function serializePipelinedRequests(server: FastifyInstance, limits: HttpLimits): void {
   const waitingBySocket = new WeakMap<Socket, { count: number }>();
+  const startLater = createPacer(limits.pipelinedStartsPerTurnMax);
   server.addHook('onRequest', ({ socket }, reply, done) => {
     const hasConnection = reply.raw.socket !== null;
     if (hasConnection) return done();
@@ -21,11 +22,25 @@ export function serializePipelinedRequests(server: FastifyInstance, limits: Http
     reply.raw.once('socket', () => {
       waiting.count -= 1;
       // Node is still handing the connection over.
-      setImmediate(() => {
+      startLater(() => {
         if (!socket.destroyed) done();
       });
     });
   });
+}
+
+/** Runs tasks in order, a few in each turn of the event loop. A connection queues at most one. */
+function createPacer(tasksPerTurnMax: number): (task: () => void) => void {
+  const queue: (() => void)[] = [];
+  const runTurn = () => {
+    const tasks = queue.splice(0, tasksPerTurnMax);
+    if (queue.length > 0) setImmediate(runTurn);
+    for (const task of tasks) task();
+  };
+  return (task) => {
+    if (queue.length === 0) setImmediate(runTurn);
+    queue.push(task);
+  };
 }
 
 /** The idle timeout isn't enough, because every byte in either direction restarts it. */
