@@ -249,8 +249,8 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
 }
 
 /**
- * Node.js accepts one connection per port and turn of its event loop. On the port of the users, the
- * kubelet's probe would wait behind each connection of a busy team, and the pod could be restarted.
+ * On the port of the users, a flood of connections could delay the kubelet's probe, or reach the
+ * limit of connections. The pod would then be restarted.
  */
 async function serveProbesPort(deps: ApiDeps): Promise<void> {
   const { httpHost, probesPort } = deps.settings;

@@ -2,7 +2,13 @@
 import net from 'node:net';
 import { status as codes } from '@grpc/grpc-js';
 import { RaftService } from '@windlass/proto/lock/internal/v1/raft';
-import { eventually, listLoopbackHosts, withIpv6Failure } from '@windlass/testkit';
+import {
+  countAcceptTurns,
+  eventually,
+  lacksProc,
+  listLoopbackHosts,
+  withIpv6Failure,
+} from '@windlass/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 import { catchGrpcError, lockClient, rawClient, sendBytes } from './testing/clients.ts';
 import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
@@ -25,6 +31,11 @@ function connect(address: string) {
   cleanups.push(() => client.close());
   return client;
 }
+
+it.skipIf(lacksProc())('accepts many connections in each turn of the event loop', async () => {
+  const { server } = await start();
+  expect(await countAcceptTurns(server.port, 200)).toBeLessThan(50);
+});
 
 describe('a server at ::', () => {
   const validateAt = (host: string, { server }: DemoServer) =>

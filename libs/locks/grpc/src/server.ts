@@ -2,8 +2,9 @@
  * A gRPC server with everything that our servers share: health, reflection, TLS, limits, metrics,
  * traces, errors from the registry, and a graceful shutdown.
  */
-import { Server, type ServerCredentials } from '@grpc/grpc-js';
-import { formatAddress, listenWithIpv4Fallback } from '@windlass/base';
+import { type ConnectionInjector, Server } from '@grpc/grpc-js';
+import { formatAddress } from '@windlass/base';
+import { findListenOptions, type Listeners, openListeners } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ServedService } from './handlers.ts';
 import { defaultGrpcLimits, type GrpcLimits, serverOptions } from './limits.ts';
@@ -54,48 +55,49 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
   const stopHealth = addHealth({ server, log, observe }, services);
   if (options.reflection !== false) addReflection({ server, log, observe }, services);
   const { credentials, stop } = watchServerCredentials(options.tls, log, options.reloadIntervalMs);
-  const { host, port } = await listenWithIpv4Fallback(options.address, async (each) => ({
-    host: each,
-    port: await bind(server, formatAddress(each, options.port), credentials),
-  })).catch((error: unknown) => {
+  const injector = server.createConnectionInjector(credentials);
+  const { port, listeners } = await listen(injector, options).catch((error: unknown) => {
     stop();
     const address = formatAddress(options.address, options.port);
     throw new Error(`cannot listen on ${address}`, { cause: error });
   });
   return {
     port,
-    close: (deadlineMs) => {
+    close: async (deadlineMs) => {
       stop();
       stopHealth();
-      return shutDown(server, formatAddress(host, port), deadlineMs, log);
+      await closeConnections(injector, listeners, deadlineMs, log);
+      server.forceShutdown();
     },
   };
 }
 
-function bind(server: Server, address: string, credentials: ServerCredentials): Promise<number> {
-  const { promise, resolve, reject } = Promise.withResolvers<number>();
-  server.bindAsync(address, credentials, (error, port) => {
-    if (error === null) resolve(port);
-    else reject(error);
-  });
-  return promise;
+/** Replaces `bindAsync` of grpc-js, which opens only one listener. */
+async function listen(
+  injector: ConnectionInjector,
+  { address, port }: GrpcServerOptions,
+): Promise<{ readonly port: number; readonly listeners: Listeners }> {
+  const options = await findListenOptions(address, port);
+  const listeners = await openListeners(options, (socket) => injector.injectConnection(socket));
+  return { port: options.port, listeners };
 }
 
-function shutDown(server: Server, address: string, deadlineMs: number, log: Log): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
+async function closeConnections(
+  injector: ConnectionInjector,
+  listeners: Listeners,
+  deadlineMs: number,
+  log: Log,
+): Promise<void> {
+  const { promise: gaveUp, resolve: giveUp } = Promise.withResolvers<void>();
   const late = setTimeout(
     () => log.warn('grpc_calls_broken_off', { deadline_ms: deadlineMs }),
     deadlineMs,
   );
-  const last = setTimeout(resolve, deadlineMs + forceCloseMs);
-  // Closes idle connections now, and all others at the deadline. `drain` must come first, because
-  // it skips connections that are already closing. forceShutdown isn't an option: without channelz,
-  // it finds no connections.
-  server.drain(address, deadlineMs);
-  server.tryShutdown(() => {
-    clearTimeout(late);
-    clearTimeout(last);
-    resolve();
-  });
-  return promise;
+  const last = setTimeout(giveUp, deadlineMs + forceCloseMs);
+  // Closes idle connections now, and all others at the deadline. forceShutdown can't do that:
+  // without channelz, it finds no connections.
+  injector.drain(deadlineMs);
+  await Promise.race([listeners.close(), gaveUp]);
+  clearTimeout(late);
+  clearTimeout(last);
 }

@@ -22,7 +22,6 @@ export async function listenWithIpv4Fallback<T>(
   try {
     return await listen(host);
   } catch (error) {
-    // grpc-js keeps only the message of the error, not its code.
     const lacksIpv6 = /EAFNOSUPPORT|EPROTONOSUPPORT|EADDRNOTAVAIL/.test(getErrorMessage(error));
     if (host !== '::' || !lacksIpv6) throw error;
     return listen('0.0.0.0');

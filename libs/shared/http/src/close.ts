@@ -2,7 +2,10 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { required } from '@windlass/base';
+import type { Listeners } from '@windlass/lifecycle';
 import type { FastifyInstance } from 'fastify';
+import type { HttpLimits } from './limits.ts';
 
 /** How often idle connections are closed during the shutdown. */
 const idleCheckIntervalMs = 50;
@@ -13,6 +16,8 @@ const quietMs = 1_000;
 type Connections = {
   /** Bounded by the server's connection limit. */
   readonly sockets: Set<Socket>;
+  /** Those besides Fastify's own. Null if there are none. */
+  listeners: Listeners | null;
   isClosing: boolean;
   /** Monotonic time of the last response that left its connection open. */
   lastKeptAliveMs: number;
@@ -61,18 +66,41 @@ function closeUnusedConnections(server: Server): void {
   }
 }
 
-/** Sends `Connection: close` during a shutdown, so that clients don't reuse the connection. */
-export function closeConnectionsOnShutdown(server: FastifyInstance): void {
+/** Makes `server.close()` also close these listeners, and wait for their connections. */
+export function closeListenersOnShutdown(server: FastifyInstance, listeners: Listeners): void {
+  required(connectionsByServer.get(server.server), "the server's connections").listeners =
+    listeners;
+}
+
+/**
+ * Limits the connections of all listeners together, which Node's `maxConnections` can't. During a
+ * shutdown, sends `Connection: close`, so that clients don't reuse the connection.
+ */
+export function trackConnections(server: FastifyInstance, limits: HttpLimits): void {
   const sockets = new Set<Socket>();
-  const connections: Connections = { sockets, isClosing: false, lastKeptAliveMs: -quietMs };
+  const connections: Connections = {
+    sockets,
+    listeners: null,
+    isClosing: false,
+    lastKeptAliveMs: -quietMs,
+  };
   connectionsByServer.set(server.server, connections);
   server.server.on('connection', (socket) => {
+    if (sockets.size >= limits.connectionsMax) {
+      socket.destroy();
+      return;
+    }
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
   });
+  let listenersClosed: Promise<void> | undefined;
   server.addHook('preClose', (done) => {
     connections.isClosing = true;
+    listenersClosed = connections.listeners?.close();
     done();
+  });
+  server.addHook('onClose', async () => {
+    await listenersClosed;
   });
   server.addHook('onSend', (_request, reply, payload, done) => {
     if (connections.isClosing) reply.header('connection', 'close');

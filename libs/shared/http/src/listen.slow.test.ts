@@ -5,7 +5,7 @@ import { lacksProc } from '@windlass/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { createHttpServer, listen } from './server.ts';
 
-/** More than Node's default backlog, and fewer than Linux's `somaxconn`. macOS only allows 128. */
+/** More than the queue of a single listener holds. macOS only has one. */
 const connections = 800;
 const deadlineMs = 20_000;
 

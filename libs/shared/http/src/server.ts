@@ -4,7 +4,7 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { Socket } from 'node:net';
 import {
   type Options,
   type RouteDefinition,
@@ -12,8 +12,9 @@ import {
   type SerializerCompiler,
   SerializerSelector,
 } from '@fastify/fast-json-stringify-compiler';
-import { assert, isObject, listenWithIpv4Fallback } from '@windlass/base';
+import { isObject } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
+import { findListenOptions, openListeners } from '@windlass/lifecycle';
 import type { Log } from '@windlass/telemetry';
 import {
   type FastifyInstance,
@@ -24,7 +25,7 @@ import {
   type RawServerDefault,
 } from 'fastify';
 import { trackRoutes } from './allowed-methods.ts';
-import { closeConnectionsOnShutdown } from './close.ts';
+import { closeListenersOnShutdown, trackConnections } from './close.ts';
 import { readJsonBody } from './json-body.ts';
 import { retryAfterMsDefault, toWindlassError } from './known-errors.ts';
 import { defaultHttpLimits, type HttpLimits } from './limits.ts';
@@ -61,7 +62,6 @@ export type HttpServerOptions = ProbeOptions & {
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const limits = { ...defaultHttpLimits, ...options.limits };
   const server = createFastify(options, limits);
-  server.server.maxConnections = limits.connectionsMax;
   server.server.headersTimeout = limits.headersTimeoutMs;
   rejectUnsupportedRequests(server.server);
 
@@ -82,9 +82,12 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     return error === null ? reply : sendProblem(error, request, reply);
   });
   addProbes(server, options);
-  closeConnectionsOnShutdown(server);
+  trackConnections(server, limits);
   return server;
 }
+
+/** As Node's HTTP server sets them for the connections that it accepts itself. */
+const socketOptions = { allowHalfOpen: true, noDelay: true };
 
 /** The address of a listening server. */
 export type Listening = { readonly url: string; readonly port: number };
@@ -94,15 +97,15 @@ export async function listen(
   server: FastifyInstance,
   { host, port }: { readonly host: string; readonly port: number },
 ): Promise<Listening> {
-  // With Node's default of 511, one client's burst fills the kernel's queue of new connections. The
-  // kernel then drops those of other clients and of the probes, which retry after seconds.
-  const backlog = server.server.maxConnections;
-  const url = await listenWithIpv4Fallback(host, (each) =>
-    server.listen({ host: each, port, backlog }),
-  );
-  const address: AddressInfo | string | null = server.server.address();
-  assert(typeof address === 'object' && address !== null, 'a TCP server has an address and port');
-  return { url, port: address.port };
+  await server.ready();
+  const options = await findListenOptions(host, port);
+  // Fastify needs its own listener, because Node only checks the timeouts of a listening server.
+  const url = await server.listen(options);
+  if (options.reusePort) {
+    const accept = (socket: Socket) => server.server.emit('connection', socket);
+    closeListenersOnShutdown(server, await openListeners(options, accept, socketOptions));
+  }
+  return { url, port: options.port };
 }
 
 /** Fastify with our limits, and our own responses for cases where it has no reply object yet. */

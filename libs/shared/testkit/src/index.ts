@@ -38,6 +38,7 @@ export { type TestNats, testNats } from './run/test-nats.ts';
 export { type TestPostgres, testPostgres, toDirectUrl } from './run/test-postgres.ts';
 export type { Directive } from './scripts/parse.ts';
 export { runScripts } from './scripts/run-scripts.ts';
+export { countAcceptTurns } from './servers/accept-turns.ts';
 export { findOnPath, locateServers, ServersMissingError } from './servers/binaries.ts';
 export { getServerTls, writeCertificates } from './servers/certificates.ts';
 export { fewerCollectionsFlag } from './servers/cpu-savings.ts';
