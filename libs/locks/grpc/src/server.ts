@@ -56,13 +56,13 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
   if (options.reflection !== false) addReflection({ server, log, observe }, services);
   const { credentials, stop } = watchServerCredentials(options.tls, log, options.reloadIntervalMs);
   const injector = server.createConnectionInjector(credentials);
-  const { port, listeners } = await listen(injector, options).catch((error: unknown) => {
+  const listeners = await listen(injector, options).catch((error: unknown) => {
     stop();
     const address = formatAddress(options.address, options.port);
     throw new Error(`cannot listen on ${address}`, { cause: error });
   });
   return {
-    port,
+    port: listeners.port,
     close: async (deadlineMs) => {
       stop();
       stopHealth();
@@ -76,10 +76,9 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
 async function listen(
   injector: ConnectionInjector,
   { address, port }: GrpcServerOptions,
-): Promise<{ readonly port: number; readonly listeners: Listeners }> {
+): Promise<Listeners> {
   const options = await findListenOptions(address, port);
-  const listeners = await openListeners(options, (socket) => injector.injectConnection(socket));
-  return { port: options.port, listeners };
+  return openListeners(options, (socket) => injector.injectConnection(socket));
 }
 
 async function closeConnections(

@@ -14,7 +14,7 @@ import {
 } from '@fastify/fast-json-stringify-compiler';
 import { isObject } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
-import { findListenOptions, openListeners } from '@windlass/lifecycle';
+import { findListenOptions, getListeningPort, openListeners } from '@windlass/lifecycle';
 import type { Log } from '@windlass/telemetry';
 import {
   type FastifyInstance,
@@ -101,11 +101,12 @@ export async function listen(
   const options = await findListenOptions(host, port);
   // Fastify needs its own listener, because Node only checks the timeouts of a listening server.
   const url = await server.listen(options);
+  const bound = { ...options, port: getListeningPort(server.server) };
   if (options.reusePort) {
     const accept = (socket: Socket) => server.server.emit('connection', socket);
-    closeListenersOnShutdown(server, await openListeners(options, accept, socketOptions));
+    closeListenersOnShutdown(server, await openListeners(bound, accept, socketOptions));
   }
-  return { url, port: options.port };
+  return { url, port: bound.port };
 }
 
 /** Fastify with our limits, and our own responses for cases where it has no reply object yet. */

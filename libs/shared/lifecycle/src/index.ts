@@ -7,6 +7,6 @@ export { createDueWork, type DueWork, type OwnTasks, type Task } from './due-wor
 export { createHealth, type Health, type HealthReport } from './health.ts';
 
 export type { Lifetime, StopHook } from './lifetime.ts';
-export { findListenOptions, type Listeners, openListeners } from './listeners.ts';
+export { findListenOptions, getListeningPort, type Listeners, openListeners } from './listeners.ts';
 export { type Loop, type Round, runLoop, startLoops } from './loop.ts';
 export { superviseLoop } from './supervise.ts';

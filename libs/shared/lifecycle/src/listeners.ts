@@ -23,7 +23,7 @@ const backlog = 128;
 /** For `listen` of Node.js or Fastify. */
 export type ListenOptions = {
   readonly host: string;
-  /** Never 0. */
+  /** 0: any free port. */
   readonly port: number;
   readonly backlog: number;
   /** False if the port can only have one listener. */
@@ -31,6 +31,7 @@ export type ListenOptions = {
 };
 
 export type Listeners = {
+  readonly port: number;
   /** Stops accepting at once. Resolves when all accepted connections have closed. */
   readonly close: () => Promise<void>;
 };
@@ -39,17 +40,15 @@ export type Listeners = {
  * Checks that the address is available, and rejects otherwise. Without this check, a second process
  * would silently share the port with the first. Listen right afterwards.
  *
- * @param port 0: any free port
+ * @param port 0 is kept, because another process could take the port that this check has found
  */
 export function findListenOptions(host: string, port: number): Promise<ListenOptions> {
   return listenWithIpv4Fallback(host, async (each) => {
     const trial = createServer((socket) => socket.destroy());
     await once(trial.listen({ host: each, port }), 'listening');
-    const address = trial.address();
     await closeServer(trial);
-    assert(typeof address === 'object' && address !== null, 'a TCP server has an address and port');
     // macOS doesn't spread the connections, so Node.js rejects the option there.
-    return { host: each, port: address.port, backlog, reusePort: process.platform === 'linux' };
+    return { host: each, port, backlog, reusePort: process.platform === 'linux' };
   });
 }
 
@@ -64,13 +63,23 @@ export async function openListeners(
   const close = async () => {
     await Promise.all(servers.map(closeServer));
   };
+  let { port } = options;
   try {
-    await Promise.all(servers.map((server) => once(server.listen(options), 'listening')));
+    for (const server of servers) {
+      await once(server.listen({ ...options, port }), 'listening');
+      port = getListeningPort(server);
+    }
   } catch (error) {
     void close();
     throw error;
   }
-  return { close };
+  return { port, close };
+}
+
+export function getListeningPort(server: Server): number {
+  const address = server.address();
+  assert(typeof address === 'object' && address !== null, 'a TCP server has an address and port');
+  return address.port;
 }
 
 /** Also resolves for a server that isn't listening. */

@@ -18,10 +18,10 @@ import {
   isSentinel,
   isSequenceNumber,
   type RewindRow,
-  type ShardProgress,
   renewalModes,
   reservedWorkerIds,
   rewindKey,
+  type ShardProgress,
   type WorkerRow,
   workerStates,
 } from '@windlass/stream-model';
@@ -33,8 +33,8 @@ import {
   optionalText,
   type RowProblem,
   text,
-  toIntegerAttribute,
   texts,
+  toIntegerAttribute,
   toTextAttribute,
   toTextSetAttribute,
 } from '../rows/attributes.ts';
