@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { countRecords, findLongestGap } from './gaps.ts';
+import { countRecords, findDeliveredMs, findLongestGapMs } from './gaps.ts';
 
 const deliveries = [
   { atMs: 0, from: 0, to: 5 },
@@ -9,8 +9,12 @@ const deliveries = [
 ];
 
 it('ignores earlier gaps, and does not end a gap with repeated records', () => {
-  expect(findLongestGap(deliveries, 0)).toEqual({ ms: 900, endMs: 900 });
-  expect(findLongestGap(deliveries, 1_000)).toEqual({ ms: 500, endMs: 1_400 });
+  expect(findLongestGapMs(deliveries, 0)).toBe(900);
+  expect(findLongestGapMs(deliveries, 1_000)).toBe(500);
+});
+
+it('finds the first delivery of a later record, although an earlier gap is longer', () => {
+  expect(findDeliveredMs(deliveries, 10)).toBe(1_400);
 });
 
 it('counts repeated records, and none after a missing one', () => {

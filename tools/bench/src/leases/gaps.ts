@@ -18,17 +18,20 @@ export function countRecords(deliveries: readonly Delivery[]): {
   return { records, repeated };
 }
 
-export type Gap = { readonly ms: number; readonly endMs: number };
-
 /** The longest time between two deliveries of new records that ended after `sinceMs`. */
-export function findLongestGap(deliveries: readonly Delivery[], sinceMs: number): Gap {
-  let longest = { ms: 0, endMs: sinceMs };
+export function findLongestGapMs(deliveries: readonly Delivery[], sinceMs: number): number {
+  let longestMs = 0;
   let newest: Delivery | null = null;
   for (const delivery of deliveries) {
     if (newest !== null && delivery.to <= newest.to) continue;
     const ms = delivery.atMs - (newest ?? delivery).atMs;
-    if (delivery.atMs > sinceMs && ms > longest.ms) longest = { ms, endMs: delivery.atMs };
+    if (delivery.atMs > sinceMs) longestMs = Math.max(longestMs, ms);
     newest = delivery;
   }
-  return longest;
+  return longestMs;
+}
+
+/** When the first record after the first `count` records was delivered. Infinity: never. */
+export function findDeliveredMs(deliveries: readonly Delivery[], count: number): number {
+  return deliveries.find(({ to }) => to > count)?.atMs ?? Number.POSITIVE_INFINITY;
 }

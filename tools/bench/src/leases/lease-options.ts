@@ -15,8 +15,12 @@ export type LeaseOptions = {
   readonly rounds: number;
   /** Records per second in `steady` and `moves`. */
   readonly ratePerSecond: number;
-  /** How often `moves` sends each signal. */
+  /** How often `moves` causes each event for our workers. */
   readonly cycles: number;
+  /** After the cycles, `moves` kills more of our workers, until it has killed this many. */
+  readonly kills: number;
+  /** How often `moves` sends each signal to tuned KCL. 0: KCL isn't measured. */
+  readonly kclCycles: number;
   /** Duration of `steady` under load. Without load, it takes half as long. */
   readonly steadyMs: number;
 };
@@ -28,6 +32,8 @@ const numberOptions = {
   rounds: { default: '6', min: 1, max: 100 },
   rate: { default: '600', min: 1, max: 20_000 },
   cycles: { default: '2', min: 1, max: 100 },
+  kills: { default: '10', min: 1, max: 100 },
+  'kcl-cycles': { default: '2', min: 0, max: 100 },
   seconds: { default: '40', min: 5, max: 600 },
 } as const;
 
@@ -42,6 +48,8 @@ export function parseLeaseOptions(argv: readonly string[]): LeaseOptions {
     rounds: get('rounds'),
     ratePerSecond: get('rate'),
     cycles: get('cycles'),
+    kills: get('kills'),
+    kclCycles: get('kcl-cycles'),
     steadyMs: get('seconds') * 1_000,
   };
 }
