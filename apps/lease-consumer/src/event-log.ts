@@ -57,6 +57,9 @@ function logEvent(log: Log, throttle: LogThrottle, event: ConsumerEvent): void {
     case 'workers-changed':
       log.info('workers_changed', { workers: event.workers.join(' ') });
       return;
+    case 'worker-suspected':
+      log.warn('worker_suspected', { suspect: event.worker });
+      return;
     case 'ability-changed':
       if (event.isAble) log.info('worker_able');
       else log.error('worker_unable', { away: event.away.join(' '), reason: event.reason });

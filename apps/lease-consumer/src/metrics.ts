@@ -95,6 +95,10 @@ function registerCounters(metrics: Metrics) {
     'stream_hot_moves_total',
     'Leases handed over to balance the load. A swap counts twice.',
   );
+  const suspicions = metrics.counter(
+    'stream_suspicions_total',
+    'How often another worker was reported to have crashed, or to have lost its connection to NATS.',
+  );
   const failures = metrics.counter(
     'stream_failures_total',
     'Failed requests, and batches that were not stored.',
@@ -118,6 +122,7 @@ function registerCounters(metrics: Metrics) {
     lost,
     moves,
     hotMoves,
+    suspicions,
     failures,
     requests,
     units,
@@ -193,6 +198,9 @@ function countEvent(counters: Counters, event: ConsumerEvent): void {
       return;
     case 'shard-finished':
       counters.moves.inc({ kind: 'finished' });
+      return;
+    case 'worker-suspected':
+      counters.suspicions.inc();
       return;
     case 'records-lost':
       counters.lost.inc();

@@ -9,7 +9,7 @@ import { testServers } from './testing/servers.ts';
 const servers = testServers();
 
 describe('LEASE_RENEWAL=worker', () => {
-  it('writes heartbeats instead of leases, and the leases of a killed worker are taken over', async () => {
+  it('writes heartbeats instead of leases, and the leases of a frozen worker are taken over', async () => {
     const fleet = await testFleet(servers, {
       shards: 8,
       // No lease may expire before the worker is killed, because this would change its row.
@@ -35,7 +35,8 @@ describe('LEASE_RENEWAL=worker', () => {
     expect(await second.metric('dynamodb_requests_total', beats)).toBeGreaterThan(2);
     expect(first.entries('lease_lost')).toEqual([]);
     const stored = await fleet.reader.count();
-    await first.kill();
+    // A killed worker would lose its leases at once, whatever its heartbeats say.
+    await first.pause();
     await fleet.expectOwners({ 'consumer-1': 8 });
     await fleet.expectStored(stored);
     await stop();

@@ -34,6 +34,8 @@ export type ConsumerEvent =
     }
   | { readonly kind: 'coordination-changed'; readonly coordination: Coordination }
   | { readonly kind: 'workers-changed'; readonly workers: readonly string[] }
+  /** Another worker has crashed or lost its output, so its leases count as expired. */
+  | { readonly kind: 'worker-suspected'; readonly worker: string }
   | {
       /** This worker is unable to do its work, or is able again. */
       readonly kind: 'ability-changed';

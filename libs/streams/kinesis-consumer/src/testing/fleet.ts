@@ -11,6 +11,7 @@ import type {
 import { type ConsumerSettings, defaultSettings } from '../settings.ts';
 import { fencedProcessor, type OutputMeters } from '../shard/fenced-processor.ts';
 import { isAfter } from '../shard/positions.ts';
+import { BrokerModel } from './broker.ts';
 import { type KclVersion, KclWorkerModel } from './kcl-worker.ts';
 import { Link } from './link.ts';
 import { OutputModel } from './output.ts';
@@ -22,6 +23,7 @@ export type FleetWorker = {
   readonly name: string;
   /** Number of the process. Processes are numbered from 1, for all names together. */
   readonly number: number;
+  readonly incarnation: string;
   readonly consumer: StreamConsumer;
   readonly process: VirtualProcess;
   readonly links: FleetLinks;
@@ -42,6 +44,8 @@ export type FleetOptions = {
   readonly clockDriftMax: number;
   /** The workers are pods of a StatefulSet. */
   readonly hasOrdinals: boolean;
+  /** Test-only: the workers probe each other, as Windlass's lease consumers do. */
+  readonly watchesCrashes: boolean;
   /** Test-only: can replace the processor with a faulty one. */
   readonly bend: (processor: ShardProcessor) => ShardProcessor;
   readonly observe: (worker: FleetWorker, event: ConsumerEvent) => void;
@@ -53,6 +57,7 @@ const plainOptions = {
   latencyMsMax: 5,
   clockDriftMax: 0,
   hasOrdinals: true,
+  watchesCrashes: false,
   bend: (processor: ShardProcessor) => processor,
   observe: () => undefined,
   failed: () => undefined,
@@ -62,6 +67,7 @@ export class FleetModel {
   readonly time = new VirtualTime();
   readonly tables = new TablesModel();
   readonly output = new OutputModel();
+  readonly broker = new BrokerModel();
   readonly stream: StreamModel;
   /** The latest process of each name. */
   readonly workers = new Map<string, FleetWorker>();
@@ -92,6 +98,7 @@ export class FleetModel {
   start(name: string, changes: Partial<ConsumerSettings> = {}): FleetWorker {
     this.#started += 1;
     const number = this.#started;
+    const incarnation = changes.incarnation ?? String(number).padStart(6, '0');
     const random = this.#options.random.child(`${name} ${number}`);
     const drift = this.#options.clockDriftMax * (2 * random.next() - 1);
     const process = this.time.process(1 + drift);
@@ -114,7 +121,7 @@ export class FleetModel {
         ...defaultSettings,
         ...this.#options.settings,
         worker: name,
-        incarnation: String(number).padStart(6, '0'),
+        incarnation,
         ...changes,
       },
       failed,
@@ -122,6 +129,7 @@ export class FleetModel {
     const worker: FleetWorker = {
       name,
       number,
+      incarnation,
       consumer,
       process,
       links,
@@ -191,6 +199,7 @@ export class FleetModel {
         },
         onHint: (hinted) => listen(this.#hintListeners, () => process.deliver(hinted)),
       },
+      peers: this.#options.watchesCrashes ? this.broker.peers(links.output) : null,
       reachesOutput: async () => (await links.output.call(() => true)).ok,
       processorOf: (shardId) => {
         const log = this.output.log(links.output, shardId);

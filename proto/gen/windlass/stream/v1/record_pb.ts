@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file windlass/stream/v1/record.proto.
  */
 export const file_windlass_stream_v1_record: GenFile = /*@__PURE__*/
-  fileDesc("Ch93aW5kbGFzcy9zdHJlYW0vdjEvcmVjb3JkLnByb3RvEhJ3aW5kbGFzcy5zdHJlYW0udjEi6wEKDUtpbmVzaXNSZWNvcmQSDgoGc3RyZWFtGAEgASgJEhAKCHNoYXJkX2lkGAIgASgJEhcKD3NlcXVlbmNlX251bWJlchgDIAEoCRIbChNzdWJfc2VxdWVuY2VfbnVtYmVyGAQgASgNEhUKDXBhcnRpdGlvbl9rZXkYBSABKAkSGQoRZXhwbGljaXRfaGFzaF9rZXkYBiABKAkSHgoWYXBwcm94aW1hdGVfYXJyaXZhbF9tcxgHIAEoAxIMCgRkYXRhGAggASgMEg4KBm9iamVjdBgJIAEoCRISCgpnZW5lcmF0aW9uGAogASgNIh8KDUxlYXNlc0NoYW5nZWQSDgoGd29ya2VyGAEgASgJYgZwcm90bzM");
+  fileDesc("Ch93aW5kbGFzcy9zdHJlYW0vdjEvcmVjb3JkLnByb3RvEhJ3aW5kbGFzcy5zdHJlYW0udjEi6wEKDUtpbmVzaXNSZWNvcmQSDgoGc3RyZWFtGAEgASgJEhAKCHNoYXJkX2lkGAIgASgJEhcKD3NlcXVlbmNlX251bWJlchgDIAEoCRIbChNzdWJfc2VxdWVuY2VfbnVtYmVyGAQgASgNEhUKDXBhcnRpdGlvbl9rZXkYBSABKAkSGQoRZXhwbGljaXRfaGFzaF9rZXkYBiABKAkSHgoWYXBwcm94aW1hdGVfYXJyaXZhbF9tcxgHIAEoAxIMCgRkYXRhGAggASgMEg4KBm9iamVjdBgJIAEoCRISCgpnZW5lcmF0aW9uGAogASgNIh8KDUxlYXNlc0NoYW5nZWQSDgoGd29ya2VyGAEgASgJIiMKDFdvcmtlckFic2VudBITCgtpbmNhcm5hdGlvbhgBIAEoCWIGcHJvdG8z");
 
 /**
  * A record of a Kinesis stream. Nats-Msg-Id is `stream:shard:sequence:subsequence`, followed by
@@ -125,4 +125,26 @@ export type LeasesChanged = Message<"windlass.stream.v1.LeasesChanged"> & {
  */
 export const LeasesChangedSchema: GenMessage<LeasesChanged> = /*@__PURE__*/
   messageDesc(file_windlass_stream_v1_record, 1);
+
+/**
+ * WorkerAbsent notifies the lease consumers of an application that one of them has no connection to
+ * NATS, so that they take its leases. Sent on core NATS, and repeated while the worker is absent.
+ *
+ * @generated from message windlass.stream.v1.WorkerAbsent
+ */
+export type WorkerAbsent = Message<"windlass.stream.v1.WorkerAbsent"> & {
+  /**
+   * The ID of the absent process, as in its row of the metadata table.
+   *
+   * @generated from field: string incarnation = 1;
+   */
+  incarnation: string;
+};
+
+/**
+ * Describes the message windlass.stream.v1.WorkerAbsent.
+ * Use `create(WorkerAbsentSchema)` to create a new message.
+ */
+export const WorkerAbsentSchema: GenMessage<WorkerAbsent> = /*@__PURE__*/
+  messageDesc(file_windlass_stream_v1_record, 2);
 
