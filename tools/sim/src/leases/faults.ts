@@ -26,15 +26,21 @@ const kinds = [
 ] as const;
 /** Added later, and drawn separately, so that regression seeds still give the same runs. */
 const laterKinds = ['lost row', 'failed reads'] as const;
-type FaultKind = (typeof kinds)[number] | (typeof laterKinds)[number];
+/** In all runs whose workers probe each other. */
+const brokerKinds = ['wrong suspicion', 'disconnect', 'broker restart'] as const;
+type FaultKind = (typeof kinds | typeof laterKinds | typeof brokerKinds)[number];
 
 /** Twice the longest failover time: some faults end before a lease expires, some after. */
 const faultMsMax = 20_000;
+
+/** After a restart of the broker, each worker reconnects at its own time. */
+const reconnectMsMax = 2_000;
 
 export type FaultDeps = {
   readonly fleet: FleetModel;
   readonly pods: StatefulSet;
   readonly random: Random;
+  readonly watchesCrashes: boolean;
   readonly note: (...parts: (string | number)[]) => void;
   readonly count: (what: string) => void;
 };
@@ -43,6 +49,7 @@ export class Faults {
   readonly #deps: FaultDeps;
   readonly #kinds: readonly FaultKind[];
   readonly #everyMs: number;
+  readonly #reconnects: (() => void)[] = [];
   #isOver = false;
 
   constructor(deps: FaultDeps) {
@@ -50,7 +57,8 @@ export class Faults {
     const random = deps.random.child('shape');
     const chosen = kinds.filter(() => random.chance(0.4));
     const first = chosen.length > 0 ? chosen : kinds;
-    this.#kinds = [...first, ...laterKinds.filter((kind) => random.child(kind).chance(0.5))];
+    const later = laterKinds.filter((kind) => random.child(kind).chance(0.5));
+    this.#kinds = [...first, ...later, ...(deps.watchesCrashes ? brokerKinds : [])];
     this.#everyMs = random.pick([1_000, 3_000, 8_000]);
   }
 
@@ -68,6 +76,7 @@ export class Faults {
     this.#isOver = true;
     const { fleet, pods } = this.#deps;
     pods.endDoubles();
+    for (const reconnect of this.#reconnects) reconnect();
     for (const worker of fleet.workers.values()) {
       worker.process.resume();
       for (const link of listLinks(worker)) link.heal();
@@ -109,6 +118,15 @@ export class Faults {
       }
       case 'cut output':
         return this.#change(worker.links.output, { isCut: true }, lastsMs);
+      case 'wrong suspicion':
+        return fleet.broker.report(worker.incarnation);
+      case 'disconnect':
+        return this.#disconnect(worker, lastsMs);
+      case 'broker restart':
+        for (const each of running) {
+          this.#disconnect(each, lastsMs / 2 + reconnectMsMax * random.next());
+        }
+        return undefined;
       case 'loss':
         return this.#all(worker, { lossRatio: 0.5 * random.next() }, lastsMs);
       case 'silence':
@@ -143,6 +161,12 @@ export class Faults {
       default:
         return unreachable(kind);
     }
+  }
+
+  #disconnect(worker: FleetWorker, lastsMs: number): void {
+    const reconnect = this.#deps.fleet.broker.disconnect(worker.links.output);
+    this.#reconnects.push(reconnect);
+    this.#later(lastsMs, reconnect);
   }
 
   #all(worker: FleetWorker, change: Partial<Link['trouble']>, lastsMs: number): void {

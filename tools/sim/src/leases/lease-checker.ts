@@ -29,14 +29,19 @@ export class LeaseChecker {
   /** Every process that was started and isn't dead. */
   readonly #workers = new Set<FleetWorker>();
   readonly #startedMs = new WeakMap<FleetWorker, number>();
+  /** The name of each process that was started, by its incarnation. */
+  readonly #names = new Map<string, string>();
   /** `lease owner`: an earlier process with this name gave it away, unaware of the later one. */
   readonly #releasedByFormer = new Set<string>();
+  /** Processes that were running when they, or another process with their name, were reported. */
+  readonly #wronglySuspected = new WeakSet<FleetWorker>();
   #broken: InvariantViolation | null = null;
 
   constructor(fleet: FleetModel) {
     this.#fleet = fleet;
     fleet.tables.changed = (change) => this.#changed(change);
     fleet.output.stored = (record, position) => this.#stored(record, position);
+    fleet.broker.reported = (incarnation) => this.#reported(incarnation);
   }
 
   /** @throws InvariantViolation for the first violation */
@@ -51,6 +56,7 @@ export class LeaseChecker {
 
   started(worker: FleetWorker): void {
     this.#workers.add(worker);
+    this.#names.set(worker.incarnation, worker.name);
     this.#startedMs.set(worker, this.#fleet.time.nowMs);
   }
 
@@ -58,6 +64,7 @@ export class LeaseChecker {
    * At most one process at a time may rely on a lease, by its own clock (3). Leases that KCL's
    * leader has assigned aren't checked: it only compares owners, and can take a lease from a worker
    * that has just renewed it. Then only the fencing of the output keeps the two workers apart.
+   * The same goes for a worker that was suspected although it was running.
    */
   taken(taker: FleetWorker, shardId: string, reason: string): void {
     if (reason === 'adopted' && this.#fleet.tables.kcl.assigns) return;
@@ -72,6 +79,7 @@ export class LeaseChecker {
       // The table can't tell two processes with the same name apart. The fencing of the output can.
       if (name === taker.name || this.#fleet.workers.get(name) !== worker) continue;
       if (this.#releasedByFormer.has(`${shardId} ${name}`)) continue;
+      if (this.#wronglySuspected.has(worker) || this.#wronglySuspected.has(taker)) continue;
       const holding = consumer.holdings.find(({ held }) => held.leaseKey === shardId);
       if (holding === undefined || holding.handover !== null) continue;
       const { held } = holding;
@@ -102,6 +110,11 @@ export class LeaseChecker {
       '5 planned handovers are completed',
       () => `${worker.name} lost ${shardId}`,
     );
+  }
+
+  #reported(incarnation: string): void {
+    const running = this.#fleet.workers.get(this.#names.get(incarnation) ?? '');
+    if (running !== undefined) this.#wronglySuspected.add(running);
   }
 
   #changed({ after, before, writer }: LeaseChange): void {

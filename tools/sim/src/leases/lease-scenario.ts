@@ -35,6 +35,9 @@ const kclShare = 0.35;
 /** KCL workers act only every 20 to 30 s, so runs with them are longer by this factor. */
 const kclTicks = 6;
 
+/** Share of runs whose workers probe each other, like the app's. The others are like the library's. */
+const crashWatchShare = 0.3;
+
 /** Real clocks drift far less. The consumer tolerates 10 %. */
 const clockDriftMax = 0.01;
 
@@ -73,11 +76,13 @@ class LeaseRun {
     this.#isCalm = isSteady === true || shape.chance(calmShare);
     this.#isSlow = this.#isCalm && random.child('slow output').chance(slowShare);
     this.#settings = drawSettings(shape);
+    const watchesCrashes = random.child('crash watch').chance(crashWatchShare);
     this.#fleet = new FleetModel(shape.integer(1, 14), shape.integer(1, 5), {
       random: random.child('fleet'),
       settings: this.#settings,
       latencyMsMax: shape.pick([2, 10, 40]),
       clockDriftMax,
+      watchesCrashes,
       bend: bugs.checkpointEarly === true ? processEarly : (processor) => processor,
       observe: (worker, event) => this.#observe(worker, event),
       failed: (worker, error) => this.#failed(worker, error),
@@ -104,7 +109,7 @@ class LeaseRun {
       // The model of the KCL workers doesn't support expired shards.
       mayExpire: this.#kclVersion === null,
     });
-    this.#faults = new Faults({ ...deps, random: random.child('faults') });
+    this.#faults = new Faults({ ...deps, random: random.child('faults'), watchesCrashes });
     this.#ticks = this.#kclVersion === null ? ticks : kclTicks * ticks;
     this.#kcl = new KclVisitors({
       fleet: this.#fleet,
@@ -180,6 +185,9 @@ class LeaseRun {
         }
         this.#note(worker.name, 'loses', event.shardId, event.reason);
         return this.#count('losses');
+      case 'worker-suspected':
+        this.#note(worker.name, 'suspects', event.worker);
+        return this.#count('suspicions');
       case 'shard-finished':
         this.#note(worker.name, 'finishes', event.shardId);
         return this.#count('shards finished');
