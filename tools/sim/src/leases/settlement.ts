@@ -123,12 +123,12 @@ function findReadingProblem(
 }
 
 /**
- * Leases without an owner (policy `strict`) are left out: they can still be deleted, when the
- * newest list shows that their shards are gone.
+ * Leases without a running owner (policy `strict`) are left out: they can still be deleted, when
+ * the newest list shows that their shards are gone.
  */
-function ownersText({ tables }: FleetModel): string {
+function ownersText({ tables, workers }: FleetModel): string {
   return filterRunnable([...tables.leases.values()])
-    .filter((lease) => currentOwner(lease) !== null)
+    .filter((lease) => workers.has(currentOwner(lease) ?? ''))
     .map((lease) => `${lease.leaseKey} ${currentOwner(lease)}`)
     .toSorted()
     .join(', ');
