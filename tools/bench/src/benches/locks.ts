@@ -149,12 +149,14 @@ function report(load: LockLoad, samples: Awaited<ReturnType<typeof measure>>): v
     const name = `${side}.${formatLoadName(load)}`;
     printResult(compare(`${name}.cpu`, getCpu(all), getCpu(etcd)));
     printResult(compare(name, all, etcd));
-    if (!load.isLimited) continue;
-    const peer = etcd.length === 0 ? null : countLeaderChanges(etcd);
-    printResult({ name: `${name}.leaderChanges`, ours: countLeaderChanges(all), peer });
   }
-}
-
-function countLeaderChanges(turns: readonly SideTurn[]): number {
-  return sum(turns.map(({ leaderChanges }) => leaderChanges));
+  if (!load.isLimited) return;
+  for (const [side, all] of Object.entries(samples)) {
+    const changes = sum(all.map(({ leaderChanges }) => leaderChanges));
+    printResult({
+      name: `${side}.${formatLoadName(load)}.leaderChanges`,
+      ours: changes,
+      peer: null,
+    });
+  }
 }
