@@ -81,8 +81,8 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     changes: [
       {
         file: `${replica}/session-clock.ts`,
-        from: 'if (remainingMs <= 0)',
-        to: 'if (remainingMs <= session.ttlMs / 2)',
+        from: 'if (getRemainingMs(session, nowMs) <= 0)',
+        to: 'if (getRemainingMs(session, nowMs) <= session.ttlMs / 2)',
       },
     ],
   },
