@@ -7,6 +7,7 @@ import { FleetModel, type FleetOptions, type FleetWorker } from '../testing/flee
 const shardCount = 12;
 const failoverMs = 10_000;
 const takeoverMs = 1_000;
+const leaseTaken = expect.objectContaining({ kind: 'lease-taken' });
 
 describe.each(['lease', 'worker'] as const)('with renewal by %s', (renewal) => {
   it.each([
@@ -68,7 +69,64 @@ it('a worker that restarts after the takeover is not suspected', async () => {
   expect(listCounts(fleet)).toBe('4,4,4');
 });
 
+describe('no lease returns to a worker without a connection', () => {
+  async function startWithAbsentWorker() {
+    const started = await startFleet(3);
+    const { fleet, getWorker } = started;
+    fleet.broker.disconnect(getWorker(0).links.output);
+    await fleet.time.until(() => listCounts(fleet).endsWith('6,6'), 3_000);
+    return started;
+  }
+
+  it('if the broker restarts', async () => {
+    const { fleet, getWorker } = await startWithAbsentWorker();
+    for (const ordinal of [1, 2])
+      fleet.time.after(6_000, fleet.broker.disconnect(getWorker(ordinal).links.output));
+    await fleet.time.pass(2 * failoverMs);
+    expect(getWorker(0).events).not.toContainEqual(leaseTaken);
+  });
+
+  it('if the other workers restart', async () => {
+    const { fleet, getWorker } = await startWithAbsentWorker();
+    for (const ordinal of [1, 2]) {
+      getWorker(ordinal).kill();
+      fleet.start(`worker-${ordinal}`);
+    }
+    await fleet.time.pass(2 * failoverMs);
+    expect(getWorker(0).events).not.toContainEqual(leaseTaken);
+  });
+});
+
+it('a worker that stays away after a restart of the broker loses its leases', async () => {
+  const { fleet, getWorker } = await startFleet(2);
+  fleet.broker.disconnect(getWorker(0).links.output);
+  fleet.time.after(1_000, fleet.broker.disconnect(getWorker(1).links.output));
+  await fleet.time.until(() => listCounts(fleet).endsWith(',12'), failoverMs);
+  await expectStoredOnce(fleet);
+});
+
+it('a new process hands nothing to a worker that died before it started', async () => {
+  const { fleet, getWorker } = await startFleet(2);
+  getWorker(0).kill();
+  await fleet.time.pass(2 * failoverMs);
+  getWorker(1).kill();
+  fleet.start('worker-1');
+  await fleet.time.pass(2 * failoverMs);
+  expect(listEvents(fleet, 'lease-handed-over')).toEqual([]);
+});
+
 describe('no lease moves', () => {
+  it('if the broker is down for so long that all workers are unable', async () => {
+    const { fleet } = await startFleet(3);
+    const reconnects = listWorkers(fleet).map(({ links }) => fleet.broker.disconnect(links.output));
+    await fleet.time.pass(3 * failoverMs);
+    for (const reconnect of reconnects) {
+      reconnect();
+      await fleet.time.pass(2_000);
+    }
+    await expectNoMoves(fleet);
+  });
+
   it('if the broker restarts, and the workers reconnect one by one', async () => {
     const { fleet } = await startFleet(3);
     const reconnects = listWorkers(fleet).map(({ links }) => fleet.broker.disconnect(links.output));

@@ -20,6 +20,12 @@ export const probeMs = 200;
 /** Rejected probes before a report. A worker needs a moment to move to another server. */
 const absencesMin = 3;
 
+/**
+ * Like `absencesMin`, for a worker that hasn't responded since this one has connected. After a
+ * restart of the broker, it can take two seconds until that worker even tries to reconnect.
+ */
+const firstAbsencesMin = 25;
+
 /** How many workers after this one are watched. That many neighbours can crash at once. */
 const watchedMax = 8;
 
@@ -29,14 +35,9 @@ const outputCheckMs = 1_000;
 /** What this worker has learned about another process, since its own connection was opened. */
 type Watched = {
   readonly incarnation: string;
-  /**
-   * Only a process that has responded can be missed. Any other may still be reconnecting after a
-   * restart of the broker, or may be a program that never responds, and has no fence.
-   */
-  hasResponded: boolean;
   lastOutcome: ProbeOutcome;
-  /** Rejected probes since the last response or report. */
-  absences: number;
+  /** How many more probes must be rejected before the next report. */
+  absencesLeft: number;
 };
 
 type CrashWatchDeps = {
@@ -72,13 +73,13 @@ export class CrashWatch {
     const { peers } = this.#deps;
     this.#updateWatched();
     // Before the last probe, which is then still up to date when the report is sent.
-    const isReportNear = this.#watched.some(({ absences }) => absences >= absencesMin - 1);
+    const isReportNear = this.#watched.some(({ absencesLeft }) => absencesLeft <= 1);
     const mayReport = isReportNear && (await this.#isOutputAvailable());
     await Promise.all(pickTargets(this.#watched).map((watched) => this.#probe(watched)));
     if (!mayReport) return;
     for (const watched of this.#watched) {
-      if (watched.lastOutcome !== 'absent' || watched.absences < absencesMin) continue;
-      watched.absences = 0;
+      if (watched.lastOutcome !== 'absent' || watched.absencesLeft > 0) continue;
+      watched.absencesLeft = absencesMin;
       peers.report(watched.incarnation);
     }
   }
@@ -118,18 +119,13 @@ export class CrashWatch {
 }
 
 function toWatched(incarnation: string): Watched {
-  return { incarnation, hasResponded: false, lastOutcome: 'unknown', absences: 0 };
+  return { incarnation, lastOutcome: 'unknown', absencesLeft: firstAbsencesMin };
 }
 
 function record(watched: Watched, outcome: ProbeOutcome): void {
   if (outcome === 'unknown') return;
   watched.lastOutcome = outcome;
-  if (outcome === 'present') {
-    watched.hasResponded = true;
-    watched.absences = 0;
-  } else if (watched.hasResponded) {
-    watched.absences += 1;
-  }
+  watched.absencesLeft = outcome === 'present' ? absencesMin : watched.absencesLeft - 1;
 }
 
 /**

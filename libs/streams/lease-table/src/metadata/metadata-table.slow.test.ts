@@ -33,6 +33,7 @@ function worker(workerId: string, more: Partial<WorkerRow> = {}): WorkerRow {
     version: null,
     failoverMs: 60_000,
     renewal: 'worker',
+    isProbed: true,
     ...more,
   };
 }

@@ -201,8 +201,8 @@ function repairUpdate(broken: DynamodbRow, set: DynamodbRow): RowUpdate {
 
 /** Attributes that an earlier process may have written, but this one doesn't have. */
 function listStaleAttributes(row: WorkerRow): string[] {
-  const names = ['ordinal', 'version'] as const;
-  return names.filter((name) => row[name] === null);
+  const set = encodeWorker(row);
+  return ['ordinal', 'version', 'probed'].filter((name) => set[name] === undefined);
 }
 
 async function scanMetadata(dynamodb: Dynamodb, tableName: string): Promise<MetadataScanned> {

@@ -4,8 +4,8 @@
  *
  * These rows have worker_id (S, key), shard_count, worker_count, max_leases_per_worker (N),
  * updated_at (S, ISO 8601) and updated_by (S). Workers also have heartbeat (N), instance_id (S),
- * leases_held (N), state (S), failover_ms (N), renewal (S), ordinal (N) and version (S). The
- * coordinator row also has created_at, stream and stream_created_at (S).
+ * leases_held (N), state (S), failover_ms (N), renewal (S), probed (N), ordinal (N) and version (S).
+ * The coordinator row also has created_at, stream and stream_created_at (S).
  *
  * The row `#rewind` has only generation (N), state (S), timestamp_ms (N) for a time, and progress
  * (SS) while it is incomplete.
@@ -81,12 +81,13 @@ export function decodeWorker(row: DynamodbRow): Result<WorkerRow, RowProblem> {
   }));
 }
 
-function decodeSettings(row: DynamodbRow): Pick<WorkerRow, 'failoverMs' | 'renewal'> {
+function decodeSettings(row: DynamodbRow): Pick<WorkerRow, 'failoverMs' | 'isProbed' | 'renewal'> {
   const failoverMs = optionalInteger(row, 'failover_ms');
   const renewal = renewalModes.find((mode) => mode === optionalText(row, 'renewal'));
   return {
     ...(failoverMs === null ? {} : { failoverMs }),
     ...(renewal === undefined ? {} : { renewal }),
+    ...(optionalInteger(row, 'probed') === 1 ? { isProbed: true } : {}),
   };
 }
 
@@ -150,6 +151,7 @@ export function encodeWorker(row: WorkerRow): DynamodbRow {
     state: toTextAttribute(row.state),
     ...(row.failoverMs === undefined ? {} : { failover_ms: toIntegerAttribute(row.failoverMs) }),
     ...(row.renewal === undefined ? {} : { renewal: toTextAttribute(row.renewal) }),
+    ...(row.isProbed ? { probed: toIntegerAttribute(1) } : {}),
     ...(row.ordinal === null ? {} : { ordinal: toIntegerAttribute(row.ordinal) }),
     ...(row.version === null ? {} : { version: toTextAttribute(row.version) }),
   };

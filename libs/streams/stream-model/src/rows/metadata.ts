@@ -51,6 +51,8 @@ export type WorkerStatus = FleetCounts & {
   /** The worker's settings, by which others must judge its silence. Older versions omit them. */
   readonly failoverMs?: number;
   readonly renewal?: (typeof renewalModes)[number];
+  /** The worker responds to probes, and its output is fenced. Only then may others suspect it. */
+  readonly isProbed?: true;
 };
 
 /** The status, and attributes that are for information only. */
