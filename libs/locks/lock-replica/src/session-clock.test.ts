@@ -98,14 +98,21 @@ describe('a new leader', () => {
     expect(listTimeouts(clock, 0, 240)).toEqual([]);
   });
 
-  it('logs many sessions in turns, starting with the one that was idle longest', () => {
-    const ids = Array.from({ length: 1_500 }, (_, index) => index + 1);
-    const sessions = ids.map((id) => ({ ...view(id, null), lastIndex: 2_000 - id }));
+  it('logs the sessions that expire first, however many others there are', () => {
+    const idle = Array.from({ length: 9_000 }, (_, id) => ({ ...view(id, null), ttlMs: 280_000 }));
+    const dead = { ...view(9_000, null), ttlMs: 8_000, lastIndex: 2 };
     const clock = new SessionClock();
-    clock.begin(sessions, 0);
-    const listLogged = (nowMs: number) => clock.due(nowMs).map(({ sessionId }) => sessionId);
-    const turns = [...ids, ...ids].toReversed();
-    expect(listLogged(100)).toEqual(turns.slice(0, 1_000));
-    expect(listLogged(200)).toEqual(turns.slice(1_000, 2_000));
+    clock.begin([...idle, dead], 0);
+    for (const nowMs of [100, 200, 300]) {
+      const logged = clock.due(nowMs);
+      expect(logged).toHaveLength(1_000);
+      expect(logged[0]).toEqual({ kind: 'silent', sessionId: 9_000, remainingMs: 8_000 - nowMs });
+    }
+  });
+
+  it('prefers the session that was idle longest among those with the same TTL', () => {
+    const clock = new SessionClock();
+    clock.begin([{ ...view(1, null), lastIndex: 2 }, view(2, null)], 0);
+    expect(clock.due(100).map(({ sessionId }) => sessionId)).toEqual([2, 1]);
   });
 });

@@ -26,7 +26,10 @@ const checkpointsPerTtl = 4;
 const earlyIntervalShare = 0.25;
 const earlyIntervalMinMs = 100;
 
-/** Per round. A new leader is busy with reconnects, and may have 100,000 sessions. */
+/**
+ * Per round, because a new leader is busy with reconnects, and may have 100,000 sessions. Those that
+ * expire first are logged. Each of them makes room for another when it renews or expires.
+ */
 const earlyCheckpointsMax = 1_000;
 
 type ClockedSession = {
@@ -63,7 +66,7 @@ export class SessionClock {
   readonly #deadlines = new Deadlines<ClockedSession>();
   /** Sessions that were renewed since the last due(). */
   #renewed: ClockedSession[] = [];
-  /** Sessions of earlier leaders without a message to this one. They take turns, in this order. */
+  /** Sessions of earlier leaders without a message to this one, in the order of their expiry. */
   readonly #unheard = new Set<ClockedSession>();
   #beganMs = 0;
   #nextEarlyRoundMs = 0;
@@ -72,9 +75,7 @@ export class SessionClock {
   begin(sessions: Iterable<SessionView>, nowMs: number): void {
     this.#beganMs = nowMs;
     this.#nextEarlyRoundMs = nowMs + earlyIntervalMinMs;
-    // A live session logs its renewal after a checkpoint, so the dead ones move to the front.
-    const longestIdleFirst = [...sessions].sort((left, right) => left.lastIndex - right.lastIndex);
-    for (const { remainingMs, sessionId, ttlMs } of longestIdleFirst) {
+    for (const { remainingMs, sessionId, ttlMs } of [...sessions].sort(byExpiry)) {
       const isSilent = remainingMs !== null;
       this.#unheard.add(this.#add(sessionId, ttlMs, remainingMs ?? ttlMs, isSilent, nowMs));
     }
@@ -159,10 +160,8 @@ export class SessionClock {
     const round: ClockedSession[] = [];
     for (const session of this.#unheard) {
       if (round.length === earlyCheckpointsMax) break;
-      this.#unheard.delete(session);
       if (getRemainingMs(session, nowMs) > 0) round.push(session);
     }
-    for (const session of round) this.#unheard.add(session);
     return round.map((session) => this.#checkpoint(session, nowMs));
   }
 
@@ -202,6 +201,12 @@ export class SessionClock {
     const aheadMs = Math.min(session.remainingMs, session.ttlMs / checkpointsPerTtl);
     this.#deadlines.add(session.renewedMs + aheadMs, session);
   }
+}
+
+/** A live session logs its renewal after a checkpoint, so among equals, the dead ones come first. */
+function byExpiry(left: SessionView, right: SessionView): number {
+  const differenceMs = (left.remainingMs ?? left.ttlMs) - (right.remainingMs ?? right.ttlMs);
+  return differenceMs || left.lastIndex - right.lastIndex;
 }
 
 function getRemainingMs({ remainingMs, renewedMs }: ClockedSession, nowMs: number): number {
