@@ -80,7 +80,7 @@ export class RaftGroup {
     });
     if (!opened.ok) {
       const { advice, file, message, offset } = opened.error;
-      throw new Error(`${file}, byte ${offset}: ${message} ${advice}`);
+      throw new Error(`${file}, byte ${offset}: ${message}. ${advice}`);
     }
     const { identity, tornBytes, wal, warnings } = opened.value;
     lifetime.onStop('log', () => wal.close());
