@@ -36,6 +36,8 @@ export class LeaseChecker {
   /** Processes that were running when they, or another process with their name, were reported. */
   readonly #wronglySuspected = new WeakSet<FleetWorker>();
   #broken: InvariantViolation | null = null;
+  /** When a running worker was last reported as absent. */
+  wronglySuspectedMs = Number.NEGATIVE_INFINITY;
 
   constructor(fleet: FleetModel) {
     this.#fleet = fleet;
@@ -114,7 +116,9 @@ export class LeaseChecker {
 
   #reported(incarnation: string): void {
     const running = this.#fleet.workers.get(this.#names.get(incarnation) ?? '');
-    if (running !== undefined) this.#wronglySuspected.add(running);
+    if (running === undefined) return;
+    this.#wronglySuspected.add(running);
+    this.wronglySuspectedMs = this.#fleet.time.nowMs;
   }
 
   #changed({ after, before, writer }: LeaseChange): void {

@@ -38,6 +38,9 @@ const kclTicks = 6;
 /** Share of runs whose workers probe each other, like the app's. The others are like the library's. */
 const crashWatchShare = 0.3;
 
+/** A wrong suspicion outlasts its last report by 3 s, a heartbeat and a scan. */
+const suspicionMsMax = 8_000;
+
 /** Real clocks drift far less. The consumer tolerates 10 %. */
 const clockDriftMax = 0.01;
 
@@ -143,6 +146,8 @@ class LeaseRun {
     this.#kcl.end();
     this.#faults.heal();
     this.#note('heals');
+    const suspectedUntilMs = this.#checker.wronglySuspectedMs + suspicionMsMax;
+    while (time.nowMs < suspectedUntilMs) await this.#step();
     const settledMs = await mustSettle({
       fleet: this.#fleet,
       pods: this.#pods,
