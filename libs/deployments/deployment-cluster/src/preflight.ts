@@ -26,6 +26,7 @@ import {
   type Warning,
 } from '@windlass/deployment-model';
 import { isDenied, type KubeClient } from '@windlass/kube';
+import { isTerminated, recountPods } from '@windlass/kube-model';
 import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
 import type { ReferenceCache } from './read-references.ts';
 import { readReservedUses } from './read-reserved.ts';
@@ -148,7 +149,10 @@ async function readRoom(
   const selector = proposal.state.deployment?.spec?.selector;
   const pods = selector === undefined ? [] : await cluster.listPods(selector);
   if (pods === undefined) return {};
-  return { quotas, pods, namespacePods: await cluster.listPods() };
+  const namespacePods = await cluster.listPods();
+  if (quotas === undefined || namespacePods === undefined) return { quotas, pods };
+  const counted = namespacePods.filter((pod) => !isTerminated(pod));
+  return { quotas: recountPods(quotas, counted), pods, namespacePods };
 }
 
 /** A certificate that is valid or unknown causes no warning, and so needs no request. */

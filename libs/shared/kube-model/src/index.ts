@@ -24,7 +24,6 @@ export {
   describeQuotaShortage,
   findQuotaShortage,
   formatQuotaAmount,
-  limitUsed,
   parseQuotaProblem,
   type QuotaAmounts,
   type QuotaProblem,
@@ -39,5 +38,6 @@ export {
   toPodAmounts,
   toServiceAmounts,
 } from './quota-amounts.ts';
+export { recountPods } from './recount-pods.ts';
 export { secretBytesMax, secretKeyForm, secretKeyPattern, secretLabel } from './secrets.ts';
 export { findDefaultStorageClass } from './storage-classes.ts';

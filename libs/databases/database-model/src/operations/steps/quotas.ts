@@ -3,11 +3,9 @@ import {
   assumeUsed,
   findDefaultStorageClass,
   isTerminated,
-  limitUsed,
   type Pod,
   type ResourceQuota,
-  sumAmounts,
-  toPodAmounts,
+  recountPods,
 } from '@windlass/kube-model';
 import {
   deployments,
@@ -21,17 +19,6 @@ import { checkResourceQuotas, type Growth, type SpecChange } from '../../spec/in
 import type { Problem } from '../operation-codes.ts';
 import { toProblem } from './checks.ts';
 import { type DatabaseContext, getSelectors, type OperationContext } from './context.ts';
-
-/** What a database needs, and only pods use. */
-const podResources = [
-  'pods',
-  'count/pods',
-  'cpu',
-  'requests.cpu',
-  'memory',
-  'requests.memory',
-  'limits.memory',
-];
 
 /** Compares with the live objects, so a second attempt doesn't count what the first one has added. */
 export function checkQuotas(context: OperationContext): Problem | null {
@@ -67,9 +54,7 @@ function withoutLeavingPods(cluster: Cluster, quotas: readonly ResourceQuota[]):
     const isOrphan = deployment !== null && !names.has(deployment);
     return !isOrphan && !isTerminated(pod) && pod.metadata.deletionTimestamp === undefined;
   });
-  const sums = sumAmounts(staying.map(({ spec }) => toPodAmounts(spec)));
-  const used = Object.fromEntries(podResources.map((name) => [name, sums[name] ?? 0n]));
-  return quotas.map((quota) => limitUsed(quota, used));
+  return recountPods(quotas, staying);
 }
 
 /** A ReplicaSet has the name of its Deployment, followed by the hash of its template. */
