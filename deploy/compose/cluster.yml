@@ -29,8 +29,9 @@ services:
 
   app:
     environment:
-      # This cluster has no metrics server.
+      # This cluster has no metrics server, and no ingress controller.
       IGNORE_MISSING_METRICS: "true"
+      IGNORE_INGRESS_ADDRESS: "true"
       # The stand-in for KubeStash doesn't read this secret.
       BACKUP_ENCRYPTION_SECRET: default/windlass-backups
     depends_on:

@@ -286,7 +286,8 @@ function buildRouteDeps(
   const { settings, requests, secretUsers, deadLetters, installation } = deps;
   const { databases, journal, recovery, kube } = deps;
   const policy = toSafetyPolicy(settings);
-  const { defaultNamespace, ingressClass, certificateIssuer, databaseWaitImage } = settings;
+  const { defaultNamespace, ingressClass, certificateIssuer, gateway, databaseWaitImage } =
+    settings;
   const { openRevisionsMax } = deps.limits ?? apiLimits;
   const readDatabaseOwners = readObjectOwners.bind(null, databases);
   const onCommitted: DeploymentDeps['onCommitted'] = ({ identifier, namespace }) =>
@@ -304,7 +305,8 @@ function buildRouteDeps(
       deadLetters,
       installation,
       ...forDryRuns,
-      manifestSettings: { ingressClass, certificateIssuer, databaseWaitImage },
+      manifestSettings: { ingressClass, certificateIssuer, gateway, databaseWaitImage },
+      ignoreIngressAddress: settings.ignoreIngressAddress,
       admission: createAdmission(policy, { hasLockManager: settings.locksAddress.length > 0 }),
       policy,
       readDatabaseOwners,

@@ -18,7 +18,7 @@ import {
   setting,
   telemetrySettings,
 } from '@windlass/config';
-import { checkImagePattern } from '@windlass/deployment-model';
+import { checkImagePattern, defaultIngressAnnotations } from '@windlass/deployment-model';
 import { lockSettings, lockTlsProblems } from './locks/settings.ts';
 import { riskSettings } from './overview/settings.ts';
 import { consoleRegionProblems, consoleSettings } from './site/console/settings.ts';
@@ -179,12 +179,7 @@ const safetySettings = {
   }),
   ingressAnnotationAllowList: setting.list({
     env: 'INGRESS_ANNOTATION_ALLOW_LIST',
-    default: [
-      'nginx.ingress.kubernetes.io/proxy-body-size',
-      'nginx.ingress.kubernetes.io/proxy-*-timeout',
-      'nginx.org/client-max-body-size',
-      'nginx.org/proxy-*-timeout',
-    ],
+    default: defaultIngressAnnotations,
     itemPattern: /^[A-Za-z0-9*][A-Za-z0-9_./*-]*$/,
     itemForm: 'names, `*` as a wildcard',
     description:

@@ -125,6 +125,7 @@ async function setUp(): Promise<void> {
     NATS_SUBJECT_PREFIX: nats.prefix,
     KUBECONFIG: kubeconfigPath,
     IGNORE_MISSING_METRICS: 'true',
+    IGNORE_INGRESS_ADDRESS: 'true',
   };
   await waitForTeam((await startApp('single-pod', podPort)).url);
 }

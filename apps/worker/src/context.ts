@@ -38,6 +38,8 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'otherInstallations'
     | 'ingressClass'
     | 'certificateIssuer'
+    | 'gateway'
+    | 'ignoreIngressAddress'
     | 'databaseWaitImage'
     | 'ignoreMissingMetrics'
     | 'keepCrashLogs'
@@ -116,6 +118,7 @@ export function createWorkerContext(
     preflightSources: {
       kube,
       backupSecret: settings.backupEncryptionSecret,
+      ignoreIngressAddress: settings.ignoreIngressAddress,
       findDatabase: databases.findDatabaseBySource,
       findAllowedHosts: async (namespace) => (await deps.teams.findNamespace(namespace))?.hosts,
       readLastingWarnings: revisions.readLastingWarnings,

@@ -53,26 +53,28 @@ export function readTraefikAddress(): Promise<string> {
   return kubectl('-n', namespace, 'get', 'pod/traefik', '-o=jsonpath={.status.hostIP}');
 }
 
+export function createGatewayClass(): Promise<void> {
+  return apply({
+    apiVersion: gatewayApi,
+    kind: 'GatewayClass',
+    metadata: { name: 'traefik' },
+    spec: { controllerName: 'traefik.io/gateway-controller' },
+  });
+}
+
 /** Creates it in the namespace `windlass`, with this certificate. Returns a reference to it. */
 export async function createGateway(secret: string): Promise<object> {
   const tls = { certificateRefs: [{ name: secret }] };
-  await apply(
-    {
-      apiVersion: gatewayApi,
-      kind: 'GatewayClass',
-      metadata: { name: 'traefik' },
-      spec: { controllerName: 'traefik.io/gateway-controller' },
+  await createGatewayClass();
+  await apply({
+    apiVersion: gatewayApi,
+    kind: 'Gateway',
+    metadata: { namespace: 'windlass', name: 'public' },
+    spec: {
+      gatewayClassName: 'traefik',
+      listeners: [{ name: 'websecure', port: 443, protocol: 'HTTPS', tls }],
     },
-    {
-      apiVersion: gatewayApi,
-      kind: 'Gateway',
-      metadata: { namespace: 'windlass', name: 'public' },
-      spec: {
-        gatewayClassName: 'traefik',
-        listeners: [{ name: 'websecure', port: 443, protocol: 'HTTPS', tls }],
-      },
-    },
-  );
+  });
   return { name: 'public', sectionName: 'websecure' };
 }
 

@@ -26,6 +26,7 @@ const input = {
   uid: null,
   sources: {
     backupSecret: null,
+    ignoreIngressAddress: true,
     findDatabase: async () => null,
     findAllowedHosts: async () => undefined,
     readLastingWarnings: async () => [],

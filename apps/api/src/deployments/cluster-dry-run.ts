@@ -15,6 +15,7 @@ import {
 import {
   addEffects,
   assumeState,
+  choosePublication,
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
@@ -29,6 +30,7 @@ import {
   podSelector,
   readOwnership,
   toDeployment,
+  toHttpRoute,
   toIngress,
   toReleaseCommandName,
   toService,
@@ -124,11 +126,10 @@ async function attemptDryRun(
   const live = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
   const state = assumeState(live, change, effects);
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
-  const settings = state.dependents.Ingress?.length ? undefined : change.settings;
   const manifests = {
     manifest: appliesSpec ? toDeployment(spec, identity, selector) : null,
     service: appliesSpec ? toService(spec, identity, selector) : null,
-    ingress: appliesSpec ? toIngress(spec, identity, settings) : null,
+    ingress: appliesSpec ? toIngressManifest(change, state) : null,
     runsRelease: needsReleaseCommand(change, identity.namespace),
   };
   // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
@@ -176,6 +177,15 @@ async function attemptDryRun(
     diff: results.flatMap(({ diff }) => diff),
     effects: { ...counted, ...addEffects(effects, proposal) },
   };
+}
+
+/** The settings only apply to a new object. */
+function toIngressManifest(change: DesiredChange, { dependents }: DeploymentState) {
+  const { spec, identity, settings } = change;
+  const { unusedKind, gateway } = choosePublication(change, dependents);
+  if (unusedKind === 'Ingress')
+    return toHttpRoute(spec, identity, dependents.HTTPRoute?.length ? null : gateway);
+  return toIngress(spec, identity, dependents.Ingress?.length ? undefined : settings);
 }
 
 /** The diff may then include a concurrent change. That is better than no response during a rollout. */

@@ -67,6 +67,7 @@ export type DeploymentDeps = {
   ) => Promise<ReadonlyMap<string, UsedDatabase>>;
   readonly findDatabase: PreflightSources['findDatabase'];
   readonly backupSecret: PreflightSources['backupSecret'];
+  readonly ignoreIngressAddress: PreflightSources['ignoreIngressAddress'];
   /** How these databases can be restored, if they are in the scope. */
   readonly readRestoreOptions: (
     scope: Scope,

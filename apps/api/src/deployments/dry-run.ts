@@ -96,9 +96,11 @@ export async function dryRunChange(
 }
 
 /** Like the worker, the check sees all databases. It only reports on those that the spec has. */
-function toSources({ findDatabase, backupSecret, requests }: DeploymentDeps, { teams }: Caller) {
+function toSources(deps: DeploymentDeps, { teams }: Caller) {
+  const { findDatabase, backupSecret, ignoreIngressAddress, requests } = deps;
   return {
     backupSecret,
+    ignoreIngressAddress,
     findDatabase,
     findAllowedHosts: async (namespace: string) => teams.find(namespace)?.hosts,
     findHealthySpec: requests.findHealthySpec,

@@ -1,5 +1,5 @@
 /** What a domain needs: where its DNS records must point, and a certificate. */
-import { isIPv6 } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
 import { shortName } from '@windlass/base';
 import { createIssuanceReader, toReferenced } from '@windlass/deployment-cluster';
 import {
@@ -8,13 +8,22 @@ import {
   createdFor,
   describeServed,
   findIssuanceName,
+  formatGateway,
   issuerAnnotation,
   judgeCertificate,
   listCertificateUses,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord } from '@windlass/deployment-store';
-import { findObject, ingresses, type KubeClient, KubeError, secrets } from '@windlass/kube';
-import type { Ingress } from '@windlass/kube-model';
+import {
+  findObject,
+  gateways,
+  httpRoutes,
+  ingresses,
+  type KubeClient,
+  KubeError,
+  secrets,
+} from '@windlass/kube';
+import { type HttpRoute, type Ingress, toGatewayName } from '@windlass/kube-model';
 import { type Static, Type } from 'typebox';
 import { nullableText, nullableTimestamp, oneOf } from '../common/http/schemas/primitives.ts';
 
@@ -51,20 +60,47 @@ export async function readIngressStatus(
   const key = { namespace, name: shortName(identifier), deadlineMs };
   const found = kube ? await findObject(kube, ingresses, key).catch(ignoreFailure) : undefined;
   const ingress = found && createdFor({ metadata: { uid } }, found);
-  if (!kube || !ingress) {
-    const note = ingress === null ? 'The deployment has no Ingress.' : "The cluster can't be read.";
-    return { dnsRecords: [], note, certificate: unknown(null) };
+  if (!kube || ingress === undefined) return withoutRecords("The cluster can't be read.");
+  if (ingress === null) {
+    const named = await findObject(kube, httpRoutes, key).catch(ignoreFailure);
+    const route = createdFor({ metadata: { uid } }, named ?? null);
+    if (route === null) return withoutRecords('The deployment has no Ingress or HTTPRoute.');
+    return readRouteStatus(kube, route);
   }
   const addresses = ingress.status?.loadBalancer?.ingress ?? [];
-  // A host with a CNAME can have no other record.
-  const alias = addresses.find(({ hostname }) => hostname)?.hostname;
-  const dnsRecords: Status['dnsRecords'] = alias
-    ? [{ type: 'CNAME', value: alias }]
-    : addresses.flatMap(({ ip }) => (ip ? { type: isIPv6(ip) ? 'AAAA' : 'A', value: ip } : []));
+  const dnsRecords = toDnsRecords(addresses.flatMap(({ hostname, ip }) => hostname || ip || []));
   const note = dnsRecords[0] ? null : "The ingress controller hasn't published an address yet.";
   const certificate = await readWorstCertificate(kube, namespace, ingress);
   const issuerNote = describeOtherIssuer(ingress, defaultIssuer);
   return { dnsRecords, note, certificate: { ...certificate, issuerNote } };
+}
+
+/** The addresses are those of the route's first Gateway. */
+async function readRouteStatus(kube: KubeClient, route: HttpRoute): Promise<Status> {
+  const [name] = (route.spec?.parentRefs ?? []).flatMap((each) => toGatewayName(each, route) ?? []);
+  if (name === undefined) return withoutRecords('The HTTPRoute names no Gateway.');
+  const subject = `The Gateway ${formatGateway(name)}`;
+  const gateway = await findObject(kube, gateways, { ...name, deadlineMs }).catch(ignoreFailure);
+  if (gateway === undefined) return withoutRecords(`${subject} can't be read.`);
+  if (gateway === null) return withoutRecords(`${subject} doesn't exist.`);
+  // Other types of addresses only have a meaning for their controller.
+  const addresses = (gateway.status?.addresses ?? []).filter(({ type = 'IPAddress' }) =>
+    ['IPAddress', 'Hostname'].includes(type),
+  );
+  const dnsRecords = toDnsRecords(addresses.map(({ value }) => value));
+  const note = dnsRecords[0] ? null : `${subject} hasn't published an address yet.`;
+  return { dnsRecords, note, certificate: unknown(`${subject} provides it.`) };
+}
+
+function withoutRecords(note: string): Status {
+  return { dnsRecords: [], note, certificate: unknown(null) };
+}
+
+/** A host with a CNAME can have no other record. */
+function toDnsRecords(addresses: readonly string[]): Status['dnsRecords'] {
+  const alias = addresses.find((each) => isIP(each) === 0);
+  if (alias !== undefined) return [{ type: 'CNAME', value: alias }];
+  return addresses.map((value) => ({ type: isIPv6(value) ? 'AAAA' : 'A', value }));
 }
 
 async function readWorstCertificate(kube: KubeClient, namespace: string, ingress: Ingress) {

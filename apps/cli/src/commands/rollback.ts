@@ -120,7 +120,7 @@ async function warnIfPublicPortStays(
   if (former === undefined || former === current || !others.includes(former)) return;
   const command = commandLine(session.endpoint, 'rollback', { name: id }, revision);
   session.out.note(
-    `warning: The Ingress stays on port ${current}. In revision ${revision}, it used port ${former}. To restore that too, run: ${command}`,
+    `warning: The ingress stays on port ${current}. In revision ${revision}, it used port ${former}. To restore that too, run: ${command}`,
   );
 }
 

@@ -26,6 +26,7 @@ export async function startPod(
     NATS_URL: nats.url,
     NATS_SUBJECT_PREFIX: nats.prefix,
     IGNORE_MISSING_METRICS: 'true',
+    IGNORE_INGRESS_ADDRESS: 'true',
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
     ADMIN_USERS: 'admin',
     ...settings,

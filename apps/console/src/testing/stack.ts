@@ -48,6 +48,7 @@ export async function startStack() {
     DEFAULT_NAMESPACE: cluster.namespace,
     ADMIN_USERS: 'admin',
     IGNORE_MISSING_METRICS: 'true',
+    IGNORE_INGRESS_ADDRESS: 'true',
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
   };
   const apps: App[] = [];

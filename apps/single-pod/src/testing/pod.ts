@@ -45,6 +45,7 @@ export function startPod(
       DEFAULT_NAMESPACE: cluster.namespace,
       RECONCILE_INTERVAL: '1',
       IGNORE_MISSING_METRICS: 'true',
+      IGNORE_INGRESS_ADDRESS: 'true',
       BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
       ...env,
     },

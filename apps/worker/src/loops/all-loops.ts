@@ -181,7 +181,7 @@ function createDriftWork(
   const deps = {
     ...preflightSources,
     ...syncDeps,
-    ignoreMissingMetrics: settings.ignoreMissingMetrics,
+    driftSettings: settings,
     lockSettings: settings,
     referenceCache: new Map(),
   };

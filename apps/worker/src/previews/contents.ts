@@ -7,6 +7,7 @@ import {
   cronJobs,
   deployments,
   horizontalPodAutoscalers,
+  httpRoutes,
   ingresses,
   jobs,
   KubeError,
@@ -39,11 +40,12 @@ export type Contents = {
   readonly sharedUids: readonly string[];
 };
 
-/** These only exist if their operator is installed. */
+/** These only exist if their definitions are installed. */
 const customKinds: readonly Resource[] = [
   ...drivers.map(({ resource }) => resource),
   cloudNativePgKinds.schedules,
   cloudNativePgKinds.backups,
+  httpRoutes,
 ];
 
 /** The lists aren't one snapshot, so each kind comes before those that its controller creates. */

@@ -187,6 +187,7 @@ function attemptAs(
     lockSettings,
     manifestSettings: { ingressClass: null, certificateIssuer: null },
     backupSecret: `${lease.namespace}/backups`,
+    ignoreIngressAddress: true,
     databases: fixture.databases,
     revisions: fixture.revisions,
     teams: fixture.teams,

@@ -67,7 +67,7 @@ function toAttemptDeps(
   isLeased: () => boolean,
 ): AttemptDeps {
   const { settings, kube, signal, revisions, databases, teams, recovery } = context;
-  const { ingressClass, certificateIssuer, databaseWaitImage, ignoreMissingMetrics } = settings;
+  const { ingressClass, certificateIssuer, gateway, databaseWaitImage } = settings;
   const sync = { ...context.syncDeps, signal };
   let evidenceKept: Promise<void> | undefined;
   return {
@@ -79,7 +79,7 @@ function toAttemptDeps(
     teams,
     log: context.log,
     lockSettings: settings,
-    manifestSettings: { ingressClass, certificateIssuer, databaseWaitImage },
+    manifestSettings: { ingressClass, certificateIssuer, gateway, databaseWaitImage },
     holdsLease: async () => isLeased() || revisions.renewLease(lease, settings.leaseMs),
     findSpec: revisions.findSpec,
     recordFound: (object) => recordFound(sync, lease, object),
@@ -89,7 +89,7 @@ function toAttemptDeps(
       return evidenceKept;
     },
     saveDrift: (objects, warnings) =>
-      saveDrift({ ...sync, ignoreMissingMetrics }, lease, objects, warnings),
+      saveDrift({ ...sync, driftSettings: settings }, lease, objects, warnings),
     catchUp: (object) => catchUp(sync, lease, object, lease),
     isUnknown: async (object) => {
       const comparison = await compareWithRecords(sync, lease, object);

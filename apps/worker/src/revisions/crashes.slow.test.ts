@@ -233,7 +233,7 @@ function checkReleases(shop: Shop): void {
 /** The last request has succeeded, and the user sees what the cluster has. */
 async function checkStatus(shop: Shop): Promise<void> {
   const { preflightSources, syncDeps, settings } = shop.createWorker();
-  const options = { ignoreMissingMetrics: true, lockSettings: settings, referenceCache: new Map() };
+  const options = { driftSettings: settings, lockSettings: settings, referenceCache: new Map() };
   await checkDrift({ ...preflightSources, ...syncDeps, ...options, signal }, namespace);
 
   const { type, status, error, spec } = await getRequest(shop);

@@ -34,7 +34,12 @@ import { finalizeExpiredRuns } from '../revisions/finalize-runs.ts';
 import { checkCronJobs, listRuns } from './check-jobs.ts';
 import type { SyncDeps } from './handle-sync.ts';
 
-type SaveDriftDeps = SyncDeps & { readonly ignoreMissingMetrics: boolean };
+type SaveDriftDeps = SyncDeps & {
+  readonly driftSettings: {
+    readonly ignoreMissingMetrics: boolean;
+    readonly gateway: string | null;
+  };
+};
 
 type CheckDriftDeps = SaveDriftDeps &
   LocksDeps &
@@ -140,12 +145,12 @@ async function findWarnings(
 
 /** Compares the objects with the spec, and stores the drift and the warnings if they have changed. */
 export async function saveDrift(
-  { store, wakeActivity, ignoreMissingMetrics }: SaveDriftDeps,
+  { store, wakeActivity, driftSettings: { ignoreMissingMetrics, gateway } }: SaveDriftDeps,
   deployment: AppliedDeployment,
   objects: LiveObjects,
   allWarnings: readonly Warning[],
 ): Promise<void> {
-  const applied = { ...deployment, identity: toIdentity(deployment) };
+  const applied = { ...deployment, identity: toIdentity(deployment), settings: { gateway } };
   const { nextSpec } = deployment;
   const nowMs = Date.now();
   const drift = [

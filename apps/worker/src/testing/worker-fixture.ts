@@ -94,6 +94,8 @@ export const testSettings = {
   revisionConcurrency: 8,
   ingressClass: null,
   certificateIssuer: null,
+  gateway: null,
+  ignoreIngressAddress: true,
   databaseWaitImage: 'none',
   ignoreMissingMetrics: true,
   keepCrashLogs: true,

@@ -24,6 +24,9 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
     verbs: [get{{ $write }}]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [httproutes]
+    verbs: [get{{ $write }}]
   - apiGroups: [autoscaling]
     resources: [horizontalpodautoscalers]
     verbs: [get, list{{ $write }}]
@@ -110,6 +113,13 @@ rules:
 
 {{/* These are listed in the whole cluster. */}}
 {{- define "api.listRules" -}}
+# To report an HTTPRoute or an Ingress that nothing serves.
+- apiGroups: [gateway.networking.k8s.io]
+  resources: [gateways]
+  verbs: [get]
+- apiGroups: [networking.k8s.io]
+  resources: [ingressclasses]
+  verbs: [list]
 # The preflight check finds a misspelt storage class with these.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]

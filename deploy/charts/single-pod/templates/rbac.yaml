@@ -23,6 +23,9 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
     verbs: [get, list, create, patch, delete]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [httproutes]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [list]
@@ -119,6 +122,13 @@ rules:
 - apiGroups: [apps]
   resources: [deployments]
   verbs: [list, watch]
+# To report an HTTPRoute or an Ingress that nothing serves.
+- apiGroups: [gateway.networking.k8s.io]
+  resources: [gateways]
+  verbs: [get]
+- apiGroups: [networking.k8s.io]
+  resources: [ingressclasses]
+  verbs: [list]
 # The preflight check finds a misspelt storage class with these.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]

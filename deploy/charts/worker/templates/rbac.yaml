@@ -22,6 +22,9 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
     verbs: [get, list, create, patch, delete]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [httproutes]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [apps]
     resources: [replicasets]
     verbs: [list]
@@ -108,6 +111,13 @@ rules:
 {{- define "worker.listRules" -}}
 - apiGroups: [apps]
   resources: [deployments]
+  verbs: [list]
+# To report an HTTPRoute or an Ingress that nothing serves.
+- apiGroups: [gateway.networking.k8s.io]
+  resources: [gateways]
+  verbs: [get]
+- apiGroups: [networking.k8s.io]
+  resources: [ingressclasses]
   verbs: [list]
 # The preflight check finds a misspelt storage class with these.
 - apiGroups: [storage.k8s.io]

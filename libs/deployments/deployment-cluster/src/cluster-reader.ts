@@ -1,6 +1,8 @@
 /** The reads of the preflight check. Each is made once, and gives undefined without the permission. */
 import {
   type ClaimUsers,
+  formatGateway,
+  type IngressClasses,
   listStoreSecrets,
   type ObjectName,
   parseReservations,
@@ -12,6 +14,8 @@ import {
 import {
   deployments,
   formatSelector,
+  gateways,
+  ingressClasses,
   isDenied,
   type KubeClient,
   KubeError,
@@ -24,6 +28,8 @@ import {
 } from '@windlass/kube';
 import {
   findDefaultStorageClass,
+  type Gateway,
+  type GatewayName,
   type KubeObject,
   type LabelSelector,
   type Pod,
@@ -31,10 +37,13 @@ import {
 } from '@windlass/kube-model';
 import { createIssuanceReader, type IssuanceReader } from './read-issuance.ts';
 import { createReferenceReader, type ReferenceCache } from './read-references.ts';
-import type { NamespaceScope } from './resources.ts';
+import { ignoreUnusedKind, type NamespaceScope } from './resources.ts';
 
 /** By `KIND/NAME`. Null: it doesn't exist. */
 type Objects = Map<string, Referenced | null | undefined>;
+
+/** By `NAMESPACE/NAME`. Null: it doesn't exist. */
+type Gateways = Map<string, Gateway | null | undefined>;
 
 type BackupStore = KubeObject & { readonly spec?: unknown };
 
@@ -62,6 +71,8 @@ export type ClusterReader = {
   /** The Secrets that the namespace's backup stores name. */
   readonly listStoreSecrets: () => Promise<readonly string[] | undefined>;
   readonly readIssuance: IssuanceReader;
+  readonly readGateways: (names: readonly GatewayName[]) => Promise<Gateways>;
+  readonly readIngressClasses: () => Promise<IngressClasses | undefined>;
   readonly readClaimUsers: () => Promise<ClaimUsers | undefined>;
   readonly readStorageClasses: () => Promise<StorageClasses | undefined>;
   /** The class of each PersistentVolume. Empty if it has none. */
@@ -78,6 +89,7 @@ export function createClusterReader(
 ): ClusterReader {
   const readReference = createReferenceReader(kube, scope, cache);
   const objects: Objects = new Map();
+  const knownGateways: Gateways = new Map();
   const clusterScope = { ...scope, namespace: null };
   let reservations: Promise<Reservations> | undefined;
   return {
@@ -95,6 +107,17 @@ export function createClusterReader(
       return stores.flatMap(({ spec }) => listStoreSecrets(spec));
     }),
     readIssuance: createIssuanceReader(kube, scope, cache ? 'namespace' : 'deployment'),
+    readGateways: async (names) => {
+      for (const each of names) {
+        const key = formatGateway(each);
+        if (!knownGateways.has(key))
+          knownGateways.set(key, await readGateway(kube, { ...scope, ...each }));
+      }
+      return knownGateways;
+    },
+    readIngressClasses: readOnce(async () =>
+      toIngressClasses(await kube.listMetadata(ingressClasses, clusterScope)),
+    ),
     readClaimUsers: readOnce(async () =>
       toClaimUsers((await kube.listAll(deployments, scope)).items),
     ),
@@ -136,10 +159,20 @@ function ignoreDenial(error: unknown): undefined {
   if (!isDenied(error)) throw error;
 }
 
-/** A cluster may lack an operator, and Windlass may have no permission for it. */
-function ignoreUnusedKind(error: unknown): undefined {
-  const isMissing = error instanceof KubeError && error.status === 404;
-  if (!isMissing) ignoreDenial(error);
+/** Null also in a cluster without Gateway API. */
+function readGateway(kube: Pick<KubeClient, 'get'>, key: NamespaceScope & GatewayName) {
+  return kube
+    .get(gateways, key)
+    .catch((error: unknown) =>
+      error instanceof KubeError && error.status === 404 ? null : ignoreDenial(error),
+    );
+}
+
+function toIngressClasses(objects: readonly KubeObject[]): IngressClasses {
+  const isDefault = ({ metadata }: KubeObject) =>
+    metadata.annotations?.['ingressclass.kubernetes.io/is-default-class'] === 'true';
+  const names = objects.map(({ metadata }) => metadata.name ?? '');
+  return { names, hasDefault: objects.some(isDefault) };
 }
 
 function toStorageClasses(objects: readonly KubeObject[]): StorageClasses {

@@ -11,7 +11,7 @@ import {
 import { configMaps, deployments, fieldManager, type KubeClient, ownsField } from '@windlass/kube';
 import type { Deployment, KubeObject } from '@windlass/kube-model';
 import { type Dependents, usesKind } from './read-dependents.ts';
-import { type NamespaceScope, resources } from './resources.ts';
+import { ignoreUnusedKind, type NamespaceScope, resources } from './resources.ts';
 
 type Lister = Pick<KubeClient, 'listAll' | 'listMetadata'>;
 
@@ -56,8 +56,14 @@ async function listKind(kube: Lister, row: DependentRow, scope: NamespaceScope):
   const needsOnlyMetadata = isInput(row) && row.role !== 'storage';
   const objects = needsOnlyMetadata
     ? await listInputs(kube, row, scope)
-    : (await kube.listAll(resources[row.kind], scope)).items;
+    : await listWholeObjects(kube, row, scope);
   return { row, objects: indexByName(objects) };
+}
+
+async function listWholeObjects(kube: Lister, row: DependentRow, scope: NamespaceScope) {
+  const listing = kube.listAll(resources[row.kind], scope);
+  const list = await (row.isOptionalKind ? listing.catch(ignoreUnusedKind) : listing);
+  return list?.items ?? [];
 }
 
 /**

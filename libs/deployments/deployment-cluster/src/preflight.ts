@@ -36,6 +36,8 @@ export type PreflightSources = {
   readonly kube: Pick<KubeClient, 'get' | 'listAll' | 'listMetadata'>;
   /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
   readonly backupSecret: string | null;
+  /** The setting IGNORE_INGRESS_ADDRESS. */
+  readonly ignoreIngressAddress: boolean;
   /** @param source a host, or the name of a Secret in the namespace */
   readonly findDatabase: (
     source: string,
@@ -116,8 +118,22 @@ async function readSurroundings(
 
   const usesStorage = claims.length > 0 || usage.volumeRequests.length > 0;
   const room = await readRoom(sources, cluster, proposal, records);
-  const known = { ...records, objects, issuances, ...room };
+  const controllers = await readControllers(sources, cluster, usage);
+  const known = { ...records, objects, issuances, ...room, ...controllers };
   return usesStorage ? addStorage(cluster, proposal, known) : known;
+}
+
+/** An Ingress that has an address is served, whatever its class. */
+async function readControllers(sources: PreflightSources, cluster: ClusterReader, usage: Usage) {
+  const { ingress, route } = usage.serving;
+  const expectsIngressAddress = !sources.ignoreIngressAddress;
+  const needsClass = expectsIngressAddress && ingress?.lacksAddress;
+  const gatewayNames = (route?.parents ?? []).flatMap(({ gatewayName }) => gatewayName ?? []);
+  return {
+    expectsIngressAddress,
+    ingressClasses: needsClass ? await cluster.readIngressClasses() : undefined,
+    gateways: await cluster.readGateways(gatewayNames),
+  };
 }
 
 /** If the pods get a new store, it matters whether their present claims can have data. */
@@ -170,13 +186,13 @@ async function readIssuances(cluster: ClusterReader, usage: Usage, known: Surrou
 /** What Windlass itself knows. Most changes need none of these queries. */
 async function readRecords(sources: PreflightSources, { change, calls }: Proposal, usage: Usage) {
   const { identifier, namespace, requestId } = change.identity;
-  const writesIngress = calls.some(({ kind }) => kind === 'Ingress');
+  const writesHosts = calls.some(({ kind }) => kind === 'Ingress' || kind === 'HTTPRoute');
   const isRollback = readRestored(change.patch) !== undefined;
   const mayLeaveData = isRollback || (change.applied !== null && usesNewStore(usage));
   const hasUnknownTarget = listUnknownTargets(usage.ports).length > 0;
   return {
     databases: await readDatabaseStates(sources, usage, namespace),
-    allowedHosts: writesIngress ? await sources.findAllowedHosts(namespace) : undefined,
+    allowedHosts: writesHosts ? await sources.findAllowedHosts(namespace) : undefined,
     healthySpec: mayLeaveData ? await sources.findHealthySpec(requestId) : null,
     reported: hasUnknownTarget ? await sources.readLastingWarnings(identifier, requestId) : [],
   };

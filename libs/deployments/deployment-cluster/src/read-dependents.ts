@@ -14,7 +14,7 @@ import {
 } from '@windlass/deployment-model';
 import { findObject, formatSelector, type KubeClient, KubeError } from '@windlass/kube';
 import type { KubeObject } from '@windlass/kube-model';
-import { type NamespaceScope, resources } from './resources.ts';
+import { ignoreUnusedKind, type NamespaceScope, resources } from './resources.ts';
 
 /** The objects of each kind that was read. A kind that wasn't read is absent. */
 export type Dependents = ClusterState['dependents'];
@@ -119,9 +119,12 @@ async function readKind(query: Query, row: DependentRow): Promise<readonly KubeO
   const foundNames = new Set(labelled.map(({ metadata }) => metadata.name));
   const missingNames = desiredNames.filter((name) => !foundNames.has(name));
   const named = await Promise.all(
-    missingNames.map((name) => findObject(kube, resources[row.kind], { ...scope, name })),
+    missingNames.map((name) => {
+      const found = findObject(kube, resources[row.kind], { ...scope, name });
+      return row.isOptionalKind ? found.catch(ignoreUnusedKind) : found;
+    }),
   );
-  return [...labelled, ...named.filter((object) => object !== null)];
+  return [...labelled, ...named.flatMap((object) => object ?? [])];
 }
 
 async function listByLabels(

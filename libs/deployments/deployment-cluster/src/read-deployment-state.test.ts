@@ -75,13 +75,18 @@ describe('a spec without the fields of a whole application needs no new permissi
   it.each(Object.values(Operation))('for %s', async (operation) => {
     const sets = operation === 'ROLLBACK' ? ['list replicasets'] : [];
     expect(await listReads(operation, plain)).toEqual([...basics, ...sets]);
-    expect(await listReads(operation, published)).toEqual([...basics, 'get ingresses', ...sets]);
+    expect(await listReads(operation, published)).toEqual([
+      ...basics,
+      'get ingresses',
+      'get httproutes',
+      ...sets,
+    ]);
   });
 
   it('for an export', async () => {
     const { kube, live, calls } = connectWithOldRoles(1);
     await readRunningSpec(kube, identity, live, {}, published);
-    expect(calls).toEqual(['get services', 'get ingresses']);
+    expect(calls).toEqual(['get services', 'get ingresses', 'get httproutes']);
   });
 });
 

@@ -89,7 +89,7 @@ export async function readRunningSpec(
   };
   const used = await readUsedKinds(query, applied ? [applied] : []);
   const dependents = applied ? used : await addOtherKinds(query, used);
-  return readOwnSpec(live, containerName(names), dependents);
+  return readOwnSpec(live, containerName(names), dependents, applied);
 }
 
 async function readOwnObjects(

@@ -5,7 +5,9 @@ import {
   cronJobs,
   deployments,
   horizontalPodAutoscalers,
+  httpRoutes,
   ingresses,
+  KubeError,
   persistentVolumeClaims,
   podDisruptionBudgets,
   type Resource,
@@ -23,6 +25,7 @@ export const resources: Readonly<Record<PlannedKind | 'Secret', Resource>> = {
   Deployment: deployments,
   Service: services,
   Ingress: ingresses,
+  HTTPRoute: httpRoutes,
   HorizontalPodAutoscaler: horizontalPodAutoscalers,
   PodDisruptionBudget: podDisruptionBudgets,
   ConfigMap: configMaps,
@@ -30,3 +33,9 @@ export const resources: Readonly<Record<PlannedKind | 'Secret', Resource>> = {
   CronJob: cronJobs,
   PersistentVolumeClaim: persistentVolumeClaims,
 };
+
+/** Rethrows the error, unless the cluster lacks the kind, or Windlass has no permission for it. */
+export function ignoreUnusedKind(error: unknown): undefined {
+  const isUnused = error instanceof KubeError && [403, 404].includes(error.status);
+  if (!isUnused) throw error;
+}

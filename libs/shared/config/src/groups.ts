@@ -193,6 +193,21 @@ export const manifestSettings = {
     description:
       "cert-manager's issuer for new Ingresses. Unset: they use the controller's default certificate.",
   }),
+  gateway: setting.string({
+    env: 'GATEWAY',
+    optional: true,
+    maxLength: 323,
+    pattern: /^[a-z0-9-]+\/[a-z0-9][a-z0-9.-]*(?::[1-9]\d{0,4})?$/,
+    form: 'namespace/name or namespace/name:port of a Gateway',
+    description:
+      'With it, `ingress` creates an HTTPRoute for this Gateway, on port 443 by default. Existing Ingresses stay. Unset: `ingress` creates an Ingress.',
+  }),
+  ignoreIngressAddress: setting.boolean({
+    env: 'IGNORE_INGRESS_ADDRESS',
+    default: false,
+    description:
+      "For an ingress controller that publishes no address: doesn't warn about Ingresses without one.",
+  }),
   databaseWaitImage: setting.string({
     env: 'DATABASE_WAIT_IMAGE',
     default: 'none',

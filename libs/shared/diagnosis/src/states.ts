@@ -16,6 +16,7 @@ export const diagnosisStates = {
     'releasing',
     'at-risk',
     'https-fails',
+    'not-served',
     'change-waits',
     'change-failed',
     'job-failed',

@@ -1,5 +1,7 @@
 /** The types and rules of Kubernetes, without any I/O. README.md lists the topics. */
+export { getChangedAtMs } from './changed-at.ts';
 export { describeSchedule, isTimeZone, nextRun } from './cron.ts';
+export * from './gateway-api.ts';
 export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';
 export { isOnLostNode } from './lost-nodes.ts';
 export { namespaceDeletedReason } from './namespaces.ts';

@@ -4,7 +4,9 @@ import type {
   ConfigMap,
   CronJob,
   Deployment,
+  Gateway,
   HorizontalPodAutoscaler,
+  HttpRoute,
   Ingress,
   Job,
   KubeEvent,
@@ -18,6 +20,7 @@ import type {
   Service,
   StatefulSet,
 } from '@windlass/kube-model';
+import { gatewayGroup } from '@windlass/kube-model';
 
 /** Kind is the type of the objects. It only exists for the type checker. */
 export type Resource<Kind extends KubeObject = KubeObject> = {
@@ -45,6 +48,15 @@ export const podMetrics = defineResource<
 >('metrics.k8s.io', 'v1beta1', 'pods', 'PodMetrics');
 export const services = defineResource<Service>('', 'v1', 'services', 'Service');
 export const ingresses = defineResource<Ingress>('networking.k8s.io', 'v1', 'ingresses', 'Ingress');
+export const ingressClasses: Resource = {
+  group: 'networking.k8s.io',
+  version: 'v1',
+  plural: 'ingressclasses',
+  kind: 'IngressClass',
+  namespaced: false,
+};
+export const httpRoutes = defineResource<HttpRoute>(gatewayGroup, 'v1', 'httproutes', 'HTTPRoute');
+export const gateways = defineResource<Gateway>(gatewayGroup, 'v1', 'gateways', 'Gateway');
 export const jobs = defineResource<Job>('batch', 'v1', 'jobs', 'Job');
 export const cronJobs = defineResource<CronJob>('batch', 'v1', 'cronjobs', 'CronJob');
 export const podDisruptionBudgets = defineResource(

@@ -23,6 +23,7 @@ describe('appEnvironment', () => {
       NO_COLOR: '1',
       RECONCILE_INTERVAL: '10',
       IGNORE_MISSING_METRICS: 'true',
+      IGNORE_INGRESS_ADDRESS: 'true',
       POD_FIELDS_ALLOWED: 'locks',
       BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
       ADMIN_USERS: 'admin',

@@ -58,8 +58,11 @@ export function appEnvironment(input: EnvironmentInput): Record<string, string> 
     RECONCILE_INTERVAL: '10',
     // The stand-in for KubeStash doesn't read this secret.
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
-    // The local cluster has no metrics server.
-    ...(connections.kubeconfig !== null && { IGNORE_MISSING_METRICS: 'true' }),
+    // The local cluster has no metrics server, and no ingress controller.
+    ...(connections.kubeconfig !== null && {
+      IGNORE_MISSING_METRICS: 'true',
+      IGNORE_INGRESS_ADDRESS: 'true',
+    }),
     // Its pods are simulated, so they can't take each other's locks.
     ...(connections.kubeconfig !== null && { POD_FIELDS_ALLOWED: 'locks' }),
     ...(acceptsAnyUser(base) ? { ADMIN_USERS: localAdmin, GROUPS_HEADER: 'X-User-Groups' } : {}),

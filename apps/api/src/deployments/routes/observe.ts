@@ -111,13 +111,13 @@ export function observeDeploymentRoutes(server: ApiServer, deps: DeploymentDeps)
       description: "Read from the cluster. What can't be read is reported as unknown.",
       params: deploymentParams,
       response: {
-        200: jsonResponse('The state of its Ingress.', 'IngressStatus'),
+        200: jsonResponse('The state of its Ingress, or else of its HTTPRoute.', 'IngressStatus'),
         ...problemResponses('not-found'),
       },
     },
     handler: async ({ caller, target }) => {
       const record = await requireDeployment(deps.requests, toScope(caller), target.name);
-      return readIngressStatus(deps.kube, record, deps.manifestSettings.certificateIssuer);
+      return readIngressStatus(deps.kube, record, deps.manifestSettings.certificateIssuer ?? null);
     },
   });
 

@@ -13,6 +13,7 @@ import {
   ShownHealth,
   scheduleStates,
   summarizeRevision,
+  toPublicWarning,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
@@ -183,7 +184,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
     paused: record.paused,
     ...presentHealth(record),
     drift: [...record.drift],
-    warnings: record.warnings.map(({ certificate: _certificate, ...warning }) => warning),
+    warnings: record.warnings.map(toPublicWarning),
     jobs: [...record.jobs],
     conditions: record.conditions.map((condition) => ({ ...condition })),
     labels: { ...record.labels },

@@ -75,7 +75,9 @@ export const dryRunSchema = Type.Object(
       'The Deployment that would be sent; null for a deletion, an adoption or an unadoption.',
     ),
     service: manifestSchema('The Service that would be sent; null if the spec has none.'),
-    ingress: manifestSchema('The Ingress that would be sent; null if the spec has none.'),
+    ingress: manifestSchema(
+      'The Ingress that would be sent, or else the HTTPRoute; null if the spec has none.',
+    ),
     diff: Type.Array(
       Type.Object({
         object: Type.String({ description: 'The kind, such as `Deployment` or `Service`.' }),

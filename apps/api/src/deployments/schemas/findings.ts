@@ -11,7 +11,7 @@ import {
   reference,
 } from '../../common/http/schemas/primitives.ts';
 
-type PublicWarning = Omit<Warning, 'certificate'>;
+type PublicWarning = Omit<Warning, 'severity' | 'certificate'>;
 
 export const warningSchema = schemaFor<PublicWarning>()(
   Type.Object(

@@ -116,8 +116,11 @@ export function testDeploymentAdvice(): void {
   it('has advice for each health, also without an earlier revision', async () => {
     await deploy('moody');
     const warning = `[{"field": "Service/moody", "message": "It has no endpoints."}]`;
-    const certificate = { state: 'expired', severity: 'critical', sinceMs: null };
-    const expired = JSON.stringify([{ field: 'Secret/a', message: 'It expired.', certificate }]);
+    const toCritical = (fields: object) =>
+      JSON.stringify([{ message: 'Requests fail.', severity: 'critical', ...fields }]);
+    const certificate = { state: 'expired', sinceMs: null };
+    const expired = toCritical({ field: 'Secret/a', certificate });
+    const unserved = toCritical({ field: 'ingress', code: 'not-served' });
     for (const [expected, columns] of [
       [/Healthy for/, `health = 'Healthy'`],
       [/cannot pull/, `health = 'Degraded', health_reason = 'ErrImagePull'`],
@@ -126,6 +129,7 @@ export function testDeploymentAdvice(): void {
       [/Stopped for/, `health = 'Healthy', replicas = 0`],
       [/needs attention/, `warnings = '${warning}'`],
       [/certificate has expired/, `warnings = '${expired}'`],
+      [/site is not served/, `warnings = '${unserved}'`],
     ] as const) {
       const setUp = `UPDATE deployments SET ${columns}, health_since = now() - interval '5 min' WHERE identifier = 'moody.${shop}'`;
       const commands = await followWhy('moody', expected, { setUp });

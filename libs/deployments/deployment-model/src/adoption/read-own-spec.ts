@@ -6,25 +6,33 @@ import { type ClusterState, createdFor, readCronJobEntries } from '../changes/in
 import { getOwnedFields } from '../changes/lost-fields.ts';
 import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import { findFilesName, listFilesMounts } from '../spec/files.ts';
+import { toIngressShape } from '../spec/http-route.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { needsPreStop, withoutPreStop } from '../spec/pre-stop.ts';
 import { issuerAnnotation } from '../spec/service-manifest.ts';
 import { readSpec } from './read-spec.ts';
 
-/** Like `readSpec`, but also reads the dependent objects, `paused` and `restartedAt`. */
+/**
+ * Like `readSpec`, but also reads the dependent objects, `paused` and `restartedAt`.
+ *
+ * @param applied if it is known. It has the options of `ingress` that a route doesn't show
+ */
 export function readOwnSpec(
   live: Deployment,
   container: string,
   dependents: ClusterState['dependents'],
+  applied?: DeploymentSpec,
 ): DeploymentSpec {
   const readSpecs = (kind: keyof typeof dependents) =>
     (dependents[kind] ?? [])
       .filter((object) => createdFor(live, object) !== null)
       .map((object) => toFields(toFields(object)['spec']));
   const [service] = readSpecs('Service');
-  const ingress: Ingress | undefined = dependents.Ingress?.find((object) =>
-    createdFor(live, object),
-  );
+  const ownIngress = dependents.Ingress?.find((object) => createdFor(live, object));
+  const route = dependents.HTTPRoute?.find((object) => createdFor(live, object));
+  const ingress: Ingress | undefined = ownIngress ?? (route && toIngressShape(route));
+  const { annotations, tlsSecret } = applied?.ingress ?? {};
+  const options = ownIngress ? readIngressOptions(ownIngress) : compact({ annotations, tlsSecret });
   const [rule, ...rules] = toItems(ingress?.spec?.rules);
   const cronJobs = dependents.CronJob?.filter((object) => createdFor(live, object)) ?? [];
   const [autoscaler] = readSpecs('HorizontalPodAutoscaler');
@@ -40,7 +48,7 @@ export function readOwnSpec(
     ...(service && { service: readService(service, ingress) }),
     ...(service &&
       typeof rule?.['host'] === 'string' && {
-        ingress: { ...readRule(rule, rules), ...readIngressOptions(ingress) },
+        ingress: { ...readRule(rule, rules), ...options },
       }),
     ...(cronJobs.length > 0 && { jobs: readCronJobEntries(cronJobs, live, container) }),
     ...(autoscaler && readAutoscaler(autoscaler)),
@@ -61,7 +69,7 @@ function readServingSpec(live: Deployment, container: string): DeploymentSpec {
 }
 
 /** Omits the annotations of others, and the certificates of cert-manager. */
-function readIngressOptions({ metadata, spec }: Ingress = { metadata: {} }): object {
+function readIngressOptions({ metadata, spec }: Ingress): object {
   const owned = getOwnedFields({ metadata })?.['f:metadata']?.['f:annotations'] ?? {};
   const all = Object.entries(metadata.annotations ?? {});
   const ours = all.filter(

@@ -1,17 +1,14 @@
 /** Which certificates an Ingress serves, and what a verdict means for it. */
-import type { Ingress } from '@windlass/kube-model';
+import { getChangedAtMs, type Ingress } from '@windlass/kube-model';
 import { issuerAnnotation } from '../spec/service-manifest.ts';
 import { isRenewedAutomatically, judgeCertificate } from './judge-certificate.ts';
 import type { CertificateFacts, CertificateUse, CertificateVerdict } from './types.ts';
 
 /** Includes the entries that others have added. Empty with the controller's default certificate. */
 export function listCertificateUses({ metadata, spec }: Ingress, nowMs: number): CertificateUse[] {
-  const { annotations = {}, managedFields = [] } = metadata;
+  const { annotations = {} } = metadata;
   const issuerName = annotations[issuerAnnotation] ?? annotations['cert-manager.io/issuer'];
-  const changes = managedFields.flatMap(({ time, subresource }) =>
-    time === undefined || subresource === 'status' ? [] : Date.parse(time),
-  );
-  const atMs = changes.length > 0 ? Math.max(...changes) : nowMs;
+  const atMs = getChangedAtMs({ metadata }, nowMs);
   const request = issuerName === undefined ? null : { issuerName, atMs };
   return (spec?.tls ?? []).flatMap(({ secretName, hosts = [] }) =>
     secretName ? { secretName, hosts, request } : [],

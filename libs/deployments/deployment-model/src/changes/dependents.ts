@@ -5,6 +5,7 @@ import type { DeploymentSpec } from '../spec/index.ts';
 import { cronJobRow } from './cron-job-row.ts';
 import type { DependentRow } from './objects.ts';
 import { filesRow, serviceAccountRow } from './pod-rows.ts';
+import { routeRow } from './route-row.ts';
 import { autoscalerRow, budgetRow } from './scaling-rows.ts';
 import { ingressRow, serviceRow } from './service-rows.ts';
 import { volumeClaimRow } from './volume-claim-row.ts';
@@ -16,6 +17,7 @@ export const dependentRows: readonly DependentRow[] = [
   filesRow,
   serviceRow,
   ingressRow,
+  routeRow,
   cronJobRow,
   autoscalerRow,
   budgetRow,

@@ -3,6 +3,7 @@ import { formatNames, shortName } from '@windlass/base';
 import type { Deployment, HorizontalPodAutoscaler, KubeObject } from '@windlass/kube-model';
 import { getMember, split, toFields } from '../pod/fields.ts';
 import { withLocksVolumeOf } from '../pod/locks.ts';
+import { gatewayAnnotation } from '../spec/http-route.ts';
 import {
   containerName,
   hasFiles,
@@ -52,7 +53,7 @@ export type Drift = {
   readonly isCritical: boolean;
 };
 
-type Applied = Pick<DesiredChange, 'identity' | 'spec' | 'uid'>;
+type Applied = Pick<DesiredChange, 'identity' | 'spec' | 'uid' | 'settings'>;
 type Objects = Pick<ClusterState, 'deployment' | 'dependents'>;
 
 /** The first metrics of a new pod take about a minute. */
@@ -63,13 +64,16 @@ export function isRepairable({ reason }: Drift): boolean {
 }
 
 /** The dependent objects that are missing or changed, critical ones first. */
-export function findDrift({ identity, spec, uid }: Applied, state: Objects): readonly Drift[] {
+export function findDrift(change: Applied, state: Objects): readonly Drift[] {
+  const { identity, spec, uid } = change;
   const { deployment } = state;
   if (deployment === null) return [];
-  const applied = { identity, spec, uid, applied: null };
+  // Objects aren't compared with the settings. This one only says which kind is missing.
+  const settings = { gateway: change.settings?.gateway ?? null };
+  const applied = { identity, spec, uid, settings, applied: null };
   return listDependents(applied, state, deployment)
     .filter(({ row }) => row.role !== 'pods' || !deployment.spec?.paused)
-    .flatMap((dependent) => assess(dependent, applied, deployment) ?? [])
+    .flatMap((dependent) => assess(dependent, applied, deployment, state) ?? [])
     .toSorted((left, right) => Number(right.isCritical) - Number(left.isCritical));
 }
 
@@ -92,6 +96,7 @@ function assess(
   { row, name, desired, live }: Dependent,
   applied: Applied,
   deployment: Deployment,
+  { dependents }: Objects,
 ): Drift | null {
   if (desired === null) return null;
   const { kind } = row;
@@ -103,6 +108,7 @@ function assess(
     message: `The ${kind} ${name} ${text}`,
     isCritical,
   });
+  if (live === null && kind === 'HTTPRoute') return describeMissingRoute(name, dependents);
   if (live === null) return toDrift('ObjectMissing', 'was deleted outside of Windlass');
   if (live.metadata.deletionTimestamp) return toDrift('ObjectDeleting', 'is being deleted');
   if (row.role === 'storage' && hasLostSize(desired, live)) {
@@ -142,6 +148,15 @@ function assess(
   const isCritical = !row.isAuxiliary && fields.some((field) => field.startsWith('spec.'));
   const text = `was changed outside of Windlass: ${formatNames(fields)}`;
   return { ...toDrift('ObjectChanged', text, isCritical), fields };
+}
+
+/** Windlass keeps no record of which of the two kinds a deployment had. */
+function describeMissingRoute(name: string, { Ingress = [] }: Objects['dependents']): Drift {
+  const isCritical = Ingress.length === 0;
+  const message = isCritical
+    ? `The HTTPRoute or Ingress ${name} was deleted outside of Windlass`
+    : `The HTTPRoute ${name} doesn't exist, although the Ingress has the annotation ${gatewayAnnotation}`;
+  return { reason: 'ObjectMissing', kind: 'HTTPRoute', name, message, isCritical };
 }
 
 /** A revision can fail between two writes, such as when a quota has room for one of its two jobs. */

@@ -31,6 +31,7 @@ export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
 export { filesLabel } from './pod-rows.ts';
 export { predictPods } from './predict-pod.ts';
+export { choosePublication } from './route-row.ts';
 export { autoscalerRow } from './scaling-rows.ts';
 export {
   type AwaitedRevision,

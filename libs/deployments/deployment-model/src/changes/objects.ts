@@ -6,7 +6,11 @@ import type { Operation } from '../requests/index.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSettings } from '../spec/index.ts';
 
 /** The admin's settings that shape objects. An object that has older values has not drifted. */
-export type ManifestSettings = IngressSettings & { readonly databaseWaitImage?: string };
+export type ManifestSettings = Partial<IngressSettings> & {
+  /** The setting GATEWAY. Null: new deployments get an Ingress. */
+  readonly gateway?: string | null;
+  readonly databaseWaitImage?: string;
+};
 
 export type DesiredChange = {
   readonly identity: DeploymentIdentity;
@@ -57,6 +61,7 @@ export type ClusterState = {
 type DependentKind =
   | 'Service'
   | 'Ingress'
+  | 'HTTPRoute'
   | 'HorizontalPodAutoscaler'
   | 'PodDisruptionBudget'
   | 'ConfigMap'
@@ -80,6 +85,8 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   readonly role?: 'input' | 'shared' | 'storage' | 'pods';
   /** Whether the application serves requests, and starts new pods, without these objects. */
   readonly isAuxiliary?: true;
+  /** A cluster may lack this kind, or Windlass the permission for it. Then no such object exists. */
+  readonly isOptionalKind?: true;
   /** The names and labels by which its objects are found. By default, the deployment's short name. */
   select?(spec: Partial<DeploymentSpec>, identity: DeploymentIdentity): Selection;
   /** @param deployment as it will be after the change @param settings not for comparisons */

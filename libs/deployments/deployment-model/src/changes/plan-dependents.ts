@@ -11,6 +11,7 @@ import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DependentRow, DesiredChange, PlannedCall } from './objects.ts';
 import { canWriteDependent } from './ownership.ts';
 import type { Baseline } from './plan-deployment.ts';
+import { choosePublication } from './route-row.ts';
 import { planVolumeClaim, setsVolumeClaims } from './volume-claim-row.ts';
 
 /** One object that is desired, or live, or both. */
@@ -23,18 +24,22 @@ export type Dependent = {
 
 /** @param deployment the Deployment after the change; null only lists the live objects */
 export function listDependents(
-  { spec, identity, settings, applied }: Omit<DesiredChange, 'operation' | 'patch'>,
+  change: Omit<DesiredChange, 'operation' | 'patch'>,
   { dependents }: Pick<ClusterState, 'dependents'>,
   deployment: Deployment | null,
 ): readonly Dependent[] {
+  const { spec, identity, applied } = change;
+  const { unusedKind, gateway } = choosePublication(change, dependents);
+  const settings = { ...change.settings, gateway };
   return dependentRows.flatMap((row) => {
     const live = dependents[row.kind] ?? [];
     // Another class or certificate could take an existing Ingress offline, unless it loses its own certificate.
     const certificateIssuer =
-      (applied?.spec.ingress?.tlsSecret && settings?.certificateIssuer) || null;
+      (applied?.spec.ingress?.tlsSecret && settings.certificateIssuer) || null;
     const used =
       live.length === 0 ? settings : { ...settings, ingressClass: null, certificateIssuer };
-    const desired = deployment === null ? [] : row.render(spec, identity, deployment, used);
+    const isUnused = deployment === null || row.kind === unusedKind;
+    const desired = isUnused ? [] : row.render(spec, identity, deployment, used);
     const names = new Set([...desired, ...live].map(({ metadata }) => metadata.name ?? ''));
     return [...names].map((name) => ({
       row,

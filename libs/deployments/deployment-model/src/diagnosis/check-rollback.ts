@@ -32,7 +32,8 @@ type Advice = { readonly message: string; readonly next: readonly NextStep[] };
 /** A change that the rollback wouldn't undo. `subject` is, for example, `the Service`. */
 type OtherChange = Advice & { readonly subject: string };
 
-const routingKinds = { service: 'Service', ingress: 'Ingress' } as const;
+/** `ingress` can stand for an Ingress or an HTTPRoute. */
+const routingKinds = { service: 'Service', ingress: 'ingress' } as const;
 
 /**
  * Why a rollback without a revision is rejected, with the steps that help. Null if it proceeds.

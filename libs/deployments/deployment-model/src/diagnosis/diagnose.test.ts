@@ -137,8 +137,8 @@ it.each([
   "doesn't let %s or a warning hide an expired certificate",
   (_name, observed, request) => {
     const other = { code: 'unknown', field: 'Secret/a', message: 'A problem.' } as const;
-    const certificate = { state: 'expired', severity: 'critical', sinceMs: nowMs } as const;
-    const warnings = [other, { ...other, certificate }];
+    const certificate = { state: 'expired', sinceMs: nowMs } as const;
+    const warnings = [other, { ...other, severity: 'critical', certificate } as const];
     const details = createDetails([broke], { ...observed, warnings }, request);
     expect(formatState(diagnose(details))).toBe('critical https-fails');
     expect(getSeverity(details, nowMs)).toBe('critical');

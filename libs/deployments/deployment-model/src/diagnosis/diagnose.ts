@@ -161,7 +161,8 @@ const certificateTitles: Partial<Record<CertificateVerdict['state'], string>> = 
   pending: 'The certificate is still pending',
 };
 
-function explainWarning({ field, message, certificate, severity, since }: LastingWarning): Finding {
+function explainWarning(warning: LastingWarning): Finding {
+  const { code, field, message, certificate, severity, since } = warning;
   const title = `${field.replace('/', ' ')} needs attention`;
   const summary = message.replace(/\.$/, '');
   const finding = {
@@ -170,6 +171,11 @@ function explainWarning({ field, message, certificate, severity, since }: Lastin
     summary,
     ...(severity === 'warning' && { sharedIssue: summary }),
   };
+  if (code === 'not-served') {
+    const verb = severity === 'critical' ? 'is not' : 'may not be';
+    const next = [runbook('not-served')];
+    return { ...finding, state: 'not-served', title: `The site ${verb} served`, next };
+  }
   if (certificate === undefined) return { ...finding, state: 'at-risk', title };
   return {
     ...finding,

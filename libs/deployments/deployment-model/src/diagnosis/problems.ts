@@ -166,14 +166,14 @@ export function listDriftProblems({ deployment }: DeploymentFacts): DriftProblem
   );
 }
 
-export type LastingWarning = Warning & { readonly severity: Severity; readonly since: Date };
+export type LastingWarning = Warning & Pick<DriftProblem, 'severity' | 'since'>;
 
 /** The findings of the preflight check whose cause still lasts. They don't affect the health. */
 export function listWarnings({ deployment }: DeploymentFacts): LastingWarning[] {
   if (deployment === null || goneHealths.includes(deployment.health)) return [];
   return (deployment.warnings ?? []).map((each) => ({
     ...each,
-    severity: each.certificate?.severity ?? 'warning',
+    severity: each.severity ?? 'warning',
     since: new Date(each.certificate?.sinceMs ?? deployment.healthSince),
   }));
 }

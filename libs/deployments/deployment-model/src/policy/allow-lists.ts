@@ -55,6 +55,14 @@ export function checkServiceType(
   return [{ rule: 'Service Types', field: 'service.type', message }];
 }
 
+/** The default of INGRESS_ANNOTATION_ALLOW_LIST. A site is no less protected without these. */
+export const defaultIngressAnnotations = [
+  'nginx.ingress.kubernetes.io/proxy-body-size',
+  'nginx.ingress.kubernetes.io/proxy-*-timeout',
+  'nginx.org/client-max-body-size',
+  'nginx.org/proxy-*-timeout',
+];
+
 /** A snippet can read the secrets of the ingress controller, so only its exact name allows it. */
 export function checkIngressAnnotations(
   { ingress }: DeploymentSpec,

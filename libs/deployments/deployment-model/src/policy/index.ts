@@ -1,5 +1,5 @@
 /** Checks a deployment against the operator's policy. Pure. Start with policy.ts, then read check-pod.ts. */
-export { checkMetadata } from './allow-lists.ts';
+export { checkMetadata, defaultIngressAnnotations } from './allow-lists.ts';
 export { checkPod } from './check-pod.ts';
 export { checkPolicy, type PolicyContext } from './check-policy.ts';
 export { describePodUse, describeSpecUse, hasSameUse } from './describe-use.ts';

@@ -1,6 +1,7 @@
 /** All that a rule gets to see. It contains no spec, so a rule can't depend on a spelling. */
-import type { Ingress } from '@windlass/kube-model';
+import type { PlannedCall } from '../changes/objects.ts';
 import { toMergedDeployment } from '../changes/plan-dependents.ts';
+import { findOwnRoute } from '../changes/route-row.ts';
 import { type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { readRestored } from '../spec/operation-change.ts';
 import { applyCall } from './apply-call.ts';
@@ -25,7 +26,7 @@ export type Comparison = {
   readonly demand: Demand | null;
   readonly namespace: string;
 } & Room &
-  Pick<Surroundings, 'allowedHosts' | 'reported' | 'nowMs'>;
+  Pick<Surroundings, 'allowedHosts' | 'expectsIngressAddress' | 'reported' | 'nowMs'>;
 
 /** With a risk, the change is refused unless it accepts that risk. */
 export type Finding = Warning & {
@@ -42,7 +43,13 @@ export type Advice = {
 
 export function toComparison(proposal: Proposal, surroundings: Surroundings): Comparison {
   const { change, state, calls } = proposal;
-  const { healthySpec, allowedHosts, reported = [], nowMs } = surroundings;
+  const {
+    healthySpec,
+    allowedHosts,
+    expectsIngressAddress = false,
+    reported = [],
+    nowMs,
+  } = surroundings;
   const next = toMergedDeployment(state.deployment, calls);
   const after = toUsageAfter(proposal, surroundings);
   // This saves the drift check a second record for each of thousands of deployments.
@@ -58,6 +65,7 @@ export function toComparison(proposal: Proposal, surroundings: Surroundings): Co
     ...toRoom(surroundings),
     namespace: change.identity.namespace,
     allowedHosts,
+    expectsIngressAddress,
     reported,
     nowMs,
   };
@@ -68,9 +76,8 @@ export function toUsageAfter(proposal: Proposal, surroundings: Surroundings): Us
   const { change, state, calls } = proposal;
   const { spec, identity } = change;
   const deployment = toMergedDeployment(state.deployment, calls);
-  const ingressCall = calls.find(({ kind }) => kind === 'Ingress');
-  const ingress = applyCall(findLiveIngress(proposal), ingressCall);
-  return toUsage({ spec, identity, deployment, ingress, calls }, surroundings);
+  const published = toPublished(proposal, calls);
+  return toUsage({ spec, identity, deployment, ...published, calls }, surroundings);
 }
 
 function toUsageBefore(proposal: Proposal, surroundings: Surroundings): Usage {
@@ -79,16 +86,22 @@ function toUsageBefore(proposal: Proposal, surroundings: Surroundings): Usage {
   const { spec } = applied;
   // The data is still there if somebody has deleted the Deployment.
   const deployment = proposal.state.deployment ?? toDeployment(spec, identity);
-  const ingress = findLiveIngress(proposal);
-  return toUsage({ spec, identity, deployment, ingress, calls: [] }, surroundings);
+  const published = toPublished(proposal, []);
+  return toUsage({ spec, identity, deployment, ...published, calls: [] }, surroundings);
 }
 
 function toUsageOfSpec(spec: DeploymentSpec, { change }: Proposal, surroundings: Surroundings) {
   const { identity } = change;
   const deployment = toDeployment(spec, identity);
-  return toUsage({ spec, identity, deployment, ingress: null, calls: [] }, surroundings);
+  const published = { ingress: null, httpRoute: null };
+  return toUsage({ spec, identity, deployment, ...published, calls: [] }, surroundings);
 }
 
-function findLiveIngress({ state }: Proposal): Ingress | null {
-  return state.dependents.Ingress?.[0] ?? null;
+/** The Ingress and the HTTPRoute after these calls. */
+function toPublished({ change, state: { dependents } }: Proposal, calls: readonly PlannedCall[]) {
+  const findCall = (kind: PlannedCall['kind']) => calls.find((call) => call.kind === kind);
+  return {
+    ingress: applyCall(dependents.Ingress?.[0] ?? null, findCall('Ingress')),
+    httpRoute: applyCall(findOwnRoute(change, dependents), findCall('HTTPRoute')),
+  };
 }

@@ -7,7 +7,7 @@ export {
   assumeSurroundings,
   writesAssumedClaim,
 } from './effects.ts';
-export { preflight } from './preflight.ts';
+export { preflight, toPublicWarning } from './preflight.ts';
 export { addReservedUses, keepsPods, toPodAfter } from './reserved-uses.ts';
 export { listUnknownTargets } from './rules/ports.ts';
 export { checkRunQuota } from './rules/quotas.ts';
@@ -15,5 +15,6 @@ export * from './types.ts';
 export { hasAmpleRoom, needsRoom, toDemand, toRemovalIncreases } from './usage/demand.ts';
 export { listEarlyReferences } from './usage/expansion.ts';
 export { listReferences } from './usage/references.ts';
+export { formatGateway } from './usage/serving.ts';
 export type { Usage } from './usage/usage.ts';
 export { toClaimUsers } from './usage/volumes.ts';

@@ -34,7 +34,7 @@ const explanations: Readonly<Record<Risk, string>> = {
   'host-swap':
     'If this is another application, give its deployment another name. To keep a host, list it in ingress.aliases.',
   'port-swap':
-    'The Ingress always uses the first item of service.ports. To keep the public port, list it first, and keep its target.',
+    '`ingress` always uses the first item of service.ports. To keep the public port, list it first, and keep its target.',
 };
 
 /** Judges a change that applies a spec. The same inputs always give the same verdict. */
@@ -103,7 +103,13 @@ function suggestReturn(
 }
 
 function toWarnings(findings: readonly Finding[]): Warning[] {
-  return toLasting(findings).map(({ certificate: _certificate, ...warning }) => warning);
+  return toLasting(findings).map(toPublicWarning);
+}
+
+/** Without the fields that only the diagnosis needs. */
+export function toPublicWarning(warning: Warning): Omit<Warning, 'severity' | 'certificate'> {
+  const { severity: _severity, certificate: _certificate, ...fields } = warning;
+  return fields;
 }
 
 function toLasting(findings: readonly Finding[]): Warning[] {

@@ -1,6 +1,12 @@
 /** The inputs and the result of the preflight check. */
 import type { NextStep } from '@windlass/base';
-import type { PersistentVolumeClaim, Pod, QuotaAmounts, ResourceQuota } from '@windlass/kube-model';
+import type {
+  Gateway,
+  PersistentVolumeClaim,
+  Pod,
+  QuotaAmounts,
+  ResourceQuota,
+} from '@windlass/kube-model';
 import type { CertificateVerdict, Issuance, TlsSecret } from '../certificates/index.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
 import type { SecretHolder } from '../policy/index.ts';
@@ -44,6 +50,8 @@ export type StorageClasses = {
   readonly defaultName: string;
 };
 
+export type IngressClasses = { readonly names: readonly string[]; readonly hasDefault: boolean };
+
 /** A Deployment that mounts a volume claim. */
 export type ClaimUser = { readonly name: string; readonly isRunning: boolean };
 
@@ -78,6 +86,11 @@ export type Surroundings = {
   readonly namespacePods?: readonly Pod[] | undefined;
   /** The hosts of the namespace's team, such as `*.shop.example.com`. */
   readonly allowedHosts?: readonly string[] | undefined;
+  /** By `NAMESPACE/NAME`. Null: it doesn't exist. */
+  readonly gateways?: ReadonlyMap<string, Gateway | null | undefined>;
+  readonly ingressClasses?: IngressClasses | undefined;
+  /** False with the setting IGNORE_INGRESS_ADDRESS. */
+  readonly expectsIngressAddress?: boolean;
   /** The last spec that was healthy. Null if there is none. */
   readonly healthySpec?: DeploymentSpec | null;
   /** The lasting warnings that the deployment has now. */
@@ -108,6 +121,9 @@ export const warningCodes = {
   'routes-dropped': 'The deployment no longer serves some of its addresses.',
   'routes-moved':
     'The `hosts` move `from` one port of the pods `to` another, and the old one stays.',
+  'not-served':
+    'No controller serves the Ingress, or the `hosts` of the HTTPRoute. `state` is `no-address`, `gateway-missing`, `no-listener`, `not-accepted`, `no-status` or `not-programmed`.',
+  'field-ignored': 'An option of `ingress`, or an annotation of the Ingress, has no effect.',
   'variable-unexpanded':
     'A `variable` of a `container` keeps the text `$(NAME)`, because that `reference` is not defined before it.',
   'edit-undone': 'The change undoes an edit or a deletion that was made with another tool.',
@@ -144,8 +160,10 @@ export type Warning = {
   readonly parameters?: WarningParameters;
   /** Whole sentences. For an export or an adoption, it continues the name of the field. */
   readonly message: string;
+  /** Only in a lasting warning. `critical`: requests fail. The default is `warning`. */
+  readonly severity?: 'critical' | 'warning';
   /** Only in a lasting warning about a certificate. */
-  readonly certificate?: Pick<CertificateVerdict, 'state' | 'severity' | 'sinceMs'>;
+  readonly certificate?: Pick<CertificateVerdict, 'state' | 'sinceMs'>;
 };
 
 /** Nothing overrides it. As in a validation error, `message` continues the name of the field. */

@@ -4,7 +4,7 @@ import type { Deployment, KubeObject } from '@windlass/kube-model';
 import { type Drift, findDrift, listEditedFields } from '../changes/drift.ts';
 import type { DesiredChange, PlannedCall } from '../changes/objects.ts';
 import { type Dependent, listDependents } from '../changes/plan-dependents.ts';
-import { find, getName } from '../policy/paths.ts';
+import { find } from '../policy/paths.ts';
 import { applyCall } from './apply-call.ts';
 import type { Proposal } from './types.ts';
 
@@ -50,7 +50,9 @@ function findInDeployment(
 function findInDependent(call: PlannedCall, context: Context): UndoneEdit[] {
   const { kind, name, verb } = call;
   const drift = context.drift.find((each) => each.kind === kind && each.name === name);
-  if (verb === 'create' && drift !== undefined) return [{ kind, name, edit: null }];
+  // Beside an Ingress, a route is created at an admin's request.
+  const isRequested = kind === 'HTTPRoute' && drift?.isCritical === false;
+  if (verb === 'create' && drift && !isRequested) return [{ kind, name, edit: null }];
 
   const dependent = context.dependents.find((each) => each.row.kind === kind && each.name === name);
   if (verb !== 'patch' || dependent === undefined) return [];
@@ -82,12 +84,17 @@ function findDropped(
   return [{ kind, name, edit }];
 }
 
-/** A patch replaces these lists of a Service or an Ingress as a whole. */
-const itemPaths = ['spec.ports.*.port', 'spec.rules.*.host', 'spec.rules.*.http.paths.*.path'];
+/** A patch replaces these lists of a Service, an Ingress or an HTTPRoute as a whole. */
+const itemNouns = {
+  'spec.ports.*.port': 'port',
+  'spec.rules.*.host': 'host',
+  'spec.rules.*.http.paths.*.path': 'path',
+  'spec.hostnames.*': 'host',
+};
 
 /** Such as `port 9090`. */
 function listItems(object: KubeObject | null): string[] {
-  return itemPaths
-    .flatMap((path) => find({ path: [], value: object }, path))
-    .map((found) => `${getName(found)} ${String(found.value)}`);
+  return Object.entries(itemNouns).flatMap(([path, noun]) =>
+    find({ path: [], value: object }, path).map(({ value }) => `${noun} ${String(value)}`),
+  );
 }

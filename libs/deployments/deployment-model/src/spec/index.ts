@@ -25,6 +25,7 @@ export {
 } from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
 export { findFilesName, hasFiles } from './files.ts';
+export { toHttpRoute } from './http-route.ts';
 export { checkRebasedLimits, checkSpecLimits, mayBePruned, revisionsKept } from './limits.ts';
 export type * from './manifest-types.ts';
 export { applyMergePatch } from './merge-spec.ts';

@@ -38,7 +38,7 @@ export function toService(
 export function toIngress(
   spec: DeploymentSpec,
   identity: DeploymentIdentity,
-  settings?: IngressSettings,
+  settings?: Partial<IngressSettings>,
 ): IngressManifest | null {
   const [port] = spec.service?.ports ?? [];
   if (spec.ingress === undefined || port === undefined) return null;

@@ -3319,6 +3319,8 @@ export interface components {
              *     - `target-port-unknown`: The Service sends requests to a `port` that the pods do not declare.
              *     - `routes-dropped`: The deployment no longer serves some of its addresses.
              *     - `routes-moved`: The `hosts` move `from` one port of the pods `to` another, and the old one stays.
+             *     - `not-served`: No controller serves the Ingress, or the `hosts` of the HTTPRoute. `state` is `no-address`, `gateway-missing`, `no-listener`, `not-accepted`, `no-status` or `not-programmed`.
+             *     - `field-ignored`: An option of `ingress`, or an annotation of the Ingress, has no effect.
              *     - `variable-unexpanded`: A `variable` of a `container` keeps the text `$(NAME)`, because that `reference` is not defined before it.
              *     - `edit-undone`: The change undoes an edit or a deletion that was made with another tool.
              *     - `jobs-continue`: The cron jobs keep running while the deployment is stopped or paused.
@@ -3330,7 +3332,7 @@ export interface components {
              *     - `unknown`: An earlier version of Windlass has stored the warning.
              * @enum {string}
              */
-            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "routes-moved" | "variable-unexpanded" | "edit-undone" | "jobs-continue" | "quota-too-small" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
+            code: "object-missing" | "pull-secret-invalid" | "object-reserved" | "certificate-invalid" | "database-missing" | "database-login-off" | "data-swapped" | "claim-recreated" | "claim-created-empty" | "claim-unmounted" | "claim-contended" | "claim-kept" | "storage-class-missing" | "target-port-unknown" | "routes-dropped" | "routes-moved" | "not-served" | "field-ignored" | "variable-unexpanded" | "edit-undone" | "jobs-continue" | "quota-too-small" | "field-differs" | "field-omitted" | "field-rejected" | "cluster-not-read" | "unknown";
             /** @description A path in the spec, or an object such as `Secret/shop`. */
             field: string;
             /** @description The meaning of each code names its parameters. */
@@ -4009,7 +4011,7 @@ export interface components {
             service: {
                 [key: string]: unknown;
             } | null;
-            /** @description The Ingress that would be sent; null if the spec has none. */
+            /** @description The Ingress that would be sent, or else the HTTPRoute; null if the spec has none. */
             ingress: {
                 [key: string]: unknown;
             } | null;
@@ -9457,7 +9459,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The state of its Ingress. */
+            /** @description The state of its Ingress, or else of its HTTPRoute. */
             200: {
                 headers: {
                     [name: string]: unknown;

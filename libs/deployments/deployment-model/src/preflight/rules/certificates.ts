@@ -32,11 +32,11 @@ export function findBadCertificates({ before, after, nowMs }: Comparison): Findi
     const message = describeServed(facts, verdict);
     const isJustRequested = state === 'pending' && !isServed(facts, before);
     if (message === null || severity === 'none' || isJustRequested) return [];
-    const certificate = { state, severity, sinceMs };
+    const certificate = { state, sinceMs };
     // Several entries of an Ingress can have the same Secret. Only their hosts can differ.
     const parameters = state === 'wrong-host' ? { state, hosts: facts.hosts } : { state };
     const field = `Secret/${facts.secretName}`;
-    return { code: 'certificate-invalid', field, parameters, message, certificate };
+    return { code: 'certificate-invalid', field, parameters, message, severity, certificate };
   });
 }
 

@@ -7,7 +7,8 @@ export function findUndoneEdits({ undoneEdits }: Comparison): Finding[] {
     if (edit !== null) return { ...subject, message: `${edit}. This change undoes that.` };
     // `findLostClaims` reports these, with their risk.
     if (kind === 'PersistentVolumeClaim') return [];
-    const message = `The ${kind} ${name} was deleted outside of Windlass. This change creates it again.`;
+    const deleted = kind === 'HTTPRoute' ? 'HTTPRoute or Ingress' : kind;
+    const message = `The ${deleted} ${name} was deleted outside of Windlass. This change creates it again.`;
     return { ...subject, message };
   });
 }

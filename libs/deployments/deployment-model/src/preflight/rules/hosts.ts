@@ -8,7 +8,7 @@ import type { Route } from '../usage/routes.ts';
 
 /**
  * The API has checked the spec, but the team may have lost a host since then. A deployment only
- * keeps such a host for as long as its Ingress serves it.
+ * keeps such a host for as long as its Ingress or HTTPRoute serves it.
  */
 export function rejectForbiddenHosts(comparison: Comparison): Rejection[] {
   const { before, after, namespace, allowedHosts } = comparison;

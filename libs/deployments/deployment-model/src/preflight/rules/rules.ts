@@ -17,6 +17,14 @@ import {
   findDisabledLogins,
   findMissingObjects,
 } from './references.ts';
+import {
+  findBadGatewayAnnotation,
+  findIgnoredOptions,
+  findUnservedIngress,
+  findUnservedRoute,
+  rejectIgnoredAnnotations,
+  rejectUnservedHosts,
+} from './serving.ts';
 import { findClaimSwaps, findDatabaseSwaps } from './swaps.ts';
 import { findUnexpandedVariables } from './variables.ts';
 import {
@@ -31,6 +39,8 @@ export const rules = {
   /** They stop the change, whichever risks it accepts. */
   rejections: [
     rejectForbiddenHosts,
+    rejectUnservedHosts,
+    rejectIgnoredAnnotations,
     rejectMissingCertificate,
     rejectOversizedPods,
     rejectOversizedRelease,
@@ -44,6 +54,7 @@ export const rules = {
     findDatabaseSwaps,
     findDroppedRoutes,
     findMovedRoutes,
+    findIgnoredOptions,
     findUndoneEdits,
     findContinuingJobs,
     findPodsWithoutRoom,
@@ -51,8 +62,11 @@ export const rules = {
   ],
   /** What is wrong after the change. The deployment's status shows this too. */
   ofResult: [
-    // First, because it can be critical, and the number of warnings is limited.
+    // First, because they can be critical, and the number of warnings is limited.
+    findUnservedRoute,
     findBadCertificates,
+    findUnservedIngress,
+    findBadGatewayAnnotation,
     findMissingObjects,
     findDeletedDatabases,
     findDisabledLogins,

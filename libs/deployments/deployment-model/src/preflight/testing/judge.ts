@@ -13,6 +13,10 @@ export type Situation = Partial<Omit<Surroundings, 'objects' | 'healthySpec'>> &
   readonly objects?: Record<string, Referenced | null>;
   /** What others did to the deployment's objects, by kind: a merge patch, or null for a deletion. */
   readonly edits?: Record<string, object | null>;
+  /** The objects that publish the running spec. By default, an Ingress. */
+  readonly published?: readonly ('Ingress' | 'HTTPRoute')[];
+  /** The setting GATEWAY. */
+  readonly gateway?: string;
   readonly acceptedRisk?: string;
   /** Makes the change a rollback, and says which of the two specs was last healthy. */
   readonly rollback?: 'healthy now' | 'healthy then';
@@ -31,7 +35,7 @@ export type Case = [
 ];
 
 export function judge(running: Fields, desired: Fields, situation: Situation = {}): Preflight {
-  const { objects = {}, acceptedRisk = null } = situation;
+  const { objects = {}, acceptedRisk = null, gateway = null } = situation;
   const before = { image: 'shop:1', replicas: 1, ...running };
   const after = { image: 'shop:2', replicas: 1, ...desired };
   const change = {
@@ -41,6 +45,7 @@ export function judge(running: Fields, desired: Fields, situation: Situation = {
     uid: 'u-1',
     applied: { revision: 1, spec: before },
     acceptedRisk,
+    settings: { gateway },
   };
   const state = toState(before, situation);
   const plan = planChange(change, state);
@@ -74,7 +79,7 @@ function toSpecChange(
   return patch ? { spec: { ...before, ...patch }, patch } : { spec, patch: spec };
 }
 
-function toState(spec: DeploymentSpec, { edits = {} }: Situation) {
+function toState(spec: DeploymentSpec, { edits = {}, published = ['Ingress'] }: Situation) {
   const { replicas } = spec;
   const status = { replicas, readyReplicas: replicas, updatedReplicas: replicas };
   const deployment = live(toDeployment(spec, identity), { status }, edits['Deployment'] ?? {});
@@ -82,7 +87,11 @@ function toState(spec: DeploymentSpec, { edits = {} }: Situation) {
   const dependents: Record<string, KubeObject[]> = {};
   for (const row of dependentRows) {
     const edit = edits[row.kind];
-    const objects = edit === null ? [] : row.render(withTargets(spec), identity, deployment);
+    const isAbsent = row.field === 'ingress' && !published.some((kind) => kind === row.kind);
+    const rendered = row.render(withTargets(spec), identity, deployment, {
+      gateway: 'edge/public',
+    });
+    const objects = edit === null || isAbsent ? [] : rendered;
     dependents[row.kind] = objects.map((each) =>
       live(each, { metadata: { ownerReferences } }, edit ?? {}),
     );

@@ -35,7 +35,9 @@ export function listUsedObjects(
     const { kind, name, purpose } = reference;
     const isProvided = kind === 'Secret' && purpose === 'start' && providedSecrets.includes(name);
     const isCreated = findCreation(version, reference) !== undefined;
-    if (isProvided || isCreated) continue;
+    // A Gateway has its own certificates.
+    const isIgnored = purpose === 'certificate' && !version.ingress && version.httpRoute !== null;
+    if (isProvided || isCreated || isIgnored) continue;
 
     const id = `${kind}/${name} ${purpose}`;
     const otherKeys = used.get(id)?.keys ?? [];

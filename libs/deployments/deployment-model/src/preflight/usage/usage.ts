@@ -11,6 +11,7 @@ import { listMountLinks, listVariableLinks } from './links.ts';
 import { type Ports, toPorts } from './ports.ts';
 import { listUsedObjects, type UsedObject } from './references.ts';
 import { listRoutes, type Route } from './routes.ts';
+import { noServing, type Serving, toServing } from './serving.ts';
 import { addClaimState, addDatabaseState, type StoreLink } from './stores.ts';
 import type { Version } from './version.ts';
 import { type Claim, listClaims, listVolumeRequests, type VolumeRequest } from './volumes.ts';
@@ -18,6 +19,7 @@ import { type Claim, listClaims, listVolumeRequests, type VolumeRequest } from '
 export type Usage = {
   readonly ports: Ports;
   readonly routes: readonly Route[];
+  readonly serving: Serving;
   readonly certificates: readonly CertificateFacts[];
   readonly objects: readonly UsedObject[];
   readonly databases: readonly Database[];
@@ -36,6 +38,7 @@ export type Usage = {
 export const noUsage: Usage = {
   ports: { declared: [], known: [], describesMainContainer: false, targets: [] },
   routes: [],
+  serving: noServing,
   certificates: [],
   objects: [],
   databases: [],
@@ -55,6 +58,7 @@ export function toUsage(version: Version, surroundings: Surroundings): Usage {
   return {
     ports: toPorts(version),
     routes: listRoutes(version),
+    serving: toServing(version, surroundings),
     certificates: listCertificates(version, surroundings),
     objects: listUsedObjects(version, databases, surroundings),
     databases,

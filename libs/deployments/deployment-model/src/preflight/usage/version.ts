@@ -1,4 +1,4 @@
-import type { Container, Deployment, Ingress } from '@windlass/kube-model';
+import type { Container, Deployment, HttpRoute, Ingress } from '@windlass/kube-model';
 import type { PlannedCall } from '../../changes/objects.ts';
 import type { DeploymentIdentity, DeploymentSpec } from '../../spec/index.ts';
 import type { ObjectName } from '../types.ts';
@@ -9,6 +9,7 @@ export type Version = {
   readonly spec: DeploymentSpec;
   readonly deployment: Deployment;
   readonly ingress: Ingress | null;
+  readonly httpRoute: HttpRoute | null;
   /** The calls that lead to this version. Empty if it isn't the result of the change. */
   readonly calls: readonly PlannedCall[];
 };

@@ -1,0 +1,67 @@
+/** The HTTPRoute that publishes a deployment in a cluster with Gateway API. See ADR 0115. */
+import {
+  gatewayGroup,
+  type HttpRoute,
+  type Ingress,
+  type ParentReference,
+} from '@windlass/kube-model';
+import { listAddresses, toMetadata } from './service-manifest.ts';
+import type { DeploymentIdentity, DeploymentSpec } from './types.ts';
+
+/** With this annotation on an Ingress, an admin requests a route beside it. */
+export const gatewayAnnotation = 'windlass.dev/gateway';
+
+/** The form of that annotation, and of the setting GATEWAY. */
+export const gatewayForm = 'namespace/name or namespace/name:port';
+
+/** Without a port, the Gateway would serve plain HTTP too. */
+const httpsPort = 443;
+
+const gatewayPattern = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)(?::([1-9]\d{0,4}))?$/;
+
+/** Null unless the text has the `gatewayForm`. */
+export function parseGateway(text: string): ParentReference | null {
+  const [, namespace, name, port = httpsPort] = gatewayPattern.exec(text) ?? [];
+  if (namespace === undefined || name === undefined) return null;
+  return { group: gatewayGroup, kind: 'Gateway', namespace, name, port: Number(port) };
+}
+
+/**
+ * Null if the spec has no `ingress`. It spells out the defaults of Kubernetes, so that the live
+ * lists equal ours.
+ *
+ * @param gateway in the `gatewayForm`. Only a new route needs it
+ */
+export function toHttpRoute(
+  spec: DeploymentSpec,
+  identity: DeploymentIdentity,
+  gateway?: string | null,
+): HttpRoute | null {
+  const [port] = spec.service?.ports ?? [];
+  if (spec.ingress === undefined || port === undefined) return null;
+  const metadata = toMetadata(spec, identity);
+  const parent = parseGateway(gateway ?? '');
+  const path = { type: 'PathPrefix', value: spec.ingress.path ?? '/' };
+  const backend = { group: '', kind: 'Service', name: metadata.name, port: port.port, weight: 1 };
+  return {
+    apiVersion: `${gatewayGroup}/v1`,
+    kind: 'HTTPRoute',
+    metadata,
+    spec: {
+      ...(parent && { parentRefs: [parent] }),
+      hostnames: listAddresses(spec.ingress).map(({ host }) => host),
+      rules: [{ matches: [{ path }], backendRefs: [backend] }],
+    },
+  };
+}
+
+/** The same hosts, paths and ports, for the code that reads them from an Ingress. */
+export function toIngressShape({ metadata, spec }: HttpRoute): Ingress {
+  const paths = (spec?.rules ?? []).flatMap(({ matches = [], backendRefs: [first] = [] }) => {
+    const service = first && { name: first.name, port: { number: first.port ?? 0 } };
+    const backend = service ? { service } : {};
+    return matches.map(({ path }) => ({ path: path?.value ?? '/', pathType: 'Prefix', backend }));
+  });
+  const rules = (spec?.hostnames ?? []).map((host) => ({ host, http: { paths } }));
+  return { metadata, spec: { rules } };
+}
