@@ -73,12 +73,32 @@ describe('the settings', () => {
 it.each([
   { JWT_ISSUERS },
   { LOCKS_TOKEN: 'token' },
+  { PROMETHEUS_HEADERS: 'X-Scope-OrgID: shop' },
   { LOCKS_CA_FILE: 'ca.crt' },
   { ...jwt, GROUPS_HEADER: 'X-Groups' },
   { ...jwt, ALLOWED_HOSTS: 'example.com' },
   { ...jwt, PROXY_SHARED_SECRET: 'a secret of some length' },
 ])('the last setting of %j has no effect, and is rejected', (env) => {
   expect(listProblems(env)).toEqual(Object.keys(env).slice(-1));
+});
+
+it.each([
+  ['hunter2', 'in line 1'],
+  ['X-Scope-OrgID=hunter2', 'in line 1'],
+  ['{"X-Scope-OrgID": "hunter2"}', 'in line 1'],
+  ['X-A: a\n\nhunter2:', 'in line 3'],
+  ['X-A: hunter2\rX-B: b', 'in line 1'],
+  ['X-A: hunter2…', 'in ASCII'],
+  ['hunter2: a\nHunter2: b', 'must not repeat a header (line 2)'],
+  ['AUTHORIZATION: Bearer hunter2', 'Use PROMETHEUS_AUTHORIZATION'],
+  ['Content-Length: hunter2', 'controls the transfer'],
+])('rejects the headers %j, without showing them', (PROMETHEUS_HEADERS, text) => {
+  const env = { ...database, PROMETHEUS_URL: 'http://mimir', PROMETHEUS_HEADERS };
+  const parsed = parseSettings(settings, env);
+  expect(parsed).toMatchObject({
+    error: [{ env: 'PROMETHEUS_HEADERS', message: expect.stringContaining(text) }],
+  });
+  expect(JSON.stringify(parsed)).not.toMatch(/hunter2/i);
 });
 
 const issuer = { url: 'https://id.example.com', audience: 'windlass' };

@@ -19,6 +19,7 @@ import {
   telemetrySettings,
 } from '@windlass/config';
 import { checkImagePattern, defaultIngressAnnotations } from '@windlass/deployment-model';
+import { prometheusHeaderProblems } from './graphs/headers.ts';
 import { lockSettings, lockTlsProblems } from './locks/settings.ts';
 import { riskSettings } from './overview/settings.ts';
 import { consoleRegionProblems, consoleSettings } from './site/console/settings.ts';
@@ -288,6 +289,13 @@ const graphSettings = {
     optional: true,
     description: 'The Authorization header for Prometheus, starting with `Bearer` or `Basic`.',
   }),
+  prometheusHeaders: setting.secret({
+    env: 'PROMETHEUS_HEADERS',
+    needs: ['PROMETHEUS_URL'],
+    optional: true,
+    description:
+      'Further headers for Prometheus, one per line, such as `X-Scope-OrgID: shop` for a tenant of Mimir or Cortex.',
+  }),
 };
 
 export const settings = defineSettings(
@@ -325,6 +333,7 @@ export const settings = defineSettings(
           : [],
       ),
       rule(['consoleRegions'], consoleRegionProblems),
+      rule(['prometheusHeaders'], prometheusHeaderProblems),
       rule(['locksCaFile', 'locksCertFile', 'locksKeyFile'], lockTlsProblems),
     ],
   },

@@ -32,12 +32,13 @@ async function startReader(listener: RequestListener, deadlineMs = 60_000) {
   const settings = {
     prometheusUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}/prefix/`,
     prometheusAuthorization: 'Bearer secret',
+    prometheusHeaders: 'X-Scope-OrgID: secret-a|secret-b\r\n\n  X-Key:secret: a=b, c  \n',
   };
   const log = { warn: vi.fn<() => void>() };
   const reader = createGraphReader({ settings, nowMs: () => nowMs, log }, deadlineMs);
   const read = (changes: Partial<GraphSubject> = {}, user = 'ada', team = 'shop') =>
     reader({ user, share: team, team }, 'week', async () => ({ ...subject, ...changes }));
-  return { read, log };
+  return { read, log, settings };
 }
 
 it('has a point for each step since the creation, with gaps', async () => {
@@ -57,6 +58,22 @@ it('has a point for each step since the creation, with gaps', async () => {
   expect((await read()).graphs[0]?.points).toHaveLength(169);
 });
 
+it("sends the admin's current headers with every query", async () => {
+  const listener = vi.fn<RequestListener>(respondWith());
+  const { read, settings } = await startReader(listener);
+  await read({ claimPattern: 'data' });
+  const headers = {
+    authorization: 'Bearer secret',
+    'x-scope-orgid': 'secret-a|secret-b',
+    'x-key': 'secret: a=b, c',
+  };
+  const listHeaders = () => listener.mock.calls.map(([request]) => request.headers);
+  expect(listHeaders()).toMatchObject([headers, headers, headers]);
+  settings.prometheusHeaders = 'X-Key: rotated';
+  await read();
+  expect(listHeaders().at(-1)).toMatchObject({ 'x-key': 'rotated' });
+});
+
 it('says when Prometheus has no data', async () => {
   const { read } = await startReader(respondWith());
   expect(await read()).toMatchObject({ graphs: [], note: expect.stringContaining('no data') });
@@ -64,6 +81,8 @@ it('says when Prometheus has no data', async () => {
 
 it.each<[string, RequestListener, number?]>([
   ['status 401', (_request, response) => void response.writeHead(401).end('secret')],
+  ['PROMETHEUS_HEADERS', (_request, response) => void response.writeHead(401).end('no org id')],
+  ['PROMETHEUS_AUTHORIZATION', (_request, response) => void response.writeHead(403).end()],
   ['status 302', (_request, response) => void response.writeHead(302, { location: '/' }).end()],
   ['not JSON', (_request, response) => void response.end('secret')],
   ['not the result', (_request, response) => void response.end('{"data": "secret"}')],

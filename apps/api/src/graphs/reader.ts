@@ -57,7 +57,9 @@ export type GraphReader = (
 ) => Promise<Graphs>;
 
 type Deps = {
-  readonly settings: Readonly<Record<'prometheusUrl' | 'prometheusAuthorization', string | null>>;
+  readonly settings: Readonly<
+    Record<'prometheusUrl' | 'prometheusAuthorization' | 'prometheusHeaders', string | null>
+  >;
   readonly nowMs: () => number;
   readonly log: Pick<Log, 'warn'>;
 };
@@ -71,7 +73,11 @@ export function createGraphReader(
   const slots = createSlots(slotLimits);
 
   async function tryQuery(claimant: Claimant, subject: GraphSubject, period: Period) {
-    const { prometheusUrl: url, prometheusAuthorization: authorization } = settings;
+    const {
+      prometheusUrl: url,
+      prometheusAuthorization: authorization,
+      prometheusHeaders: headers,
+    } = settings;
     if (url === null) return { graphs: [], note: notes.unset };
     const slot = slots.take(claimant);
     if (!slot.ok) {
@@ -80,7 +86,7 @@ export function createGraphReader(
     }
     const signal = AbortSignal.timeout(deadlineMs);
     try {
-      const graphs = await queryGraphs({ url, authorization, signal }, subject, period);
+      const graphs = await queryGraphs({ url, authorization, headers, signal }, subject, period);
       const hasData = graphs.some(({ points }) => points.some(({ used }) => used !== null));
       return hasData ? { graphs, note: null } : { graphs: [], note: notes.empty };
     } catch (error) {
