@@ -81,6 +81,17 @@ describe('a CronJob', () => {
     expect(changed).toHaveProperty(image.replace('image', 'resources'), spec.resources);
   });
 
+  it("never gets Reloader's annotation, and loses one that it has", () => {
+    const metadata = { annotations: { 'reloader.stakater.com/auto': 'true' } };
+    const reloaded = { ...scheduled, ...metadata };
+    expect(JSON.stringify(render(reloaded))).not.toContain('reloader');
+    const edit = { spec: { jobTemplate: { spec: { template: { metadata } } } } };
+    const older = render(reloaded).map((each) => live(each, edit));
+    const [scaled] = change({ replicas: 3 }, reloaded, older);
+    expect(scaled).toHaveProperty(image);
+    expect(JSON.stringify(scaled)).not.toContain('reloader');
+  });
+
   it('keeps its pod while paused, but follows its schedule', () => {
     const paused = { ...scheduled, paused: true };
     const jobs = [

@@ -24,6 +24,8 @@ const restartFields = ['restartPolicy', 'restartPolicyRules', 'resizePolicy'];
 const servingFields = ['ports', 'lifecycle', 'startupProbe', 'livenessProbe', 'readinessProbe'];
 /** Without these, the message is what the command wrote to /dev/termination-log, never its log. */
 const messageFields = ['terminationMessagePath', 'terminationMessagePolicy'];
+/** With these, Reloader would run a Job again, or start a CronJob, whenever a Secret changes. */
+const reloaderAnnotation = /(?:^|\.)reloader\.stakater\.com\//;
 
 type JobLabels = { readonly requestId: string; readonly type: JobType; readonly name?: string };
 
@@ -84,7 +86,7 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
   const template = {
     metadata: {
       labels: { ...omit(metadata?.labels ?? {}, selected), ...toJobLabels(options) },
-      ...(metadata?.annotations && { annotations: metadata.annotations }),
+      ...(metadata?.annotations && { annotations: withoutReloader(metadata.annotations) }),
     },
     spec: {
       ...pod,
@@ -105,6 +107,11 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
     ...(type !== 'job' && { ttlSecondsAfterFinished: keptSeconds }),
     template,
   };
+}
+
+function withoutReloader(annotations: Readonly<Record<string, string>>) {
+  const names = Object.keys(annotations).filter((name) => reloaderAnnotation.test(name));
+  return omit(annotations, names);
 }
 
 function withResources(live: readonly Container[], declared: readonly Container[] = []) {

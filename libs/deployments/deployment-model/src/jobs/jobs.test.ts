@@ -2,6 +2,7 @@ import { formatCases } from '@windlass/diagnosis/testing';
 import type { Job, KubeEvent, Pod, PodTemplate } from '@windlass/kube-model';
 import { describe, expect, it } from 'vitest';
 import { needsJobEvents, readJobResult, toJobSpec, toStopPatch } from './index.ts';
+import { jobTypes } from './job-spec.ts';
 
 const options = { main: 'web', requestId: 'r', type: 'run', command: ['migrate'] } as const;
 const own = { 'windlass.dev/request': 'r', 'windlass.dev/job-type': 'run' };
@@ -50,6 +51,24 @@ describe('toJobSpec', () => {
         },
       },
     });
+  });
+
+  it.each(jobTypes)("drops all of Reloader's annotations from a %s, and no others", (type) => {
+    const kept = {
+      'instrumentation.opentelemetry.io/inject-java': 'true',
+      'forecastle.stakater.com/expose': 'true',
+    };
+    const annotations = {
+      ...kept,
+      'reloader.stakater.com/auto': 'true',
+      'reloader.stakater.com/search': 'true',
+      'reloader.stakater.com/last-reloaded-from': '{}',
+      'secret.reloader.stakater.com/reload': 'keys',
+      'configmap.reloader.stakater.com/auto': 'true',
+      'secrets.exclude.reloader.stakater.com/reload': 'tls',
+    };
+    const job = toJobSpec({ metadata: { annotations } }, { ...options, type, selector: {} });
+    expect(job.template.metadata?.annotations).toEqual(kept);
   });
 });
 

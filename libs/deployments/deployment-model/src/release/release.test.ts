@@ -97,6 +97,17 @@ describe('a creation', () => {
     });
   });
 
+  it("gives Reloader's annotation to the Deployment and its pods, but not to the Job", () => {
+    const annotations = { 'reloader.stakater.com/auto': 'true' };
+    const { calls, job } = plan({ ...spec, annotations });
+    expect(toMergedDeployment(null, calls)).toMatchObject({
+      metadata: { annotations },
+      spec: { template: { metadata: { annotations } } },
+    });
+    expect(job.ok).toBe(true);
+    expect(JSON.stringify(job)).not.toContain('reloader');
+  });
+
   it('keeps the release in the cluster, for restores and takeovers', () => {
     const live = toMergedDeployment(null, plan(spec).calls);
     expect(readOwnSpec(live, 'web', {}).release).toEqual(release);
