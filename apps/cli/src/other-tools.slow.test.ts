@@ -143,6 +143,39 @@ it.each([
   );
 });
 
+it('lets Reloader restart the pods, but no job', async () => {
+  const name = 'reloaded';
+  const spec = {
+    annotations: { 'reloader.stakater.com/auto': 'true' },
+    env: [{ name: 'MODE', value: 'fast' }],
+    jobs: [{ name: 'nightly', schedule: '@yearly', command: ['report'] }],
+  };
+  expect(await apply(name, spec)).toMatch(/^0 /);
+  const template = {
+    metadata: { annotations: { 'reloader.stakater.com/last-reloaded-from': '1' } },
+    spec: { containers: [{ name, env: [{ name: 'STAKATER_KEYS_SECRET', value: '1' }] }] },
+  };
+  const reloaded = await send('PATCH', 'deployments', name, { spec: { template } });
+  await eventually(async () =>
+    expect(await run(`get deployment ${name} -o json`)).toContain(
+      `"generation": ${reloaded.metadata.generation}`,
+    ),
+  );
+  expect(await apply(name, spec)).toMatch(/^0 .*unchanged/);
+  expect(await apply(name, { ...spec, replicas: 2 })).toMatch(/^0 .*revision 2 is healthy/);
+  expect((await send('GET', 'deployments', name)).spec.template).toEqual(reloaded.spec.template);
+
+  const runs = `${url}/api/v1/deployments/${name}.${namespace}/runs`;
+  const headers = { 'x-user-id': 'ada', 'content-type': 'application/json' };
+  const body = JSON.stringify({ job: 'nightly' });
+  expect((await fetch(runs, { method: 'POST', headers, body })).status).toBe(202);
+  for (const kind of ['jobs', 'cronjobs']) {
+    const { text } = await kube.send('GET', `/apis/batch/v1/namespaces/${namespace}/${kind}`);
+    expect(text).toContain(name);
+    expect(text).not.toContain('reloader.stakater.com');
+  }
+});
+
 it('fails if the pods are stopped during the wait, but not if they were stopped before', async () => {
   const waiting = apply('keda', { minReadySeconds: 300 });
   await awaitHealth('keda', 'Progressing');

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { type DeploymentSpec, toDeployment } from '../spec/index.ts';
+import { toMergedDeployment } from './plan-dependents.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';
 
 /** Plans a rollback to `wanted`. The other arguments are what kubectl has added to the pods, then and now. */
@@ -104,3 +105,22 @@ it("a rollback doesn't restore a reserved label that somebody has removed", () =
   expect(JSON.stringify(planned)).toContain('"tier"');
   expect(JSON.stringify(planned)).not.toContain('cnpg.io');
 });
+
+it.each([
+  { former: 'true', declared: undefined, restored: 'true' },
+  { former: 'billing/agent', declared: undefined, restored: undefined },
+  { former: 'billing/agent', declared: 'true', restored: 'true' },
+  { former: 'billing/agent', declared: 'billing/agent', restored: 'billing/agent' },
+])(
+  'a rollback only restores harmless or checked values of annotations: %j',
+  ({ former, declared, restored }) => {
+    const name = 'instrumentation.opentelemetry.io/inject-java';
+    const wanted = { ...spec, ...(declared && { annotations: { [name]: declared } }) };
+    const edited = toDeployment({ ...spec, annotations: { [name]: former } }, identity);
+    const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' }, spec: wanted } as const;
+    const planned = plan(change, { formerTemplate: edited.spec.template });
+    if (planned.kind !== 'calls') throw new Error(planned.message);
+    const next = toMergedDeployment(live(toDeployment(spec, identity)), planned.calls);
+    expect(next.spec?.template.metadata?.annotations?.[name]).toBe(restored);
+  },
+);

@@ -129,29 +129,32 @@ function toNamedSpec(named: Fields, main: string): Fields {
 
 /**
  * Reserved labels only come back if the pods still have them. With others, they could get a
- * database's connections. The same goes for annotations that the policy hasn't seen in the spec.
+ * database's connections. The same goes for annotations that can grant privileges: they get the
+ * value that the policy has seen in the spec, if there is one.
  */
 function withoutRemovedMetadata(
   former: PodTemplate,
   live: Deployment,
   spec: DeploymentSpec,
 ): Fields {
-  const restore = (field: 'labels' | 'annotations', isAllowed: (name: string) => boolean) => {
+  type IsHarmless = (name: string, value: string) => boolean;
+  const restore = (field: 'labels' | 'annotations', isHarmless: IsHarmless) => {
     const present = live.spec?.template.metadata?.[field] ?? {};
-    const entries = Object.entries(former.metadata?.[field] ?? {});
-    return unlessEmpty(
-      Object.fromEntries(
-        entries.filter(([name, value]) => isAllowed(name) || present[name] === value),
-      ),
-    );
+    const entries = Object.entries(former.metadata?.[field] ?? {}).map(([name, value]) => {
+      const isRestored = isHarmless(name, value) || present[name] === value;
+      return [name, isRestored ? value : spec[field]?.[name]];
+    });
+    return unlessEmpty(compact(Object.fromEntries(entries)));
   };
-  const isChecked = (name: string) =>
-    !isUserName(name) || !canGrantPrivileges(name) || name in (spec.annotations ?? {});
   const kept = {
     labels: restore('labels', isUserName),
-    annotations: restore('annotations', isChecked),
+    annotations: restore('annotations', isHarmlessAnnotation),
   };
   return { ...former, metadata: compact({ ...former.metadata, ...kept }) };
+}
+
+function isHarmlessAnnotation(name: string, value: string): boolean {
+  return !isUserName(name) || !canGrantPrivileges(name, value);
 }
 
 /** A removed volume stays as long as others mount it. */

@@ -11,9 +11,21 @@ const harmlessMetadata = [
   'prometheus.io/*',
   'app.kubernetes.io/*',
   'helm.sh/chart',
+  'reloader.stakater.com/auto',
   'reloader.stakater.com/last-reloaded-from',
+  // The identity is that of the service account, which the policy checks.
+  'azure.workload.identity/use',
+  'tags.datadoghq.com/*',
+  'resource.opentelemetry.io/*',
   ...descriptiveNames,
 ];
+
+/**
+ * Harmless as "true" or "false". Another value can name an Instrumentation in any namespace, with
+ * its credentials. Go is missing, because its agent is a privileged container.
+ */
+const instrumentationSwitch =
+  /^instrumentation\.opentelemetry\.io\/inject-(?:java|nodejs|python|dotnet|sdk)$/;
 
 /** A label without a domain that gives pods an identity (Azure AD Pod Identity). */
 const identityLabel = 'aadpodidbinding';
@@ -24,21 +36,29 @@ export function checkMetadata(
   present: Present,
   { metadataAllowed }: SafetyPolicy,
 ): readonly Violation[] {
-  const message = 'must be in METADATA_ALLOW_LIST, because it can grant privileges to the pods';
   return (['labels', 'annotations'] as const).flatMap((field) =>
     Object.entries(spec[field] ?? {})
-      .filter(([name]) => canGrantPrivileges(name) && !matchesAny(metadataAllowed, name))
+      .filter(
+        ([name, value]) => canGrantPrivileges(name, value) && !matchesAny(metadataAllowed, name),
+      )
       .filter(([name, value]) => !present.some((each) => each[field]?.[name] === value))
       .map(([name]) => ({
         rule: 'Metadata Allow-List',
         field: `${field}[${JSON.stringify(name)}]`,
-        message,
+        message: explainMetadata(name),
       })),
   );
 }
 
+function explainMetadata(name: string): string {
+  return instrumentationSwitch.test(name)
+    ? `must be "true" or "false", or be in METADATA_ALLOW_LIST, because other values can select another team's settings`
+    : 'must be in METADATA_ALLOW_LIST, because it can grant privileges to the pods';
+}
+
 /** A prefix without a dot, as in checksum/config, isn't a domain. */
-export function canGrantPrivileges(name: string): boolean {
+export function canGrantPrivileges(name: string, value: string): boolean {
+  if (instrumentationSwitch.test(name)) return value !== 'true' && value !== 'false';
   const hasDomain = name.slice(0, name.lastIndexOf('/') + 1).includes('.');
   return name === identityLabel || (hasDomain && !matchesAny(harmlessMetadata, name));
 }
