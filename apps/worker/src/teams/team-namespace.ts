@@ -1,9 +1,9 @@
 /** Reads a namespace's team from its label and annotations. Pure. Read next: docs/reference/teams.md. */
 import { parseNameList, type TeamRole, teamRoles } from '@windlass/base';
-import type { ObjectMeta } from '@windlass/kube-model';
+import { labelNames, type ObjectMeta } from '@windlass/kube-model';
 import type { PreviewPool, TeamMember, TeamNamespace } from '@windlass/postgres';
 
-export const teamLabel = 'windlass.dev/team';
+export const teamLabel = labelNames.team;
 const poolLabel = 'windlass.dev/pool';
 const hoursAnnotation = 'windlass.dev/preview-hours';
 

@@ -13,13 +13,13 @@ import {
 } from '@windlass/deployment-model';
 import {
   deployments,
+  findNamespace,
   formatSelector,
   gateways,
   ingressClasses,
   isDenied,
   type KubeClient,
   KubeError,
-  namespaces,
   persistentVolumes,
   pods,
   type Resource,
@@ -64,12 +64,22 @@ const backupStores: readonly Resource<BackupStore>[] = [
   },
 ];
 
+const databaseClusters: Resource<KubeObject> = {
+  group: 'postgresql.cnpg.io',
+  version: 'v1',
+  plural: 'clusters',
+  kind: 'Cluster',
+  namespaced: true,
+};
+
 export type ClusterReader = {
   readonly readObjects: (names: readonly ObjectName[]) => Promise<Objects>;
   /** Unlike the others, this throws without the permission, so that nothing reserved gets through. */
   readonly readReservations: () => Promise<Reservations>;
   /** The Secrets that the namespace's backup stores name. */
   readonly listStoreSecrets: () => Promise<readonly string[] | undefined>;
+  /** The names of the namespace's Clusters of CloudNativePG, also of those that Windlass doesn't manage. */
+  readonly listDatabaseClusters: () => Promise<readonly string[] | undefined>;
   readonly readIssuance: IssuanceReader;
   readonly readGateways: (names: readonly GatewayName[]) => Promise<Gateways>;
   readonly readIngressClasses: () => Promise<IngressClasses | undefined>;
@@ -106,6 +116,10 @@ export function createClusterReader(
       const stores = (await Promise.all(lists)).flatMap((list) => list?.items ?? []);
       return stores.flatMap(({ spec }) => listStoreSecrets(spec));
     }),
+    listDatabaseClusters: readOnce(async () => {
+      const found = await kube.listMetadata(databaseClusters, scope).catch(ignoreUnusedKind);
+      return found?.map(({ metadata }) => metadata.name ?? '');
+    }),
     readIssuance: createIssuanceReader(kube, scope, cache ? 'namespace' : 'deployment'),
     readGateways: async (names) => {
       for (const each of names) {
@@ -136,13 +150,12 @@ export function createClusterReader(
   };
 }
 
-/** Windlass may list namespaces, but not get them. @throws KubeError */
+/** @throws KubeError */
 async function readReservations(
   kube: Pick<KubeClient, 'listMetadata'>,
   scope: NamespaceScope,
 ): Promise<Reservations> {
-  const fieldSelector = `metadata.name=${scope.namespace}`;
-  const [found] = await kube.listMetadata(namespaces, { ...scope, namespace: null, fieldSelector });
+  const found = await findNamespace(kube, scope);
   return parseReservations(found?.metadata ?? {});
 }
 

@@ -85,8 +85,14 @@ async function findReason(
   const reservations = await cluster.readReservations();
   const found = (await cluster.readObjects([object])).get(`${object.kind}/${object.name}`);
   const reason = explainReservation(object, found, reservations);
-  const account = object.kind === 'Secret' ? found?.tokenAccount : undefined;
-  if (reason !== null || account === undefined) return reason;
+  if (reason !== null) return reason;
+  if (object.kind === 'ServiceAccount') {
+    // The Barman Cloud plugin binds its Role to this name, even if the Cluster has another account.
+    const clusterNames = await cluster.listDatabaseClusters();
+    return clusterNames?.includes(object.name) ? 'is reserved for databases' : null;
+  }
+  const account = found?.tokenAccount;
+  if (account === undefined) return null;
   const ofAccount = await findReason(cluster, { kind: 'ServiceAccount', name: account });
   return ofAccount === null ? null : `is a token of the account ${account}, which ${ofAccount}`;
 }

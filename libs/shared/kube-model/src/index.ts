@@ -2,7 +2,13 @@
 export { getChangedAtMs } from './changed-at.ts';
 export { describeSchedule, isTimeZone, nextRun } from './cron.ts';
 export * from './gateway-api.ts';
-export { isManaged, labelNames, managerName, userLabelValue } from './labels.ts';
+export {
+  databaseAccountName,
+  isManaged,
+  labelNames,
+  managerName,
+  userLabelValue,
+} from './labels.ts';
 export { isOnLostNode } from './lost-nodes.ts';
 export { namespaceDeletedReason } from './namespaces.ts';
 export {

@@ -4,10 +4,15 @@ export const labelNames = {
   managedBy: 'app.kubernetes.io/managed-by',
   name: 'app.kubernetes.io/name',
   user: 'windlass.dev/user',
+  /** Of a namespace. */
+  team: 'windlass.dev/team',
 } as const;
 
 /** Value of the managed-by label on all objects that Windlass creates. */
 export const managerName = 'windlass';
+
+/** The service account that a team's databases can share. No other pod may use it. */
+export const databaseAccountName = 'windlass-databases';
 
 const labelValueLengthMax = 63;
 const hashedPrefix = 'sha256-';

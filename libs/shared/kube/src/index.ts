@@ -1,7 +1,7 @@
 /** The Kubernetes client, with list-and-watch. Read next: kube-client.ts, error-table.ts. */
 export type { LogOptions } from './calls.ts';
 export { classifyKubeError } from './error-table.ts';
-export { findObject } from './find-object.ts';
+export { findNamespace, findObject } from './find-object.ts';
 export type { ObjectChange } from './known-objects.ts';
 export { type CallOptions, connectKube, type KubeClient } from './kube-client.ts';
 export { isDenied, KubeError } from './kube-error.ts';

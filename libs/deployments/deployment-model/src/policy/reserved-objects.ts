@@ -3,7 +3,13 @@
  * Unlike the rest of the policy, this depends on the cluster, and a deployment doesn't keep what it
  * has. See ADR 0089. Read next: reserved-secrets.ts, and read-reserved.ts of deployment-cluster.
  */
-import { isManaged, labelNames, type ObjectMeta, type PodTemplate } from '@windlass/kube-model';
+import {
+  databaseAccountName,
+  isManaged,
+  labelNames,
+  type ObjectMeta,
+  type PodTemplate,
+} from '@windlass/kube-model';
 import { find } from './paths.ts';
 import { parsePod } from './pod.ts';
 import { listSecrets } from './references.ts';
@@ -109,6 +115,8 @@ export function explainReservation(
     if (found !== undefined || accounts.length === 0) return null;
     return "may be a reserved account's token, which Windlass can't check without rbac.secrets";
   }
+  // In every namespace. Otherwise, a team could deploy pods that wait for an admin to create it.
+  if (name === databaseAccountName) return 'is reserved for databases';
   if (found === undefined) return 'may be reserved, and Windlass has no permission to check that';
   return found?.belongsToOperator ? 'is reserved for an operator' : null;
 }
