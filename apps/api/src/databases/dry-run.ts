@@ -18,6 +18,7 @@ import {
   type CallOptions,
   classifyKubeError,
   fieldManager,
+  findNamespace,
   findObject,
   isDenied,
   type KubeClient,
@@ -123,6 +124,8 @@ async function sendRead(reader: Reader, read: Read): Promise<Result<unknown, Fai
       const scope = read.scope === 'cluster' ? options : { ...options, namespace };
       return ok(await kube.serves(read.kind, scope));
     }
+    case 'get-namespace':
+      return ok(await findNamespace(kube, { ...options, namespace }));
     case 'dry-run':
       return sendDryRun(reader, read.write);
     default:

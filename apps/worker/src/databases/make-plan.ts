@@ -11,7 +11,7 @@ import {
   toReadKey,
 } from '@windlass/database-model/planner';
 import type { DatabaseStore } from '@windlass/database-store';
-import { findObject, isDenied, KubeError, logBytesMax } from '@windlass/kube';
+import { findNamespace, findObject, isDenied, KubeError, logBytesMax } from '@windlass/kube';
 import type { Cluster } from '../cluster.ts';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import { sendDryRun, toFailure } from './execute-plan.ts';
@@ -72,6 +72,8 @@ async function sendRead(deps: ReadDeps, namespace: string, read: Read): Promise<
       return readLog(deps, namespace, read.source);
     case 'dry-run':
       return sendDryRun(deps, read.write);
+    case 'get-namespace':
+      return findNamespace(kube, { namespace, signal });
     case 'is-namespace-deleted':
       return isNamespaceDeleted(kube, { namespace, signal });
     case 'get-operation':

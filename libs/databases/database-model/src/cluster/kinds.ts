@@ -14,6 +14,7 @@ export const jobs: TypedKind<Job> = toKind('batch', 'Job');
 export const pods: TypedKind<Pod> = toKind('', 'Pod');
 export const resourceQuotas: TypedKind<ResourceQuota> = toKind('', 'ResourceQuota');
 export const secrets: ObjectKind = toKind('', 'Secret');
+export const serviceAccounts: ObjectKind = toKind('', 'ServiceAccount');
 export const storageClasses: ObjectKind = {
   ...toKind('storage.k8s.io', 'StorageClass'),
   plural: 'storageclasses',

@@ -27,6 +27,7 @@ export type Read =
   | { readonly verb: 'serves'; readonly kind: ObjectKind; readonly scope: Scope }
   | { readonly verb: 'log'; readonly source: LogSource }
   | { readonly verb: 'dry-run'; readonly write: ClusterWrite }
+  | { readonly verb: 'get-namespace' }
   | { readonly verb: 'is-namespace-deleted' }
   /** These two read Windlass's own records. */
   | { readonly verb: 'get-operation'; readonly id: string }
@@ -77,6 +78,8 @@ export type Cluster = {
   readonly readLogs: (sources: readonly LogSource[]) => readonly string[];
   /** Sends a server-side dry run. Returns the message of its rejection, or null if it passes. */
   readonly findRejection: (write: ClusterWrite) => string | null;
+  /** Only has its metadata. Null if it doesn't exist. */
+  readonly getNamespace: () => ClusterObject | null;
   readonly isNamespaceDeleted: () => boolean;
   /** Null if Windlass has no record of it. */
   readonly getOperation: (id: string) => RecordedOperation | null;
@@ -174,6 +177,7 @@ function toCluster(snapshot: Snapshot): Cluster {
       const result = attempt(() => read({ verb: 'dry-run', write }), ['rejected']);
       return result.ok ? null : result.error.message;
     },
+    getNamespace: () => read({ verb: 'get-namespace' }),
     isNamespaceDeleted: () => read({ verb: 'is-namespace-deleted' }),
     getOperation: (id) => read({ verb: 'get-operation', id }),
     listRecorded: (resourceNames) => read({ verb: 'list-recorded', resourceNames }),

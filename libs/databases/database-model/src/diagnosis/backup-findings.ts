@@ -71,7 +71,7 @@ export function checkFailedBackup(facts: DatabaseFacts): Finding | null {
     state: 'backups-missing',
     since,
     title: lastAt === null ? 'The first backup failed' : 'The last backup failed',
-    summary: "Check the backup store's address and key",
+    summary: "Check the backup store's address and credentials",
     causes: [`The operator reports: ${backupResult.message}`],
     next: [
       steps.showBackups,

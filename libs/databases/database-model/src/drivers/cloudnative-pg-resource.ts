@@ -11,6 +11,7 @@ import {
 import { readArchiving } from './cloudnative-pg-archive.ts';
 import { cloudNativePgKinds, toArchivingFields } from './cloudnative-pg-backups.ts';
 import { hasReadOnlyLogin, toLoginFields } from './cloudnative-pg-login.ts';
+import { clusterLabel } from './cloudnative-pg-objects.ts';
 import { toRecoveryFields } from './cloudnative-pg-restore.ts';
 import { isSynchronous, synchronousSettings, toInstances } from './cloudnative-pg-scaling.ts';
 import { asString, field, listField } from './fields.ts';
@@ -36,6 +37,7 @@ export function toResource(
   const clusterSpec = {
     ...toInstances(spec),
     ...toImageFields(spec.version),
+    topologySpreadConstraints: [toZoneSpread(identity.resourceName)],
     storage: {
       size: spec.storage,
       ...(spec.storageClass === null ? {} : { storageClass: spec.storageClass }),
@@ -51,6 +53,19 @@ export function toResource(
   };
   const annotations = { [hibernationName]: toHibernation(spec) };
   return toManifest(clusters, identity, clusterSpec, { annotations });
+}
+
+/**
+ * Also for a single replica, because adding this later would restart the primary. The selector
+ * includes the operator's Jobs, whose pods determine the zone of each volume.
+ */
+function toZoneSpread(resourceName: string) {
+  return {
+    topologyKey: 'topology.kubernetes.io/zone',
+    maxSkew: 1,
+    whenUnsatisfiable: 'ScheduleAnyway',
+    labelSelector: { matchLabels: { [clusterLabel]: resourceName } },
+  };
 }
 
 export function toHibernation({ halted }: Pick<DatabaseSpec, 'halted'>): string {

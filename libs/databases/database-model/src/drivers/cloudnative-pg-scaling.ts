@@ -3,6 +3,7 @@
  * See docs/design-decisions/0096-synchronous-replication.md.
  */
 import type { PatchOperation } from '../cluster/writes.ts';
+import { defaultsAnnotation } from '../spec/names.ts';
 import { isCreation, type SpecChange } from '../spec/operations.ts';
 import { listUnsafeParameters, synchronousReplicasMin } from '../spec/synchronous.ts';
 import type { ClusterObject, DatabaseSpec, ObjectKind } from '../spec/types.ts';
@@ -133,7 +134,11 @@ export function awaitsQuorum(input: ChangeInput, { resource, quorum }: LiveState
 
 /** The reason for the user. Writes use strict validation, so Kubernetes never drops an unknown field. */
 export function describeRejectedWrite(message: string): string {
-  return /unknown field \W*spec\.postgresql\.synchronous/.test(message)
-    ? 'The field synchronous needs CloudNativePG 1.28 or later. Ask an admin to update the operator.'
-    : `Kubernetes rejected the change: ${message}`;
+  if (/unknown field \W*spec\.postgresql\.synchronous/.test(message))
+    return 'The field synchronous needs CloudNativePG 1.28 or later. Ask an admin to update the operator.';
+  if (/unknown field \W*spec\.serviceAccountName/.test(message))
+    return "The account for this namespace's databases needs CloudNativePG 1.29 or later. Ask an admin to update the operator.";
+  if (/spec\.(?:affinity|inheritedMetadata)/.test(message))
+    return `Ask an admin to correct the namespace's annotation ${defaultsAnnotation}. Kubernetes rejected the change: ${message}`;
+  return `Kubernetes rejected the change: ${message}`;
 }

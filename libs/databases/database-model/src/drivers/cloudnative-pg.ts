@@ -32,6 +32,7 @@ export const cloudNativePgDriver: Driver = {
   keepData: null,
   ownParameters: [...postgresOwnParameters, markerName],
   unsupportedFields: [],
+  namespaceFields: ['serviceAccountName', 'affinity', 'inheritedMetadata'],
   replicasProblem: () => null,
   toResource,
   read: readCluster,

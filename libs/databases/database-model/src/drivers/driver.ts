@@ -32,6 +32,8 @@ export type Driver = {
   readonly ownParameters: readonly string[];
   /** Fields of the spec that must keep their defaults, because the operator lacks the feature. */
   readonly unsupportedFields: readonly (keyof DatabaseSpec)[];
+  /** Fields of a new resource that an admin can set for a namespace: see `readDefaults`. */
+  readonly namespaceFields: readonly string[];
 
   /** Returns an error such as `must be …` if the replica count is invalid, and otherwise null. */
   readonly replicasProblem: (desired: number, current: number) => string | null;

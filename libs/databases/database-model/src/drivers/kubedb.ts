@@ -91,6 +91,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
     ownParameters: engine.ownParameters,
     unsupportedFields: ['extensions', 'synchronous', 'readOnlyLogin'],
     replicasProblem: (desired, current) => replicasProblem(engine, desired, current),
+    namespaceFields: [],
     toResource: (identity, spec) => toManifest(resource, identity, resourceSpec(engine, spec)),
     read: (object) => read(engine, object),
     instances: {

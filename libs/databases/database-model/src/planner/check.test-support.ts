@@ -140,6 +140,8 @@ function answer(read: Read, objects: Objects, markedStatus: string): unknown {
       return read.kind.plural in objects;
     case 'log':
       return JSON.stringify({ level: 'error', error: 'no target backup found' });
+    case 'get-namespace':
+      return objects['namespaces']?.[0] ?? null;
     case 'is-namespace-deleted':
       return false;
     case 'get-operation':

@@ -17,6 +17,7 @@ export {
 } from './choose-version.ts';
 export {
   databaseLabels,
+  defaultsAnnotation,
   nameLengthMax,
   parseResourceKey,
   parseResourceName,

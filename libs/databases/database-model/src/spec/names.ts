@@ -59,6 +59,9 @@ export function possibleResourceNames(objectName: string): readonly string[] {
   return parts.map((_part, index) => parts.slice(0, index + 1).join('-'));
 }
 
+/** Of a namespace. It has fields for the resources of its new databases, as JSON. */
+export const defaultsAnnotation = 'windlass.dev/database-defaults';
+
 export function databaseLabels(identity: DatabaseIdentity): Readonly<Record<string, string>> {
   return {
     [labelNames.managedBy]: managerName,

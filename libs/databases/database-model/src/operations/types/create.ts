@@ -7,10 +7,11 @@ import { type Advice, adviseRecreate, toAdvice } from '../../diagnosis/advice.ts
 import type { Database } from '../../diagnosis/types.ts';
 import { chooseSchedule, type Manifest, restoreTestLabel } from '../../spec/index.ts';
 import type { Problem } from '../operation-codes.ts';
-import { type Action, type Completion, toProgressing } from '../steps/action.ts';
+import { type Action, type Completion, toFailure, toProgressing } from '../steps/action.ts';
 import { checkCombination, checkSameResource, checkVolumes, toProblem } from '../steps/checks.ts';
 import { type OperationContext, toIdentity } from '../steps/context.ts';
 import { checkLogin, listRotatedLogin, planLogin } from '../steps/login.ts';
+import { checkDefaults, readDefaults } from '../steps/namespace-defaults.ts';
 import { observeProgress, type Progress } from '../steps/observe.ts';
 import { checkQuotas } from '../steps/quotas.ts';
 import { checkRestoreTarget, followRestore, hasAbandonedRestore } from '../steps/restore.ts';
@@ -34,6 +35,7 @@ const create: OperationRules = {
     checkLogin,
     checkQuotas,
     checkRestoreTarget,
+    checkDefaults,
   ],
   // Its first Job and volumes keep their values. They may have data, so only the user removes them.
   queue: {
@@ -69,6 +71,7 @@ const recreate: OperationRules = {
     checkLogin,
     checkQuotas,
     checkKeptData,
+    checkDefaults,
   ],
   queue: {
     stoppable: 'when-stuck',
@@ -181,10 +184,10 @@ function submitCreation(context: OperationContext, manifest: Manifest): Action {
     const backupObjects = planBackupObjects(context, { ...spec, ...operation.change });
     return toProgressing([...backupObjects, ...planLogin(context)]);
   }
+  const defaults = readDefaults(context);
+  if (!defaults.ok) return toFailure(defaults.error);
   const testLabels = database.testOf === null ? {} : { [restoreTestLabel]: database.testOf };
   const metadata = { ...manifest.metadata, labels: { ...manifest.metadata.labels, ...testLabels } };
-  return {
-    writes: [{ verb: 'create', kind: driver.resource, manifest: { ...manifest, metadata } }],
-    outcome: null,
-  };
+  const complete = { ...manifest, metadata, spec: { ...manifest.spec, ...defaults.value } };
+  return { writes: [{ verb: 'create', kind: driver.resource, manifest: complete }], outcome: null };
 }
