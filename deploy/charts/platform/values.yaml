@@ -25,6 +25,10 @@ global:
 # responders, deployers, owners, hosts, backups, labels, quota, allowFrom, networkPolicy, podSecurity, reservedSecrets,
 # unreservedSecrets and reservedServiceAccounts. See docs/operations/teams.md. With `previews: {count: 10, hours: 72}`,
 # an entry is a pool of namespaces for previews. See docs/operations/preview-pools.md.
+# For cloud roles and node pools, an entry also has these fields. See docs/reference/teams.md.
+#   serviceAccounts: {uploads: {annotations: {eks.amazonaws.com/role-arn: ARN}}}
+#   databases: {serviceAccount: {annotations: {}}, affinity: {}, inheritedMetadata: {}}
+#   backups: {bucket: s3://backups, keyless: true}
 teams: {}
 # The ResourceQuota of each namespace in `teams`. An entry's `quota` replaces single amounts, or adds others.
 teamQuota:

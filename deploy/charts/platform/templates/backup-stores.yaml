@@ -16,8 +16,14 @@
 {{- end -}}
 
 {{- range $namespace, $key := include "windlass-platform.entryKeys" . | fromJson }}
-{{- with (get $.Values.teams $key).backups }}
+{{- $entry := get $.Values.teams $key }}
+{{- with $entry.backups }}
 {{- $path := printf "%s/%s" (trimSuffix "/" .bucket) $namespace }}
+{{- if and .keyless (not (hasKey (default dict $entry.databases) "serviceAccount")) }}
+  {{- fail (printf "teams.%s.backups.keyless needs an account that the cloud can trust. Set teams.%s.databases.serviceAccount" $key $key) }}
+{{- else if not (or .keyless (hasPrefix "s3://" .bucket)) }}
+  {{- fail (printf "teams.%s.backups: the chart only supports keys for S3. Set keyless: true, or create the store yourself, as in docs/databases/backups.md" $key) }}
+{{- end }}
 {{- if and $namespaces (not $hasPlugin) }}
   {{- fail (printf "teams.%s.backups needs CloudNativePG's Barman Cloud plugin. Install it first, as in docs/databases/backups.md" $key) }}
 {{- end }}
@@ -47,9 +53,17 @@ spec:
     {{- with .endpointURL }}
     endpointURL: {{ quote . }}
     {{- end }}
+    {{- if not .keyless }}
     s3Credentials:
       accessKeyId: {name: windlass-backups, key: id}
       secretAccessKey: {name: windlass-backups, key: key}
+    {{- else if hasPrefix "s3://" .bucket }}
+    s3Credentials: {inheritFromIAMRole: true}
+    {{- else if hasPrefix "gs://" .bucket }}
+    googleCredentials: {gkeEnvironment: true}
+    {{- else }}
+    azureCredentials: {inheritFromAzureAD: true}
+    {{- end }}
     # Its checksum lets a restore detect damage.
     wal: {compression: gzip}
   instanceSidecarConfiguration:

@@ -21,6 +21,11 @@
   {{- if and $entry.allowFrom (not (dig "networkPolicy" true $entry)) -}}
     {{- fail (printf "teams.%s.allowFrom has no effect with networkPolicy: false. Remove one of them" $key) -}}
   {{- end -}}
+  {{- range $name, $_ := $entry.serviceAccounts -}}
+    {{- if or (eq $name "default") (hasPrefix "windlass-" $name) -}}
+      {{- fail (printf "teams.%s.serviceAccounts: the account %s is reserved for Kubernetes or Windlass. Choose another name" $key $name) -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{- if and $teams .Values.worker.files.KUBECONFIG -}}

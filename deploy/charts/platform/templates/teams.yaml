@@ -19,6 +19,13 @@ metadata:
     {{- if $entry.backups }}
     windlass.dev/backup-store: windlass-backups
     {{- end }}
+    {{- with $entry.databases }}
+    {{- $defaults := omit . "serviceAccount" }}
+    {{- if hasKey . "serviceAccount" }}
+    {{- $_ := set $defaults "serviceAccountName" "windlass-databases" }}
+    {{- end }}
+    windlass.dev/database-defaults: {{ toJson $defaults | quote }}
+    {{- end }}
     {{- with $entry.previews }}
     windlass.dev/preview-hours: {{ default 72 .hours | quote }}
     {{- end }}
