@@ -20,8 +20,38 @@ it('gives each namespace its own folder, and only creates the stores that were a
   );
 });
 
+it("uses the cloud's identity instead of a key", async () => {
+  const toEntry = (bucket: string) => ({
+    backups: { bucket, keyless: true },
+    databases: { serviceAccount: {} },
+  });
+  const teams = {
+    aks: toEntry('https://acme.blob.core.windows.net/backups'),
+    eks: toEntry('s3://backups'),
+    gke: toEntry('gs://acme_backups/eu'),
+  };
+  const objects = await render('platform', { setJson: [`teams=${JSON.stringify(teams)}`] });
+  const stores = objects.filter(({ kind }) => kind === 'ObjectStore');
+  const wal = { compression: 'gzip' };
+  expect(stores.map(({ spec }) => spec?.['configuration'])).toEqual([
+    {
+      destinationPath: 'https://acme.blob.core.windows.net/backups/aks',
+      azureCredentials: { inheritFromAzureAD: true },
+      wal,
+    },
+    { destinationPath: 's3://backups/eks', s3Credentials: { inheritFromIAMRole: true }, wal },
+    {
+      destinationPath: 'gs://acme_backups/eu/gke',
+      googleCredentials: { gkeEnvironment: true },
+      wal,
+    },
+  ]);
+});
+
 it.each([
   ['bucket=backups', 'backups/bucket'],
+  ['bucket=gs://backups', 'only supports keys for S3'],
+  ['keyless=true', 'Set teams.shop.databases.serviceAccount'],
   ['key=sesame', "'key'"],
   ['endpointURL=https://id:sesame@s3.example.com', 'backups/endpointURL'],
   ['retentionPolicy=14', 'backups/retentionPolicy'],

@@ -116,6 +116,7 @@ describe('reserved Secrets and accounts', () => {
       'issued-key': reading('shop-windlass-tls'),
       'operator-key': reading('handmade-ca'),
       'future-account': { serviceAccountName: 'ci', createServiceAccount: true },
+      'database-account': { serviceAccountName: 'windlass-databases', createServiceAccount: true },
       'operator-account': { serviceAccountName: 'postgres' },
       token: reading('token'),
     }),

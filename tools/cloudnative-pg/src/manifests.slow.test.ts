@@ -72,6 +72,18 @@ it('accepts a Cluster with its schedule and a backup', async () => {
   await create(driver.backups.sessions.make({ ...request, type: 'backup' }));
 });
 
+it("accepts the fields of a namespace's defaults", async () => {
+  const defaults = {
+    serviceAccountName: 'windlass-databases',
+    affinity: { nodeSelector: { pool: 'db' }, tolerations: [{ key: 'db', operator: 'Exists' }] },
+    inheritedMetadata: { labels: { 'azure.workload.identity/use': 'true' } },
+  };
+  expect(Object.keys(defaults)).toEqual(driver.namespaceFields);
+  const manifest = driver.toResource(toIdentity('placed'), backedUp);
+  const spec = { ...manifest.spec, ...defaults };
+  expect(await create({ ...manifest, spec })).toMatchObject({ spec: defaults });
+});
+
 it.each([
   ['all', {}],
   ['time', { time: now.toISOString() }],

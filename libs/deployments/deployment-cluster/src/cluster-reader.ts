@@ -64,7 +64,7 @@ const backupStores: readonly Resource<BackupStore>[] = [
   },
 ];
 
-const databaseClusters: Resource<KubeObject> = {
+const databaseClusters: Resource = {
   group: 'postgresql.cnpg.io',
   version: 'v1',
   plural: 'clusters',

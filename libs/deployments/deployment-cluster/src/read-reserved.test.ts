@@ -93,6 +93,42 @@ it.each([
   expect(await readReservedUses(cluster, pod, findDatabase)).toHaveLength(count);
 });
 
+describe("the databases' accounts", () => {
+  /** No account exists. Each Secret is a token of the account with its name. */
+  function findReasons(podSpec: object, clustersStatus = 200) {
+    const kube = {
+      get: async ({ plural }: { plural: string }, { name }: { name: string }) => {
+        if (plural !== 'secrets') throw toError(404);
+        return { metadata: { name, annotations: { 'kubernetes.io/service-account.name': name } } };
+      },
+      listAll: async () => ({ items: [] }),
+      listMetadata: async ({ plural }: { plural: string }) => {
+        if (plural !== 'clusters') return [];
+        if (clustersStatus !== 200) throw toError(clustersStatus);
+        return [{ metadata: { name: 'handmade' } }];
+      },
+    } as unknown as PreflightSources['kube'];
+    const cluster = createClusterReader(kube, { namespace: 'shop' });
+    const pod = { spec: { containers: [], ...podSpec } };
+    return readReservedUses(cluster, pod, async () => null).then((uses) =>
+      uses.map(({ reason }) => reason),
+    );
+  }
+
+  it.each(['windlass-databases', 'handmade'])('reserve %s before it exists', async (name) => {
+    const volumes = [{ secret: { secretName: name } }];
+    for (const podSpec of [{ serviceAccountName: name }, { serviceAccount: name }, { volumes }]) {
+      expect(await findReasons(podSpec)).toEqual([expect.stringContaining('for databases')]);
+    }
+  });
+
+  it('leave other names free, also without CloudNativePG, but never guess', async () => {
+    const podSpec = { serviceAccountName: 'uploads' };
+    for (const status of [200, 403, 404]) expect(await findReasons(podSpec, status)).toEqual([]);
+    await expect(findReasons(podSpec, 503)).rejects.toThrow('failed');
+  });
+});
+
 describe("without an admin's list", () => {
   const ownedBy = (apiVersion: string) => ({ ownerReferences: [{ apiVersion }] });
   const managedBy = (name: string) => ({ labels: { 'app.kubernetes.io/managed-by': name } });

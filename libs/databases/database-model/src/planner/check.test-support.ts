@@ -67,6 +67,7 @@ type Checked = DatabaseUpdate & {
   /** Without the clock's writes, and the patches of annotations. */
   readonly writes: readonly string[];
   readonly reads: readonly string[];
+  readonly created: readonly ClusterObject[];
   /** The last plan. */
   readonly plan: Plan;
 };
@@ -101,12 +102,14 @@ export function check(
   const { plan, reads } = makePlan(input, objects, more);
   const early = plan.earlyStart && 'writes' in plan.earlyStart ? plan.earlyStart.writes : [];
   const writes = [...early, ...plan.writes].flatMap(describeWrite);
-  if (plan.update !== null) return { ...plan.update, writes, reads, plan };
-  const created = plan.writes.flatMap((write) =>
-    write.verb === 'create' ? [[write.kind.plural, [write.manifest]] as const] : [],
+  const creations = plan.writes.flatMap((write) => (write.verb === 'create' ? [write] : []));
+  const created = creations.map(({ manifest }) => manifest);
+  if (plan.update !== null) return { ...plan.update, writes, reads, created, plan };
+  const added = Object.fromEntries(
+    creations.map(({ kind, manifest }) => [kind.plural, [manifest]]),
   );
-  const next = check(database, operation, { ...objects, ...Object.fromEntries(created) }, more);
-  return { ...next, writes: [...writes, ...next.writes] };
+  const next = check(database, operation, { ...objects, ...added }, more);
+  return { ...next, writes: [...writes, ...next.writes], created: [...created, ...next.created] };
 }
 
 function makePlan(
