@@ -25,10 +25,8 @@ global:
 # responders, deployers, owners, hosts, backups, labels, quota, allowFrom, networkPolicy, podSecurity, reservedSecrets,
 # unreservedSecrets and reservedServiceAccounts. See docs/operations/teams.md. With `previews: {count: 10, hours: 72}`,
 # an entry is a pool of namespaces for previews. See docs/operations/preview-pools.md.
-# For cloud roles and node pools, an entry also has these fields. See docs/reference/teams.md.
-#   serviceAccounts: {uploads: {annotations: {eks.amazonaws.com/role-arn: ARN}}}
-#   databases: {serviceAccount: {annotations: {}}, affinity: {}, inheritedMetadata: {}}
-#   backups: {bucket: s3://backups, keyless: true}
+# For cloud roles and node pools, an entry also has serviceAccounts, databases.serviceAccount, databases.affinity,
+# databases.inheritedMetadata and backups.keyless. See docs/reference/teams.md.
 teams: {}
 # The ResourceQuota of each namespace in `teams`. An entry's `quota` replaces single amounts, or adds others.
 teamQuota:
