@@ -1,12 +1,12 @@
 /** Rebuilds the spec of a deployment that Windlass created, but no longer has a record of. */
 
 import { canonicalJson, isObject } from '@windlass/base';
-import type { ConfigMap, Deployment, Ingress } from '@windlass/kube-model';
+import type { ConfigMap, Deployment, HttpRoute, Ingress } from '@windlass/kube-model';
 import { type ClusterState, createdFor, readCronJobEntries } from '../changes/index.ts';
 import { getOwnedFields } from '../changes/lost-fields.ts';
 import { compact, type Fields, getMember, toFields, toItems, unlessEmpty } from '../pod/fields.ts';
 import { findFilesName, listFilesMounts } from '../spec/files.ts';
-import { toIngressShape } from '../spec/http-route.ts';
+import { findOwnRule, toIngressShape } from '../spec/http-route.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { needsPreStop, withoutPreStop } from '../spec/pre-stop.ts';
 import { issuerAnnotation } from '../spec/service-manifest.ts';
@@ -30,7 +30,7 @@ export function readOwnSpec(
   const [service] = readSpecs('Service');
   const ownIngress = dependents.Ingress?.find((object) => createdFor(live, object));
   const route = dependents.HTTPRoute?.find((object) => createdFor(live, object));
-  const ingress: Ingress | undefined = ownIngress ?? (route && toIngressShape(route));
+  const ingress: Ingress | undefined = ownIngress ?? (route && toOwnShape(route, applied));
   const { annotations, tlsSecret } = applied?.ingress ?? {};
   const options = ownIngress ? readIngressOptions(ownIngress) : compact({ annotations, tlsSecret });
   const [rule, ...rules] = toItems(ingress?.spec?.rules);
@@ -56,6 +56,13 @@ export function readOwnSpec(
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
   return spec as DeploymentSpec;
+}
+
+/** Without the rules that an admin has added. */
+function toOwnShape(route: HttpRoute, applied: DeploymentSpec | undefined): Ingress {
+  const index = findOwnRule(route, [applied?.ingress?.path ?? '/']);
+  const rules = route.spec?.rules?.slice(index, index + 1) ?? [];
+  return toIngressShape({ ...route, spec: { ...route.spec, rules } });
 }
 
 /** For pods behind a Service. If they lack the default hook, the spec must not add it. */

@@ -120,6 +120,11 @@ describe("an admin's edits of a route", () => {
     expect(patchRoute(change, live(edited, { spec: patched }))).toEqual(patched);
   });
 
+  it("aren't exported", () => {
+    const dependents = toDependents({ HTTPRoute: [edited] });
+    expect(readOwnSpec(deployment, 'web', dependents, published).ingress).toEqual(ingress);
+  });
+
   it('are no drift, unlike a lost host or another backend', () => {
     expect(listDrift({ HTTPRoute: [edited] }, 'edge/new')).toEqual([]);
     const rules = [{ ...ours, backendRefs: [{ name: 'other', port: 80 }] }];

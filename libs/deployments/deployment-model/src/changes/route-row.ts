@@ -1,8 +1,7 @@
 /** The HTTPRoute of a deployment, and the choice between it and an Ingress. See ADR 0115. */
 
 import type { HttpRoute } from '@windlass/kube-model';
-import { gatewayAnnotation, parseGateway, toHttpRoute } from '../spec/http-route.ts';
-import { isSameJson } from '../spec/same-spec.ts';
+import { findOwnRule, gatewayAnnotation, parseGateway, toHttpRoute } from '../spec/http-route.ts';
 import type { ClusterState, DependentRow, DesiredChange } from './objects.ts';
 import { canWriteDependent } from './ownership.ts';
 
@@ -53,25 +52,23 @@ export function findOwnRoute(
 
 /**
  * Keeps the parents, the other rules, and what an admin has added to our rule, such as a filter for
- * authentication. Ours has the matches of the last manifest or of this one, or else is the first.
+ * authentication. Our rule already has the new path if an earlier attempt has written it.
  */
 function withAdminFields(
   manifest: HttpRoute,
-  { spec }: HttpRoute,
+  route: HttpRoute,
   _isPaused: boolean,
   old: HttpRoute | null,
 ): HttpRoute {
-  const live = spec?.rules ?? [];
+  const { parentRefs, rules: live = [] } = route.spec ?? {};
   const [ours] = manifest.spec?.rules ?? [];
-  const index =
-    [old?.spec?.rules?.[0], ours]
-      .map((rule) => live.findIndex(({ matches }) => isSameJson(matches, rule?.matches)))
-      .find((each) => each >= 0) ?? 0;
+  const paths = [old?.spec?.rules?.[0], ours].map((rule) => rule?.matches?.[0]?.path?.value);
+  const index = findOwnRule(route, paths);
   const filters = live[index]?.backendRefs?.[0]?.filters;
   const backendRefs = (ours?.backendRefs ?? []).map((each) => ({
     ...each,
     ...(filters && { filters }),
   }));
   const rules = live.toSpliced(index, 1, { ...live[index], ...ours, backendRefs });
-  return { ...manifest, spec: { ...manifest.spec, parentRefs: spec?.parentRefs, rules } };
+  return { ...manifest, spec: { ...manifest.spec, parentRefs, rules } };
 }

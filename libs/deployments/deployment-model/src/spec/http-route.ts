@@ -5,6 +5,7 @@ import {
   type Ingress,
   type ParentReference,
 } from '@windlass/kube-model';
+import { isSameJson } from './same-spec.ts';
 import { listAddresses, toMetadata } from './service-manifest.ts';
 import type { DeploymentIdentity, DeploymentSpec } from './types.ts';
 
@@ -16,6 +17,8 @@ export const gatewayForm = 'namespace/name or namespace/name:port';
 
 /** Without a port, the Gateway would serve plain HTTP too. */
 const httpsPort = 443;
+
+const pathType = 'PathPrefix';
 
 const gatewayPattern = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)(?::([1-9]\d{0,4}))?$/;
 
@@ -41,7 +44,7 @@ export function toHttpRoute(
   if (spec.ingress === undefined || port === undefined) return null;
   const metadata = toMetadata(spec, identity);
   const parent = parseGateway(gateway ?? '');
-  const path = { type: 'PathPrefix', value: spec.ingress.path ?? '/' };
+  const path = { type: pathType, value: spec.ingress.path ?? '/' };
   const backend = { group: '', kind: 'Service', name: metadata.name, port: port.port, weight: 1 };
   return {
     apiVersion: `${gatewayGroup}/v1`,
@@ -53,6 +56,14 @@ export function toHttpRoute(
       rules: [{ matches: [{ path }], backendRefs: [backend] }],
     },
   };
+}
+
+/** The index of our rule among those of an admin. It has one of these paths, or else is the first. */
+export function findOwnRule({ spec }: HttpRoute, paths: readonly (string | undefined)[]): number {
+  const rules = spec?.rules ?? [];
+  const findIndex = (value: string | undefined) =>
+    rules.findIndex(({ matches }) => isSameJson(matches, [{ path: { type: pathType, value } }]));
+  return paths.map(findIndex).find((index) => index >= 0) ?? 0;
 }
 
 /** The same hosts, paths and ports, for the code that reads them from an Ingress. */

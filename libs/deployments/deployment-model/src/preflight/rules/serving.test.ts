@@ -101,6 +101,13 @@ const cases: [name: string, verdict: string, before: Fields, after: Fields, Situ
   ],
   ['a new route has an annotation', noAuth, {}, withAuth, behind()],
   ['a route gets an annotation', noAuth, site, withAuth, behind()],
+  [
+    'a rollback restores an annotation',
+    'field-ignored',
+    site,
+    withAuth,
+    { ...behind(), rollback: 'healthy then' },
+  ],
   ['a route keeps an annotation', 'field-ignored', withAuth, withAuth, behind()],
   [
     'a route with an annotation gets a host',

@@ -45,16 +45,19 @@ export function rejectUnservedHosts(comparison: Comparison): Rejection[] {
   }));
 }
 
-/** A route ignores annotations, so it would publish the site without the protection that one adds. */
+/**
+ * A route ignores annotations, so it would publish the site without the protection that one adds.
+ * A rollback may return to a revision from before the move to the Gateway.
+ */
 export function rejectIgnoredAnnotations(comparison: Comparison): Rejection[] {
-  const { before, after } = comparison;
+  const { before, after, isRollback } = comparison;
   const hasNewHost = listNewHosts(comparison).length > 0;
   return after.serving.ignoredOptions.flatMap(({ field, annotation, value }) => {
     const isHarmless = !annotation || matchesAny(defaultIngressAnnotations, annotation);
     const isKept = before.serving.ignoredOptions.some(
       (each) => each.field === field && each.value === value,
     );
-    if (isHarmless || (isKept && !hasNewHost)) return [];
+    if (isHarmless || (!hasNewHost && (isKept || isRollback))) return [];
     const message =
       'must not be set, because an HTTPRoute ignores it, and it may be what protects the site. Ask an admin to set that up at the Gateway, then remove the annotation';
     return { code: 'policy-violation', field, message };
