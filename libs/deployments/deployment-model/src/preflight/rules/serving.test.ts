@@ -165,11 +165,14 @@ const cases: [name: string, verdict: string, before: Fields, after: Fields, Situ
     behind({}, failed('Programmed', 'AddressNotAssigned')),
   ],
   [
-    'the listener is not programmed',
+    'the listener is not programmed, and so rejects the route',
     'critical not-programmed',
     site,
     site,
-    behind({}, { listeners: [{ name: 'shop', ...failed('Programmed', 'Invalid') }] }),
+    {
+      ...reported(rejected),
+      ...behind({}, { listeners: [{ name: 'shop', ...failed('Programmed', 'Invalid') }] }),
+    },
   ],
   [
     'the Gateway was not programmed earlier',

@@ -72,14 +72,17 @@ export function findIgnoredOptions({ after }: Comparison): Finding[] {
   }));
 }
 
-/** The Gateway comes first: after its deletion, the route's status still says that it is accepted. */
+/**
+ * The Gateway comes first. After its deletion, the route's status still says that it is accepted.
+ * And if a listener lacks its certificate, Traefik reports that it doesn't allow the route.
+ */
 export function findUnservedRoute({ after, namespace }: Comparison): Finding[] {
   const { route } = after.serving;
   if (route === null) return [];
   const check = (parent: Parent, host: string) =>
     checkGateway(parent, host, namespace) ??
-    checkRouteStatus(parent, route) ??
-    checkGatewayStatus(parent, host);
+    checkGatewayStatus(parent, host) ??
+    checkRouteStatus(parent, route);
   return groupByProblem(route, route.hosts, check).map(({ hosts, state, cause, advice }) => ({
     code: 'not-served',
     field: 'ingress',
@@ -165,9 +168,29 @@ function checkGateway(parent: Parent, host: string, namespace: string): Problem 
   return { state: 'no-listener', cause, advice };
 }
 
+function checkGatewayStatus(parent: Parent, host: string): Problem | null {
+  const { gateway, reference } = parent;
+  if (!gateway) return null;
+  const findUnprogrammed = (conditions?: readonly GatewayCondition[]) =>
+    listCurrentConditions(gateway, conditions).find(
+      ({ type, status }) => type === 'Programmed' && status !== 'True',
+    );
+  const ofListeners = listListeners(gateway, reference, host).map(({ name }) =>
+    findUnprogrammed(gateway.status?.listeners?.find((each) => each.name === name)?.conditions),
+  );
+  const failure =
+    findUnprogrammed(gateway.status?.conditions) ??
+    (ofListeners.includes(undefined) ? undefined : ofListeners[0]);
+  if (failure === undefined) return null;
+  const cause = `${describeParent(parent)} isn't programmed${describeReason(failure)}`;
+  return { state: 'not-programmed', cause, advice: "Ask an admin to check the Gateway's status" };
+}
+
 function checkRouteStatus(parent: Parent, { name, waitedMs }: RouteFacts): Problem | null {
   const subject = describeParent(parent);
-  const failure = findFailure(parent.conditions, 'Accepted', 'ResolvedRefs');
+  const failure = parent.conditions.find(
+    ({ type, status }) => ['Accepted', 'ResolvedRefs'].includes(type) && status === 'False',
+  );
   if (failure !== undefined) {
     const cause = `${subject} has rejected it${describeReason(failure)}`;
     const advice = `Ask an admin to check \`kubectl describe httproute ${name}\``;
@@ -176,28 +199,6 @@ function checkRouteStatus(parent: Parent, { name, waitedMs }: RouteFacts): Probl
   if (parent.conditions.length > 0 || waitedMs < controllerDelayMs) return null;
   const cause = `${subject} hasn't accepted it within five minutes`;
   return { state: 'no-status', cause, advice: "Ask an admin to check the Gateway's controller" };
-}
-
-function checkGatewayStatus(parent: Parent, host: string): Problem | null {
-  const { gateway, reference } = parent;
-  if (!gateway) return null;
-  const findOwn = (conditions?: readonly GatewayCondition[]) =>
-    listCurrentConditions(gateway, conditions).find(
-      ({ type, status }) => type === 'Programmed' && status !== 'True',
-    );
-  const ofListeners = listListeners(gateway, reference, host).map(({ name }) =>
-    findOwn(gateway.status?.listeners?.find((each) => each.name === name)?.conditions),
-  );
-  const failure =
-    findOwn(gateway.status?.conditions) ??
-    (ofListeners.includes(undefined) ? undefined : ofListeners[0]);
-  if (failure === undefined) return null;
-  const cause = `${describeParent(parent)} isn't programmed${describeReason(failure)}`;
-  return { state: 'not-programmed', cause, advice: "Ask an admin to check the Gateway's status" };
-}
-
-function findFailure(conditions: readonly GatewayCondition[], ...types: readonly string[]) {
-  return conditions.find(({ type, status }) => types.includes(type) && status === 'False');
 }
 
 function describeParent({ reference, gatewayName }: Parent): string {
