@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { required } from '@windlass/base';
 import { locateServers, shellExamples, succeed } from '@windlass/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
 import {
   type ChartName,
   chartDir,
@@ -17,6 +16,7 @@ import {
   repositoryDir,
   tryRender,
 } from './testing/charts.ts';
+import { readYamlExample, toAssignments } from './testing/examples.ts';
 import type { Manifest } from './testing/manifest.ts';
 
 const installationGuide = 'docs/getting-started/install.md';
@@ -27,18 +27,6 @@ type Example = readonly [chart: ChartName, name: string, options: RenderOptions]
 
 function read(path: string): string {
   return readFileSync(join(repositoryDir, path), 'utf8');
-}
-
-/** The first YAML block of a document that contains the text. */
-function readYamlExample(document: string, text: string): ReturnType<typeof parse> {
-  const blocks = read(document).match(/(?<=^```yaml\n).*?(?=^```)/gms);
-  const block = blocks?.find((each) => each.includes(text));
-  return parse(required(block, `an example with "${text}" in ${document}`));
-}
-
-/** In the format of `--set-json`. */
-function toAssignments(values: object): readonly string[] {
-  return Object.entries(values).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
 }
 
 function listExamples(chart: ChartName): readonly Example[] {
